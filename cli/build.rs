@@ -1,38 +1,60 @@
-//! Puts the scenarios and lessons into the program: lists of their names and texts.
+//! Embeds the scenarios, the lessons and the built playground in the program.
+//!
+//! The crate links to their directories, so that `cargo package` copies them.
 
 use std::fmt::Write as _;
-use std::path::Path;
+use std::io;
+use std::path::{Path, PathBuf};
 
-fn main() -> std::io::Result<()> {
-    for folder in ["scenarios", "lessons"] {
-        list(folder)?;
+fn main() -> io::Result<()> {
+    for name in ["scenarios", "lessons"] {
+        embed(name, "include_str", |file| {
+            file.strip_suffix(".yaml")
+                .filter(|stem| !stem.contains('/'))
+        })?;
     }
-    Ok(())
+    embed("page", "include_bytes", |file| Some(file))
 }
 
-/// Writes a list of the scenarios in a folder, sorted by name.
-fn list(folder: &str) -> std::io::Result<()> {
-    let package = std::env::var_os("CARGO_MANIFEST_DIR").expect("cargo gives the package's folder");
-    let path = Path::new(&package).join("..").join(folder);
-    println!("cargo::rerun-if-changed={}", path.display());
-    let mut names = Vec::new();
-    for entry in std::fs::read_dir(&path)? {
-        let file = entry?.path();
-        let is_yaml = file
-            .extension()
-            .is_some_and(|extension| extension == "yaml");
-        if is_yaml && let Some(name) = file.file_stem().and_then(|name| name.to_str()) {
-            names.push(name.to_owned());
-        }
+/// Writes `NAME.rs`: a sorted list of the files in a directory for which `key` returns a name.
+fn embed(name: &str, include: &str, key: fn(&str) -> Option<&str>) -> io::Result<()> {
+    let variable = |name| PathBuf::from(std::env::var_os(name).expect("cargo sets it"));
+    let mut directory = variable("CARGO_MANIFEST_DIR").join(name);
+    // On Windows, git checks out a link as a file that contains its target.
+    if directory.is_file() {
+        let target = std::fs::read_to_string(&directory)?;
+        directory.set_file_name(target);
     }
-    names.sort();
+    println!("cargo::rerun-if-changed={}", directory.display());
+    let files = files_below(&directory)?;
+    let mut entries: Vec<(&str, PathBuf)> = (files.iter())
+        .filter_map(|file| Some((key(file)?, directory.join(file))))
+        .collect();
+    entries.sort();
     let mut list = "&[\n".to_owned();
-    for name in names {
-        let file = path.join(&name).with_extension("yaml");
-        let file = file.to_string_lossy();
-        let _ = writeln!(list, "({name:?}, include_str!({file:?})),");
+    for (key, path) in entries {
+        let path = path.to_string_lossy();
+        let _ = writeln!(list, "({key:?}, {include}!({path:?})),");
     }
     list.push(']');
-    let output = std::env::var_os("OUT_DIR").expect("cargo gives a folder");
-    std::fs::write(Path::new(&output).join(folder).with_extension("rs"), list)
+    std::fs::write(variable("OUT_DIR").join(name).with_extension("rs"), list)
+}
+
+/// The relative paths of all files below a directory, with `/` as the separator.
+fn files_below(directory: &Path) -> io::Result<Vec<String>> {
+    let mut files = Vec::new();
+    if !directory.exists() {
+        return Ok(files);
+    }
+    for entry in std::fs::read_dir(directory)? {
+        let entry = entry?;
+        let name = entry.file_name().to_string_lossy().into_owned();
+        if entry.path().is_dir() {
+            let below = files_below(&entry.path())?;
+            files.extend(below.iter().map(|file| format!("{name}/{file}")));
+        } else {
+            files.push(name);
+        }
+    }
+    Ok(files)
 }

@@ -15,12 +15,12 @@ pub(crate) enum ExitCode {
     Changes = 102,
 }
 
-impl From<ExitCode> for std::process::ExitCode {
+impl From<ExitCode> for u8 {
     fn from(code: ExitCode) -> Self {
         match code {
             // The convention of `--detailed-exitcode` in similar tools, such as terraform.
-            ExitCode::Changes => Self::from(2),
-            code => Self::from(code as u8),
+            ExitCode::Changes => 2,
+            code => code as u8,
         }
     }
 }

@@ -12,6 +12,7 @@ mod lesson;
 mod maintain;
 mod man;
 mod plan;
+mod playground;
 mod run;
 mod schema;
 mod serve;
@@ -38,6 +39,7 @@ pub(crate) use lesson::{Learn, Lesson, LessonCommand, LessonTest, Mark, MarkForm
 pub(crate) use maintain::Maintain;
 pub(crate) use man::Man;
 pub(crate) use plan::Plan;
+pub(crate) use playground::Playground;
 pub(crate) use run::{Format, Live, Picture, Run, Show};
 pub(crate) use schema::{Schema, SchemaOf};
 pub(crate) use serve::Serve;
@@ -96,6 +98,9 @@ pub(crate) enum Command {
     /// Serve a simulated swarm to the real docker client
     #[command(after_long_help = serve::HELP)]
     Serve(Serve),
+    /// Serve the browser playground and its lessons
+    #[command(after_long_help = playground::HELP)]
+    Playground(Playground),
     /// Explain why a task runs on its node, or why it is pending
     #[command(after_long_help = explain::HELP)]
     Explain(Explain),

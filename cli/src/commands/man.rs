@@ -6,10 +6,17 @@ use clap::CommandFactory as _;
 
 use crate::args::{Arguments, Man};
 use crate::exit_code::ExitCode;
+use crate::files;
 use crate::output::complain;
 
 pub(crate) fn run(arguments: &Man) -> io::Result<ExitCode> {
     let mut command = Arguments::command();
+    if let Some(directory) = &arguments.out_dir {
+        std::fs::create_dir_all(directory)
+            .and_then(|()| clap_mangen::generate_to(command, directory))
+            .map_err(|error| files::explained(directory, &error))?;
+        return Ok(ExitCode::Ok);
+    }
     command.build();
     if let Some(name) = &arguments.command {
         let known: Vec<String> = command

@@ -13,6 +13,7 @@ pub(crate) mod maintain;
 pub(crate) mod man;
 pub(crate) mod mark;
 pub(crate) mod plan;
+pub(crate) mod playground;
 pub(crate) mod run;
 pub(crate) mod schema;
 pub(crate) mod serve;

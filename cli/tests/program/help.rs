@@ -7,9 +7,10 @@ use expect_test::{expect, expect_file};
 use crate::{check, run, run_in};
 
 /// The commands, in the order of the help.
-const COMMANDS: [&str; 18] = [
+const COMMANDS: [&str; 19] = [
     "run",
     "shell",
+    "playground",
     "explain",
     "check",
     "sweep",

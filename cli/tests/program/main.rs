@@ -9,6 +9,9 @@ mod import;
 mod lessons;
 mod maintain;
 mod plan;
+mod playground;
+#[cfg(unix)]
+mod plugin;
 mod problems;
 mod run;
 mod schemas;

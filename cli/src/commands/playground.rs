@@ -1,0 +1,124 @@
+//! `swarmlab playground`: serves the static page on loopback, or writes it to a directory.
+
+use std::borrow::Cow;
+use std::io::{self, Write as _};
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::{Component, Path, PathBuf};
+
+use axum::Router;
+use axum::http::{StatusCode, Uri, header};
+use axum::response::{IntoResponse as _, Response};
+use axum::routing::get;
+use tokio::net::TcpListener;
+
+use crate::args::{Color, Playground};
+use crate::exit_code::ExitCode;
+use crate::{files, output};
+
+/// The files of the page, if it was built before the program.
+const BUILT_IN: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/page.rs"));
+const INDEX: &str = "index.html";
+
+const NOT_BUILT_IN: &str = "\
+this program was compiled without the page. Do one of these:
+  - install a release (archive, .deb, wheel), which has it built in
+  - in a checkout, run `cargo xtask playground`, then `cargo install --path cli`
+  - unpack the page archive of a release and pass it as `--from DIR`";
+
+pub(crate) fn run(arguments: &Playground) -> io::Result<ExitCode> {
+    let from = arguments.from.clone();
+    if read(from.as_deref(), INDEX).is_none() {
+        return Err(io::Error::other(match from {
+            Some(from) => format!(
+                "{}: no {INDEX} there; name the directory of an unpacked page archive",
+                from.display()
+            ),
+            None => NOT_BUILT_IN.to_owned(),
+        }));
+    }
+    match &arguments.export {
+        Some(directory) => {
+            export(directory).map_err(|error| files::explained(directory, &error))?
+        }
+        None => tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .build()?
+            .block_on(serve(from, arguments.port))?,
+    }
+    Ok(ExitCode::Ok)
+}
+
+fn export(directory: &Path) -> io::Result<()> {
+    std::fs::create_dir_all(directory)?;
+    if directory.read_dir()?.next().is_some() {
+        return Err(io::Error::other("not empty; name a new directory"));
+    }
+    for (name, content) in BUILT_IN {
+        let path = directory.join(name);
+        std::fs::create_dir_all(path.parent().unwrap_or(directory))?;
+        std::fs::write(path, content)?;
+    }
+    Ok(())
+}
+
+async fn serve(from: Option<PathBuf>, port: u16) -> io::Result<()> {
+    let address = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
+    let listener = TcpListener::bind(address).await.map_err(|error| {
+        io::Error::other(format!("{address}: {error}; another --port may be free"))
+    })?;
+    let mut out = output::stdout(Color::Auto);
+    writeln!(out, "http://{}/ (Ctrl-C ends)", listener.local_addr()?)?;
+    out.flush()?;
+    let handler = move |uri: Uri| async move { respond(from.as_deref(), uri.path()) };
+    tokio::select! {
+        ended = axum::serve(listener, Router::new().fallback(get(handler))) => ended,
+        ended = tokio::signal::ctrl_c() => ended,
+    }
+}
+
+fn respond(from: Option<&Path>, path: &str) -> Response {
+    let name = match path.trim_start_matches('/') {
+        "" => INDEX,
+        name => name,
+    };
+    let Some(content) = read(from, name) else {
+        return (StatusCode::NOT_FOUND, "not found\n").into_response();
+    };
+    // The names of assets contain a hash of their content.
+    let cache = if name.starts_with("assets/") {
+        "max-age=31536000, immutable"
+    } else {
+        "no-cache"
+    };
+    let headers = [
+        (header::CONTENT_TYPE, content_type(name)),
+        (header::CACHE_CONTROL, cache),
+    ];
+    (headers, content).into_response()
+}
+
+/// A file of the page in `from`, or of the built-in one.
+fn read(from: Option<&Path>, name: &str) -> Option<Cow<'static, [u8]>> {
+    let Some(from) = from else {
+        let (_, content) = BUILT_IN.iter().find(|(own, _)| *own == name)?;
+        return Some(Cow::Borrowed(content));
+    };
+    let mut parts = Path::new(name).components();
+    if !parts.all(|part| matches!(part, Component::Normal(_))) {
+        return None;
+    }
+    std::fs::read(from.join(name)).ok().map(Cow::Owned)
+}
+
+/// The types that browsers insist on for the kinds of file in the page.
+fn content_type(name: &str) -> &'static str {
+    match name.rsplit('.').next() {
+        Some("html") => "text/html; charset=utf-8",
+        Some("js") => "text/javascript",
+        Some("css") => "text/css",
+        Some("json") => "application/json",
+        Some("svg") => "image/svg+xml",
+        Some("wasm") => "application/wasm",
+        _ => "application/octet-stream",
+    }
+}
