@@ -1,16 +1,19 @@
 //! Set-up and checks of the project, as a library so that tests can call them.
 //!
-//! There is one module per subcommand ([`test`], [`fuzz`], [`bench`], [`playground`]). They share
-//! [`process`], which runs programs, [`wasm`], which builds and runs the core for browsers, and
-//! [`tidy`], which checks rules about the source files.
+//! There is one module per subcommand ([`test`], [`fuzz`], [`bench`], [`playground`], [`dist`]) and
+//! per larger test stage. They share [`process`], which runs programs, [`system`], which installs
+//! them, and [`wasm`], which builds and runs the core for browsers.
 //!
 //! Nothing here depends on the core, so that `cargo xtask` starts quickly after the core has
 //! changed. Subcommands that need the core are separate programs: `conformance`, `generate`.
 
 pub mod bench;
+pub mod dist;
 pub mod fuzz;
+pub mod install;
 pub mod playground;
 pub mod process;
+pub mod system;
 pub mod test;
 pub mod tidy;
 pub mod wasm;

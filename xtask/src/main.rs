@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
-use xtask::{bench, fuzz, playground, process, test};
+use xtask::{bench, dist, fuzz, playground, process, test};
 
 #[derive(Parser)]
 #[command(about = "Set-up and checks of the project")]
@@ -22,6 +22,7 @@ enum Command {
     #[command(disable_help_flag = true)]
     Conformance(Forwarded),
     Bench(bench::Arguments),
+    Dist(dist::Arguments),
     Fuzz(fuzz::Arguments),
     Playground(playground::Arguments),
 }
@@ -39,6 +40,7 @@ fn main() -> anyhow::Result<ExitCode> {
         Command::Generate(it) => process::forward("swarmlab-generate", &it.arguments),
         Command::Conformance(it) => process::forward("swarmlab-conformance", &it.arguments),
         Command::Bench(arguments) => bench::main(&arguments),
+        Command::Dist(arguments) => dist::main(&arguments),
         Command::Fuzz(arguments) => fuzz::main(&arguments),
         Command::Playground(arguments) => playground::main(&arguments),
     }

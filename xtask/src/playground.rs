@@ -5,13 +5,13 @@
 //! without package scripts.
 
 use std::io::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::Context as _;
 
-use crate::process;
 use crate::wasm::{self, Toolchain};
+use crate::{dist, process, system};
 
 /// Build the playground
 #[derive(clap::Args, Debug)]
@@ -61,8 +61,6 @@ fn npm_with(arguments: &[&str], environment: &[(&str, &str)]) -> anyhow::Result<
 /// loaded before the first picture.
 const CORE_GZIP_BYTES_MAX: u64 = 450 * 1024;
 const FIRST_GZIP_BYTES_MAX: u64 = 512 * 1024;
-/// Debian's browser, for machines where Playwright's own cannot be downloaded.
-const CHROMIUM: &str = "/usr/bin/chromium";
 
 /// Builds the page, checks its size and tests it in a browser.
 pub fn check(package: &wasm::Package) -> anyhow::Result<String> {
@@ -80,15 +78,9 @@ pub fn check(package: &wasm::Package) -> anyhow::Result<String> {
         kib(core),
         kib(first)
     );
-    if Path::new(CHROMIUM).exists() {
-        npm_with(&["run", "e2e"], &[("CHROMIUM", CHROMIUM)])?;
-    } else {
-        let mut npx = process::program("npx");
-        npx.current_dir(directory());
-        process::run(npx.args(["playwright", "install", "chromium"]))
-            .with_context(|| format!("the tests need {CHROMIUM} or Playwright's own browser"))?;
-        npm(&["run", "e2e"])?;
-    }
+    system::install(&[system::CHROMIUM])?;
+    let browser = system::chromium().context("set CHROMIUM to the path of the browser")?;
+    npm_with(&["run", "e2e"], &[("CHROMIUM", &browser.to_string_lossy())])?;
     Ok(format!("{} KiB before the first picture", kib(first)))
 }
 
@@ -118,12 +110,14 @@ fn first_bytes() -> anyhow::Result<u64> {
 /// Builds the page and optionally serves it.
 pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     let mut out = std::io::stdout().lock();
+    system::install_node()?;
     let package = wasm::build(Toolchain::set_up()?)?;
     writeln!(out, "wasm/pkg: the core, {package}")?;
     if arguments.core_only {
         return Ok(ExitCode::SUCCESS);
     }
     install()?;
+    dist::npm::complete()?;
     npm(&["run", "build"])?;
     writeln!(out, "wasm/playground/dist: the page")?;
     if arguments.serve {

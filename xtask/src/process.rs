@@ -1,5 +1,6 @@
 //! Runs other programs.
 
+use std::ffi::OsStr;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode, Output};
@@ -19,7 +20,7 @@ pub fn target_dir() -> PathBuf {
 }
 
 /// A program that runs in the root directory.
-pub fn program(name: &str) -> Command {
+pub fn program(name: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(name);
     command.current_dir(root());
     command
@@ -29,6 +30,22 @@ pub fn program(name: &str) -> Command {
 pub fn cargo() -> Command {
     let named = std::env::var("CARGO");
     program(named.as_deref().unwrap_or("cargo"))
+}
+
+/// Where cargo puts a program that it builds with a profile.
+pub fn executable(profile: &str, name: &str) -> PathBuf {
+    let file = format!("{name}{}", std::env::consts::EXE_SUFFIX);
+    target_dir().join(profile).join(file)
+}
+
+/// Builds a program of the project with the features of the test stage, so that the core and its
+/// dependencies are not compiled again. Returns its path.
+pub fn build(name: &str) -> anyhow::Result<PathBuf> {
+    let mut cargo = cargo();
+    cargo.args(["build", "--workspace", "--all-features", "--locked"]);
+    // Selecting a test, here the smallest, turns on the features of dev-dependencies.
+    run(cargo.args(["--test", "docs", "--bin", name]))?;
+    Ok(executable("debug", name))
 }
 
 /// A program of the project that depends on the core; cargo builds it if necessary.
@@ -59,6 +76,17 @@ pub fn run(command: &mut Command) -> anyhow::Result<String> {
         output.status.success(),
         "{printed}\n`{line}`: {}",
         output.status
+    );
+    Ok(printed)
+}
+
+/// Like [`run`], and fails unless the output contains `expected`.
+pub fn expect(command: &mut Command, expected: &str) -> anyhow::Result<String> {
+    let printed = run(command)?;
+    anyhow::ensure!(
+        printed.contains(expected),
+        "{printed}\n`{}`: expected `{expected}` in the output",
+        describe(command)
     );
     Ok(printed)
 }

@@ -1,7 +1,7 @@
 //! The stages in order: those that fail fast come first.
 
 use super::Shared;
-use crate::{playground, process, tidy, wasm};
+use crate::{dist, install, playground, process, system, tidy, wasm};
 
 /// A stage.
 #[derive(Debug)]
@@ -15,7 +15,7 @@ pub(super) struct Stage {
 pub(super) const STAGES: &[Stage] = &[
     Stage {
         name: "setup",
-        about: "the target wasm32-unknown-unknown is installed, node is there",
+        about: "installs what is missing: the wasm32 target, git, node, Chromium, Python",
         run: set_up,
     },
     Stage {
@@ -68,6 +68,16 @@ pub(super) const STAGES: &[Stage] = &[
         about: "the generated files are current",
         run: check_generated,
     },
+    Stage {
+        name: "install",
+        about: "each way of installing from source gives a program that runs",
+        run: |_| install::check(),
+    },
+    Stage {
+        name: "dist",
+        about: "each release file can be installed and used; the release recipes are linted",
+        run: |_| dist::check(),
+    },
 ];
 
 /// The environment variable with proptest's seed.
@@ -75,7 +85,8 @@ const RANDOM_CASES: &str = "PROPTEST_RNG_SEED";
 
 fn set_up(shared: &Shared) -> anyhow::Result<String> {
     let toolchain = shared.toolchain()?;
-    let node = wasm::node_version()?;
+    system::install(&[system::GIT, system::NODE, system::CHROMIUM, system::PYTHON])?;
+    let node = system::install_node()?;
     Ok(format!(
         "wasm32 by the {toolchain:?} toolchain, node {node}"
     ))
@@ -147,14 +158,14 @@ fn build_wasm(shared: &Shared) -> anyhow::Result<String> {
 }
 
 fn compare_fingerprints(shared: &Shared) -> anyhow::Result<String> {
-    wasm::node_version()?;
+    system::install_node()?;
     shared.package()?;
     let count = wasm::compare()?;
     Ok(format!("{count} texts"))
 }
 
 fn compare_with_swarmkit(_: &Shared) -> anyhow::Result<String> {
-    let mut conformance = process::package("swarmlab-conformance");
+    let mut conformance = process::program(process::build("swarmlab-conformance")?);
     let printed = process::run(conformance.args(["--strict", "--check"]))?;
     let sum = printed.lines().find(|line| line.starts_with("| all "));
     let cells: Vec<&str> = sum.unwrap_or_default().split('|').map(str::trim).collect();
@@ -169,7 +180,7 @@ fn check_playground(shared: &Shared) -> anyhow::Result<String> {
 }
 
 fn check_generated(_: &Shared) -> anyhow::Result<String> {
-    process::run(process::package("swarmlab-generate").arg("--check"))
+    process::run(process::program(process::build("swarmlab-generate")?).arg("--check"))
 }
 
 #[cfg(test)]

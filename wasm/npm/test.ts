@@ -1,0 +1,16 @@
+/** Uses the installed package as its README does. */
+import assert from "node:assert/strict";
+import { Console, Simulation } from "swarmlab";
+
+const swarm = new Console("cluster: {managers: 1, workers: 2}");
+assert.equal(swarm.typeLine("docker service create --name web --replicas 3 nginx").exitCode, 0);
+assert.match(swarm.typeLine("docker service ls").text, /web +replicated +3\/3/);
+
+const run = new Simulation(swarm.scenario());
+run.runToEnd();
+assert.match(run.timeline(), /web/);
+assert.equal(run.fingerprint(), swarm.fingerprint());
+
+assert.throws(() => new Simulation("clutser: {}"), /cluster/);
+// @ts-expect-error: times are BigInt, and the types say so.
+assert.throws(() => run.seekNs(5));

@@ -1,0 +1,127 @@
+//! Tests the release files: packs a development build, then unpacks and runs each file outside the
+//! checkout. The recipes that need other machines are only linted.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::Context as _;
+
+use super::{CHECKSUMS, built_page, copy, native, npm, pack_page, write_checksums};
+use crate::install::run_main_job;
+use crate::{process, system};
+
+/// Runs the tests. The page has to be built.
+pub fn check() -> anyhow::Result<String> {
+    built_page()?;
+    lint()?;
+    let program = process::build("swarmlab")?;
+    let (out, outside) = (tempfile::tempdir()?, tempfile::tempdir()?);
+    let (out, outside) = (out.path(), outside.path());
+    let mut note = "archive, page, npm".to_owned();
+
+    let prefix = unpack(&native::archive(&program, out)?, &outside.join("archive"))?;
+    let installed = prefix.join("bin/swarmlab");
+    run_main_job(&installed)?;
+    for file in [
+        "man/man1/swarmlab-plan.1",
+        "bash-completion/completions/swarmlab",
+    ] {
+        let text = std::fs::read_to_string(prefix.join("share").join(file)).context(file)?;
+        anyhow::ensure!(text.contains("swarmlab"), "{file}: {text}");
+    }
+
+    let page = unpack(&pack_page(out)?, &outside.join("page"))?;
+    let exported = outside.join("exported");
+    process::run(
+        Command::new(&installed)
+            .args(["playground", "--export"])
+            .arg(&exported),
+    )?;
+    let options = ["-r", "--exclude=LICENSE-*"];
+    process::run(Command::new("diff").args(options).args([page, exported]))?;
+
+    use_npm_package(&npm::pack(out)?, &outside.join("npm"))?;
+
+    if let Some(deb) = native::deb(&program, out)? {
+        let root = outside.join("deb");
+        process::run(
+            Command::new("dpkg-deb")
+                .arg("--extract")
+                .args([&deb, &root]),
+        )?;
+        run_main_job(&root.join("usr/bin/swarmlab"))?;
+        note += ", .deb";
+        note += use_plugin(&root.join("usr/libexec/docker"))?;
+    } else {
+        note += "; .deb and plugin left out: no dpkg-dev";
+    }
+
+    write_checksums(out)?;
+    let checker = system::find("sha256sum").unwrap_or("shasum".into());
+    process::run(
+        Command::new(checker)
+            .current_dir(out)
+            .args(["-c", CHECKSUMS]),
+    )?;
+    Ok(note)
+}
+
+fn unpack(archive: &Path, to: &Path) -> anyhow::Result<PathBuf> {
+    std::fs::create_dir(to)?;
+    let options = ["--strip-components=1", "-xzf"];
+    process::run(
+        Command::new("tar")
+            .current_dir(to)
+            .args(options)
+            .arg(archive),
+    )?;
+    Ok(to.to_owned())
+}
+
+fn use_npm_package(tarball: &Path, project: &Path) -> anyhow::Result<()> {
+    copy(
+        &process::root().join("wasm/npm/test.ts"),
+        &project.join("test.ts"),
+    )?;
+    std::fs::write(project.join("package.json"), r#"{"type": "module"}"#)?;
+    let options = ["install", "--no-audit", "--no-fund"];
+    process::run(
+        Command::new("npm")
+            .current_dir(project)
+            .args(options)
+            .arg(tarball),
+    )?;
+    process::run(npm::tsc(project).arg("test.ts"))?;
+    process::run(Command::new("node").current_dir(project).arg("test.js"))?;
+    Ok(())
+}
+
+/// Lets the real docker client call the plugin in `config/cli-plugins`.
+fn use_plugin(config: &Path) -> anyhow::Result<&'static str> {
+    if system::find("docker").is_none() {
+        return Ok("; plugin left out: no docker client");
+    }
+    std::fs::write(config.join("shop.yml"), "services: {web: {image: nginx}}")?;
+    let mut docker = Command::new("docker");
+    docker.current_dir(config).env("DOCKER_CONFIG", config);
+    docker.env("DOCKER_HOST", "unix://no-engine.sock");
+    docker.args(["swarmlab", "plan", "-c", "shop.yml", "shop"]);
+    process::expect(&mut docker, "shop_web")?;
+    Ok(", plugin")
+}
+
+fn lint() -> anyhow::Result<()> {
+    let wasm = process::root().join("wasm");
+    let prettier = ["--no-config", "--print-width=120", "--check", "npm"];
+    process::run(npm::tool("prettier", &wasm).args(prettier))?;
+    let eslint = ["--config", "playground/eslint.config.js", "npm"];
+    process::run(npm::tool("eslint", &wasm).args(eslint))?;
+    let packaging = process::root().join("packaging");
+    for arguments in [
+        &["ci", "--ignore-scripts", "--no-audit"][..],
+        &["run", "lint"],
+    ] {
+        process::run(Command::new("npm").current_dir(&packaging).args(arguments))?;
+    }
+    Ok(())
+}

@@ -1,0 +1,93 @@
+//! The program with its completions and man pages, as an archive and as a Debian package.
+
+use std::env::consts::{ARCH, EXE_SUFFIX, OS};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::Context as _;
+
+use super::{VERSION, copy, copy_from_project, pack};
+use crate::{process, system};
+
+/// Where each shell looks for completions, below `share`.
+const COMPLETIONS: [(&str, &str); 4] = [
+    ("bash", "bash-completion/completions/swarmlab"),
+    ("fish", "fish/vendor_completions.d/swarmlab.fish"),
+    ("zsh", "zsh/vendor-completions/_swarmlab"),
+    ("powershell", "swarmlab/completions.ps1"),
+];
+
+/// Writes the archive for this platform.
+pub(super) fn archive(program: &Path, out: &Path) -> anyhow::Result<PathBuf> {
+    let name = format!("swarmlab-{VERSION}-{OS}-{ARCH}");
+    pack(out, &name, |root| install(program, root))
+}
+
+/// Writes the Debian package. `None` on systems without Debian's tools.
+pub(super) fn deb(program: &Path, out: &Path) -> anyhow::Result<Option<PathBuf>> {
+    if system::find("dpkg-shlibdeps").is_none() {
+        return Ok(None);
+    }
+    let staging = tempfile::tempdir()?;
+    let run = |name: &str, arguments: &[&str]| {
+        process::run(Command::new(name).current_dir(&staging).args(arguments))
+    };
+    let root = staging.path().join("root");
+    install(program, &root.join("usr"))?;
+    let license = process::root().join("LICENSE-MIT");
+    copy(&license, &root.join("usr/share/doc/swarmlab/copyright"))?;
+    run("gzip", &["-9nr", "root/usr/share/man"])?;
+    std::fs::create_dir_all(root.join("usr/libexec/docker/cli-plugins"))?;
+    let plugin = "root/usr/libexec/docker/cli-plugins/docker-swarmlab";
+    run("ln", &["-s", "../../../bin/swarmlab", plugin])?;
+
+    // dpkg-shlibdeps only runs in a source package.
+    write(&staging.path().join("debian/control"), "")?;
+    let printed = run("dpkg-shlibdeps", &["-O", "root/usr/bin/swarmlab"])?;
+    let depends = (printed.lines())
+        .find_map(|line| line.strip_prefix("shlibs:Depends="))
+        .with_context(|| format!("dpkg-shlibdeps found no libraries: {printed}"))?;
+    let architecture = run("dpkg", &["--print-architecture"])?.trim().to_owned();
+    let usage = run("du", &["-sk", "root"])?;
+    let size_kib = usage.split_whitespace().next().unwrap_or_default();
+    let fixed = std::fs::read_to_string(process::root().join("packaging/control"))?;
+    let control = format!(
+        "{fixed}Version: {VERSION}\nArchitecture: {architecture}\nDepends: {depends}\n\
+         Installed-Size: {size_kib}\n"
+    );
+    write(&root.join("DEBIAN/control"), &control)?;
+    let file = out.join(format!("swarmlab_{VERSION}_{architecture}.deb"));
+    let name = file.to_string_lossy();
+    run(
+        "dpkg-deb",
+        &[
+            "-Zgzip",
+            "-z6",
+            "--root-owner-group",
+            "--build",
+            "root",
+            &name,
+        ],
+    )?;
+    Ok(Some(file))
+}
+
+/// Puts the program and its documentation below a prefix such as `/usr`.
+fn install(program: &Path, prefix: &Path) -> anyhow::Result<()> {
+    copy(program, &prefix.join(format!("bin/swarmlab{EXE_SUFFIX}")))?;
+    let share = prefix.join("share");
+    let documents = ["README.md", "CHANGELOG.md", "docs"];
+    copy_from_project(&documents, &share.join("doc/swarmlab"))?;
+    let pages = share.join("man/man1");
+    process::run(Command::new(program).args(["man", "--out-dir"]).arg(pages))?;
+    for (shell, file) in COMPLETIONS {
+        let script = process::run(Command::new(program).args(["completions", shell]))?;
+        write(&share.join(file), &script)?;
+    }
+    Ok(())
+}
+
+fn write(file: &Path, text: &str) -> std::io::Result<()> {
+    std::fs::create_dir_all(file.parent().unwrap_or(file))?;
+    std::fs::write(file, text)
+}

@@ -1,0 +1,93 @@
+//! Tests each way of installing from source, in a directory outside the checkout.
+
+use std::path::Path;
+use std::process::Command;
+
+use crate::dist::VERSION;
+use crate::process;
+
+/// Installs the program from the checkout, from git and from the packaged crates, and uses the
+/// core from another project. The git sources are the last commit.
+pub fn check() -> anyhow::Result<String> {
+    let outside = tempfile::tempdir()?;
+    let outside = outside.path();
+    let url = format!("file://{}", process::root().display());
+    let cli = process::root().join("cli");
+    install(outside, "path", &["--path", &cli.to_string_lossy()])?;
+    install(outside, "git", &["--git", &url, "swarmlab"])?;
+    install_crates(outside)?;
+    add_dependency(outside, &url)?;
+    Ok("--path, --git, .crate files, cargo add".to_owned())
+}
+
+/// Checks that an installed program has its scenarios and lessons, and runs a scenario.
+pub fn run_main_job(program: &Path) -> anyhow::Result<()> {
+    let empty = tempfile::tempdir()?;
+    let swarmlab = |arguments: &[&str], expected: &str| {
+        let mut command = Command::new(program);
+        process::expect(command.current_dir(&empty).args(arguments), expected)
+    };
+    let scenario = swarmlab(&["example", "first-cluster"], "steps:")?;
+    std::fs::write(empty.path().join("first.yaml"), scenario)?;
+    swarmlab(&["run", "first.yaml"], "fingerprint")?;
+    swarmlab(&["learn", "first-service"], "service")?;
+    Ok(())
+}
+
+/// cargo without optimisation. All installs share a build directory, and so their dependencies.
+fn cargo(directory: &Path) -> Command {
+    let mut cargo = process::cargo();
+    cargo.current_dir(directory);
+    cargo.env("CARGO_TARGET_DIR", process::target_dir().join("install"));
+    cargo.envs([
+        ("CARGO_PROFILE_DEV_OPT_LEVEL", "0"),
+        ("CARGO_PROFILE_DEV_DEBUG", "false"),
+        ("CARGO_INCREMENTAL", "0"),
+        ("CARGO_NET_GIT_FETCH_WITH_CLI", "true"),
+    ]);
+    cargo
+}
+
+fn install(outside: &Path, name: &str, source: &[&str]) -> anyhow::Result<()> {
+    let root = outside.join(name);
+    let options = ["install", "--debug", "--locked", "--root"];
+    process::run(cargo(outside).args(options).arg(&root).args(source))?;
+    run_main_job(&root.join("bin/swarmlab"))
+}
+
+fn install_crates(outside: &Path) -> anyhow::Result<()> {
+    // Installing the packages verifies them.
+    let options = ["package", "--no-verify", "--allow-dirty", "--locked"];
+    let packages = ["swarmlab-core", "swarmlab"];
+    let selected = packages.map(|name| format!("--package={name}"));
+    process::run(cargo(process::root()).args(options).args(selected))?;
+    for name in packages {
+        let file = process::target_dir().join(format!("install/package/{name}-{VERSION}.crate"));
+        process::run(
+            Command::new("tar")
+                .current_dir(outside)
+                .arg("-xzf")
+                .arg(file),
+        )?;
+    }
+    let core = outside.join(format!("swarmlab-core-{VERSION}"));
+    let patch = format!("patch.crates-io.swarmlab-core.path='{}'", core.display());
+    let program = format!("swarmlab-{VERSION}");
+    install(outside, "crate", &["--path", &program, "--config", &patch])
+}
+
+/// Runs an example of the core as another project that depends on it by its git URL.
+fn add_dependency(outside: &Path, url: &str) -> anyhow::Result<()> {
+    process::run(cargo(outside).args(["new", "--vcs=none", "shop"]))?;
+    let project = outside.join("shop");
+    // The lock file keeps new releases of dependencies from changing the result.
+    for (from, to) in [
+        ("Cargo.lock", "Cargo.lock"),
+        ("core/examples/what_if.rs", "src/main.rs"),
+    ] {
+        std::fs::copy(process::root().join(from), project.join(to))?;
+    }
+    process::run(cargo(&project).args(["add", "swarmlab-core", "--git", url]))?;
+    process::run(cargo(&project).arg("run"))?;
+    Ok(())
+}

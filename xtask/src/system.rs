@@ -1,0 +1,149 @@
+//! Installs missing programs with the system's package manager, or says which line does.
+
+use std::path::PathBuf;
+
+use anyhow::Context as _;
+
+use crate::process;
+
+/// A program that builds or tests need.
+#[derive(Clone, Copy, Debug)]
+pub struct Tool {
+    name: &'static str,
+    is_installed: fn() -> bool,
+    /// Its packages for each of [`MANAGERS`].
+    packages: [&'static str; MANAGERS.len()],
+}
+
+/// Package managers, and the arguments of the commands that install packages.
+const MANAGERS: [(&str, &[&str]); 5] = [
+    (
+        "apt-get",
+        &["update", "install --yes --no-install-recommends"],
+    ),
+    ("dnf", &["install --assumeyes"]),
+    ("pacman", &["--sync --needed --noconfirm"]),
+    ("apk", &["add"]),
+    ("brew", &["install"]),
+];
+
+/// Lists the files that the tidy rules check.
+pub const GIT: Tool = Tool {
+    name: "git",
+    is_installed: || find("git").is_some(),
+    packages: ["git"; 5],
+};
+/// Runs WebAssembly and builds the page.
+pub const NODE: Tool = Tool {
+    name: "node with npm",
+    is_installed: || find("node").and(find("npm")).is_some(),
+    packages: [
+        "nodejs npm",
+        "nodejs npm",
+        "nodejs npm",
+        "nodejs npm",
+        "node",
+    ],
+};
+/// Runs the browser tests.
+pub const CHROMIUM: Tool = Tool {
+    name: "Chromium",
+    is_installed: || chromium().is_some(),
+    packages: ["chromium"; 5],
+};
+/// Runs the tests of the Python package and of Python clients.
+pub const PYTHON: Tool = Tool {
+    name: "python3 with venv",
+    is_installed: || {
+        process::run(process::program("python3").args(["-c", "import ensurepip, venv"])).is_ok()
+    },
+    packages: [
+        "python3 python3-venv",
+        "python3",
+        "python",
+        "python3",
+        "python",
+    ],
+};
+
+/// The oldest node that the page's bundler runs on.
+const NODE_VERSION_MIN: [u32; 2] = [20, 19];
+
+/// The path of a program in `PATH`.
+pub fn find(name: &str) -> Option<PathBuf> {
+    std::env::split_paths(&std::env::var_os("PATH")?)
+        .flat_map(|directory| ["", ".exe"].map(|end| directory.join(format!("{name}{end}"))))
+        .find(|path| path.is_file())
+}
+
+/// The browser for tests: `$CHROMIUM`, or one in `PATH`.
+pub fn chromium() -> Option<PathBuf> {
+    let names = ["chromium", "chromium-browser", "google-chrome"];
+    let named = std::env::var_os("CHROMIUM").map(PathBuf::from);
+    named.or_else(|| names.into_iter().find_map(find))
+}
+
+/// Installs those of `tools` that are missing. Never asks for a password.
+pub fn install(tools: &[Tool]) -> anyhow::Result<()> {
+    let missing: Vec<Tool> = (tools.iter().copied())
+        .filter(|tool| !(tool.is_installed)())
+        .collect();
+    if missing.is_empty() {
+        return Ok(());
+    }
+    let names: Vec<&str> = missing.iter().map(|tool| tool.name).collect();
+    let names = names.join(", ");
+    let manager = (MANAGERS.iter())
+        .position(|(name, _)| find(name).is_some())
+        .with_context(|| format!("missing: {names}. Install them and run this command again"))?;
+    let user = process::run(process::program("id").arg("-u"))?;
+    let needs_sudo = user.trim() != "0" && MANAGERS[manager].0 != "brew";
+    let line = install_line(manager, &missing, needs_sudo);
+    let advice = format!("missing: {names}. Install them with\n\n    {line}\n\nand run this again");
+    if needs_sudo && process::run(process::program("sudo").args(["-n", "true"])).is_err() {
+        anyhow::bail!(advice);
+    }
+    let mut shell = process::program("sh");
+    shell.env("DEBIAN_FRONTEND", "noninteractive");
+    process::run(shell.args(["-c", &line])).context(advice)?;
+    Ok(())
+}
+
+/// Installs node if it is missing, and returns its version if that is new enough for the page.
+pub fn install_node() -> anyhow::Result<String> {
+    install(&[NODE])?;
+    let version = process::version(&mut process::program("node"))?.unwrap_or_default();
+    let numbers = version.trim_start_matches('v').split('.');
+    let [major, minor] = NODE_VERSION_MIN;
+    anyhow::ensure!(
+        (numbers.filter_map(|number| number.parse::<u32>().ok())).ge(NODE_VERSION_MIN),
+        "node {version} is too old for the page: install {major}.{minor} or newer \
+         (https://nodejs.org)"
+    );
+    Ok(version)
+}
+
+fn install_line(manager: usize, tools: &[Tool], needs_sudo: bool) -> String {
+    let (name, commands) = MANAGERS[manager];
+    let sudo = if needs_sudo { "sudo " } else { "" };
+    let commands: Vec<String> = (commands.iter())
+        .map(|arguments| format!("{sudo}{name} {arguments}"))
+        .collect();
+    let packages: Vec<&str> = tools.iter().map(|tool| tool.packages[manager]).collect();
+    format!("{} {}", commands.join(" && "), packages.join(" "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn one_line_installs_all_missing_tools() {
+        assert_eq!(
+            install_line(0, &[NODE, CHROMIUM], true),
+            "sudo apt-get update && sudo apt-get install --yes --no-install-recommends nodejs npm \
+             chromium"
+        );
+        assert_eq!(install_line(4, &[NODE], false), "brew install node");
+    }
+}
