@@ -4,6 +4,7 @@
 //! core reads no clock and no entropy is verified on the module itself: WebAssembly can only access
 //! its imports, and their list is checked.
 
+mod constants;
 mod order;
 mod paths;
 mod split;
@@ -83,15 +84,16 @@ pub fn build(toolchain: Toolchain) -> anyhow::Result<Package> {
     check_dependencies()?;
     let directory = process::root().join("wasm/pkg");
     std::fs::create_dir_all(&directory)?;
-    let module = bind(&toolchain.build(MODULE)?, &directory)?;
+    let linked = toolchain.build(MODULE)?;
+    let constants = constants::Constants::of(&std::fs::read(&linked)?)?;
+    let module = bind(&linked, &directory)?;
     let marked = directory.join("marked.wasm");
     std::fs::write(&marked, split::with_marks(&module)?)?;
     let seen = visit(&marked)?;
     std::fs::remove_file(marked)?;
-    let halves = split::split(&module, &seen)?;
+    let halves = split::split(&module, &seen, &constants)?;
     let write = |name: &str, half: &[u8]| {
-        let mut half = order::sort_functions(half)?;
-        paths::blank(&mut half);
+        let half = order::sort_functions(half)?;
         std::fs::write(directory.join(name), &half)?;
         gzip_bytes(&half)
     };
@@ -117,7 +119,11 @@ fn bind(built: &Path, directory: &Path) -> anyhow::Result<Vec<u8>> {
     ] {
         std::fs::write(directory.join(name), content)?;
     }
-    Ok(bound.wasm_mut().emit_wasm())
+    let module = bound.wasm_mut();
+    for section in ["linking", "reloc.CODE", "reloc.DATA"] {
+        module.customs.remove_raw(section);
+    }
+    Ok(module.emit_wasm())
 }
 
 /// The functions that a first visit needs, determined by simulating one in node.

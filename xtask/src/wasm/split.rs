@@ -3,16 +3,19 @@
 //! Most of the core is only needed for commands that are rare on a first visit. That part is
 //! in a second file, which is loaded while the page already shows a swarm. The two share memory,
 //! tables and globals, and call each other through a separate table. A call to a function that is
-//! not loaded yet waits for it, so the behaviour does not change.
+//! not loaded yet waits for it, so the behaviour does not change. Constants go with the code
+//! that can reach them.
 
 use std::collections::BTreeSet;
 
 use anyhow::Context as _;
 use walrus::ir::{Value, Visitor, dfs_in_order};
 use walrus::{
-    ConstExpr, ElementItems, ElementKind, ExportItem, FunctionBuilder, FunctionId, FunctionKind,
-    GlobalKind, ImportKind, Module, RefType, TableId, ValType,
+    ConstExpr, DataKind, ElementItems, ElementKind, ExportItem, FunctionBuilder, FunctionId,
+    FunctionKind, GlobalKind, ImportKind, Module, RefType, TableId, ValType,
 };
+
+use super::constants::Constants;
 
 /// The import name of the first file in the second.
 const FIRST: &str = "first";
@@ -50,12 +53,22 @@ pub(super) fn with_marks(module: &[u8]) -> anyhow::Result<Vec<u8>> {
 }
 
 /// Splits a module into the functions that were called, and all others.
-pub(super) fn split(module: &[u8], seen: &BTreeSet<usize>) -> anyhow::Result<Halves> {
+pub(super) fn split(
+    module: &[u8],
+    seen: &BTreeSet<usize>,
+    constants: &Constants,
+) -> anyhow::Result<Halves> {
     let mut first = Module::from_buffer(module)?;
     let mut rest = Module::from_buffer(module)?;
     let border = Border::of(&first, seen);
     border.close_first(&mut first)?;
     border.close_rest(&mut rest)?;
+    let memory = rest.get_memory_id()?;
+    for segment in constants.take_unreachable(&mut first)? {
+        let offset = ConstExpr::Value(Value::I32(i32::try_from(segment.address)?));
+        rest.data
+            .add(DataKind::Active { memory, offset }, segment.bytes);
+    }
     Ok(Halves {
         first: first.emit_wasm(),
         rest: rest.emit_wasm(),

@@ -60,9 +60,11 @@ impl Toolchain {
                 (cargo, target_dir.join("wasm-debian"))
             }
         };
-        cargo.args(["build", "--package=swarmlab-wasm", "--locked"]);
+        cargo.args(["rustc", "--package=swarmlab-wasm", "--lib", "--locked"]);
         cargo.args(["--target", TARGET, "--profile", PROFILE]);
         cargo.arg("--target-dir").arg(&target_dir);
+        // Relocations say which code uses which constant.
+        cargo.args(["--", "-Clink-arg=--emit-relocs"]);
         process::run(&mut cargo)?;
         let built = target_dir.join(TARGET).join(PROFILE);
         Ok(built.join(module).with_extension("wasm"))
