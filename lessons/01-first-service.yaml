@@ -37,6 +37,9 @@ expect:
 - at: end
   service: web
   running: 2
+  goal:
+    en: "`web` runs two replicas"
+    ko: "`web`의 레플리카 두 개가 실행됨"
   why:
     en: "`web` does not have two running replicas. `docker service ls` lists the services of the swarm; for `web`, the column REPLICAS should read 2/2. A container from `docker run` does not count."
     ko: "`web`의 레플리카가 두 개 실행되고 있지 않습니다. `docker service ls`에 스웜의 서비스가 나오고, `web`의 REPLICAS가 2/2여야 합니다. `docker run`으로 실행한 컨테이너는 세지 않습니다."

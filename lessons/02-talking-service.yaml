@@ -38,12 +38,18 @@ expect:
 - always: {from: 45s}
   service: swarm-replicated
   running: 2
+  goal:
+    en: Two tasks keep running
+    ko: 태스크 두 개가 계속 실행됨
   why:
     en: "`swarm-replicated` does not have two tasks that keep running. `docker service ps swarm-replicated` shows the state of each task; `Complete` means that its command has ended."
     ko: "`swarm-replicated`의 태스크 두 개가 계속 실행되지 않습니다. `docker service ps swarm-replicated`에 태스크별 상태가 나옵니다. `Complete`는 명령이 끝났다는 뜻입니다."
 - at: end
   output_of: docker service logs --tail 1 swarm-replicated
   contains: Replicated Service
+  goal:
+    en: They print `Replicated Service`
+    ko: "`Replicated Service`를 출력함"
   why:
     en: The tasks do not print `Replicated Service`. `docker service logs swarm-replicated` shows what they print.
     ko: 태스크가 `Replicated Service`를 출력하지 않습니다. 무엇을 출력하는지는 `docker service logs swarm-replicated`로 볼 수 있습니다.

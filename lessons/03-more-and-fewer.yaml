@@ -39,15 +39,21 @@ steps:
 - {at: 1s, run: "docker service create --detach --name web-alb --replicas 2 nginx"}
 until: 150s
 expect:
-- eventually: 2m
+- eventually: {from: begins, to: begins+100s}
   service: web-alb
   running: 5
+  goal:
+    en: Five replicas run within 100 seconds
+    ko: 100초 안에 레플리카 다섯 개가 실행됨
   why:
     en: In the first 100 seconds, there are never five tasks of `web-alb` running at the same time. `docker service ls` shows under REPLICAS how many are running and how many the service wants.
     ko: 처음 100초 동안 `web-alb`의 태스크 다섯 개가 동시에 실행되는 때가 없습니다. `docker service ls`의 REPLICAS에 실행 중인 개수와 서비스가 원하는 개수가 나옵니다.
 - at: end
   service: web-alb
   running: 3
+  goal:
+    en: Three run in the end
+    ko: 마지막에는 세 개가 실행됨
   why:
     en: In the end, `web-alb` does not have exactly three running tasks. In `docker service ls`, the second number under REPLICAS is what the service wants. Until you change it, containers that you remove by hand are replaced.
     ko: 마지막에 실행 중인 `web-alb`의 태스크가 정확히 세 개가 아닙니다. `docker service ls`의 REPLICAS에서 뒤의 숫자가 서비스가 원하는 개수입니다. 이 숫자를 바꾸지 않으면 컨테이너를 직접 삭제해도 다시 만들어집니다.

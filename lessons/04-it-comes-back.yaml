@@ -54,8 +54,11 @@ steps:
 until: 2m
 expect:
 - at: end
-  output_of: docker service ls -q
-  equals: ''
+  service: web
+  exists: false
+  goal:
+    en: The service `web` is gone
+    ko: 서비스 `web`이 없어짐
   why:
     en: There is still a service in the swarm; `docker service ls` shows it. While it exists, the swarm replaces containers that you remove. A service with 0 replicas still exists, too.
     ko: 스웜에 아직 서비스가 있습니다. `docker service ls`에 나옵니다. 서비스가 있으면 컨테이너를 삭제해도 다시 만들어지고, 레플리카를 0개로 줄여도 서비스는 남아 있습니다.

@@ -38,14 +38,20 @@ steps:
 until: 1m
 expect:
 - at: end
-  output_of: curl -s 192.168.56.10:8081
+  page: 192.168.56.10:8081
   contains: Welcome to nginx
+  goal:
+    en: The page answers at `192.168.56.10:8081`
+    ko: "`192.168.56.10:8081`에서 페이지가 응답함"
   why:
     en: "`192.168.56.10:8081` does not show the page of nginx. In `docker service ls`, the column PORTS should read `*:8081->80/tcp`: before the arrow is the port for visitors, after it the port in the container."
     ko: "`192.168.56.10:8081`에서 nginx 페이지가 나오지 않습니다. `docker service ls`의 PORTS가 `*:8081->80/tcp`여야 합니다. 화살표 앞은 접속할 때 쓰는 포트, 뒤는 컨테이너 안의 포트입니다."
 - at: end
-  output_of: curl -s 192.168.56.12:8081
+  page: 192.168.56.12:8081
   contains: Welcome to nginx
+  goal:
+    en: The page answers at `192.168.56.12:8081`
+    ko: "`192.168.56.12:8081`에서 페이지가 응답함"
   why:
     en: "`192.168.56.12:8081` does not show the page of nginx. In `docker service ls`, the column PORTS should read `*:8081->80/tcp`; a port that is published with `mode=host` answers only on nodes that run a task."
     ko: "`192.168.56.12:8081`에서 nginx 페이지가 나오지 않습니다. `docker service ls`의 PORTS가 `*:8081->80/tcp`여야 합니다. `mode=host`로 공개한 포트는 태스크가 있는 노드에서만 응답합니다."

@@ -44,12 +44,18 @@ expect:
 - at: end
   output_of: curl -s 192.168.56.10:8081 192.168.56.10:8081
   contains: Worker1
+  goal:
+    en: One answer says `Worker1`
+    ko: 한 응답에 `Worker1`이 나옴
   why:
     en: Two requests in a row to `192.168.56.10:8081` do not show `Worker1`. `curl 192.168.56.10:8081` shows the current page; a file that is only on the node, and not in the container, does not appear there.
     ko: "`192.168.56.10:8081`에 연달아 두 번 요청해도 `Worker1`이 나오지 않습니다. `curl 192.168.56.10:8081`로 지금 페이지를 볼 수 있습니다. 컨테이너에 넣지 않고 노드에만 둔 파일은 나오지 않습니다."
 - at: end
   output_of: curl -s 192.168.56.10:8081 192.168.56.10:8081
   contains: Worker2
+  goal:
+    en: The other says `Worker2`
+    ko: 다른 응답에 `Worker2`가 나옴
   why:
     en: Two requests in a row to `192.168.56.10:8081` do not show `Worker2`. `curl 192.168.56.10:8081` shows the current page; the container on `swarm-worker2` needs a page, too.
     ko: "`192.168.56.10:8081`에 연달아 두 번 요청해도 `Worker2`가 나오지 않습니다. `curl 192.168.56.10:8081`로 지금 페이지를 볼 수 있습니다. `swarm-worker2`의 컨테이너에도 페이지가 필요합니다."

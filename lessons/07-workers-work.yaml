@@ -41,12 +41,18 @@ expect:
   service: swarm-replicated
   node: swarm-manager
   running: 0
+  goal:
+    en: No task runs on the manager
+    ko: 매니저에서 실행되는 태스크가 없음
   why:
     en: "A task of `swarm-replicated` is running on `swarm-manager`. `docker service ps swarm-replicated` shows the node of each task. Removing the container does not help for long: without a constraint, the new task may land on the manager again."
     ko: "`swarm-replicated`의 태스크가 `swarm-manager`에서 실행되고 있습니다. `docker service ps swarm-replicated`에 태스크별 노드가 나옵니다. 컨테이너를 삭제해도 제약 조건이 없으면 새 태스크가 다시 매니저에 배치될 수 있습니다."
 - at: end
   service: swarm-replicated
   running: 2
+  goal:
+    en: Two tasks run
+    ko: 태스크 두 개가 실행됨
   why:
     en: "`swarm-replicated` does not have exactly two running tasks. `docker service ps --no-trunc swarm-replicated` shows each task and, under ERROR, why one is waiting."
     ko: 실행 중인 `swarm-replicated`의 태스크가 정확히 두 개가 아닙니다. `docker service ps --no-trunc swarm-replicated`에 태스크가 모두 나오고, 기다리는 태스크가 있으면 ERROR에 이유가 나옵니다.

@@ -36,8 +36,11 @@ steps:
 until: 1m
 expect:
 - at: end
-  output_of: curl -s 192.168.56.10:7070
+  page: 192.168.56.10:7070
   contains: web.1
+  goal:
+    en: Port 7070 shows the tasks
+    ko: 7070 포트에 태스크가 나옴
   why:
     en: "`192.168.56.10:7070` does not show the tasks of the swarm. `docker service ls` should list `viz_swarm` with `*:7070->8080/tcp` under PORTS."
     ko: "`192.168.56.10:7070`에 스웜의 태스크가 나오지 않습니다. `docker service ls`에 `viz_swarm`이 있고 PORTS가 `*:7070->8080/tcp`여야 합니다."
@@ -45,12 +48,18 @@ expect:
   service: viz_swarm
   node: swarm-manager
   running: 1
+  goal:
+    en: "`viz_swarm` runs on the manager"
+    ko: "`viz_swarm`이 매니저에서 실행됨"
   why:
     en: "`viz_swarm` does not have exactly one task running on `swarm-manager`. `docker service ps viz_swarm` shows where its tasks run; a worker cannot tell the program anything about the swarm."
     ko: "`swarm-manager`에서 실행 중인 `viz_swarm`의 태스크가 정확히 하나가 아닙니다. `docker service ps viz_swarm`에 태스크가 실행되는 노드가 나옵니다. 워커는 프로그램에 스웜의 상태를 알려 줄 수 없습니다."
 - at: end
-  output_of: docker service inspect --format '{{json .Spec.TaskTemplate.ContainerSpec.Mounts}}' viz_swarm
-  contains: /var/run/docker.sock
+  service: viz_swarm
+  mounts: [/var/run/docker.sock:/var/run/docker.sock]
+  goal:
+    en: It has Docker's socket
+    ko: Docker 소켓이 마운트됨
   why:
     en: The container does not have the file `/var/run/docker.sock`, so the program cannot ask Docker. On a real swarm, the page would stay empty. `docker service inspect --pretty viz_swarm` lists such files under Mounts.
     ko: 컨테이너에 `/var/run/docker.sock` 파일이 없어서 프로그램이 Docker에 물어볼 수 없습니다. 실제 스웜에서는 빈 페이지가 나옵니다. 연결된 파일은 `docker service inspect --pretty viz_swarm`의 Mounts에 나옵니다.

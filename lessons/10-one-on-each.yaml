@@ -29,13 +29,16 @@ cluster:
   - {name: swarm-worker2, address: 192.168.56.12}
   - {name: swarm-worker3, address: 192.168.56.13, joined: false}
 steps:
-- {at: 80s, join: swarm-worker3}
+- {at: begins+60s, join: swarm-worker3}
 until: 2m
 expect:
 - at: end
   service: agent
   node: swarm-manager
   running: 1
+  goal:
+    en: One task on `swarm-manager`
+    ko: "`swarm-manager`에 태스크 한 개"
   why:
     en: There is not exactly one task of `agent` running on `swarm-manager`. `docker service ps agent` shows the node of each task.
     ko: "`swarm-manager`에서 실행 중인 `agent`의 태스크가 정확히 하나가 아닙니다. `docker service ps agent`에 태스크별 노드가 나옵니다."
@@ -43,6 +46,9 @@ expect:
   service: agent
   node: swarm-worker1
   running: 1
+  goal:
+    en: One task on `swarm-worker1`
+    ko: "`swarm-worker1`에 태스크 한 개"
   why:
     en: There is not exactly one task of `agent` running on `swarm-worker1`. `docker service ps agent` shows the node of each task.
     ko: "`swarm-worker1`에서 실행 중인 `agent`의 태스크가 정확히 하나가 아닙니다. `docker service ps agent`에 태스크별 노드가 나옵니다."
@@ -50,6 +56,9 @@ expect:
   service: agent
   node: swarm-worker2
   running: 1
+  goal:
+    en: One task on `swarm-worker2`
+    ko: "`swarm-worker2`에 태스크 한 개"
   why:
     en: There is not exactly one task of `agent` running on `swarm-worker2`. `docker service ps agent` shows the node of each task.
     ko: "`swarm-worker2`에서 실행 중인 `agent`의 태스크가 정확히 하나가 아닙니다. `docker service ps agent`에 태스크별 노드가 나옵니다."
@@ -57,6 +66,9 @@ expect:
   service: agent
   node: swarm-worker3
   running: 1
+  goal:
+    en: One task on `swarm-worker3`
+    ko: "`swarm-worker3`에 태스크 한 개"
   why:
     en: There is not exactly one task of `agent` running on `swarm-worker3`, the node that joins later. A fixed number of replicas stays the same when a node joins. `docker service ls` shows under MODE which kind of service `agent` is.
     ko: 나중에 참여하는 `swarm-worker3` 노드에서 실행 중인 `agent`의 태스크가 정확히 하나가 아닙니다. 정해 둔 레플리카 수는 노드가 참여해도 그대로입니다. `agent`가 어떤 방식의 서비스인지는 `docker service ls`의 MODE에 나옵니다.

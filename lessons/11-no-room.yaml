@@ -34,12 +34,18 @@ expect:
 - at: end
   service: report
   running: 1
+  goal:
+    en: "`report` runs"
+    ko: "`report`가 실행됨"
   why:
     en: "`report` does not have exactly one running task. `docker service ps --no-trunc report` shows under ERROR what a task is waiting for. A limit does not change the reservation, and starting the task again does not free any memory."
     ko: 실행 중인 `report`의 태스크가 정확히 하나가 아닙니다. `docker service ps --no-trunc report`의 ERROR에 태스크가 기다리는 이유가 나옵니다. 제한(limit)을 정해도 예약은 바뀌지 않고, 태스크를 다시 시작해도 메모리는 늘어나지 않습니다.
 - at: end
-  output_of: docker service inspect --format '{{.Spec.TaskTemplate.Resources.Reservations.MemoryBytes}}' report
-  equals: "3221225472"
+  service: report
+  reserves: {memory: 3GiB}
+  goal:
+    en: It reserves 3 GiB
+    ko: 메모리 3 GiB를 예약함
   why:
     en: The service `report` does not reserve exactly 3 GiB. `docker service inspect --pretty report` shows the amount under Reservations; without a reservation, other tasks may take the memory.
     ko: 서비스 `report`가 예약한 메모리가 정확히 3GiB가 아닙니다. 예약한 양은 `docker service inspect --pretty report`의 Reservations에 나옵니다. 예약이 없으면 다른 태스크가 메모리를 먼저 쓸 수 있습니다.

@@ -33,18 +33,22 @@ steps:
 - {at: 1s, run: "docker service create --detach --name my-database --replicas 3 redis:6.0-alpine"}
 until: 2m
 expect:
-- always: {from: 20s}
+- always: {from: begins}
   service: my-database
   running: {at_least: 2}
+  goal:
+    en: At least two tasks run at all times
+    ko: 태스크가 항상 두 개 이상 실행됨
   why:
     en: For some time, fewer than two tasks of `my-database` are running. Removing a service stops all of its tasks at once; an update can replace them one after the other.
     ko: 실행 중인 `my-database`의 태스크가 두 개보다 적은 때가 있습니다. 서비스를 삭제하면 태스크가 한꺼번에 멈춥니다. 업데이트하면 하나씩 교체할 수 있습니다.
 - at: end
-  output_of: docker service ps --filter desired-state=running --format '{{.Image}}' my-database
-  equals: |-
-    redis:6.2.5-alpine
-    redis:6.2.5-alpine
-    redis:6.2.5-alpine
+  service: my-database
+  running: 3
+  image: redis:6.2.5-alpine
+  goal:
+    en: All three have the new image
+    ko: 세 개 모두 새 이미지를 사용함
   why:
     en: There are not exactly three tasks with the image `redis:6.2.5-alpine`. `docker service ps my-database` shows the image of each task.
     ko: "`redis:6.2.5-alpine` 이미지를 쓰는 태스크가 정확히 세 개가 아닙니다. `docker service ps my-database`에 태스크별 이미지가 나옵니다."

@@ -37,14 +37,21 @@ steps:
 until: 2m
 expect:
 - at: end
-  output_of: docker service inspect --format '{{.Spec.TaskTemplate.ContainerSpec.Image}} {{.UpdateStatus.State}}' shop
-  equals: shop:2 completed
+  service: shop
+  image: shop:2
+  update: completed
+  goal:
+    en: The update to `shop:2` is completed
+    ko: "`shop:2` 업데이트가 완료됨"
   why:
     en: After 95 seconds, the update of `shop` to the image `shop:2` is not completed. `docker service inspect --pretty shop` shows the image, and under UpdateStatus the state of an update.
     ko: 95초가 지났을 때 `shop`이 `shop:2` 이미지로 모두 업데이트되어 있지 않습니다. `docker service inspect --pretty shop`에 이미지가 나오고, UpdateStatus에 업데이트 상태가 나옵니다.
 - at: end
   traffic: people
   failed: 0
+  goal:
+    en: No request fails
+    ko: 실패하는 요청이 없음
   why:
     en: Some requests fail. A new task of `shop` cannot answer in its first five seconds, but without a health check the swarm sends it requests from the start.
     ko: 실패한 요청이 있습니다. `shop`의 새 태스크는 처음 5초 동안 응답할 수 없는데, 헬스 체크가 없으면 스웜은 그동안에도 요청을 보냅니다.

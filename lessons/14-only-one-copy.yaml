@@ -40,8 +40,11 @@ steps:
 until: 90s
 expect:
 - at: end
-  output_of: docker service inspect --format '{{.Spec.TaskTemplate.ContainerSpec.Image}}' blog
-  equals: blog:2
+  service: blog
+  image: blog:2
+  goal:
+    en: "`blog` runs `blog:2`"
+    ko: "`blog`가 `blog:2`로 실행됨"
   why:
     en: "`blog` does not use the image `blog:2`. `docker service ls` shows the image of each service."
     ko: "`blog`의 이미지가 `blog:2`가 아닙니다. `docker service ls`에 서비스별 이미지가 나옵니다."
@@ -49,12 +52,18 @@ expect:
   service: blog
   desired: 1
   running: 1
+  goal:
+    en: One replica in the end
+    ko: 마지막에 레플리카가 한 개임
   why:
     en: In the end, `blog` does not have exactly one replica that is running. In `docker service ls`, the column REPLICAS should read 1/1.
     ko: 마지막에 `blog`의 레플리카가 정확히 하나이고 실행 중인 상태가 아닙니다. `docker service ls`의 REPLICAS가 1/1이어야 합니다.
 - at: end
   traffic: readers
   failed: 0
+  goal:
+    en: No request fails
+    ko: 실패하는 요청이 없음
   why:
     en: Some requests fail. There is a moment at which the old task has stopped and the new one cannot answer yet. `docker service inspect --pretty blog` shows under UpdateConfig in which order tasks are replaced.
     ko: 실패한 요청이 있습니다. 이전 태스크는 멈추고 새 태스크는 아직 응답할 수 없는 순간이 있습니다. 태스크를 교체하는 순서는 `docker service inspect --pretty blog`의 UpdateConfig에 나옵니다.

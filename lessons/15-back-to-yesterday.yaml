@@ -55,17 +55,21 @@ steps:
 until: 2m
 expect:
 - at: end
-  output_of: docker service ps --filter desired-state=running --format '{{.Image}} {{.DesiredState}}' shop
-  equals: |-
-    shop:1 Running
-    shop:1 Running
-    shop:1 Running
+  service: shop
+  running: 3
+  image: shop:1
+  goal:
+    en: All tasks run `shop:1`
+    ko: 모든 태스크가 `shop:1`로 실행됨
   why:
     en: "`shop` does not have exactly three tasks with the image `shop:1`. `docker service ps shop` shows the image of each task; starting the service again with `--force` keeps the image that does not exist."
     ko: "`shop:1` 이미지를 쓰는 `shop`의 태스크가 정확히 세 개가 아닙니다. `docker service ps shop`에 태스크별 이미지가 나옵니다. `--force`로 다시 시작해도 존재하지 않는 이미지를 그대로 씁니다."
 - at: end
   service: shop
   running: 3
+  goal:
+    en: Three tasks run
+    ko: 태스크 세 개가 실행됨
   why:
     en: "`shop` does not have exactly three running tasks. `docker service ps shop` shows the state of each task."
     ko: 실행 중인 `shop`의 태스크가 정확히 세 개가 아닙니다. `docker service ps shop`에 태스크별 상태가 나옵니다.

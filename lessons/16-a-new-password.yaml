@@ -38,6 +38,9 @@ expect:
 - at: end
   output_of: docker exec $(docker ps -q --filter name=db) cat /run/secrets/db_password
   equals: new-horse
+  goal:
+    en: "`db` reads the new password"
+    ko: "`db`가 새 비밀번호를 읽음"
   why:
     en: The content of the file `/run/secrets/db_password` of `db` is not `new-horse`. `docker secret ls` lists the secrets of the swarm; `docker service inspect --pretty db` shows under Secrets which one the service uses, and for which file.
     ko: "`db`의 `/run/secrets/db_password` 파일 내용이 `new-horse`가 아닙니다. 스웜의 시크릿은 `docker secret ls`에 나옵니다. 서비스가 어떤 시크릿을 어떤 파일로 쓰는지는 `docker service inspect --pretty db`의 Secrets에 나옵니다."

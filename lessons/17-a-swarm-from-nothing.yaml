@@ -39,10 +39,22 @@ steps: []
 until: 1m
 expect:
 - at: end
-  output_of: docker node ls --filter role=worker --format '{{.Hostname}} {{.Status}}'
-  equals: |-
-    swarm-worker1 Ready
-    swarm-worker2 Ready
+  node: swarm-worker1
+  role: worker
+  state: ready
+  goal:
+    en: "`swarm-worker1` is a worker of the swarm"
+    ko: "`swarm-worker1`이 스웜의 워커임"
+  why:
+    en: "`swarm-worker1` and `swarm-worker2` are not both workers of the swarm. `docker node ls` on `swarm-manager` lists its nodes. If one of the two has an entry under MANAGER STATUS, it joined with the token for managers."
+    ko: 스웜의 워커가 `swarm-worker1`과 `swarm-worker2` 두 대가 아닙니다. `swarm-manager`에서 `docker node ls`를 실행하면 노드 목록이 나옵니다. 둘 중 MANAGER STATUS에 값이 있는 노드는 매니저용 토큰으로 참여한 것입니다.
+- at: end
+  node: swarm-worker2
+  role: worker
+  state: ready
+  goal:
+    en: "`swarm-worker2` is a worker of the swarm"
+    ko: "`swarm-worker2`가 스웜의 워커임"
   why:
     en: "`swarm-worker1` and `swarm-worker2` are not both workers of the swarm. `docker node ls` on `swarm-manager` lists its nodes. If one of the two has an entry under MANAGER STATUS, it joined with the token for managers."
     ko: 스웜의 워커가 `swarm-worker1`과 `swarm-worker2` 두 대가 아닙니다. `swarm-manager`에서 `docker node ls`를 실행하면 노드 목록이 나옵니다. 둘 중 MANAGER STATUS에 값이 있는 노드는 매니저용 토큰으로 참여한 것입니다.

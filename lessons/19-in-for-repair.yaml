@@ -59,18 +59,27 @@ expect:
 - always: {from: 80s, to: 120s}
   service: web
   serving: 3
+  goal:
+    en: Three replicas answer during the repair
+    ko: 수리하는 동안 레플리카 세 개가 응답함
   why:
     en: Between 80 seconds and 2 minutes, there are not always three replicas of `web` that answer. `docker service ps web` shows the node of each task; none may be on `swarm-worker2` when the power goes.
     ko: 80초부터 2분까지 응답하는 `web`의 레플리카가 세 개가 아닌 때가 있습니다. `docker service ps web`에 태스크별 노드가 나옵니다. 전원이 끊길 때 `swarm-worker2`에는 태스크가 없어야 합니다.
-- always: {from: 30s}
+- always: {from: begins}
   service: web
   serving: {at_least: 2}
+  goal:
+    en: At least two answer at all times
+    ko: 항상 두 개 이상 응답함
   why:
     en: For some time, fewer than two replicas of `web` answer. `docker service ps web` shows the node and the state of each task.
     ko: 응답하는 `web`의 레플리카가 두 개보다 적은 때가 있습니다. `docker service ps web`에 태스크별 노드와 상태가 나옵니다.
 - at: end
   node: swarm-worker2
   availability: active
+  goal:
+    en: The node accepts tasks in the end
+    ko: 마지막에 노드가 태스크를 받을 수 있음
   why:
     en: At the end, `swarm-worker2` does not accept new tasks. In `docker node ls`, the column AVAILABILITY should read `Active` again after the power is back.
     ko: 마지막에 `swarm-worker2`가 새 태스크를 받지 않습니다. 전원이 다시 들어온 뒤에는 `docker node ls`의 AVAILABILITY가 다시 `Active`여야 합니다.

@@ -59,12 +59,18 @@ expect:
   service: web
   node: swarm-worker2
   running: {at_least: 1}
+  goal:
+    en: A task runs on `swarm-worker2`
+    ko: "`swarm-worker2`에서 태스크가 실행됨"
   why:
     en: No task of `web` is running on `swarm-worker2`. `docker service ps web` shows the node of each task. The node may run tasks, but it gets one only when a new task starts.
     ko: "`swarm-worker2`에서 실행 중인 `web`의 태스크가 없습니다. `docker service ps web`에 태스크별 노드가 나옵니다. 이 노드는 태스크를 실행할 수 있지만, 새 태스크가 시작될 때만 받습니다."
-- always: {from: 70s}
+- always: {from: begins}
   service: web
   serving: {at_least: 2}
+  goal:
+    en: At least two replicas answer at all times
+    ko: 레플리카가 항상 두 개 이상 응답함
   why:
     en: For some time, fewer than two replicas of `web` answer. `docker service ps web` shows the node and the state of each task.
     ko: 응답하는 `web`의 레플리카가 두 개보다 적은 때가 있습니다. `docker service ps web`에 태스크별 노드와 상태가 나옵니다.

@@ -45,14 +45,20 @@ steps:
 until: 150s
 expect:
 - at: end
-  output_of: docker node ls --format '{{.Hostname}}'
-  lacks: swarm-worker2
+  node: swarm-worker2
+  role: none
+  goal:
+    en: "`swarm-worker2` is no longer listed"
+    ko: "`swarm-worker2`가 노드 목록에 없음"
   why:
     en: "`swarm-worker2` is still in the list of nodes. `docker node ls` shows its status: a drained node is still `Ready`, and `docker node rm` is for nodes that are `Down`."
     ko: "`swarm-worker2`가 아직 노드 목록에 있습니다. 상태는 `docker node ls`에 나옵니다. 드레인한 노드는 아직 `Ready`이고, `docker node rm`은 `Down` 상태인 노드를 삭제합니다."
-- always: {from: 20s}
+- always: {from: begins}
   service: web
   serving: {at_least: 2}
+  goal:
+    en: At least two replicas answer at all times
+    ko: 레플리카가 항상 두 개 이상 응답함
   why:
     en: For some time, fewer than two replicas of `web` answer. `docker service ps web` shows the node and the state of each task.
     ko: 응답하는 `web`의 레플리카가 두 개보다 적은 때가 있습니다. `docker service ps web`에 태스크별 노드와 상태가 나옵니다.

@@ -12,6 +12,11 @@ lesson:
   task:
     en: In one minute, one of the three workers will fail, and it is not known which. The service `shop` has a single replica, which has always been on `swarm-worker1`. At least one replica of `shop` must answer at every moment.
     ko: 1분 뒤에 워커 세 대 중 한 대가 고장 납니다. 어느 것인지는 아무도 모릅니다. 서비스 `shop`은 레플리카가 하나뿐이고 늘 `swarm-worker1`에 있었습니다. `shop`의 레플리카가 항상 하나 이상 응답해야 합니다.
+  countdown:
+    to: begins+60s
+    text:
+      en: A worker fails
+      ko: 워커 한 대 고장
   hints:
   - en: One replica is not enough, because the swarm needs more than ten seconds to notice that a node has failed. A second one helps only on another node; `docker service ps shop` shows the node of each task.
     ko: 스웜이 노드의 고장을 알아채는 데 10초 넘게 걸리므로 레플리카 하나로는 부족합니다. 두 번째 레플리카는 다른 노드에 있어야 도움이 됩니다. `docker service ps shop`에 태스크별 노드가 나옵니다.
@@ -48,12 +53,15 @@ cluster:
   workers: [{name: swarm-worker, count: 3}]
 steps:
 - {at: 1s, run: "docker service create --detach --name shop --constraint node.hostname==swarm-worker1 nginx"}
-- {at: 80s, crash: swarm-worker1}
+- {at: begins+60s, crash: swarm-worker1}
 until: 150s
 expect:
-- always: {from: 20s}
+- always: {from: begins}
   service: shop
   serving: {at_least: 1}
+  goal:
+    en: "`shop` answers at all times"
+    ko: "`shop`이 항상 응답함"
   why:
     en: For some time, no replica of `shop` answers. `docker service ps shop` shows the node of each task; tasks on the same node fail together.
     ko: 응답하는 `shop`의 레플리카가 하나도 없는 때가 있습니다. `docker service ps shop`에 태스크별 노드가 나옵니다. 같은 노드에 있는 태스크는 함께 멈춥니다.

@@ -12,6 +12,11 @@ lesson:
   task:
     en: "In 70 seconds `swarm-manager`, the only manager, will fail. One minute later, a container of the service `web` dies. Prepare the swarm so that it can replace this container: at the end, three replicas of `web` must answer."
     ko: 하나뿐인 매니저 `swarm-manager`가 70초 뒤에 고장 납니다. 그로부터 1분 뒤에는 서비스 `web`의 컨테이너 하나가 죽습니다. 스웜이 이 컨테이너를 교체할 수 있게 준비하세요. 마지막에는 `web`의 레플리카 세 개가 응답해야 합니다.
+  countdown:
+    to: begins+70s
+    text:
+      en: The manager fails
+      ko: 매니저 고장
   hints:
   - en: Only a manager can replace a container, so other nodes have to take over. `docker node --help` lists a command that turns workers into managers.
     ko: 컨테이너를 교체하는 일은 매니저만 할 수 있으므로 다른 노드가 이어받아야 합니다. `docker node --help`에 워커를 매니저로 만드는 명령이 나옵니다.
@@ -41,13 +46,16 @@ cluster:
   workers: [{name: swarm-worker, count: 4}]
 steps:
 - {at: 1s, run: "docker service create --detach --name web --replicas 3 --constraint node.hostname!=swarm-manager nginx"}
-- {at: 90s, crash: swarm-manager}
-- {at: 150s, kill: web.1}
+- {at: begins+70s, crash: swarm-manager}
+- {at: begins+130s, kill: web.1}
 until: 4m
 expect:
 - at: end
   service: web
   serving: 3
+  goal:
+    en: Three replicas answer in the end
+    ko: 마지막에 레플리카 세 개가 응답함
   why:
     en: "At the end, there are not exactly three replicas of `web` that answer. The swarm replaces a container only while more than half of its managers are running. `docker node ls` shows the managers: they have an entry under MANAGER STATUS."
     ko: 마지막에 응답하는 `web`의 레플리카가 정확히 세 개가 아닙니다. 매니저의 과반수가 실행되고 있어야 스웜이 컨테이너를 교체합니다. `docker node ls`에서 MANAGER STATUS에 값이 있는 노드가 매니저입니다.

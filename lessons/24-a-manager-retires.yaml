@@ -12,6 +12,11 @@ lesson:
   task:
     en: "`manager3` was rented and goes back today: at the end, it must no longer be a manager. In 100 seconds another manager will fail. One minute later, a colleague scales the service `web` to four replicas, and at the end all four must be running."
     ko: 빌려 쓰던 `manager3`을 오늘 반납합니다. 마지막에는 `manager3`이 매니저가 아니어야 합니다. 100초 뒤에는 다른 매니저 한 대가 고장 납니다. 그로부터 1분 뒤에 동료가 서비스 `web`의 레플리카를 네 개로 늘리고, 마지막에는 네 개가 모두 실행되고 있어야 합니다.
+  countdown:
+    to: begins+100s
+    text:
+      en: A manager fails
+      ko: 매니저 한 대 고장
   hints:
   - en: A swarm can act only while more than half of its managers are running, so three managers can lose one. How many can two managers lose?
     ko: 스웜은 매니저의 과반수가 실행되고 있어야 움직이므로, 매니저가 세 대면 한 대를 잃어도 됩니다. 두 대면 몇 대를 잃어도 될까요?
@@ -27,19 +32,25 @@ lesson:
 cluster: {managers: 3, workers: 2}
 steps:
 - {at: 1s, run: "docker service create --detach --name web --replicas 2 --constraint node.role==worker nginx"}
-- {at: 120s, crash: manager2}
-- {at: 180s, on: manager1, run: "docker service scale --detach web=4"}
+- {at: begins+100s, crash: manager2}
+- {at: begins+160s, on: manager1, run: "docker service scale --detach web=4"}
 until: 4m
 expect:
 - at: end
   service: web
   running: 4
+  goal:
+    en: Four replicas run in the end
+    ko: 마지막에 레플리카 네 개가 실행됨
   why:
     en: At the end, `web` does not have exactly four running replicas. It can be scaled only while more than half of the managers are running. In `docker node ls`, every node with an entry under MANAGER STATUS counts, even if the entry is `Unreachable`.
     ko: 마지막에 실행 중인 `web`의 레플리카가 정확히 네 개가 아닙니다. 매니저의 과반수가 실행되고 있어야 레플리카를 늘릴 수 있습니다. `docker node ls`에서 MANAGER STATUS에 값이 있는 노드는 `Unreachable`이어도 매니저로 셉니다.
 - at: end
-  output_of: docker node ls --filter role=manager --format '{{.Hostname}}'
-  lacks: manager3
+  node: manager3
+  role: [worker, none]
+  goal:
+    en: "`manager3` is no longer a manager"
+    ko: "`manager3`이 더 이상 매니저가 아님"
   why:
     en: "`manager3` is still a manager. `docker node ls` shows an entry for it under MANAGER STATUS."
     ko: "`manager3`이 아직 매니저입니다. `docker node ls`의 MANAGER STATUS에 값이 나옵니다."

@@ -54,12 +54,18 @@ expect:
 - at: end
   service: web
   serving: 6
+  goal:
+    en: Six replicas answer in the end
+    ko: 마지막에 레플리카 여섯 개가 응답함
   why:
     en: At the end, there are not exactly six replicas of `web` that answer. As long as `docker node ls` reports an error on `manager3`, the swarm accepts no changes.
     ko: 마지막에 응답하는 `web`의 레플리카가 정확히 여섯 개가 아닙니다. `manager3`에서 `docker node ls`가 오류를 내는 동안에는 스웜이 변경을 받아들이지 않습니다.
 - always: {from: 30s}
   service: web
   serving: {at_least: 4}
+  goal:
+    en: At least four answer at all times
+    ko: 항상 네 개 이상 응답함
   why:
     en: For some time, fewer than four replicas of `web` answer. They keep running without a majority of managers, so there is no need to stop or replace them.
     ko: 응답하는 `web`의 레플리카가 네 개보다 적은 때가 있습니다. 레플리카는 매니저의 과반수가 없어도 계속 실행되므로 멈추거나 교체할 필요가 없습니다.

@@ -62,12 +62,18 @@ expect:
 - at: end
   service: mystack_web
   running: 2
+  goal:
+    en: "`mystack_web` runs two replicas"
+    ko: "`mystack_web`의 레플리카 두 개가 실행됨"
   why:
     en: "`mystack_web` does not have exactly two running replicas. `docker stack services mystack` lists the services of the stack. Containers that Compose starts do not count: they belong to one machine."
     ko: 실행 중인 `mystack_web`의 레플리카가 정확히 두 개가 아닙니다. 스택의 서비스는 `docker stack services mystack`에 나옵니다. Compose로 실행한 컨테이너는 서버 한 대에만 속하므로 세지 않습니다.
 - at: end
   service: mystack_db
   running: 1
+  goal:
+    en: "`mystack_db` runs one"
+    ko: "`mystack_db`의 레플리카 한 개가 실행됨"
   why:
     en: "`mystack_db` does not have exactly one running replica. `docker stack ps mystack` shows the state of each task in the stack."
     ko: 실행 중인 `mystack_db`의 레플리카가 정확히 한 개가 아닙니다. `docker stack ps mystack`에 스택의 태스크별 상태가 나옵니다.

@@ -43,6 +43,9 @@ expect:
 - at: end
   service: shop_web
   running: 2
+  goal:
+    en: "`shop_web` runs two replicas"
+    ko: "`shop_web`의 레플리카 두 개가 실행됨"
   why:
     en: "`shop_web` does not have exactly two running replicas. A swarm ignores `build` and needs the name of an image; `docker stack deploy` says what is missing in the file."
     ko: 실행 중인 `shop_web`의 레플리카가 정확히 두 개가 아닙니다. 스웜은 `build`를 무시하므로 이미지 이름이 필요합니다. 파일에 무엇이 없는지는 `docker stack deploy`의 메시지에 나옵니다.

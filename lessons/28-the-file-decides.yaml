@@ -57,12 +57,18 @@ expect:
 - at: 80s
   service: shop_web
   running: 4
+  goal:
+    en: Four replicas run at 80 seconds
+    ko: 80초에 레플리카 네 개가 실행됨
   why:
     en: At 80 seconds, `shop_web` does not have exactly four running replicas. `docker service ls` shows the number; a changed file has no effect until it is deployed.
     ko: 80초에 실행 중인 `shop_web`의 레플리카가 정확히 네 개가 아닙니다. 개수는 `docker service ls`에 나옵니다. 파일을 고쳐도 배포하기 전에는 적용되지 않습니다.
 - at: end
   service: shop_web
   running: 4
+  goal:
+    en: Four still run in the end
+    ko: 마지막에도 네 개가 실행됨
   why:
     en: At the end, `shop_web` does not have exactly four running replicas. Your colleague's deployment brings back the number in the file; `cat shop.yml` shows it.
     ko: 마지막에 실행 중인 `shop_web`의 레플리카가 정확히 네 개가 아닙니다. 동료가 배포하면 파일에 적힌 개수로 돌아갑니다. 이 개수는 `cat shop.yml`로 볼 수 있습니다.

@@ -40,12 +40,18 @@ expect:
 - at: end
   output_of: docker service ls -q
   equals: ''
+  goal:
+    en: No service is left
+    ko: 남은 서비스가 없음
   why:
     en: There is still a service in the swarm; `docker service ls` shows it.
     ko: 스웜에 아직 서비스가 있습니다. `docker service ls`에 나옵니다.
 - at: end
   output_of: docker network ls --filter label=com.docker.stack.namespace=mystack -q
   equals: ''
+  goal:
+    en: No network of the stack is left
+    ko: 스택의 네트워크가 남지 않음
   why:
     en: There is still a network of the stack; `docker network ls` shows it as `mystack_front`.
     ko: 스택의 네트워크가 아직 있습니다. `docker network ls`에 `mystack_front`로 나옵니다.

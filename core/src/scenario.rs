@@ -25,6 +25,7 @@ mod setting;
 mod step;
 #[cfg(test)]
 mod tests;
+mod time;
 mod timing;
 mod traffic;
 
@@ -35,10 +36,11 @@ pub(crate) use action::{Operand, Verb};
 pub(crate) use cluster::default_address;
 pub use existing::{Existing, Placed};
 pub use expect::{
-    Claim, Expectation, NodeClaim, OutputClaim, ServiceClaim, TaskClaim, TrafficClaim, When,
+    Claim, Expectation, NodeClaim, OutputClaim, PageClaim, ServiceClaim, TaskClaim, TrafficClaim,
+    When,
 };
-pub use lesson::{Lesson, Question, Translated};
-pub use predicate::{Count, TextMatch};
+pub use lesson::{Countdown, Lesson, Question, Translated};
+pub use predicate::{Count, Membership, Reserved, Roles, TextMatch};
 pub use running::ExistingTask;
 #[cfg(feature = "schema")]
 pub use schema::json_schema;
@@ -54,7 +56,6 @@ use crate::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::model::{Availability, GenericResource, Labels, NodeRole, Platform, Plugin};
 use crate::time::SimTime;
 use crate::traffic::ClientSetup;
-use crate::units::Duration;
 use crate::yaml::{Document, NodeRef};
 
 /// The version of the scenario language.
@@ -158,7 +159,7 @@ struct ScenarioFile {
     ties: Option<Ties>,
     /// When the run ends. By default it ends when nothing is left to do after the last step.
     #[serde(skip_serializing_if = "Option::is_none")]
-    until: Option<Duration>,
+    until: Option<time::Time>,
     /// The machines, and the settings and initial objects of the swarm.
     cluster: cluster::ClusterFile,
     /// How long operations take.
@@ -317,7 +318,8 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
             );
         }
     }
-    let until = file.until.map(|until| SimTime(until.0));
+    checker.begins = file.lesson.as_ref().map(lesson::LessonFile::begins);
+    let until = checker.time(file.until, root, "until");
     let traffic_tree = root.get("traffic");
     let traffic = traffic::lower(&file.traffic, traffic_tree, until, &names, &mut checker);
     names.clients = traffic.iter().map(|client| client.name.clone()).collect();
@@ -360,7 +362,7 @@ fn warn_about_the_end(scenario: &Scenario, diagnostics: &mut Diagnostics) {
     for expectation in &scenario.expectations {
         let last = match expectation.when {
             When::At(time) | When::Eventually(time) => time,
-            When::Always { from, to } => to.unwrap_or(from),
+            When::Always { from, to } | When::Within { from, to } => to.unwrap_or(from),
             When::End => continue,
         };
         if late(last) {
@@ -381,7 +383,7 @@ fn raise(scenario: &Scenario) -> ScenarioFile {
         description: scenario.description.clone(),
         seed: (scenario.seed != 1).then_some(scenario.seed),
         ties: (scenario.ties != Ties::default()).then_some(scenario.ties),
-        until: scenario.until.map(|until| Duration(until.as_nanos())),
+        until: scenario.until.map(Into::into),
         cluster,
         timing: scenario.timing.clone(),
         images: scenario

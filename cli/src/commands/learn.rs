@@ -5,7 +5,7 @@ use std::io::{self, Write as _};
 use std::path::Path;
 
 use swarmlab_core::console::Console;
-use swarmlab_core::course::{self, Verdict};
+use swarmlab_core::course::{self, GoalState, Verdict};
 use swarmlab_core::diagnostic::nearest;
 use swarmlab_core::scenario::Lesson;
 
@@ -170,6 +170,20 @@ impl Teacher {
         format!("{title}\n\n{}\n", task.trim())
     }
 
+    /// A line for each goal.
+    fn goals(&self, console: &Console) -> String {
+        let mut text = String::new();
+        for goal in course::goals(console, &self.language) {
+            let sign = match goal.state {
+                GoalState::Reached => '✓',
+                GoalState::Open => '·',
+                GoalState::Lost => '✗',
+            };
+            let _ = writeln!(text, "  {sign} {}", goal.title);
+        }
+        text
+    }
+
     fn verdict(&mut self, console: &Console) -> String {
         match course::verdict(console, &self.language) {
             Verdict::Solved => {
@@ -230,12 +244,13 @@ impl Guide for Teacher {
     fn answer(&mut self, console: &mut Console, line: &str) -> Option<String> {
         Some(match line {
             "task" => self.task(),
-            "goal" => self.verdict(console).trim_start().to_owned(),
+            "goal" => self.goals(console) + &self.verdict(console),
             "hint" => self.hint(),
             "solution" => format!("{}\n", self.lesson().solution.trim()),
             "lessons" => list(&self.lessons, &self.language),
             "reset" => {
                 *console = self.start.clone();
+                self.is_solved = false;
                 format!("{}\n", self.task())
             }
             "next" if self.number + 1 < self.lessons.len() => self.go_to(console, self.number + 1),
@@ -245,9 +260,12 @@ impl Guide for Teacher {
     }
 
     fn comment(&mut self, console: &Console) -> String {
-        if self.is_solved {
-            return String::new();
+        let was_solved = self.is_solved;
+        let verdict = self.verdict(console);
+        if was_solved && self.is_solved {
+            String::new()
+        } else {
+            verdict
         }
-        self.verdict(console)
     }
 }

@@ -1,6 +1,7 @@
 //! `swarmlab mark`
 
 use std::io::{self, Write as _};
+use std::path::PathBuf;
 
 use swarmlab_core::course::GoalState;
 use swarmlab_core::course::marks::{self, Mark};
@@ -25,7 +26,12 @@ pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> 
         lessons.extend(built_in.map(|lesson| lesson.scenario));
     }
     let marks = many::map(&arguments.files, |path| {
-        let name = path.file_stem().unwrap_or(path.as_os_str());
+        // The playground gives every learner's file the same name; then the folders tell them apart.
+        let is_namesake = |other: &PathBuf| other != path && other.file_stem() == path.file_stem();
+        let name = path
+            .file_stem()
+            .filter(|_| !arguments.files.iter().any(is_namesake));
+        let name = name.unwrap_or(path.as_os_str());
         let name = name.to_string_lossy();
         match files::read(path) {
             Ok(text) => marks::mark(&name, &text, &lessons, "en"),
@@ -49,9 +55,13 @@ pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> 
     })
 }
 
-/// The marks as a document: a row for each file, and below it the goals that are not reached.
+/// The marks as a document: a row for each file with a column for each goal, then what is not reached.
 fn document(marks: &[Mark]) -> Document {
     let mut table = Table::new(&["name", "lesson", "#goals", "#lines"]);
+    let goal_count = marks.iter().map(|mark| mark.goals.len()).max().unwrap_or(0);
+    table
+        .columns
+        .extend((1..=goal_count).map(|number| (format!("goal {number}"), false)));
     let mut items = Vec::new();
     for mark in marks {
         let missing = mark.goals.iter();
@@ -60,14 +70,20 @@ fn document(marks: &[Mark]) -> Document {
             .map(|goal| goal.why.as_str())
             .collect();
         let reached = mark.goals.len() - missing.len();
-        table.row([
+        let signs = (0..goal_count).map(|index| match mark.goals.get(index) {
+            Some(goal) if goal.state == GoalState::Reached => "✓".to_owned(),
+            Some(_) => "✗".to_owned(),
+            None => String::new(),
+        });
+        let cells = [
             mark.name.clone(),
             mark.lesson
                 .clone()
                 .unwrap_or_else(|| "not marked".to_owned()),
             format!("{reached} of {}", mark.goals.len()),
             mark.lines.to_string(),
-        ]);
+        ];
+        table.row(cells.into_iter().chain(signs));
         let whys = missing.into_iter().chain(mark.error.as_deref());
         let whys: Vec<String> = whys.map(str::to_owned).collect();
         if !whys.is_empty() {

@@ -60,7 +60,7 @@ fn a_class_is_marked_at_once() {
         let typed = format!("{line}\nsave! {}\n", path(&format!("{name}.yaml")));
         run(&["learn", "first-service"], &typed);
     }
-    // The goals are those of the lesson, whatever the file says.
+    // A file with easier goals is listed as altered.
     let own = std::fs::read_to_string(path("ben.yaml")).expect("a session");
     let own = own.replace("running: 2", "running: 0");
     std::fs::write(path("cem.yaml"), own).expect("a file");
@@ -71,41 +71,39 @@ fn a_class_is_marked_at_once() {
         "",
         1,
         &expect![[r#"
-        Marks
+            Marks
 
-          name  lesson              goals  lines
-          ana   The first service  1 of 1      1
-          ben   The first service  0 of 1      1
-          cem   The first service  0 of 1      1
-          torn  not marked         0 of 0      0
+              name  lesson              goals  lines  goal 1
+              ana   The first service  1 of 1      1  ✓
+              ben   The first service  0 of 1      1  ✗
+              cem   not marked         0 of 0      0
+              torn  not marked         0 of 0      0
 
-        Not reached:
-          ✗ ben
-              `web` does not have two running replicas. `docker service ls` lists the services of the swarm;
-                for `web`, the column REPLICAS should read 2/2. A container from `docker run` does not
-                count.
-          ✗ cem
-              `web` does not have two running replicas. `docker service ls` lists the services of the swarm;
-                for `web`, the column REPLICAS should read 2/2. A container from `docker run` does not
-                count.
-          ✗ torn
-              not a session: line 2, column 9: this is not YAML: while parsing a node, did not find expected
-                node content
+            Not reached:
+              ✗ ben
+                  `web` does not have two running replicas. `docker service ls` lists the services of the swarm;
+                    for `web`, the column REPLICAS should read 2/2. A container from `docker run` does not
+                    count.
+              ✗ cem
+                  altered: its goals are not as in the lesson
+              ✗ torn
+                  not a session: line 2, column 9: this is not YAML: while parsing a node, did not find expected
+                    node content
 
-        ! 1 of 4 are solved.
-    "#]],
+            ! 1 of 4 are solved.
+        "#]],
     );
     check(
         &[&["mark", "--format", "csv"], &files[..]].concat(),
         "",
         1,
         &expect![[r#"
-        name,lesson,lines,goal,reached,why
-        ana,The first service,1,1,yes,
-        ben,The first service,1,1,no,"`web` does not have two running replicas. `docker service ls` lists the services of the swarm; for `web`, the column REPLICAS should read 2/2. A container from `docker run` does not count."
-        cem,The first service,1,1,no,"`web` does not have two running replicas. `docker service ls` lists the services of the swarm; for `web`, the column REPLICAS should read 2/2. A container from `docker run` does not count."
-        torn,,0,,no,"not a session: line 2, column 9: this is not YAML: while parsing a node, did not find expected node content"
-    "#]],
+            name,lesson,lines,goal,reached,why
+            ana,The first service,1,1,yes,
+            ben,The first service,1,1,no,"`web` does not have two running replicas. `docker service ls` lists the services of the swarm; for `web`, the column REPLICAS should read 2/2. A container from `docker run` does not count."
+            cem,,0,,no,altered: its goals are not as in the lesson
+            torn,,0,,no,"not a session: line 2, column 9: this is not YAML: while parsing a node, did not find expected node content"
+        "#]],
     );
     std::fs::remove_dir_all(directory).expect("the directory goes");
 }

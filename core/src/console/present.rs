@@ -8,6 +8,7 @@ use super::{Said, moment, short};
 use crate::collections::{BTreeMap, BTreeSet, Order as _};
 use crate::context::{Record, What};
 use crate::diagnostic::Diagnostics;
+use crate::report::problems::{self, Problem};
 use crate::report::stalls::{self, StallKind};
 use crate::report::timeline;
 use crate::scenario::{Action, Scenario, Step};
@@ -20,6 +21,8 @@ use crate::time::{HOUR, MILLISECOND, SECOND, SimTime, format_duration};
 const EVENTS_PER_LINE_MAX: u64 = 1_000_000;
 /// The maximum simulated time for one line.
 const RUN_NS_MAX: u64 = HOUR;
+/// How long a command waits for a service whose tasks keep ending: about three attempts.
+const RESTART_LOOP_NS: u64 = 15 * SECOND;
 /// How long followed output is shown.
 const FOLLOW_NS: u64 = 10 * SECOND;
 
@@ -181,7 +184,8 @@ impl Present {
 
     /// Runs until a process ends. Gives its output since a record.
     fn await_end(&mut self, node: &str, process: u32, first: usize) -> Typed {
-        let limit = self.now() + RUN_NS_MAX;
+        let began = self.now();
+        let limit = began + RUN_NS_MAX;
         let events = self.simulation.moment().events + EVENTS_PER_LINE_MAX;
         let has_more = |simulation: &Simulation| {
             simulation.moment().events < events
@@ -210,7 +214,7 @@ impl Present {
                 let stalls = stalls::render(&stalls);
                 format!("(Ctrl-C: nothing more would happen by itself)\n{stalls}")
             } else if !has_more(&self.simulation) {
-                "(Ctrl-C: no end of it is in sight)\n".to_owned()
+                self.give_up(began)
             } else {
                 self.simulation.step();
                 continue;
@@ -253,6 +257,53 @@ impl Present {
         typed
     }
 
+    /// Says why a command has not returned within the limits of a line. If it waits for a service whose tasks
+    /// keep ending, the clock goes back to when a user would have seen that and pressed Ctrl-C.
+    fn give_up(&mut self, began: SimTime) -> String {
+        let mut text = "(Ctrl-C: no end of it is in sight)\n".to_owned();
+        if self.simulation.waiting_lines().next().is_none() {
+            return text;
+        }
+        let store = &self.simulation.swarm().kernel.store;
+        let mut changed = None;
+        for problem in problems::of(&self.simulation, &[]) {
+            if let Problem::Loop(endless) = &problem
+                && let Some(service) = store.service_by_name(&endless.service)
+                && service.meta.updated_at >= began
+            {
+                changed = changed.max(Some(service.meta.updated_at));
+                let _ = writeln!(text, "{problem}");
+            }
+        }
+        if let Some(changed) = changed {
+            self.simulation
+                .seek(self.now().min(changed + RESTART_LOOP_NS));
+        }
+        text
+    }
+
+    /// The results of the expectations that are judged at the end of the run. A copy ends, so the session
+    /// can go on. Lessons have their own verdicts.
+    fn ending(&self) -> String {
+        if self.scenario.lesson.is_some() || self.scenario.expectations.is_empty() {
+            return String::new();
+        }
+        let mut copy = self.simulation.fork();
+        if let Some(until) = self.scenario.until.filter(|&until| until > self.now()) {
+            copy.run_until(until);
+        }
+        let first = copy.records().len();
+        copy.finish();
+        let store = &copy.swarm().kernel.store;
+        timeline::text(&timeline::lines_since(
+            copy.records(),
+            first,
+            |_: &Record| true,
+            store,
+            &self.scenario,
+        ))
+    }
+
     pub(super) fn tick(&mut self, rest: &str) -> Said {
         if rest.is_empty() {
             if !self.simulation.step() {
@@ -290,9 +341,10 @@ impl Present {
                 let course = self.step_until(|_| false);
                 let mut text = self.tell();
                 match course {
-                    Course::Arrived => text.push_str(&self.stalls()),
+                    Course::Arrived => text.push_str(&(self.ending() + &self.stalls())),
                     Course::Interrupted => text.push_str("^C\n"),
                     Course::TooLong => {
+                        text.push_str(&self.ending());
                         let duration = format_duration(RUN_NS_MAX);
                         let _ = writeln!(text, "not quiet after another {duration}");
                     }
@@ -331,8 +383,19 @@ impl Present {
     }
 
     pub(super) fn go_on(&mut self, moment: SimTime) -> String {
-        let course = self.advance(moment);
-        let mut text = self.tell();
+        let mut text = String::new();
+        let mut course = Course::Arrived;
+        let is_passed = |&until: &SimTime| self.now() < until && until <= moment;
+        if let Some(until) = self.scenario.until.filter(is_passed) {
+            course = self.advance(until);
+            if course == Course::Arrived {
+                text = self.tell() + &self.ending();
+            }
+        }
+        if course == Course::Arrived {
+            course = self.advance(moment);
+        }
+        text.push_str(&self.tell());
         match course {
             Course::Arrived => {}
             Course::Interrupted => text.push_str("^C\n"),

@@ -1,22 +1,16 @@
 //! Makes a lesson from a session: what a teacher built up to a moment is the start, what was typed since is
 //! the solution, and the goals are chosen from what it changed.
 
+mod facts;
 #[cfg(test)]
 mod tests;
-
-use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
 use crate::console::Console;
 use crate::message::Message;
-use crate::model::Node;
-use crate::report::view::{ServiceView, view};
-use crate::scenario::{
-    Action, Claim, Count, Expectation, Lesson, NodeClaim, OutputClaim, Scenario, ServiceClaim,
-    Step, Translated, When,
-};
-use crate::store::Store;
+use crate::scenario::{Action, Claim, Expectation, Lesson, Scenario, Step, Translated, When};
+use crate::simulation::{ExpectationOutcome, Options, Simulation};
 use crate::time::{SECOND, SimTime};
 
 /// How long after the last line the goals are judged.
@@ -55,11 +49,18 @@ pub fn differences(console: &Console, begins: SimTime) -> Vec<PossibleGoal> {
     differences.collect()
 }
 
-/// Writes the lesson.
-pub fn write(console: &Console, draft: &Draft) -> Scenario {
-    let begins = SimTime(draft.begins_ns);
-    let mut scenario = console.scenario();
-    let now = console.simulation().moment().time;
+/// The session, up to when the goals are judged.
+fn solved(console: &Console) -> Scenario {
+    Scenario {
+        until: Some(console.simulation().moment().time + AFTER_LAST_LINE_NS),
+        expectations: Vec::new(),
+        ..console.scenario()
+    }
+}
+
+/// The session without the lines that were typed since a moment, and these lines.
+fn unsolved(console: &Console, begins: SimTime) -> (Scenario, Vec<String>) {
+    let mut scenario = solved(console);
     let mut solution = Vec::new();
     let first_manager = scenario.first_manager().to_owned();
     let own = &console.script().steps;
@@ -77,24 +78,34 @@ pub fn write(console: &Console, draft: &Draft) -> Scenario {
             });
             false
         }
+        Action::Interrupt { .. } => step.at < begins || !is_typed(step),
         _ => true,
     });
+    (scenario, solution)
+}
+
+fn at_end(claim: Claim, why: &str) -> Expectation {
+    Expectation {
+        when: When::End,
+        claim,
+        why: (!why.is_empty()).then(|| why.to_owned()),
+        translations: translated(why),
+        goal: Translated::default(),
+        span: <_>::default(),
+        place: <_>::default(),
+    }
+}
+
+/// Writes the lesson.
+pub fn write(console: &Console, draft: &Draft) -> Scenario {
+    let begins = SimTime(draft.begins_ns);
+    let (mut scenario, solution) = unsolved(console, begins);
     let claims = claims(console, begins);
-    let goals = draft.goals.iter().filter_map(|(index, why)| {
-        let claim = claims.get(*index)?.clone();
-        Some(Expectation {
-            when: When::End,
-            claim,
-            why: (!why.is_empty()).then(|| why.clone()),
-            translations: translated(why),
-            span: <_>::default(),
-            place: <_>::default(),
-        })
-    });
+    let goals = draft.goals.iter();
+    let goals = goals.filter_map(|(index, why)| Some(at_end(claims.get(*index)?.clone(), why)));
     scenario.expectations = goals.collect();
     scenario.title = Some(draft.title.clone());
     scenario.description = None;
-    scenario.until = Some(SimTime(now.as_nanos() + AFTER_LAST_LINE_NS));
     scenario.lesson = Some(Lesson {
         begins,
         task: translated(&draft.task),
@@ -112,99 +123,38 @@ fn translated(text: &str) -> Translated {
     text.to_owned().into()
 }
 
-/// What is true now and was not at the beginning.
+/// What holds at the end with the teacher's solution, and does not without it. So any choice of these goals
+/// can be reached, and not by waiting.
 fn claims(console: &Console, begins: SimTime) -> Vec<Claim> {
-    let mut start = console.simulation().fork();
-    start.seek(begins);
-    let before = view(&start, console.script());
-    let after = view(console.simulation(), console.script());
-    let manager = console.script().first_manager();
-    let output = |line: String, equals: &str| {
-        Claim::Output(OutputClaim {
-            line,
-            on: manager.to_owned(),
-            equals: Some(equals.to_owned()),
-            ..OutputClaim::default()
-        })
+    let mut scenarios = [solved(console), unsolved(console, begins).0];
+    let [Some(with), Some(without)] = scenarios.each_ref().map(play) else {
+        return Vec::new();
     };
-    let mut claims = Vec::new();
-    for service in &after.services {
-        let was = before.services.iter().find(|one| one.id == service.id);
-        claims.extend(service_claims(was, service, &output));
+    let facts = facts::of(
+        console.script(),
+        &with.swarm().kernel.store,
+        &without.swarm().kernel.store,
+    );
+    for scenario in &mut scenarios {
+        scenario.expectations = facts.iter().map(|fact| at_end(fact.clone(), "")).collect();
     }
-    let is_left = |one: &&ServiceView| after.services.iter().all(|left| left.name != one.name);
-    for gone in before.services.iter().filter(is_left) {
-        let line = format!("docker service ls -q --filter name={}", gone.name);
-        claims.push(output(line, ""));
-    }
-    let stores = [&start, console.simulation()].map(|one| &one.swarm().kernel.store);
-    claims.extend(node_claims(stores[0], stores[1], &output));
-    claims
+    let [Some(with), Some(without)] = scenarios.each_ref().map(play) else {
+        return Vec::new();
+    };
+    let holds = |run: &Simulation, index: usize| {
+        run.judgements()[index].outcome == ExpectationOutcome::Holds
+    };
+    let facts = facts.into_iter().enumerate();
+    let made = facts.filter(|&(index, _)| holds(&with, index) && !holds(&without, index));
+    made.map(|(_, fact)| fact).collect()
 }
 
-fn service_claims(
-    was: Option<&ServiceView>,
-    service: &ServiceView,
-    output: &impl Fn(String, &str) -> Claim,
-) -> Vec<Claim> {
-    let mut claims = Vec::new();
-    if was.is_none_or(|was| was.running != service.running) {
-        claims.push(Claim::Service(ServiceClaim {
-            service: service.name.clone(),
-            running: Some(Count::Exactly(service.running)),
-            ..ServiceClaim::default()
-        }));
-    }
-    if was.is_none_or(|was| was.image != service.image) {
-        let format = "{{.Spec.TaskTemplate.ContainerSpec.Image}}";
-        let line = format!(
-            "docker service inspect --format '{format}' {}",
-            service.name
-        );
-        claims.push(output(line, &service.image));
-    }
-    claims
-}
-
-fn node_claims(
-    before: &Store,
-    after: &Store,
-    output: &impl Fn(String, &str) -> Claim,
-) -> Vec<Claim> {
-    let mut claims = Vec::new();
-    for node in after.nodes() {
-        let was = before.nodes().find(|one| one.id == node.id);
-        let claim = NodeClaim {
-            node: node.hostname().to_owned(),
-            ..NodeClaim::default()
-        };
-        let availability = node.spec.availability;
-        if was.is_none_or(|was| was.spec.availability != availability) {
-            claims.push(Claim::Node(NodeClaim {
-                availability: Some(availability),
-                ..claim.clone()
-            }));
-        }
-        let state = node.status.state;
-        if was.is_none_or(|was| was.status.state != state) {
-            claims.push(Claim::Node(NodeClaim {
-                state: Some(state),
-                ..claim
-            }));
-        }
-        if was.is_none_or(|was| was.role != node.role) {
-            let format = "{{.Spec.Role}}";
-            let line = format!(
-                "docker node inspect --format '{format}' {}",
-                node.hostname()
-            );
-            claims.push(output(line, &node.role.to_string()));
-        }
-    }
-    let is_left = |one: &&Arc<Node>| after.nodes().all(|left| left.id != one.id);
-    for gone in before.nodes().filter(is_left) {
-        let line = format!("docker node ls -q --filter name={}", gone.hostname());
-        claims.push(output(line, ""));
-    }
-    claims
+fn play(scenario: &Scenario) -> Option<Simulation> {
+    let options = Options {
+        forget_past: true,
+        ..Options::default()
+    };
+    let mut simulation = Simulation::new(scenario, options).ok()?;
+    simulation.run_to_end();
+    Some(simulation)
 }

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::{Goal, GoalState, judge};
 use crate::collections::Order as _;
-use crate::scenario::{Action, Scenario, Step};
+use crate::scenario::{Action, Expectation, Scenario, Step};
 
 /// The result of a learner in a lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -44,7 +44,7 @@ impl Mark {
 /// Marks a session. The goals come from the lesson of the teacher with the same title, never from the
 /// session.
 pub fn mark(name: &str, session: &str, lessons: &[Scenario], language: &str) -> Mark {
-    let session = match Scenario::parse(session) {
+    let mut session = match Scenario::parse(session) {
         Ok((session, _)) => session,
         Err(mistakes) => return Mark::unmarked(name, format!("not a session: {mistakes}")),
     };
@@ -62,9 +62,16 @@ pub fn mark(name: &str, session: &str, lessons: &[Scenario], language: &str) -> 
         let mut own = lesson.steps.iter();
         own.any(|known| (known.at, &known.action) == (step.at, &step.action))
     };
-    let typed = session.steps.into_iter();
-    let typed = typed.filter(|step| Some(step.at) >= begins && !is_own(step));
-    let typed: Vec<Step> = typed.collect();
+    let steps = std::mem::take(&mut session.steps).into_iter();
+    let (typed, own): (Vec<Step>, Vec<Step>) =
+        steps.partition(|step| Some(step.at) >= begins && !is_own(step));
+    session.steps = own;
+    if let Some(part) = altered_part(&session, lesson) {
+        return Mark::unmarked(
+            name,
+            format!("altered: its {part} are not as in the lesson"),
+        );
+    }
     let lines = typed
         .iter()
         .filter(|step| matches!(step.action, Action::Run { .. }));
@@ -84,5 +91,39 @@ pub fn mark(name: &str, session: &str, lessons: &[Scenario], language: &str) -> 
             error: None,
         },
         Err(mistakes) => Mark::unmarked(name, format!("cannot be played: {mistakes}")),
+    }
+}
+
+/// The first part in which a session without its typed lines differs from the lesson. Texts do not count, so
+/// a teacher can reword a lesson after handing it out.
+fn altered_part(session: &Scenario, lesson: &Scenario) -> Option<&'static str> {
+    fn step(step: &Step) -> impl PartialEq {
+        (step.at, &step.action)
+    }
+    fn goal(goal: &Expectation) -> impl PartialEq {
+        (goal.when, &goal.claim)
+    }
+    // As a file, because the positions of values differ.
+    let setup = |scenario: &Scenario| {
+        let bare = Scenario {
+            description: None,
+            seed: lesson.seed,
+            ties: lesson.ties,
+            until: None,
+            steps: Vec::new(),
+            lesson: None,
+            expectations: Vec::new(),
+            ..scenario.clone()
+        };
+        bare.to_yaml()
+    };
+    let goals = session.expectations.iter().map(goal);
+    let steps = session.steps.iter().map(step);
+    if goals.ne(lesson.expectations.iter().map(goal)) {
+        Some("goals")
+    } else if steps.ne(lesson.steps.iter().map(step)) {
+        Some("steps")
+    } else {
+        (setup(session) != setup(lesson)).then_some("cluster, images, files or clients")
     }
 }

@@ -16,7 +16,7 @@ use std::fmt;
 use serde::Serialize;
 
 pub use proof::{LANGUAGES, prediction, prove, right_answers};
-pub use view::{LessonView, Prediction};
+pub use view::{GoalView, LessonView, Prediction};
 
 use crate::console::Console;
 use crate::diagnostic::Diagnostics;
@@ -64,6 +64,8 @@ pub enum Verdict {
 pub struct Goal {
     /// Its position among the expectations of the scenario.
     pub index: usize,
+    /// Its name in the learner's language, or else the expectation.
+    pub title: String,
     /// Whether it is reached.
     pub state: GoalState,
     /// What a learner reads if it is not reached: the reason that the lesson gives in the learner's
@@ -131,6 +133,7 @@ pub fn goals(console: &Console, language: &str) -> Vec<Goal> {
     judge(&console.scenario(), now, console.script().until, language).unwrap_or_else(|mistakes| {
         vec![Goal {
             index: 0,
+            title: String::new(),
             state: GoalState::Open,
             why: mistakes.to_string(),
         }]
@@ -157,7 +160,7 @@ fn judge(
 ) -> Result<Vec<Goal>, Diagnostics> {
     let mut scenario = session.clone();
     let end = until.unwrap_or_default();
-    scenario.until = Some(end.max(SimTime(now.as_nanos() + AFTER_LINE_NS)));
+    scenario.until = Some(end.max(now + AFTER_LINE_NS));
     let outcome = Outcome::play(&scenario, Options::default())?;
     let present = if scenario
         .expectations
@@ -182,11 +185,13 @@ fn judge(
         let is_decided = match expectation.when {
             When::At(at) | When::Eventually(at) => at <= now,
             When::Always { .. } => judgement.at.is_some_and(|at| at <= now),
+            When::Within { to, .. } => to.is_some_and(|to| to <= now),
             When::End => fails_already(index),
         };
         let why = expectation.translations.in_language(language);
         Goal {
             index,
+            title: GoalView::of(expectation, language).text,
             state: match judgement.outcome {
                 ExpectationOutcome::Fails if is_decided => GoalState::Lost,
                 ExpectationOutcome::Fails => GoalState::Open,

@@ -113,6 +113,12 @@ fn missing_texts(scenario: &Scenario, lesson: &Lesson) -> Vec<String> {
     for (index, expectation) in scenario.expectations.iter().enumerate() {
         let name = format!("`why` of goal {}", index + 1);
         add(&name, &expectation.translations);
+        if !expectation.goal.is_empty() {
+            add(&format!("goal {}", index + 1), &expectation.goal);
+        }
+    }
+    if let Some(countdown) = &lesson.countdown {
+        add("countdown", &countdown.text);
     }
     if let Some(ask) = &lesson.ask {
         add("question", &ask.question);

@@ -3,7 +3,8 @@
 use serde::Serialize;
 
 use super::{Error, prediction, title};
-use crate::scenario::{Scenario, Translated, When};
+use crate::message::Message;
+use crate::scenario::{Expectation, Scenario, Translated, When};
 use crate::time::SimTime;
 
 /// A lesson in one language.
@@ -36,6 +37,37 @@ pub struct LessonView {
     pub question: String,
     /// The possible answers.
     pub answers: Vec<String>,
+    /// The goals, in the order in which they are judged.
+    pub goals: Vec<GoalView>,
+    /// When the time is up, if it can be played against the clock.
+    pub countdown_ns: Option<u64>,
+    /// What happens then.
+    pub countdown: String,
+}
+
+/// The name of a goal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct GoalView {
+    /// The name that the lesson gives it, or else the claim in English.
+    pub text: String,
+    /// The claim as data, for translations; absent if the lesson names the goal.
+    pub message: Option<Message>,
+}
+
+impl GoalView {
+    pub(super) fn of(expectation: &Expectation, language: &str) -> Self {
+        match expectation.goal.in_language(language).trim() {
+            "" => Self {
+                text: expectation.claim.to_string(),
+                message: Some(expectation.claim.message()),
+            },
+            text => Self {
+                text: text.to_owned(),
+                message: None,
+            },
+        }
+    }
 }
 
 /// The run that answers the question of a lesson.
@@ -58,6 +90,8 @@ impl LessonView {
         let lines = |text: &str| text.lines().map(str::to_owned).collect();
         let ask = lesson.ask.as_ref();
         let answers = ask.into_iter().flat_map(|ask| &ask.answers);
+        let countdown = lesson.countdown.as_ref();
+        let goals = scenario.expectations.iter();
         Ok(Self {
             chapter: lesson.chapter,
             minutes: lesson.minutes,
@@ -72,6 +106,9 @@ impl LessonView {
             mistake: text(&lesson.mistake),
             question: ask.map(|ask| text(&ask.question)).unwrap_or_default(),
             answers: answers.map(|(answer, _)| text(answer)).collect(),
+            goals: goals.map(|goal| GoalView::of(goal, language)).collect(),
+            countdown_ns: countdown.map(|countdown| countdown.to.as_nanos()),
+            countdown: countdown.map(|one| text(&one.text)).unwrap_or_default(),
         })
     }
 }
@@ -87,7 +124,7 @@ impl Prediction {
         let mut run = prediction(scenario, ask);
         let ends = ask.answers.iter().map(|(_, answer)| match answer.when {
             When::At(at) | When::Eventually(at) => Some(at),
-            When::Always { to, .. } => to,
+            When::Always { to, .. } | When::Within { to, .. } => to,
             When::End => None,
         });
         let ends = match ends.collect::<Option<Vec<SimTime>>>() {

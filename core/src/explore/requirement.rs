@@ -226,6 +226,7 @@ fn judged(promise: Requirement, when: When, claim: Claim) -> Judged {
         when,
         claim,
         why: Some(promise.to_string()),
+        goal: Translated::default(),
         translations: Translated::default(),
         span: Span::default(),
         place: ScalarPlace::default(),

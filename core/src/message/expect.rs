@@ -30,6 +30,8 @@ messages! {
     on_node(service: &str, node: &str) = "{service} on {node}";
     /// What a line prints.
     line(line: CommandLine) = "{line}";
+    /// The page on a port or at an address.
+    page(address: &str) = "page {address}";
     /// The requests of a client.
     requests(client: &str) = "requests of {client}";
     /// The requests of a client that one node answers.
@@ -45,6 +47,12 @@ messages! {
     between(what: &str, least: u64, most: u64) = "{what} {least} to {most}";
     /// Any number.
     any_number(what: &str) = "{what} any number";
+    /// A service exists.
+    exists() = "exists";
+    /// A service does not exist.
+    is_gone() = "does not exist";
+    /// A request for a page is answered.
+    answers() = "answers";
     /// No request of a client may fail.
     none_may_fail() = "none may fail";
     /// A percentile of response times.

@@ -323,7 +323,7 @@ pub fn of(simulation: &Simulation, expectations: &[Expectation]) -> Vec<Problem>
 fn is_expected(judged: &[(&Expectation, &Judgement)], service: &str) -> bool {
     judged.iter().any(|(expectation, judgement)| {
         let is_about = match &expectation.claim {
-            Claim::Service(claim) => claim.service == service,
+            Claim::Service(claim) => claim.service == service && claim.counts_tasks(),
             Claim::Task(claim) => {
                 let of = claim.task.rsplit_once('.').map(|(of, _)| of);
                 of == Some(service)

@@ -142,7 +142,7 @@ macro_rules! actions {
             /// Time since the start of the run. Without `at` and `after`: the same time as the
             /// previous step.
             #[serde(skip_serializing_if = "Option::is_none")]
-            pub(super) at: Option<Duration>,
+            pub(super) at: Option<super::time::Time>,
             /// Time since the previous step.
             #[serde(skip_serializing_if = "Option::is_none")]
             pub(super) after: Option<Duration>,

@@ -1,12 +1,17 @@
 //! State shared by all checks of a scenario: diagnostics and known names.
 
 use super::NodeSetup;
+use super::time::Time;
 use crate::collections::BTreeSet;
 use crate::diagnostic::{Code, Diagnostic, Diagnostics, Span, nearest, quoted_list};
+use crate::time::SimTime;
+use crate::yaml::NodeRef;
 
 /// Collects diagnostics.
 pub(super) struct Checker<'d> {
     pub(super) diagnostics: &'d mut Diagnostics,
+    /// When the lesson begins, if the scenario is one.
+    pub(super) begins: Option<SimTime>,
     /// Receives diagnostics beyond the limit.
     overflow: Diagnostic,
 }
@@ -15,8 +20,19 @@ impl<'d> Checker<'d> {
     pub(super) fn new(diagnostics: &'d mut Diagnostics) -> Self {
         Self {
             diagnostics,
+            begins: None,
             overflow: Diagnostic::new(Code::Limit, Span::default(), ""),
         }
+    }
+
+    /// Resolves the time that is the value of a key.
+    pub(super) fn time(
+        &mut self,
+        time: Option<Time>,
+        tree: NodeRef<'_>,
+        key: &str,
+    ) -> Option<SimTime> {
+        Some(time?.lower(tree.value_span(key), self))
     }
 
     /// Adds an error and returns it, so that a help text can be added.

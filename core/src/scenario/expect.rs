@@ -1,14 +1,15 @@
 //! Expectations: claims about the swarm, and when they are evaluated.
 
 mod file;
+mod moment;
 
 use std::fmt;
 
 use super::lesson::Translated;
-use super::predicate::{Count, TextMatch};
+use super::predicate::{Count, Reserved, Roles, TextMatch};
 use crate::diagnostic::Span;
 use crate::message::{CommandLine, Message, expect};
-use crate::model::{Availability, NodeState, TaskState};
+use crate::model::{Availability, NodeState, TaskState, UpdateState};
 use crate::time::SimTime;
 use crate::units::Duration;
 use crate::yaml::ScalarPlace;
@@ -26,6 +27,8 @@ pub struct Expectation {
     pub why: Option<String>,
     /// The explanation in all its languages.
     pub translations: Translated,
+    /// Its name in the list of goals of a lesson.
+    pub goal: Translated,
     /// Its position in the file.
     pub span: Span,
     /// The position of its subject (the name or the command), for errors found during the run.
@@ -48,6 +51,13 @@ pub enum When {
         /// The end, inclusive.
         to: Option<SimTime>,
     },
+    /// It has to hold at least once in this period. Without `to`, until the end of the run.
+    Within {
+        /// The start.
+        from: SimTime,
+        /// The end, inclusive.
+        to: Option<SimTime>,
+    },
 }
 
 /// A claim about the swarm. All given parts have to hold.
@@ -63,6 +73,23 @@ pub enum Claim {
     Output(OutputClaim),
     /// About the requests that a client has sent so far.
     Traffic(TrafficClaim),
+    /// About the page on a port.
+    Page(PageClaim),
+}
+
+/// A claim that a request for a page is answered, and about the answer.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PageClaim {
+    /// A port of the node `on` (`8080`), or an address (`192.168.56.10:8080/a.html`).
+    pub address: String,
+    /// The node that sends the request.
+    pub on: String,
+    /// Text that the page contains.
+    pub contains: Option<String>,
+    /// Text that the page does not contain.
+    pub lacks: Option<String>,
+    /// The whole page, without trailing line breaks.
+    pub equals: Option<String>,
 }
 
 /// A claim about the requests of a client.
@@ -133,6 +160,63 @@ pub struct ServiceClaim {
     pub desired: Option<Count>,
     /// Tasks waiting for a node.
     pub pending: Option<Count>,
+    /// Whether the service exists.
+    pub exists: Option<bool>,
+    /// The image of all running tasks, of which there has to be one at least.
+    pub image: Option<String>,
+    /// The state of its last update.
+    pub update: Option<UpdateState>,
+    /// Mounts that it has, each as `TARGET` or `SOURCE:TARGET`.
+    pub mounts: Vec<String>,
+    /// What each task reserves.
+    pub reserves: Reserved,
+}
+
+impl ServiceClaim {
+    /// The expected counts with their names.
+    fn counts(&self) -> [(&'static str, Option<Count>); 4] {
+        [
+            ("running", self.running),
+            ("serving", self.serving),
+            ("desired", self.desired),
+            ("pending", self.pending),
+        ]
+    }
+
+    /// Whether it claims a number of tasks.
+    pub(crate) fn counts_tasks(&self) -> bool {
+        self.counts().iter().any(|(_, count)| count.is_some())
+    }
+
+    /// Whether it claims anything other than numbers of tasks.
+    pub(crate) fn has_properties(&self) -> bool {
+        self.exists.is_some()
+            || self.image.is_some()
+            || self.update.is_some()
+            || !self.mounts.is_empty()
+            || self.reserves != Reserved::default()
+    }
+
+    fn properties(&self) -> Vec<Message> {
+        let parts = [
+            self.exists.map(|exists| {
+                if exists {
+                    expect::exists()
+                } else {
+                    expect::is_gone()
+                }
+            }),
+            value("image", self.image.as_ref()),
+            value("update", self.update),
+            value("reserved CPUs", self.reserves.cpus),
+            value("reserved memory", self.reserves.memory),
+        ];
+        let mounts = self
+            .mounts
+            .iter()
+            .map(|mount| expect::value("mounts", mount));
+        parts.into_iter().flatten().chain(mounts).collect()
+    }
 }
 
 /// A claim about a node.
@@ -146,6 +230,8 @@ pub struct NodeClaim {
     pub state: Option<NodeState>,
     /// Its availability.
     pub availability: Option<Availability>,
+    /// Its role, or that it is not a member.
+    pub role: Option<Roles>,
 }
 
 /// A claim about a task: the newest one in its slot.
@@ -183,23 +269,21 @@ impl Claim {
     pub fn message(&self) -> Message {
         let (subject, parts) = match self {
             Self::Service(claim) => {
-                let counts = [
-                    ("running", claim.running),
-                    ("serving", claim.serving),
-                    ("desired", claim.desired),
-                    ("pending", claim.pending),
-                ];
                 let subject = match &claim.node {
                     Some(node) => expect::on_node(&claim.service, node),
                     None => expect::subject(&claim.service),
                 };
-                (subject, numbers(counts).collect())
+                (
+                    subject,
+                    numbers(claim.counts()).chain(claim.properties()).collect(),
+                )
             }
             Self::Node(claim) => {
                 let tasks = numbers([("tasks", claim.tasks)]);
                 let state = value("state", claim.state);
                 let availability = value("availability", claim.availability);
-                let parts = tasks.chain(state).chain(availability).collect();
+                let role = value("role", claim.role.as_ref());
+                let parts = tasks.chain(state).chain(availability).chain(role).collect();
                 (expect::subject(&claim.node), parts)
             }
             Self::Task(claim) => {
@@ -210,16 +294,17 @@ impl Claim {
                 (expect::subject(&claim.task), parts)
             }
             Self::Output(claim) => {
-                let quoted = |text: &Option<String>| text.as_ref().map(|text| format!("{text:?}"));
-                let contains = value("contains", quoted(&claim.contains)).into_iter();
-                let lacks = value("lacks", quoted(&claim.lacks));
-                let equals = value("is", quoted(&claim.equals));
-                let exit_code = value("exit code", claim.exit_code);
-                let parts = contains.chain(lacks).chain(equals).chain(exit_code);
+                let parts = texts([&claim.contains, &claim.lacks, &claim.equals]);
+                let parts = parts.chain(value("exit code", claim.exit_code));
                 (
                     expect::line(CommandLine::typed(&claim.line)),
                     parts.collect(),
                 )
+            }
+            Self::Page(claim) => {
+                let parts = texts([&claim.contains, &claim.lacks, &claim.equals]);
+                let parts = std::iter::once(expect::answers()).chain(parts);
+                (expect::page(&claim.address), parts.collect())
             }
             Self::Traffic(claim) => {
                 let limits = claim.percentiles().into_iter();
@@ -254,6 +339,12 @@ fn numbers<const N: usize>(
         })
     };
     counts.into_iter().filter_map(number)
+}
+
+/// What a text contains, lacks and is.
+fn texts(texts: [&Option<String>; 3]) -> impl Iterator<Item = Message> {
+    let named = ["contains", "lacks", "is"].into_iter().zip(texts);
+    named.filter_map(|(what, text)| value(what, text.as_ref().map(|text| format!("{text:?}"))))
 }
 
 fn value(what: &str, value: Option<impl fmt::Display>) -> Option<Message> {

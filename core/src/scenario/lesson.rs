@@ -9,7 +9,9 @@ use serde::{Deserialize, Serialize, Serializer};
 use super::check::{Checker, Names};
 use super::expect::{self, Expectation};
 use super::step;
+use super::time::Time;
 use crate::collections::BTreeMap;
+use crate::diagnostic::Code;
 use crate::scenario::{Step, action};
 use crate::time::SimTime;
 use crate::units::Duration;
@@ -140,6 +142,27 @@ pub(super) struct LessonFile {
     /// A question about what will happen, asked before the learner begins.
     #[serde(skip_serializing_if = "Option::is_none")]
     ask: Option<AskFile>,
+    /// Offers the lesson as a game in the playground: the clock runs while the learner types.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    countdown: Option<CountdownFile>,
+}
+
+impl LessonFile {
+    pub(super) fn begins(&self) -> SimTime {
+        SimTime(self.begins.map_or(0, |begins| begins.0))
+    }
+}
+
+/// An event that the learner has to be ready for.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Countdown"))]
+#[serde(deny_unknown_fields)]
+struct CountdownFile {
+    /// When it happens, such as `begins+1m`.
+    to: Time,
+    /// What happens, in a few words.
+    text: Translated,
 }
 
 /// A question whose answers the simulator checks.
@@ -196,6 +219,17 @@ pub struct Lesson {
     pub mistake: Translated,
     /// A question about what will happen.
     pub ask: Option<Question>,
+    /// The deadline, if the lesson can be played against the clock.
+    pub countdown: Option<Countdown>,
+}
+
+/// An event that the learner has to be ready for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Countdown {
+    /// When it happens.
+    pub to: SimTime,
+    /// What happens.
+    pub text: Translated,
 }
 
 /// A question whose answers the simulator checks.
@@ -231,10 +265,21 @@ pub(super) fn lower(
             steps,
         }
     });
+    let countdown = file.countdown.as_ref().and_then(|countdown| {
+        let span = tree?.get("countdown")?.value_span("to");
+        let to = countdown.to.lower(span, checker);
+        if to <= file.begins() {
+            let message = "the countdown is over when the lesson begins";
+            checker.error(Code::EmptyRange, span, message).help =
+                Some("write a later time, such as `begins+1m`".to_owned());
+        }
+        let text = countdown.text.clone();
+        Some(Countdown { to, text })
+    });
     Lesson {
         chapter: file.chapter,
         minutes: file.minutes,
-        begins: SimTime(file.begins.map_or(0, |begins| begins.0)),
+        begins: file.begins(),
         title: file.title.clone(),
         idea: file.idea.clone(),
         task: file.task.clone(),
@@ -244,6 +289,7 @@ pub(super) fn lower(
         wrong: file.wrong.clone(),
         mistake: file.mistake.clone(),
         ask,
+        countdown,
     }
 }
 
@@ -277,5 +323,9 @@ pub(super) fn raise(lesson: &Lesson, first_manager: &str) -> LessonFile {
         wrong: lesson.wrong.clone(),
         mistake: lesson.mistake.clone(),
         ask,
+        countdown: lesson.countdown.as_ref().map(|countdown| CountdownFile {
+            to: countdown.to.into(),
+            text: countdown.text.clone(),
+        }),
     }
 }

@@ -1,10 +1,13 @@
-//! Predicates for expectations: counts and texts.
+//! Predicates for expectations: counts, texts, roles and reserved resources.
 
 use std::fmt;
 
-use serde::de::value::MapAccessDeserializer;
-use serde::de::{self, Deserializer, MapAccess, Visitor};
+use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer, StrDeserializer};
+use serde::de::{self, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Serialize, Serializer};
+
+use crate::model::NodeRole;
+use crate::units::{Bytes, Cpus};
 
 /// A number or a range: `2`, `{at_least: 1}`, `{at_least: 1, at_most: 3}`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -94,6 +97,96 @@ impl fmt::Display for TextMatch {
         match self {
             Self::Exactly(exact) => write!(f, "{exact:?}"),
             Self::Contains(part) => write!(f, "a text with {part:?} in it"),
+        }
+    }
+}
+
+/// The resources that each task of a service reserves.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+pub struct Reserved {
+    /// The number of CPUs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cpus: Option<Cpus>,
+    /// The memory.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub memory: Option<Bytes>,
+}
+
+/// What a machine is in the swarm.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Membership {
+    /// A manager.
+    Manager,
+    /// A worker.
+    Worker,
+    /// Not a member: `docker node ls` does not list it.
+    None,
+}
+
+impl Membership {
+    /// The word in the scenario file.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Manager => "manager",
+            Self::Worker => "worker",
+            Self::None => "none",
+        }
+    }
+}
+
+impl From<Option<NodeRole>> for Membership {
+    fn from(role: Option<NodeRole>) -> Self {
+        match role {
+            Some(NodeRole::Manager) => Self::Manager,
+            Some(NodeRole::Worker) => Self::Worker,
+            None => Self::None,
+        }
+    }
+}
+
+/// A role, or several of which one has to apply: `manager`, `[worker, none]`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Roles(pub Vec<Membership>);
+
+impl fmt::Display for Roles {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let words: Vec<&str> = self.0.iter().map(|role| role.as_str()).collect();
+        f.write_str(&words.join(" or "))
+    }
+}
+
+impl<'de> Deserialize<'de> for Roles {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        struct Reader;
+
+        impl<'de> Visitor<'de> for Reader {
+            type Value = Roles;
+
+            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                f.write_str("`manager`, `worker`, `none`, or a list of these")
+            }
+
+            fn visit_str<E: de::Error>(self, text: &str) -> Result<Roles, E> {
+                Membership::deserialize(StrDeserializer::new(text)).map(|role| Roles(vec![role]))
+            }
+
+            fn visit_seq<A: SeqAccess<'de>>(self, list: A) -> Result<Roles, A::Error> {
+                Vec::deserialize(SeqAccessDeserializer::new(list)).map(Roles)
+            }
+        }
+
+        deserializer.deserialize_any(Reader)
+    }
+}
+
+impl Serialize for Roles {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self.0.as_slice() {
+            [role] => role.serialize(serializer),
+            roles => roles.serialize(serializer),
         }
     }
 }
@@ -204,7 +297,21 @@ mod schema {
 
     use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 
-    use super::{Count, LimitsFile, PartFile, TextMatch};
+    use super::{Count, LimitsFile, PartFile, Roles, TextMatch};
+
+    impl JsonSchema for Roles {
+        fn schema_name() -> Cow<'static, str> {
+            "Roles".into()
+        }
+
+        fn json_schema(_: &mut SchemaGenerator) -> Schema {
+            let role = json_schema!({"enum": ["manager", "worker", "none"]});
+            json_schema!({
+                "description": "A role, or a list of roles of which one applies.",
+                "anyOf": [role, {"type": "array", "items": role}],
+            })
+        }
+    }
 
     impl JsonSchema for Count {
         fn schema_name() -> Cow<'static, str> {

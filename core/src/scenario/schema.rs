@@ -6,7 +6,7 @@ use schemars::{Schema, SchemaGenerator, json_schema};
 use serde_json::{Value, json};
 
 use super::{ScenarioFile, VERSION};
-use crate::model::{Availability, NodeRole};
+use crate::model::{Availability, NodeRole, UpdateState};
 
 /// The JSON Schema (draft 2020-12) of the scenario file, for completion and checks in editors.
 pub fn json_schema() -> Value {
@@ -49,6 +49,11 @@ pub(super) fn role(_: &mut SchemaGenerator) -> Schema {
 
 pub(super) fn availability(_: &mut SchemaGenerator) -> Schema {
     let words: Vec<&str> = Availability::ALL.iter().map(|one| one.as_str()).collect();
+    json_schema!({"enum": words})
+}
+
+pub(super) fn update_state(_: &mut SchemaGenerator) -> Schema {
+    let words: Vec<&str> = UpdateState::ALL.iter().map(|one| one.as_str()).collect();
     json_schema!({"enum": words})
 }
 

@@ -5,7 +5,6 @@ use super::check::{Checker, Names};
 use crate::collections::Order as _;
 use crate::diagnostic::{Code, Span, quoted_list};
 use crate::time::SimTime;
-use crate::units::Duration;
 use crate::yaml::{NodeRef, ScalarPlace};
 
 /// The key of a command.
@@ -54,13 +53,13 @@ pub(super) fn lower(
     let mut has_order_warning = false;
     let trees = tree.into_iter().flat_map(NodeRef::elements);
     for (file, tree) in files.iter().zip(trees) {
-        let at = match (file.at, file.after) {
+        let at = match (checker.time(file.at, tree, "at"), file.after) {
             (Some(_), Some(_)) => {
                 let message = "a step has `at` or `after`, not both";
                 checker.error(Code::UnclearMoment, tree.key_span("after"), message);
                 continue;
             }
-            (Some(at), None) => SimTime(at.0),
+            (Some(at), None) => at,
             (None, after) => above + after.map_or(0, |after| after.0),
         };
         if at < above && !has_order_warning {
@@ -155,7 +154,7 @@ fn action(
 /// Converts a step back to its file form, without defaults.
 pub(super) fn raise(step: &Step, first_manager: &str) -> StepFile {
     let mut file = StepFile {
-        at: Some(Duration(step.at.as_nanos())),
+        at: Some(step.at.into()),
         fails: step.fails,
         note: step.note.clone(),
         ..StepFile::default()

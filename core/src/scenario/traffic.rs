@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::check::{Checker, Names};
+use super::time::Time;
 use crate::diagnostic::Code;
 use crate::time::{MILLISECOND, SECOND, SimTime};
 use crate::traffic::{Arrivals, ClientSetup, Target};
@@ -42,10 +43,10 @@ pub(super) struct ClientFile {
     arrivals: Option<Arrivals>,
     /// When it starts; by default at the start of the run.
     #[serde(skip_serializing_if = "Option::is_none")]
-    from: Option<Duration>,
+    from: Option<Time>,
     /// When it stops; by default at the end of the run.
     #[serde(skip_serializing_if = "Option::is_none")]
-    until: Option<Duration>,
+    until: Option<Time>,
     /// The nodes that receive the requests in turn, as from an external load balancer; all nodes by
     /// default.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -104,7 +105,8 @@ pub(super) fn lower(
             checker.error(Code::DuplicateName, tree.head_span(), message);
         }
         check_limits(file, tree, checker);
-        let end = moment_of(file, tree, until, checker);
+        let from = checker.time(file.from, tree, "from").unwrap_or_default();
+        let end = moment_of(file, tree, from, until, checker);
         let target = target_of(file, tree, names, checker);
         let missing = match (&file.to, file.rate) {
             (None, _) => Some(("to", "to: 8080")),
@@ -127,7 +129,7 @@ pub(super) fn lower(
             target,
             rate,
             arrivals: file.arrivals.unwrap_or_default(),
-            from: SimTime(file.from.map_or(0, |from| from.0)),
+            from,
             until: end,
             check_every: file.check_every,
             keep_alive: file.keep_alive.unwrap_or(0),
@@ -164,10 +166,11 @@ fn check_limits(file: &ClientFile, tree: NodeRef<'_>, checker: &mut Checker<'_>)
 fn moment_of(
     file: &ClientFile,
     tree: NodeRef<'_>,
+    from: SimTime,
     run_until: Option<SimTime>,
     checker: &mut Checker<'_>,
 ) -> Option<SimTime> {
-    let own = file.until.map(|until| SimTime(until.0));
+    let own = checker.time(file.until, tree, "until");
     let Some(until) = own.or(run_until) else {
         if !tree.has_dropped("until") {
             let span = tree.head_span();
@@ -177,7 +180,7 @@ fn moment_of(
         }
         return None;
     };
-    if file.from.is_some_and(|from| SimTime(from.0) > until) {
+    if from > until {
         let message = "this client stops before it starts";
         checker.error(Code::EmptyRange, tree.value_span("from"), message);
     }
@@ -264,8 +267,8 @@ pub(super) fn raise(client: &ClientSetup, until: Option<SimTime>) -> ClientFile 
         name: Some(client.name.clone()),
         rate: Some(client.rate),
         arrivals: Some(client.arrivals).filter(|it| *it != Arrivals::default()),
-        from: unless(Duration(client.from.0), Duration(0)),
-        until: (until != Some(client.until)).then_some(Duration(client.until.0)),
+        from: (client.from != SimTime::ZERO).then_some(client.from.into()),
+        until: (until != Some(client.until)).then_some(client.until.into()),
         check_every: client.check_every,
         keep_alive: Some(client.keep_alive).filter(|count| *count > 0),
         timeout: unless(client.timeout, TIMEOUT),

@@ -1,21 +1,24 @@
 //! Evaluates a scenario's expectations during the run.
 
+mod claims;
+
 use std::sync::Arc;
 
 use serde::Serialize;
 
+pub(super) use claims::newest_task;
+use claims::{holds, look};
+
 use super::stage::Stage;
-use crate::agent::HealthState;
 use crate::collections::{BTreeMap, BTreeSet, Order as _};
 use crate::context::What;
 use crate::ids::ServiceId;
 use crate::message::{Message, expect as message};
-use crate::model::{Task, TaskState, Version};
-use crate::scenario::{Claim, Count, Expectation, TrafficClaim, When};
+use crate::model::Version;
+use crate::scenario::{Claim, Expectation, When};
 use crate::store::Stamp;
 use crate::swarm::Swarm;
 use crate::time::SimTime;
-use crate::units::Duration;
 
 /// The state of an expectation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -109,11 +112,11 @@ impl Watched {
     }
 
     /// Notes on what the result of a claim that was just evaluated depends. Claims other than those
-    /// about a whole service are evaluated at every change.
+    /// about the numbers of tasks of a whole service are evaluated at every change.
     fn note(&mut self, swarm: &Swarm, index: usize, claim: &Claim) {
         let store = &swarm.kernel.store;
         let claim = match claim {
-            Claim::Service(claim) if claim.node.is_none() => claim,
+            Claim::Service(claim) if claim.node.is_none() && !claim.has_properties() => claim,
             _ => {
                 self.open.insert(index);
                 return;
@@ -149,7 +152,7 @@ impl Expectations {
         for (index, expectation) in expectations.iter().enumerate() {
             match expectation.when {
                 When::At(at) | When::Eventually(at) => due.push((at, index)),
-                When::Always { from, to } => {
+                When::Always { from, to } | When::Within { from, to } => {
                     due.push((from, index));
                     due.extend(to.map(|to| (to, index)));
                 }
@@ -193,8 +196,9 @@ impl Expectations {
         }
         match self.list[index].when {
             When::At(_) | When::Eventually(_) | When::End => self.settle(stage, index),
-            When::Always { to, .. } => {
-                if to == Some(at) || !holds(stage, &self.list[index].claim) {
+            when @ (When::Always { to, .. } | When::Within { to, .. }) => {
+                let decisive = matches!(when, When::Within { .. });
+                if to == Some(at) || holds(stage, &self.list[index].claim) == decisive {
                     self.settle(stage, index);
                 }
                 self.watched.open.insert(index);
@@ -218,7 +222,9 @@ impl Expectations {
                 (When::Always { to, .. }, Outcome::Fails) => (None, to),
                 (When::Eventually(by), Outcome::Open) => (None, Some(by)),
                 // At `from` itself, the claim is evaluated after all events of that moment.
-                (When::Always { from, to }, Outcome::Open) => (Some(from), to),
+                (When::Always { from, to } | When::Within { from, to }, Outcome::Open) => {
+                    (Some(from), to)
+                }
                 _ => continue,
             };
             if to.is_some_and(|to| now > to) {
@@ -235,7 +241,9 @@ impl Expectations {
             self.watched.note(&stage.swarm, index, &expectation.claim);
             match (expectation.when, outcome) {
                 (_, Outcome::Fails) => self.count_failing(index, now, holds),
-                (When::Eventually(_), _) if holds => self.settle(stage, index),
+                (When::Eventually(_) | When::Within { .. }, _) if holds => {
+                    self.settle(stage, index)
+                }
                 (When::Always { .. }, _) if !holds => self.settle(stage, index),
                 _ => {}
             }
@@ -313,213 +321,5 @@ impl Expectations {
         let index = u32::try_from(index).expect("the number of expectations is limited");
         let trace = &mut stage.swarm.kernel.trace;
         trace.record(now, What::Expectation { index, holds, seen });
-    }
-}
-
-/// Whether a claim holds now.
-fn holds(stage: &Stage, claim: &Claim) -> bool {
-    let mut report = Report::default();
-    compare(stage, claim, &mut report);
-    report.holds
-}
-
-/// Whether a claim holds now, and the observed values.
-fn look(stage: &Stage, claim: &Claim) -> (bool, Message) {
-    let mut report = Report {
-        seen: Some(Vec::new()),
-        ..Report::default()
-    };
-    compare(stage, claim, &mut report);
-    (report.holds, message::seen(report.seen.unwrap_or_default()))
-}
-
-/// Compares a claim with the current state of the swarm.
-fn compare(stage: &Stage, claim: &Claim, report: &mut Report) {
-    let swarm = &stage.swarm;
-    let store = &swarm.kernel.store;
-    match claim {
-        Claim::Service(claim) => {
-            let Some(service) = store.service_by_name(&claim.service) else {
-                return report.missing(|| message::no_service(&claim.service));
-            };
-            let node = claim.node.as_deref();
-            let count = |wanted: &dyn Fn(&Task) -> bool| {
-                let tasks = store.tasks_of_service(service.id);
-                let tasks = tasks.filter(|task| node.is_none_or(|name| is_on(store, task, name)));
-                tasks.filter(|task| wanted(task)).count() as u64
-            };
-            let is_desired = |task: &Task| task.desired_state <= TaskState::Running;
-            report.count("running", claim.running, || {
-                count(&|task| task.status.state == TaskState::Running)
-            });
-            report.count("serving", claim.serving, || {
-                count(&|task| serves(swarm, task))
-            });
-            report.count("desired", claim.desired, || count(&is_desired));
-            report.count("pending", claim.pending, || {
-                count(&|task| is_desired(task) && task.status.state <= TaskState::Pending)
-            });
-        }
-        Claim::Node(claim) => {
-            // A machine that left and rejoined has several nodes; the newest one counts.
-            let mut nodes = store.nodes();
-            let found = nodes.rfind(|node| node.hostname() == claim.node);
-            let Some(node) = found else {
-                return report.missing(|| message::no_node(&claim.node));
-            };
-            report.count("tasks", claim.tasks, || {
-                let tasks = store.tasks_of_node(node.id);
-                let running = tasks.filter(|task| task.status.state == TaskState::Running);
-                running.count() as u64
-            });
-            report.word("state", claim.state, &node.status.state);
-            report.word("availability", claim.availability, &node.spec.availability);
-        }
-        Claim::Task(claim) => {
-            let Some(task) = newest_task(store, &claim.task) else {
-                return report.missing(|| message::no_task(&claim.task));
-            };
-            report.word("state", claim.state, &task.status.state);
-            if let Some(name) = &claim.node {
-                let node = task.node_id.and_then(|id| store.node(id));
-                let seen = node.map_or("", |node| node.hostname());
-                report.text("node", seen == name, seen);
-            }
-            if let Some(error) = &claim.error {
-                report.text("error", error.holds(&task.status.err), &task.status.err);
-            }
-        }
-        Claim::Output(claim) => {
-            let Some(outcome) = stage.ask(&claim.on, &claim.line) else {
-                return report.missing(|| message::no_node(&claim.on));
-            };
-            let text = format!("{}{}", outcome.stdout, outcome.stderr);
-            let shown = text.trim_end();
-            if let Some(part) = &claim.contains {
-                report.text("output", text.contains(part.as_str()), shown);
-            }
-            if let Some(part) = &claim.lacks {
-                report.text("output", !text.contains(part.as_str()), shown);
-            }
-            if let Some(whole) = &claim.equals {
-                report.text("output", shown == whole.trim_end(), shown);
-            }
-            if let Some(code) = claim.exit_code {
-                let seen = outcome.exit_code;
-                report.text("exit code", seen == code, &seen.to_string());
-            }
-        }
-        Claim::Traffic(claim) => look_at_traffic(swarm, claim, report),
-    }
-}
-
-fn look_at_traffic(swarm: &Swarm, claim: &TrafficClaim, report: &mut Report) {
-    let mut clients = swarm.traffic.sums();
-    let Some((_, sums)) = clients.find(|(name, _)| *name == claim.client) else {
-        return report.text("client", false, "");
-    };
-    let counts = &sums.counts;
-    let ok = match &claim.node {
-        Some(name) => {
-            let nodes = swarm.kernel.store.nodes();
-            let nodes = nodes.filter(|node| node.hostname() == name);
-            nodes.map(|node| sums.answered_on(node.id)).sum()
-        }
-        None => counts.ok,
-    };
-    let seen = [
-        counts.sent,
-        ok,
-        counts.failed(),
-        counts.refused,
-        counts.reset,
-        counts.timed_out,
-        counts.retried,
-    ];
-    for ((what, wanted), seen) in claim.counts().into_iter().zip(seen) {
-        report.count(what, wanted, || seen);
-    }
-    for (what, permille, limit) in claim.percentiles() {
-        if let Some(limit) = limit {
-            let seen = sums.latencies.permille_ns(permille);
-            report.value(seen <= limit.0, || message::latency(what, Duration(seen)));
-        }
-    }
-}
-
-/// Whether the container of a task is actually running and healthy, whatever the managers know.
-fn serves(swarm: &Swarm, task: &Task) -> bool {
-    let now = swarm.kernel.now;
-    let runs = swarm.container(task.id).is_some_and(|container| {
-        let health = container.health_at(now);
-        container.runs_at(now) && health.is_none_or(|health| health == HealthState::Healthy)
-    });
-    runs && task.node_id.is_some_and(|node| swarm.has_power(node))
-}
-
-fn is_on(store: &crate::store::Store, task: &Task, name: &str) -> bool {
-    let node = task.node_id.and_then(|id| store.node(id));
-    node.is_some_and(|node| node.hostname() == name)
-}
-
-/// The newest task in a slot: `web.3`, or `web.worker1` for global services.
-pub(super) fn newest_task<'s>(store: &'s crate::store::Store, name: &str) -> Option<&'s Arc<Task>> {
-    let (service, place) = name.rsplit_once('.')?;
-    let service = store.service_by_name(service)?;
-    let tasks = store
-        .tasks_of_service(service.id)
-        .filter(|task| match place.parse::<u64>() {
-            Ok(slot) => task.slot == slot,
-            Err(_) => task.slot == 0 && is_on(store, task, place),
-        });
-    tasks.max_by_key(|task| task.id)
-}
-
-/// Collects whether all parts of a claim hold and, if requested, the observed values, such as `running 2,
-/// pending 1`.
-struct Report {
-    holds: bool,
-    seen: Option<Vec<Message>>,
-}
-
-impl Default for Report {
-    fn default() -> Self {
-        Self {
-            holds: true,
-            seen: None,
-        }
-    }
-}
-
-impl Report {
-    fn missing(&mut self, what: impl FnOnce() -> Message) {
-        self.value(false, what);
-    }
-
-    fn count(&mut self, what: &str, wanted: Option<Count>, count: impl FnOnce() -> u64) {
-        if let Some(wanted) = wanted {
-            let seen = count();
-            self.value(wanted.holds(seen), || message::exactly(what, seen));
-        }
-    }
-
-    fn word<T: PartialEq + std::fmt::Display>(&mut self, what: &str, wanted: Option<T>, seen: &T) {
-        if let Some(wanted) = wanted {
-            self.value(wanted == *seen, || message::value(what, &seen.to_string()));
-        }
-    }
-
-    fn text(&mut self, what: &str, holds: bool, seen: &str) {
-        self.value(holds, || match seen {
-            "" => message::nothing(what),
-            seen => message::value(what, seen),
-        });
-    }
-
-    fn value(&mut self, holds: bool, seen: impl FnOnce() -> Message) {
-        self.holds &= holds;
-        if let Some(values) = &mut self.seen {
-            values.push(seen());
-        }
     }
 }

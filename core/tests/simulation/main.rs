@@ -11,6 +11,7 @@ mod commands;
 mod comparisons;
 mod containers;
 mod engines;
+mod expectations;
 mod explain;
 mod flags;
 mod lab;

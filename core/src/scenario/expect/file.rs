@@ -1,24 +1,23 @@
 //! Reads and writes expectations in the scenario file.
 
-use std::fmt;
+use serde::{Deserialize, Serialize};
 
-use serde::de::{self, Deserializer, Visitor};
-use serde::{Deserialize, Serialize, Serializer};
-
+use super::moment::{Deadline, Moment, WindowFile};
 use super::{
-    Claim, Expectation, NodeClaim, OutputClaim, ServiceClaim, TaskClaim, TrafficClaim, When,
+    Claim, Expectation, NodeClaim, OutputClaim, PageClaim, ServiceClaim, TaskClaim, TrafficClaim,
+    When,
 };
 use crate::diagnostic::{Code, quoted_list};
-use crate::model::{Availability, NodeState, TaskState};
+use crate::model::{Availability, NodeState, TaskState, UpdateState};
 use crate::scenario::check::{Checker, Names};
 use crate::scenario::lesson::{ENGLISH, Translated};
-use crate::scenario::predicate::{Count, TextMatch};
+use crate::scenario::predicate::{Count, Reserved, Roles, TextMatch};
 use crate::time::SimTime;
 use crate::units::Duration;
 use crate::yaml::NodeRef;
 
-/// A time, a subject (`service`, `node`, `task`, `traffic` or `output_of`) and what should be true
-/// about it.
+/// A time, a subject (`service`, `node`, `task`, `traffic`, `page` or `output_of`) and what should
+/// be true about it.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Expectation"))]
@@ -27,9 +26,9 @@ pub(in crate::scenario) struct ExpectFile {
     /// The claim holds at this time: a time since the start of the run, or `end`.
     #[serde(skip_serializing_if = "Option::is_none")]
     at: Option<Moment>,
-    /// The claim holds at least once up to this time.
+    /// The claim holds at least once up to this time, or in this period.
     #[serde(skip_serializing_if = "Option::is_none")]
-    eventually: Option<Duration>,
+    eventually: Option<Deadline>,
     /// The claim holds throughout this period.
     #[serde(skip_serializing_if = "Option::is_none")]
     always: Option<WindowFile>,
@@ -46,11 +45,15 @@ pub(in crate::scenario) struct ExpectFile {
     /// requests answered on that node.
     #[serde(skip_serializing_if = "Option::is_none")]
     traffic: Option<String>,
+    /// The page that has to answer: a port of the node `on`, such as `8080`, or an address, such as
+    /// `192.168.56.10:8080/a.html`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    page: Option<String>,
     /// The node to check. Together with `service`, `task` or `traffic`: the node on which the tasks
     /// are.
     #[serde(skip_serializing_if = "Option::is_none")]
     node: Option<String>,
-    /// The node on which the command runs; the first manager by default.
+    /// The node on which the command runs or the page is requested; the first manager by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     on: Option<String>,
     /// The number of running tasks of the service.
@@ -67,6 +70,28 @@ pub(in crate::scenario) struct ExpectFile {
     /// The number of tasks of the service that wait for a node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pending: Option<Count>,
+    /// Whether the service exists.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    exists: Option<bool>,
+    /// The image of every running task of the service. At least one has to run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    image: Option<String>,
+    /// The state of the last update of the service.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(
+        feature = "schema",
+        schemars(schema_with = "crate::scenario::schema::update_state")
+    )]
+    update: Option<UpdateState>,
+    /// Mounts that the service has, each as `TARGET` or `SOURCE:TARGET`. It may have others.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    mounts: Option<Vec<String>>,
+    /// The resources that each task of the service reserves.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reserves: Option<Reserved>,
+    /// The role of the node; `none` if `docker node ls` does not list it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    role: Option<Roles>,
     /// The number of running tasks on the node.
     #[serde(skip_serializing_if = "Option::is_none")]
     tasks: Option<Count>,
@@ -83,13 +108,13 @@ pub(in crate::scenario) struct ExpectFile {
     /// The error of the task.
     #[serde(skip_serializing_if = "Option::is_none")]
     error: Option<TextMatch>,
-    /// Text that the output contains.
+    /// Text that the output or page contains.
     #[serde(skip_serializing_if = "Option::is_none")]
     contains: Option<String>,
-    /// Text that the output does not contain.
+    /// Text that the output or page does not contain.
     #[serde(skip_serializing_if = "Option::is_none")]
     lacks: Option<String>,
-    /// The whole output, without trailing line breaks.
+    /// The whole output or page, without trailing line breaks.
     #[serde(skip_serializing_if = "Option::is_none")]
     equals: Option<String>,
     /// The exit code of the command.
@@ -125,78 +150,12 @@ pub(in crate::scenario) struct ExpectFile {
     /// The maximum 99th percentile of their latency.
     #[serde(skip_serializing_if = "Option::is_none")]
     p99: Option<Duration>,
+    /// In a lesson: a few words for the list of goals. By default the claim itself is listed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    goal: Option<Translated>,
     /// An explanation, shown if the expectation fails.
     #[serde(skip_serializing_if = "Option::is_none")]
     why: Option<Translated>,
-}
-
-/// A period of time.
-#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[cfg_attr(feature = "schema", schemars(rename = "Window"))]
-#[serde(default, deny_unknown_fields)]
-struct WindowFile {
-    /// The start; by default the start of the run.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    from: Option<Duration>,
-    /// The end, inclusive; by default the end of the run.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    to: Option<Duration>,
-}
-
-/// A time since the start of the run, or its end.
-#[derive(Clone, Copy, Debug)]
-enum Moment {
-    At(Duration),
-    End,
-}
-
-impl<'de> Deserialize<'de> for Moment {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct Reader;
-
-        impl Visitor<'_> for Reader {
-            type Value = Moment;
-
-            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("a time such as `10s`, or `end`")
-            }
-
-            fn visit_str<E: de::Error>(self, text: &str) -> Result<Moment, E> {
-                if text == "end" {
-                    return Ok(Moment::End);
-                }
-                let text: de::value::StrDeserializer<'_, E> =
-                    de::IntoDeserializer::into_deserializer(text);
-                Duration::deserialize(text).map(Moment::At)
-            }
-        }
-
-        deserializer.deserialize_str(Reader)
-    }
-}
-
-impl Serialize for Moment {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match self {
-            Self::At(time) => time.serialize(serializer),
-            Self::End => serializer.serialize_str("end"),
-        }
-    }
-}
-
-#[cfg(feature = "schema")]
-impl schemars::JsonSchema for Moment {
-    fn schema_name() -> std::borrow::Cow<'static, str> {
-        "Moment".into()
-    }
-
-    fn json_schema(generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
-        schemars::json_schema!({
-            "description": "A time since the start of the run, or `end`.",
-            "anyOf": [{"const": "end"}, generator.subschema_for::<Duration>()],
-        })
-    }
 }
 
 /// Converts expectations, in file order.
@@ -236,6 +195,7 @@ pub(in crate::scenario) fn lower_one(
         claim,
         why: (!why.is_empty()).then(|| why.in_language(ENGLISH).to_owned()),
         translations: why,
+        goal: file.goal.clone().unwrap_or_default(),
         span: tree.span(),
         place: tree
             .get(subject)
@@ -253,22 +213,28 @@ struct Reading<'a, 'd> {
 }
 
 const MOMENTS: [&str; 3] = ["at", "eventually", "always"];
-const SUBJECTS: [&str; 5] = ["service", "task", "output_of", "traffic", "node"];
+const SUBJECTS: [&str; 6] = ["service", "task", "output_of", "traffic", "page", "node"];
 /// Each predicate with the subjects that it applies to.
-const PREDICATES: [(&str, &[&str]); 23] = [
+const PREDICATES: [(&str, &[&str]); 29] = [
     ("running", &["service"]),
     ("serving", &["service"]),
     ("desired", &["service"]),
     ("pending", &["service"]),
+    ("exists", &["service"]),
+    ("image", &["service"]),
+    ("update", &["service"]),
+    ("mounts", &["service"]),
+    ("reserves", &["service"]),
     ("tasks", &["node"]),
     ("state", &["node", "task"]),
     ("availability", &["node"]),
+    ("role", &["node"]),
     ("error", &["task"]),
-    ("contains", &["output_of"]),
-    ("lacks", &["output_of"]),
-    ("equals", &["output_of"]),
+    ("contains", &["output_of", "page"]),
+    ("lacks", &["output_of", "page"]),
+    ("equals", &["output_of", "page"]),
     ("exit_code", &["output_of"]),
-    ("on", &["output_of"]),
+    ("on", &["output_of", "page"]),
     ("sent", &["traffic"]),
     ("ok", &["traffic"]),
     ("failed", &["traffic"]),
@@ -309,29 +275,83 @@ impl Reading<'_, '_> {
                 Some("split it into two expectations".to_owned());
             return None;
         }
-        let time = |duration: Duration| SimTime(duration.0);
         match (file.at, file.eventually, file.always) {
-            (Some(Moment::At(at)), ..) => Some(When::At(time(at))),
+            (Some(Moment::At(at)), ..) => {
+                self.checker.time(Some(at), self.tree, first).map(When::At)
+            }
             (Some(Moment::End), ..) => Some(When::End),
-            (None, Some(limit), _) => Some(When::Eventually(time(limit))),
+            (None, Some(Deadline::By(limit)), _) => self
+                .checker
+                .time(Some(limit), self.tree, first)
+                .map(When::Eventually),
+            (None, Some(Deadline::Within(window)), _) => {
+                let (from, to) = self.period(window, first)?;
+                Some(When::Within { from, to })
+            }
             (None, None, window) => {
-                let window = window.unwrap_or_default();
-                let from = window.from.map_or(SimTime::ZERO, time);
-                let to = window.to.map(time);
-                if to.is_some_and(|to| to < from) {
-                    let span = self.tree.value_span("always");
-                    let message = "this period ends before it starts";
-                    self.checker.error(Code::EmptyRange, span, message);
-                }
+                let (from, to) = self.period(window?, first)?;
                 Some(When::Always { from, to })
             }
         }
     }
 
-    fn claim(&mut self) -> Option<(Claim, &'static str)> {
-        let subject = self.subject()?;
-        self.check_predicates(subject);
+    fn period(&mut self, window: WindowFile, key: &str) -> Option<(SimTime, Option<SimTime>)> {
+        let tree = self.tree.get(key)?;
+        let from = self
+            .checker
+            .time(window.from, tree, "from")
+            .unwrap_or_default();
+        let to = self.checker.time(window.to, tree, "to");
+        if to.is_some_and(|to| to < from) {
+            let span = self.tree.value_span(key);
+            let message = "this period ends before it starts";
+            self.checker.error(Code::EmptyRange, span, message);
+        }
+        Some((from, to))
+    }
+
+    /// Reports values that claim nothing, or that can never hold.
+    fn check_values(&mut self) {
         let file = self.file;
+        for (key, is_empty, example) in [
+            ("page", file.page.as_deref() == Some(""), "8080"),
+            ("image", file.image.as_deref() == Some(""), "nginx:1.27"),
+            (
+                "mounts",
+                file.mounts.as_ref().is_some_and(Vec::is_empty),
+                "[/data]",
+            ),
+            (
+                "reserves",
+                file.reserves == Some(Reserved::default()),
+                "{memory: 1GiB}",
+            ),
+            (
+                "role",
+                file.role.as_ref().is_some_and(|role| role.0.is_empty()),
+                "worker",
+            ),
+        ] {
+            if is_empty
+                && let Some(tree) = self.tree.get(key)
+                && !tree.has_dropped_entries()
+            {
+                self.checker
+                    .error(Code::InvalidValue, tree.span(), format!("`{key}` is empty"))
+                    .help = Some(format!("write a value, such as `{key}: {example}`"));
+            }
+        }
+        if file.exists == Some(false) {
+            let mut keys = PREDICATES.iter().map(|(key, _)| *key).chain(["node"]);
+            if let Some(key) = keys.find(|&key| key != "exists" && self.tree.get(key).is_some())
+                && file.service.is_some()
+            {
+                let message = format!("`{key}` cannot be used with `exists: false`");
+                self.checker
+                    .error(Code::KeyConflict, self.tree.key_span(key), message)
+                    .help = Some("remove one of the two".to_owned());
+            }
+        }
         for (key, count) in [
             ("running", file.running),
             ("serving", file.serving),
@@ -359,6 +379,13 @@ impl Reading<'_, '_> {
                     .help = Some("add `at_least` or `at_most`".to_owned());
             }
         }
+    }
+
+    fn claim(&mut self) -> Option<(Claim, &'static str)> {
+        let subject = self.subject()?;
+        self.check_predicates(subject);
+        self.check_values();
+        let file = self.file;
         for (key, node) in [("node", &file.node), ("on", &file.on)] {
             if let Some(node) = node {
                 let span = self.tree.value_span(key);
@@ -370,6 +397,7 @@ impl Reading<'_, '_> {
             self.names.check_client(client, span, self.checker);
         }
         let name = |name: &Option<String>| name.clone().unwrap_or_default();
+        let on = file.on.as_ref().unwrap_or(&self.names.first_manager);
         let claim = match subject {
             "service" => Claim::Service(ServiceClaim {
                 service: name(&file.service),
@@ -378,6 +406,18 @@ impl Reading<'_, '_> {
                 serving: file.serving,
                 desired: file.desired,
                 pending: file.pending,
+                exists: file.exists,
+                image: file.image.clone(),
+                update: file.update,
+                mounts: file.mounts.clone().unwrap_or_default(),
+                reserves: file.reserves.unwrap_or_default(),
+            }),
+            "page" => Claim::Page(PageClaim {
+                address: name(&file.page),
+                on: on.clone(),
+                contains: file.contains.clone(),
+                lacks: file.lacks.clone(),
+                equals: file.equals.clone(),
             }),
             "task" => Claim::Task(TaskClaim {
                 task: name(&file.task),
@@ -390,6 +430,7 @@ impl Reading<'_, '_> {
                 tasks: file.tasks,
                 state: self.state(NodeState::ALL, NodeState::as_str),
                 availability: file.availability,
+                role: file.role.clone(),
             }),
             "traffic" => Claim::Traffic(TrafficClaim {
                 client: name(&file.traffic),
@@ -407,10 +448,7 @@ impl Reading<'_, '_> {
             }),
             _ => Claim::Output(OutputClaim {
                 line: name(&file.output_of),
-                on: file
-                    .on
-                    .clone()
-                    .unwrap_or_else(|| self.names.first_manager.clone()),
+                on: on.clone(),
                 contains: file.contains.clone(),
                 lacks: file.lacks.clone(),
                 equals: file.equals.clone(),
@@ -427,6 +465,7 @@ impl Reading<'_, '_> {
             &file.task,
             &file.output_of,
             &file.traffic,
+            &file.page,
             &file.node,
         ];
         let mut subjects = SUBJECTS
@@ -444,7 +483,8 @@ impl Reading<'_, '_> {
             }
             return None;
         };
-        let other = subjects.find(|&other| subject == "output_of" || other != "node");
+        let other =
+            subjects.find(|&other| matches!(subject, "output_of" | "page") || other != "node");
         if let Some(other) = other {
             let message = format!("this expectation checks both `{subject}` and `{other}`");
             let span = self.tree.key_span(other);
@@ -463,7 +503,11 @@ impl Reading<'_, '_> {
             .filter(|(key, about)| fits(about) && *key != "on")
             .map(|(key, _)| *key);
         let what = subject.replace("output_of", "output");
-        let mut is_empty = subject != "task" || self.file.node.is_none();
+        let mut is_empty = match subject {
+            "page" => false,
+            "task" => self.file.node.is_none(),
+            _ => true,
+        };
         for (key, about) in PREDICATES {
             if self.tree.get(key).is_none_or(NodeRef::is_null) {
                 continue;
@@ -511,19 +555,19 @@ pub(in crate::scenario) fn raise(expectation: &Expectation, first_manager: &str)
         } else {
             Some(expectation.translations.clone())
         },
+        goal: Some(expectation.goal.clone()).filter(|goal| !goal.is_empty()),
         ..ExpectFile::default()
     };
-    let duration = |time: SimTime| Duration(time.as_nanos());
+    let window = |from: SimTime, to: Option<SimTime>| WindowFile {
+        from: Some(from.into()),
+        to: to.map(Into::into),
+    };
     match expectation.when {
-        When::At(at) => file.at = Some(Moment::At(duration(at))),
+        When::At(at) => file.at = Some(Moment::At(at.into())),
         When::End => file.at = Some(Moment::End),
-        When::Eventually(limit) => file.eventually = Some(duration(limit)),
-        When::Always { from, to } => {
-            file.always = Some(WindowFile {
-                from: Some(duration(from)),
-                to: to.map(duration),
-            });
-        }
+        When::Eventually(limit) => file.eventually = Some(Deadline::By(limit.into())),
+        When::Within { from, to } => file.eventually = Some(Deadline::Within(window(from, to))),
+        When::Always { from, to } => file.always = Some(window(from, to)),
     }
     match expectation.claim.clone() {
         Claim::Service(claim) => {
@@ -533,12 +577,25 @@ pub(in crate::scenario) fn raise(expectation: &Expectation, first_manager: &str)
             file.serving = claim.serving;
             file.desired = claim.desired;
             file.pending = claim.pending;
+            file.exists = claim.exists;
+            file.image = claim.image;
+            file.update = claim.update;
+            file.mounts = Some(claim.mounts).filter(|mounts| !mounts.is_empty());
+            file.reserves = Some(claim.reserves).filter(|all| *all != Reserved::default());
+        }
+        Claim::Page(claim) => {
+            file.page = Some(claim.address);
+            file.on = Some(claim.on).filter(|on| on != first_manager);
+            file.contains = claim.contains;
+            file.lacks = claim.lacks;
+            file.equals = claim.equals;
         }
         Claim::Node(claim) => {
             file.node = Some(claim.node);
             file.tasks = claim.tasks;
             file.state = claim.state.map(|state| state.as_str().to_owned());
             file.availability = claim.availability;
+            file.role = claim.role;
         }
         Claim::Task(claim) => {
             file.task = Some(claim.task);

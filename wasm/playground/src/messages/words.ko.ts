@@ -84,6 +84,12 @@ const VALUES: Record<string, string> = {
   "exit code": "종료 코드",
   output: "출력",
   client: "클라이언트",
+  role: "역할",
+  image: "이미지",
+  update: "업데이트",
+  mounts: "마운트",
+  "reserved CPUs": "예약 CPU",
+  "reserved memory": "예약 메모리",
 };
 
 /** A text of a scenario: those of the project are translated. */
@@ -204,6 +210,10 @@ export const ko: Wording = {
   "expect.subject": ({ name }) => name,
   "expect.on_node": ({ service, node }) => `${node}의 ${service}`,
   "expect.line": ({ line }) => code(line),
+  "expect.page": ({ address }) => `${address}의 페이지`,
+  "expect.exists": () => "있음",
+  "expect.is_gone": () => "없음",
+  "expect.answers": () => "응답함",
   "expect.requests": ({ client }) => `${client}의 요청`,
   "expect.requests_on": ({ client, node }) => `${josa(node, "이/가")} 응답한 ${client}의 요청`,
   "expect.exactly": ({ what, count }) => `${counted(what)} ${count}${counter(what)}`,
