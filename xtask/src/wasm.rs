@@ -71,14 +71,6 @@ struct Answer {
     played: BTreeMap<String, Played>,
 }
 
-/// The version of node, or an error if it is not installed.
-pub fn node_version() -> anyhow::Result<String> {
-    process::version(&mut process::program("node"))?.context(
-        "node is missing: it runs the WebAssembly tests. Any version from 18 on will do \
-         (`apt-get install nodejs`, or https://nodejs.org)",
-    )
-}
-
 /// Builds the core for browsers into `wasm/pkg`.
 pub fn build(toolchain: Toolchain) -> anyhow::Result<Package> {
     check_dependencies()?;
@@ -173,7 +165,7 @@ impl fmt::Display for Package {
 
 /// Runs scenarios natively.
 fn play_natively(input: &Path) -> anyhow::Result<BTreeMap<String, Played>> {
-    let mut native = process::package("swarmlab-conformance");
+    let mut native = process::program(process::build("swarmlab-conformance")?);
     let printed = process::run(native.arg("--play").arg(input))?;
     serde_json::from_str(&printed).context(printed)
 }

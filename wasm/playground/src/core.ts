@@ -85,12 +85,22 @@ export interface Goal {
   index: number;
   /** Whether it is reached. */
   state: GoalState;
+  /** Its name in the learner's language, or else the expectation. */
+  title: string;
   /** What a learner reads if it is not reached: the reason that the lesson gives in the learner's language, or else the expectation. */
   why: string;
 }
 
 /** Whether a goal is reached. */
 export type GoalState = "reached" | "open" | "lost";
+
+/** The name of a goal. */
+export interface GoalView {
+  /** The claim as data, for translations; absent if the lesson names the goal. */
+  message: Message | null;
+  /** The name that the lesson gives it, or else the claim in English. */
+  text: string;
+}
 
 /** The kinds of lines. */
 export type Kind = "command" | "output" | "error" | "change" | "trouble" | "fault" | "note" | "holds" | "fails";
@@ -115,8 +125,14 @@ export interface LessonView {
   begins_ns: number;
   /** The number of its chapter in a course. */
   chapter: number | null;
+  /** What happens then. */
+  countdown: string;
+  /** When the time is up, if it can be played against the clock. */
+  countdown_ns: number | null;
   /** When its goals are judged; later if the learner types later. */
   ends_ns: number;
+  /** The goals, in the order in which they are judged. */
+  goals: GoalView[];
   /** Hints, each closer to the solution. */
   hints: string[];
   /** What the learner has understood afterwards. */
@@ -484,6 +500,9 @@ export interface MessageArgs {
   /** What a line prints.
    * @example {line} */
   "expect.line": { line: string };
+  /** The page on a port or at an address.
+   * @example page {address} */
+  "expect.page": { address: string };
   /** The requests of a client.
    * @example requests of {client} */
   "expect.requests": { client: string };
@@ -505,6 +524,15 @@ export interface MessageArgs {
   /** Any number.
    * @example {what} any number */
   "expect.any_number": { what: string };
+  /** A service exists.
+   * @example exists */
+  "expect.exists": Record<never, never>;
+  /** A service does not exist.
+   * @example does not exist */
+  "expect.is_gone": Record<never, never>;
+  /** A request for a page is answered.
+   * @example answers */
+  "expect.answers": Record<never, never>;
   /** No request of a client may fail.
    * @example none may fail */
   "expect.none_may_fail": Record<never, never>;
