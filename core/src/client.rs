@@ -1,7 +1,7 @@
 //! Files, shells and environment variables of the hosts on which commands run.
 //!
 //! Every host starts with the files of the scenario. Files that a command writes exist only on the host
-//! where it runs ([`Client::stand_at`]). Containers do not see these files.
+//! where it runs ([`Client::stand_at`]). Containers see them only through mounts.
 
 use std::sync::Arc;
 
@@ -60,11 +60,7 @@ impl Client {
     /// Selects the host on which the next command line runs.
     pub fn stand_at(&mut self, hostname: &str) {
         if !self.machines.contains_key(hostname) {
-            let mut machine = self.first.clone();
-            machine
-                .files
-                .write("/etc/hostname", format!("{hostname}\n"));
-            Arc::make_mut(&mut self.machines).insert(hostname.into(), machine);
+            self.files_at_mut(hostname);
         }
         if *self.name != *hostname {
             self.name = hostname.into();
@@ -124,6 +120,30 @@ impl Client {
     /// The files of the current host.
     pub fn files(&self) -> &Files {
         &self.here().files
+    }
+
+    /// The files of a host.
+    pub fn files_at(&self, hostname: &str) -> &Files {
+        &self.machines.get(hostname).unwrap_or(&self.first).files
+    }
+
+    /// The same, for changes.
+    pub fn files_at_mut(&mut self, hostname: &str) -> &mut Files {
+        let machine = Arc::make_mut(&mut self.machines)
+            .entry(hostname.into())
+            .or_insert_with(|| {
+                let mut machine = self.first.clone();
+                machine
+                    .files
+                    .write("/etc/hostname", format!("{hostname}\n"));
+                machine
+            });
+        &mut machine.files
+    }
+
+    /// The working directory of the current program.
+    pub fn directory(&self) -> &str {
+        &self.shell.directory
     }
 
     /// Replaces the files of the current host.

@@ -8,11 +8,13 @@
 //! Unix sockets.
 //! `http` answers requests, `stream` those that are followed, `exec` those about `docker exec`.
 
+mod attach;
 mod clock;
 mod exec;
 mod http;
 mod output;
 mod stream;
+mod tty;
 mod typing;
 
 use std::io::{self, IsTerminal as _, Write as _};

@@ -6,6 +6,7 @@
 
 use super::container_events::Signalled;
 use super::health::{self, HealthPlan};
+use super::pause::Pause;
 use super::process::Process;
 use super::signal::{KILL, TERM, signal_number};
 use super::timing;
@@ -18,9 +19,9 @@ use crate::rng::Stream;
 use crate::time::{SECOND, SimTime};
 
 /// Exit code of a killed process.
-pub(super) const KILLED: i32 = 137;
+pub(crate) const KILLED: i32 = 137;
 /// Exit code that an engine reports if it did not see the process exit.
-pub(super) const UNSEEN: i32 = 255;
+pub(crate) const UNSEEN: i32 = 255;
 /// The engine's default grace period.
 const GRACE_NS: u64 = 10 * SECOND;
 /// Maximum number of output lines returned.
@@ -49,6 +50,8 @@ pub struct Container {
     pub leaves_at: Option<SimTime>,
     /// Whether it was running before the simulation began, so that it is ready from the start.
     pub(super) is_older: bool,
+    /// When its process was frozen.
+    pub(super) pauses: Vec<Pause>,
 }
 
 /// When a process accepts and answers requests.
@@ -211,6 +214,8 @@ impl Container {
         at: SimTime,
         ending: &Ending<'_>,
     ) {
+        // The engine thaws a process so that it can handle the signal.
+        self.unpause(at);
         let signal = signal_number(ending.signal).unwrap_or(TERM);
         self.signalled.get_or_insert(Signalled {
             at,
@@ -253,6 +258,11 @@ impl Container {
     /// Whether it is being stopped because it is unhealthy.
     pub const fn is_unhealthy(&self) -> bool {
         self.is_unhealthy
+    }
+
+    /// Whether its process was sent SIGINT.
+    pub(crate) fn is_interrupted(&self) -> bool {
+        self.signalled.is_some_and(|it| it.signal == 2)
     }
 
     /// Its health status at a time, if it has a health check.
@@ -342,6 +352,12 @@ impl Container {
         lines
             .into_iter()
             .skip(skipped)
+            .filter(|((at, _), _)| {
+                !self
+                    .pauses
+                    .iter()
+                    .any(|pause| pause.from < *at && pause.until.is_none_or(|until| *at < until))
+            })
             .map(|((at, _), line)| (at, line))
             .collect()
     }

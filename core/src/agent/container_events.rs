@@ -36,6 +36,16 @@ pub enum Happening {
     },
     /// It was removed.
     Removed,
+    /// Its process was frozen.
+    Paused,
+    /// Its process was thawed.
+    Unpaused,
+    /// `docker restart` has started it again.
+    Restarted,
+    /// It got another name.
+    Renamed,
+    /// Its limits or its restart policy were changed.
+    Updated,
 }
 
 /// A signal that was sent to end a process.
@@ -55,6 +65,10 @@ impl Container {
             return past;
         };
         past.push((started_at, Happening::Started));
+        for pause in &self.pauses {
+            past.push((pause.from, Happening::Paused));
+            past.extend(pause.until.map(|at| (at, Happening::Unpaused)));
+        }
         let end = self.end;
         let health = self.health.unwrap_or_default();
         for (age_ns, state) in [

@@ -90,6 +90,7 @@ impl Controller {
             spec: &self.spec,
             ports: owner.endpoint.as_ref().map_or(&[], |it| &it.ports),
             container: container.filter(|it| !it.is_removed)?,
+            standalone: None,
         })
     }
 

@@ -10,11 +10,14 @@ mod container;
 mod container_events;
 mod controller;
 mod health;
+mod main_process;
+mod pause;
 mod port;
 mod process;
 mod program;
 mod registry;
 mod signal;
+mod standalone;
 mod task_manager;
 mod template;
 #[cfg(test)]
@@ -25,9 +28,11 @@ mod volume;
 pub use command_line::CommandLine;
 use container::Ending;
 pub use container::{Container, HealthState, Reception, container_id, container_name, hostname_of};
+pub(crate) use container::{KILLED, UNSEEN};
 pub use container_events::Happening;
 use container_events::RemovedContainers;
 pub use health::{EarlyStop, early_stop};
+pub(crate) use main_process::{is_base_image, is_endless, script_of};
 pub(crate) use port::Listening;
 pub(crate) use process::Process;
 pub use registry::familiar;
@@ -35,9 +40,12 @@ pub(crate) use registry::{
     ALL_OTHERS as ALL_OTHER_IMAGES, is_missing, key_of as image_key, of as image_of,
 };
 pub use signal::{KILL, TERM, signal_number};
+pub use standalone::LogLine;
+pub(crate) use standalone::{Phase, Standalone, Standalones};
 pub(crate) use template::{spec_on_node, try_out};
 use timing::boot_ns;
 pub use volume::LOCAL;
+pub(crate) use volume::check_path;
 
 pub use crate::engine::{
     Assignments, Behaviour, Health, Image, LocalVolumes, OnSigterm, Output, Report, SERVICE_TIME,
@@ -70,21 +78,25 @@ pub struct Agent {
 
 /// The agents of all nodes.
 #[derive(Clone, Debug, Default)]
-pub struct Agents(Vec<Agent>);
+pub struct Agents {
+    by_node: Vec<Agent>,
+    /// The containers that no agent manages.
+    pub(crate) standalones: Standalones,
+}
 
 impl Agents {
     /// The agent of a node, if it has ever been used.
     pub fn get(&self, node: NodeId) -> Option<&Agent> {
-        self.0.get(node.index())
+        self.by_node.get(node.index())
     }
 
     /// The agent of a node; created if necessary.
     pub(crate) fn get_mut(&mut self, node: NodeId) -> &mut Agent {
         let index = node.index();
-        if index >= self.0.len() {
-            self.0.resize_with(index + 1, Agent::default);
+        if index >= self.by_node.len() {
+            self.by_node.resize_with(index + 1, Agent::default);
         }
-        &mut self.0[index]
+        &mut self.by_node[index]
     }
 
     /// Whether the machine of a node is powered on; its engine may be stopped.
@@ -115,6 +127,17 @@ pub(crate) enum EngineEnd {
     Stopped,
 }
 
+/// The state of an engine, as it matters to its containers.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum EngineState {
+    #[default]
+    Runs,
+    Killed,
+    Stopped,
+    /// The machine is off or booting.
+    Off,
+}
+
 /// A container, with what its node knows about the task.
 #[derive(Clone, Copy, Debug)]
 pub struct ContainerOf<'a> {
@@ -132,6 +155,8 @@ pub struct ContainerOf<'a> {
     pub ports: &'a [PortConfig],
     /// The container.
     pub container: &'a Container,
+    /// Its further state, if no task manages it.
+    pub(crate) standalone: Option<&'a Standalone>,
 }
 
 impl ContainerOf<'_> {
@@ -276,6 +301,15 @@ impl Agent {
         }
     }
 
+    pub(crate) fn engine_state(&self) -> EngineState {
+        match (self.power, self.engine_end) {
+            (Power::On | Power::Left, _) => EngineState::Runs,
+            (_, Some(EngineEnd::Killed)) => EngineState::Killed,
+            (_, Some(EngineEnd::Stopped)) => EngineState::Stopped,
+            (_, None) => EngineState::Off,
+        }
+    }
+
     /// Ends the engine while the machine stays on. False if it is not running.
     pub(crate) fn end_engine(&mut self, context: &mut Context, how: EngineEnd) -> bool {
         if !self.is_up() {
@@ -404,6 +438,21 @@ impl Agent {
         grace_ns: u64,
     ) -> Option<SimTime> {
         self.tasks.get_mut(&task)?.kill_after(context, grace_ns)
+    }
+
+    /// Changes the container of a task at the current time.
+    pub(crate) fn change_container(
+        &mut self,
+        context: &mut Context,
+        task: TaskId,
+        change: fn(&mut Container, SimTime),
+    ) {
+        if let Some(manager) = self.tasks.get_mut(&task)
+            && let Some(container) = &mut manager.controller.container
+        {
+            change(container, context.now);
+            manager.watch_anew(context);
+        }
     }
 
     /// Removes the container of a task. Its process must have exited.

@@ -288,7 +288,7 @@ impl TaskManager {
     }
 
     /// Updates the timer after a change to the container.
-    fn watch_anew(&mut self, context: &mut Context) {
+    pub(super) fn watch_anew(&mut self, context: &mut Context) {
         let now = context.now;
         if let Some(operation) = self.operation
             && matches!(operation, Operation::AwaitHealth | Operation::Wait)

@@ -2,10 +2,9 @@
 //!
 //! Upstream: moby `daemon/volume/service`, `daemon/volume/mounts/linux_parser.go`. A volume is
 //! created on a node with the first container that uses it there, and stays when the container is
-//! removed. Its contents are not modelled, only where it exists: a task that moves to another node
-//! gets an empty volume there.
+//! removed. A task that moves to another node gets an empty volume there.
 //!
-//! Not modelled: anonymous volumes, and the plugins behind drivers other than `local`.
+//! Not modelled: anonymous volumes of tasks, and the plugins behind drivers other than `local`.
 
 use crate::context::{Context, What};
 use crate::ids::{NodeId, TaskId};
@@ -34,12 +33,11 @@ pub(super) fn mount(
 }
 
 /// A path that the scenario lists for some nodes is missing on all others.
-fn check_path(context: &Context, node: NodeId, path: &str) -> Result<(), String> {
+pub(crate) fn check_path(context: &Context, node: NodeId, path: &str) -> Result<(), String> {
     let Some(nodes) = context.settings.paths.get(path) else {
         return Ok(());
     };
-    let node = context.store.node(node);
-    if node.is_some_and(|node| nodes.contains(node.hostname())) {
+    if nodes.contains(&context.machine(node).hostname) {
         return Ok(());
     }
     Err(format!(
@@ -49,9 +47,10 @@ fn check_path(context: &Context, node: NodeId, path: &str) -> Result<(), String>
 
 fn make(context: &mut Context, node: NodeId, task: TaskId, mount: &Mount) {
     let name = &mount.source;
+    let host = context.machine(node).hostname.clone();
     if context
         .volumes
-        .get(&node)
+        .get(&host)
         .is_some_and(|volumes| volumes.contains_key(name))
     {
         return;
@@ -75,7 +74,7 @@ fn make(context: &mut Context, node: NodeId, task: TaskId, mount: &Mount) {
     }
     context
         .volumes
-        .entry(node)
+        .entry(host)
         .or_default()
         .insert(name.clone(), volume);
 }
@@ -89,7 +88,9 @@ fn left_behind(context: &Context, node: NodeId, task: TaskId, name: &str) -> Opt
         return None;
     };
     let has_it = |other: &NodeId| {
-        let volumes = context.volumes.get(other);
+        let volumes = store
+            .node(*other)
+            .and_then(|other| context.volumes.get(other.hostname()));
         *other != node && volumes.is_some_and(|volumes| volumes.contains_key(name))
     };
     let before = store.tasks_of_slot(service.id, task.slot_key());

@@ -3,10 +3,16 @@
 //! Fields that a simulated engine has no value for have the defaults of a fresh installation.
 #![expect(missing_docs, reason = "the fields are those of the Docker API")]
 
-use serde::Serialize;
+mod create;
+
+pub use create::{
+    ContainerConfig, ContainerRestart, ContainerSettings, HostConfig, INERT_SETTINGS, LogConfig,
+    PortBinding, PortMap, parse_port_key, port_key,
+};
+
+use serde::{Deserialize, Serialize};
 
 use super::network::mac_address;
-use super::service::Nothing;
 use super::{is_default, rfc3339};
 use crate::collections::BTreeMap;
 use crate::model::{Cidr, Labels, PortProtocol};
@@ -40,12 +46,24 @@ pub struct ContainerSummary {
 #[serde(rename_all = "PascalCase")]
 pub struct PortSummary {
     #[serde(rename = "IP", skip_serializing_if = "Option::is_none")]
-    pub ip: Option<&'static str>,
+    pub ip: Option<String>,
     pub private_port: u32,
     #[serde(skip_serializing_if = "is_default")]
     pub public_port: u32,
     #[serde(rename = "Type")]
     pub protocol: PortProtocol,
+}
+
+impl PortSummary {
+    /// `ADDRESS:PORT` on the machine, if the port is published.
+    pub fn host_address(&self) -> Option<String> {
+        let (ip, port) = (self.ip.as_ref()?, self.public_port);
+        Some(if ip.contains(':') {
+            format!("[{ip}]:{port}")
+        } else {
+            format!("{ip}:{port}")
+        })
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -61,13 +79,15 @@ pub struct NetworkSummary {
 }
 
 /// The endpoint of a container in a network.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "PascalCase")]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
 pub struct EndpointSettings {
     #[serde(rename = "IPAMConfig")]
     pub ipam_config: Option<EndpointIpam>,
-    pub links: Option<Vec<String>>,
-    pub aliases: Option<Vec<String>>,
+    #[serde(serialize_with = "create::or_null")]
+    pub links: Vec<String>,
+    #[serde(serialize_with = "create::or_null")]
+    pub aliases: Vec<String>,
     pub mac_address: String,
     pub driver_opts: Option<Labels>,
     pub gw_priority: i64,
@@ -90,26 +110,40 @@ pub struct EndpointSettings {
     pub dns_names: Option<Vec<String>>,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct EndpointIpam {
-    #[serde(rename = "IPv4Address")]
+    #[serde(rename = "IPv4Address", skip_serializing_if = "is_default")]
     pub ipv4_address: String,
+    #[serde(rename = "IPv6Address", skip_serializing_if = "is_default")]
+    pub ipv6_address: String,
+    #[serde(rename = "LinkLocalIPs", skip_serializing_if = "is_default")]
+    pub link_local_ips: Vec<String>,
 }
 
 impl EndpointSettings {
     /// The endpoint of a task in a swarm network.
     pub fn of_swarm(network_id: String, endpoint_id: String, address: Cidr) -> Self {
-        let ip_address = address.address.to_string();
-        Self {
-            ipam_config: Some(EndpointIpam {
-                ipv4_address: ip_address.clone(),
-            }),
-            mac_address: mac_address(address),
+        let ipam = EndpointIpam {
+            ipv4_address: address.address.to_string(),
+            ..EndpointIpam::default()
+        };
+        let mut endpoint = Self {
+            ipam_config: Some(ipam),
             network_id,
             endpoint_id,
-            ip_address,
-            ip_prefix_len: address.prefix_bits,
             ..Self::default()
+        };
+        endpoint.set_address(address);
+        endpoint
+    }
+
+    /// Sets its address, and the MAC address that follows from it unless it has one.
+    pub fn set_address(&mut self, address: Cidr) {
+        self.ip_address = address.address.to_string();
+        self.ip_prefix_len = address.prefix_bits;
+        if self.mac_address.is_empty() {
+            self.mac_address = mac_address(address);
         }
     }
 }
@@ -182,59 +216,14 @@ pub struct Health {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct HostConfig {
-    pub network_mode: String,
-    pub port_bindings: BTreeMap<String, Vec<PortBinding>>,
-    pub restart_policy: ContainerRestart,
-    pub auto_remove: bool,
-    pub readonly_rootfs: bool,
-    pub memory: i64,
-    pub nano_cpus: i64,
-    pub memory_reservation: i64,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "PascalCase")]
-pub struct ContainerRestart {
-    pub name: &'static str,
-    pub maximum_retry_count: u32,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "PascalCase")]
-pub struct PortBinding {
-    pub host_ip: &'static str,
-    pub host_port: String,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "PascalCase")]
-#[expect(clippy::struct_excessive_bools, reason = "the Docker API has them")]
-pub struct ContainerConfig {
-    pub hostname: String,
-    pub domainname: String,
-    pub user: String,
-    pub attach_stdin: bool,
-    pub attach_stdout: bool,
-    pub attach_stderr: bool,
-    pub tty: bool,
-    pub open_stdin: bool,
-    pub stdin_once: bool,
-    pub env: Option<Vec<String>>,
-    pub cmd: Option<Vec<String>>,
-    pub image: String,
-    pub volumes: Option<Nothing>,
-    pub working_dir: String,
-    pub entrypoint: Option<Vec<String>>,
-    pub on_build: Option<Vec<String>>,
-    pub labels: Labels,
-    #[serde(skip_serializing_if = "String::is_empty")]
-    pub stop_signal: String,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "PascalCase")]
 pub struct NetworkSettings {
-    pub ports: BTreeMap<String, Option<Vec<PortBinding>>>,
+    pub ports: PortMap,
+    /// This field and the next three repeat those of the default bridge network.
+    pub gateway: String,
+    #[serde(rename = "IPAddress")]
+    pub ip_address: String,
+    #[serde(rename = "IPPrefixLen")]
+    pub ip_prefix_len: u8,
+    pub mac_address: String,
     pub networks: Networks,
 }

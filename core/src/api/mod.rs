@@ -11,6 +11,7 @@ mod base64;
 mod container;
 mod data;
 mod go_json;
+mod local;
 mod network;
 mod object;
 mod response;
@@ -22,12 +23,17 @@ mod volume;
 
 pub use base64::{decode as from_base64, encode as to_base64};
 pub use container::{
-    Container, ContainerConfig, ContainerRestart, ContainerState, ContainerSummary,
-    EndpointSettings, Health, HostConfig, HostSummary, MountPoint, NetworkSettings, NetworkSummary,
-    Networks, PortBinding, PortSummary,
+    Container, ContainerConfig, ContainerRestart, ContainerSettings, ContainerState,
+    ContainerSummary, EndpointIpam, EndpointSettings, Health, HostConfig, HostSummary,
+    INERT_SETTINGS, LogConfig, MountPoint, NetworkSettings, NetworkSummary, Networks, PortBinding,
+    PortMap, PortSummary, parse_port_key, port_key,
 };
 pub use data::{ConfigSpec, DataSpec, SecretSpec};
 pub use go_json::{BodyError, from_body};
+pub use local::{
+    Connect, ContainerCreated, ContainerUsage, DiskUsage, FileChange, Input, Pruned, Stats, Top,
+    UsageData, VolumeCreate, VolumeUsage, Waited,
+};
 pub use network::{
     ConfigFrom, EndpointResource, Ipam, IpamInspect, IpamRange, Network, NetworkInspect, Peer,
 };

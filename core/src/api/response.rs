@@ -71,6 +71,12 @@ pub struct ExecConfig {
     pub cmd: Vec<String>,
     pub tty: bool,
     pub attach_stdin: bool,
+    pub attach_stdout: Option<bool>,
+    pub attach_stderr: Option<bool>,
+    pub env: Vec<String>,
+    pub user: String,
+    pub working_dir: String,
+    pub detach_keys: String,
 }
 
 /// The response to `POST /containers/{id}/exec`.
@@ -85,6 +91,7 @@ pub struct ExecCreated {
 #[serde(rename_all = "PascalCase", default)]
 pub struct ExecStart {
     pub detach: bool,
+    pub tty: Option<bool>,
 }
 
 /// `GET /exec/{id}/json`

@@ -21,6 +21,8 @@ pub(super) struct Inside {
     /// The initial shell of the container, and the current one.
     first: Shell,
     shell: Shell,
+    /// Whether `exit` ends the container.
+    is_main: bool,
 }
 
 impl Inside {
@@ -64,6 +66,7 @@ impl Console {
             hostname: left.shell.value("HOSTNAME").unwrap_or_default().to_owned(),
             first: container_shell(swarm, left.task),
             shell: left.shell.clone(),
+            is_main: left.is_main,
         });
     }
 
@@ -72,8 +75,12 @@ impl Console {
         let inside = self.inside.as_mut()?;
         let word = line.split_whitespace().next()?;
         if word == "exit" {
-            self.inside = None;
-            return Some((String::new(), 0));
+            let inside = self.inside.take()?;
+            if !inside.is_main {
+                return Some((String::new(), 0));
+            }
+            let line = format!("echo {} | docker attach {}", quoted(line), inside.container);
+            return Some(self.present.docker(&inside.node, line.as_str().into()));
         }
         if word.starts_with(['@', '#']) || words::find(word).is_some() {
             return None;

@@ -5,8 +5,10 @@
 //! commands.
 
 use super::Console;
+use crate::api::ExecConfig;
 use crate::shell::{Line, quoted};
-use crate::terminal::{Request, Response, SHELLS, look};
+use crate::terminal::{Request, Response, look};
+pub use crate::terminal::{is_shell, reads_input};
 use crate::time::SimTime;
 
 /// The output and exit code of a program in a container.
@@ -44,9 +46,28 @@ impl Console {
     }
 
     /// Runs a program in a container of a node, as `docker exec` does.
-    pub fn exec(&mut self, node: &str, container: &str, words: &[String], input: &str) -> Printed {
-        let words: Vec<String> = words.iter().map(|word| quoted(word)).collect();
-        let mut line = format!("docker exec {} {}", quoted(container), words.join(" "));
+    pub fn exec(
+        &mut self,
+        node: &str,
+        container: &str,
+        config: &ExecConfig,
+        input: &str,
+    ) -> Printed {
+        let flags = config
+            .env
+            .iter()
+            .map(|entry| ("-e", entry))
+            .chain([("-u", &config.user), ("-w", &config.working_dir)]);
+        let flags = flags
+            .filter(|(_, value)| !value.is_empty())
+            .flat_map(|(flag, value)| [flag, value]);
+        let words = flags
+            .chain([container])
+            .chain(config.cmd.iter().map(String::as_str));
+        let mut line = format!(
+            "docker exec {}",
+            words.map(quoted).collect::<Vec<_>>().join(" ")
+        );
         if !input.is_empty() {
             let input = input.replace('\\', "\\\\").replace('%', "%%");
             let input = quoted(&input.replace('\n', "\\n"));
@@ -59,22 +80,4 @@ impl Console {
             exit_code: typed.exit_code,
         }
     }
-}
-
-/// Whether a program is a shell that waits for lines.
-pub fn is_shell(words: &[String]) -> bool {
-    let [shell] = words else {
-        return false;
-    };
-    SHELLS.contains(&shell.rsplit('/').next().unwrap_or_default())
-}
-
-/// Whether a program waits for the end of its input.
-pub fn reads_input(words: &[String]) -> bool {
-    const READERS: [&str; 9] = [
-        "cat", "grep", "head", "sed", "sort", "tail", "tee", "wc", "xargs",
-    ];
-    let program = words.first().and_then(|word| word.rsplit('/').next());
-    let has_file = || words[1..].iter().any(|word| word.starts_with('/'));
-    is_shell(words) || program.is_some_and(|program| READERS.contains(&program) && !has_file())
 }

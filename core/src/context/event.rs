@@ -122,6 +122,8 @@ pub enum Event {
         /// The command's process number.
         process: u32,
     },
+    /// A standalone container starts, goes on or exits.
+    ContainerStep,
 }
 
 impl From<RaftEvent> for Event {
@@ -156,6 +158,7 @@ impl Event {
             | Self::AgentRegisters { .. }
             | Self::ManagerStarts { .. }
             | Self::ScenarioStep { .. }
+            | Self::ContainerStep
             | Self::PollProcess { .. } => true,
         }
     }
@@ -195,6 +198,7 @@ impl Event {
             | Self::NewCertificate { .. }
             | Self::Raft(_)
             | Self::ScenarioStep { .. }
+            | Self::ContainerStep
             | Self::PollProcess { .. } => false,
         }
     }

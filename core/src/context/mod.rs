@@ -23,8 +23,9 @@ use crate::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::client::Client;
-use crate::engine::LocalVolumes;
+use crate::engine::{Hosts, LocalVolumes};
 use crate::ids::{IdTexts, NodeId, TaskId};
+use crate::model::NodeDescription;
 use crate::network::Network;
 use crate::raft::{Elections, Group, Snapshots, Surroundings};
 use crate::rng::Stream;
@@ -57,8 +58,10 @@ pub struct Context {
     pub raft: Group,
     /// Nodes whose certificate has expired, with the time. They cannot rejoin.
     pub expired: BTreeMap<NodeId, SimTime>,
-    /// Local volumes by node.
+    /// Local volumes by hostname.
     pub volumes: LocalVolumes,
+    /// Bridge networks, and the addresses and ports of standalone containers.
+    pub hosts: Hosts,
     /// Recent changes of the store, for `docker events`.
     pub recent: RecentChanges,
     /// What has changed since waiting commands were last woken.
@@ -102,12 +105,22 @@ impl Context {
             raft: Group::default(),
             expired: BTreeMap::new(),
             volumes: LocalVolumes::new(),
+            hosts: Hosts::default(),
             recent: RecentChanges::default(),
             changed: Changed::default(),
             client: Client::default(),
             followed: settings.choices.clone().map(Followed::new),
             settings: Arc::new(settings),
         }
+    }
+
+    /// The machine of a node. For an engine outside of the swarm, that at which the current command runs.
+    pub fn machine(&self, at: NodeId) -> &NodeDescription {
+        let known = self
+            .store
+            .node(at)
+            .and_then(|node| node.description.as_ref());
+        known.unwrap_or(&self.hosts.current)
     }
 
     /// The Raft group, with everything it needs from the simulation.

@@ -11,6 +11,7 @@
 
 pub mod container;
 pub mod data_object;
+pub mod disk;
 pub mod events;
 pub mod flags;
 pub mod network;
@@ -60,6 +61,8 @@ pub enum Command {
     Stack(stack::StackCommand),
     /// `docker secret ...`
     Secret(data_object::DataCommand),
+    /// `docker system df`, and the commands that prune containers, networks and volumes.
+    Disk(disk::DiskCommand),
     /// `docker events`
     Events(events::Events),
     /// `docker info`
@@ -126,6 +129,16 @@ fn typed(invocation: Invocation) -> Result<Command, Outcome> {
         ["service", name] => Command::Service(service::ServiceCommand::read(name, matches)?),
         ["node", name] => Command::Node(node::NodeCommand::read(name, matches)?),
         ["swarm", name] => Command::Swarm(swarm::SwarmCommand::read(name, matches)?),
+        path @ (["container" | "network" | "system" | "volume", "prune"] | ["system", "df"]) => {
+            Command::Disk(disk::DiskCommand::read(path, matches)?)
+        }
+        ["network", name @ ("connect" | "disconnect")] => {
+            Command::Container(container::ContainerCommand::read_connection(name, matches))
+        }
+        ["container", name @ ("cp" | "exec")] => Command::Other(Invocation {
+            path: vec![name],
+            matches: matches.clone(),
+        }),
         ["network", name] => match network::NetworkCommand::read(name, matches)? {
             Some(command) => Command::Network(command),
             None => Command::Other(invocation),
@@ -195,14 +208,9 @@ fn invocation(words: &[String]) -> Result<Invocation, Outcome> {
 /// The swarm command that replaces a command for a single engine.
 fn instead(path: &[&str]) -> Option<&'static str> {
     Some(match path.last().copied()? {
-        "run" | "create" => "a swarm runs services: docker service create IMAGE",
-        "start" | "restart" => "docker service update --force SERVICE starts its tasks anew",
-        "update" => "docker service update changes all containers of a service",
         "pull" | "images" | "image" => {
             "nodes load images when they need them; a scenario says how large they are"
         }
-        "port" => "docker service ls shows the ports of services",
-        "top" | "stats" => "docker service ps SERVICE shows what runs, docker node ps NODE where",
         _ => return None,
     })
 }

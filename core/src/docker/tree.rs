@@ -49,11 +49,21 @@ const KINDS: &[(&str, &[&str], Kind)] = &[
     ),
     ("docker volume create", &["label"], LABELS),
 ];
+/// The same for the flags that `docker run` and `docker create` share.
+const CONTAINER_KINDS: &[(&str, Kind)] = &[
+    ("add-host", Kind::List(Item::Host)),
+    ("dns", Kind::List(Item::Ip)),
+    ("dns-search", Kind::List(Item::Domain)),
+    ("env", Kind::List(Item::Env)),
+    ("label", LABELS),
+];
 const LABELS: Kind = Kind::List(Item::Label);
 
 /// Commands whose number of arguments differs from their usage line.
 const ARGS: &[(&str, Args)] = &[
+    ("docker container top", Args::AtLeast(1)),
     ("docker help", Args::Any),
+    ("docker top", Args::AtLeast(1)),
     ("docker volume update", Args::Exactly(1)),
 ];
 
@@ -183,6 +193,17 @@ impl CommandSpec {
                 flags.for_each(|flag| flag.kind = *kind);
             }
         }
+        if matches!(text.path, "docker run" | "docker create") {
+            for flag in &mut flags {
+                flag.kind = lookup(CONTAINER_KINDS, flag.name).unwrap_or(flag.kind);
+            }
+            // The help does not list this older name of `--network`.
+            flags.push(Flag {
+                name: "net",
+                short: None,
+                kind: Kind::Network,
+            });
+        }
         let hidden = HIDDEN.iter().filter_map(|hidden| {
             let (group, name) = hidden.rsplit_once(' ')?;
             (group == path).then(|| Self::read(hidden, name, texts))
@@ -202,7 +223,7 @@ impl CommandSpec {
             usage,
             args,
             // Flags after a program belong to the program.
-            interspersed: !children.is_empty() || !usage.ends_with("[ARG...]"),
+            interspersed: !children.is_empty() || !(usage.ends_with("[ARG...]") || name == "top"),
             children,
             modelled: true,
             flags,

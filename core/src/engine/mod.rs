@@ -3,17 +3,18 @@
 //!
 //! [`crate::agent`] implements the behaviour.
 
+mod host;
 mod image;
 mod session;
 mod timing;
 
+pub use host::{BoundPort, Hosts, LocalEndpoint, LocalNetwork, is_predefined_network};
 pub use image::{Behaviour, Health, Image, OnSigterm, Output, SERVICE_TIME, Serving};
 pub use session::{Assignments, Report};
 pub use timing::{STORAGE_PLUGIN_NS, Timing};
 
 use crate::collections::BTreeMap;
-use crate::ids::NodeId;
 use crate::model::LocalVolume;
 
-/// The local volumes of all nodes, by node and name.
-pub type LocalVolumes = BTreeMap<NodeId, BTreeMap<String, LocalVolume>>;
+/// The local volumes of all machines, by hostname and name.
+pub type LocalVolumes = BTreeMap<String, BTreeMap<String, LocalVolume>>;

@@ -58,7 +58,10 @@ pub enum Answer {
 impl DataPlane<'_> {
     /// Resolves a name or address to addresses with their owners; empty if the name is unknown.
     pub fn find(&mut self, asker: Asker, host: &str) -> Vec<(Ipv4Addr, Owner)> {
-        let own = asker.container.map_or(Owner::Node(asker.node), Owner::Task);
+        let own = asker
+            .container
+            .filter(|&id| !self.cluster.is_on_host(id))
+            .map_or(Owner::Node(asker.node), Owner::Task);
         if host == "localhost" {
             return vec![(Ipv4Addr::LOCALHOST, own)];
         }
@@ -71,7 +74,7 @@ impl DataPlane<'_> {
             return vec![(address, owner)];
         }
         if let Some(task) = asker.container
-            && let Some(addresses) = self.resolve(task, host)
+            && let Some(addresses) = self.resolve_host(task, host)
         {
             let addresses = addresses.into_iter();
             return addresses
@@ -99,6 +102,7 @@ impl DataPlane<'_> {
         silent: &mut Option<TaskId>,
     ) -> Answer {
         match to {
+            Owner::Node(_) if self.cluster.is_isolated(asker) => Answer::Unreachable,
             Owner::Node(node) => {
                 if !can_talk(self.cluster, asker.node, node) {
                     return Answer::TimedOut;
@@ -110,7 +114,15 @@ impl DataPlane<'_> {
                     Some((service, port)) => {
                         self.balanced(node, service, (Side::Ingress, port), silent)
                     }
-                    None => Answer::Refused,
+                    None => match self.cluster.bound_port(
+                        asker,
+                        node,
+                        port,
+                        crate::model::PortProtocol::Tcp,
+                    ) {
+                        Some((task, port)) => received(self.cluster, task, port),
+                        None => Answer::Refused,
+                    },
                 }
             }
             Owner::Service(service, network) => {
@@ -153,11 +165,12 @@ impl DataPlane<'_> {
         let network = &self.cluster.context.network;
         let far_ns = |node| network.round_trip_ns(asker.node, node);
         match to {
+            Owner::Node(_) if self.cluster.is_isolated(asker) => None,
             Owner::Node(node) => {
                 can_talk(self.cluster, asker.node, node).then(|| ECHO_NS + far_ns(node))
             }
             Owner::Task(task) => {
-                let node = self.cluster.context.store.task(task)?.node_id?;
+                let node = self.cluster.task(task)?.node_id?;
                 let is_there = can_talk(self.cluster, asker.node, node) && runs(self.cluster, task);
                 is_there.then(|| ECHO_NS + far_ns(node))
             }
@@ -183,7 +196,10 @@ impl DataPlane<'_> {
 /// The owner of an address, as seen by a client.
 fn owner(cluster: Cluster<'_>, asker: Asker, address: Ipv4Addr) -> Owner {
     let store = &cluster.context.store;
-    let asking = asker.container.and_then(|task| store.task(task));
+    if let Some(owner) = cluster.local_owner(asker, address) {
+        return owner;
+    }
+    let asking = asker.container.and_then(|task| cluster.task(task));
     for attachment in asking.iter().flat_map(|task| &task.networks) {
         let network = &attachment.network;
         // The ingress network only carries connections to published ports.
@@ -218,11 +234,7 @@ fn owner(cluster: Cluster<'_>, asker: Asker, address: Ipv4Addr) -> Owner {
 
 /// The result of a connection to a task's address.
 fn reached(cluster: Cluster<'_>, from: NodeId, task: TaskId, port: u32) -> Answer {
-    let node = cluster
-        .context
-        .store
-        .task(task)
-        .and_then(|task| task.node_id);
+    let node = cluster.task(task).and_then(|task| task.node_id);
     if !node.is_some_and(|node| can_talk(cluster, from, node)) {
         Answer::TimedOut
     } else if runs(cluster, task) {
@@ -234,16 +246,18 @@ fn reached(cluster: Cluster<'_>, from: NodeId, task: TaskId, port: u32) -> Answe
 
 /// The result of a connection that reaches a running task.
 fn received(cluster: Cluster<'_>, task: TaskId, port: u32) -> Answer {
-    let spec = cluster.context.store.task(task).map(|task| &task.spec);
+    let spec = cluster.task(task).map(|task| &task.spec);
     let image = spec.and_then(|spec| image_of(&cluster.context.settings, spec));
-    let container = cluster.container(task);
+    let container = cluster.any_container(task);
     let reception = container.and_then(|one| one.reception(image.map(|image| &image.serving)));
     let now = cluster.context.now;
     let has_port = spec
         .is_some_and(|spec| Listening::of(&cluster.context.settings, spec, task).includes(port));
     let listens =
         has_port && reception.is_some_and(|it| it.listens_at <= now && now < it.closes_at);
-    if listens {
+    if listens && container.is_some_and(|it| it.is_paused_at(now)) {
+        Answer::TimedOut
+    } else if listens {
         Answer::Served(task)
     } else {
         Answer::Refused
@@ -256,7 +270,7 @@ fn can_talk(cluster: Cluster<'_>, a: NodeId, b: NodeId) -> bool {
 }
 
 fn runs(cluster: Cluster<'_>, task: TaskId) -> bool {
-    let container = cluster.container(task);
+    let container = cluster.any_container(task);
     container.is_some_and(|container| container.runs_at(cluster.context.now))
 }
 

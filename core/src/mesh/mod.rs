@@ -11,6 +11,7 @@
 
 mod connect;
 mod names;
+mod standalone;
 mod table;
 
 pub use connect::{Answer, Asker, Owner};

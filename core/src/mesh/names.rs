@@ -22,7 +22,7 @@ use crate::time::SimTime;
 impl DataPlane<'_> {
     /// Resolves a name as a task sees it; none if it is unknown.
     pub fn resolve(&mut self, asker: TaskId, name: &str) -> Option<Vec<Ipv4Addr>> {
-        let task = self.cluster.context.store.task(asker)?;
+        let task = self.cluster.task(asker)?;
         let at = task.node_id?;
         let networks: Vec<(NetworkId, String)> = task
             .networks
@@ -43,7 +43,8 @@ impl DataPlane<'_> {
         });
         let mut found = whole
             .chain(parts)
-            .find_map(|(name, network)| look_up(self.cluster, at, network, &name.to_lowercase()))?;
+            .find_map(|(name, network)| look_up(self.cluster, at, network, &name.to_lowercase()))
+            .or_else(|| self.cluster.look_up_standalone(asker, name))?;
         self.mesh.questions += 1;
         let turn = usize::try_from(self.mesh.questions - 1).unwrap_or(0) % found.len();
         found.rotate_left(turn);

@@ -58,6 +58,7 @@ pub type Printed = Vec<(bool, String)>;
 
 /// A running script.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Process {
     shell: Shell,
     frames: Vec<Frame>,
@@ -77,6 +78,8 @@ pub struct Process {
     interrupted: Option<u8>,
     /// Whether it is a single program, not a script: a shell that it starts replaces it.
     is_program: bool,
+    /// Whether `exit` has ended it.
+    has_exited: bool,
     /// Whether the last program had invalid arguments or a missing file.
     is_mistaken: bool,
     /// The same for any program so far.
@@ -177,6 +180,7 @@ impl Process {
             background_ns: 0,
             interrupted: None,
             is_program: false,
+            has_exited: false,
             is_mistaken: false,
             was_mistaken: false,
             read_files: None,

@@ -20,6 +20,8 @@ pub struct Shell {
     pub(super) exits_on_error: bool,
     /// Whether a `trap` makes SIGTERM end it.
     pub hears_sigterm: bool,
+    /// The user, optionally with a group; none for root.
+    pub user: Option<Arc<str>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,6 +40,7 @@ impl Default for Shell {
             is_bash: false,
             exits_on_error: false,
             hears_sigterm: false,
+            user: None,
         }
     }
 }
@@ -115,6 +118,7 @@ impl Shell {
             arguments: arguments.into(),
             is_bash: self.is_bash,
             hears_sigterm: self.hears_sigterm,
+            user: self.user.clone(),
             ..Self::default()
         }
     }

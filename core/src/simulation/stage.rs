@@ -73,6 +73,8 @@ pub struct Stage {
     scripts: BTreeMap<u32, RunningScript>,
     /// The last shell that ended in a container.
     container_shell: Option<ContainerShell>,
+    /// The processes of standalone containers.
+    supervisor: terminal::Supervisor,
     /// Programs of these scripts that are waiting for something.
     pub(super) terminals: BTreeMap<u32, Terminal>,
     /// Waiting programs by the service that they wait for; under `None`, those that any change can
@@ -117,6 +119,7 @@ impl Stage {
             expectations: Expectations::new(&scenario.expectations),
             scripts: BTreeMap::new(),
             container_shell: None,
+            supervisor: terminal::Supervisor::default(),
             terminals: BTreeMap::new(),
             watchers: BTreeMap::new(),
             pending_lines: BTreeMap::new(),
@@ -503,7 +506,7 @@ impl Stage {
     fn interrupt_at(&mut self, name: &str) {
         let node = self.node_by_name(name);
         let mut terminals = self.terminals.iter().rev();
-        let newest = terminals.find(|(_, terminal)| Some(terminal.node) == node);
+        let newest = terminals.find(|(_, terminal)| terminal.node == node.unwrap_or(NO_NODE));
         match newest.map(|(&process, _)| process) {
             Some(process) => self.interrupt(process),
             None => self.note_fault(message::fault::no_line_waits(name)),
@@ -519,6 +522,7 @@ impl Stage {
         terminal.look_again(&mut self.swarm.kernel, process, None, false);
         if let Some(wait) = terminal.waits.front_mut() {
             terminal.printed.exit_code = wait.interrupt();
+            terminal.printed.stderr += &wait.forward_interrupt(&mut self.swarm);
         }
         self.interrupt_line(process, &terminal.into_shown());
     }
@@ -550,6 +554,7 @@ impl Stage {
     fn after_step(&mut self) {
         self.swarm.settle();
         self.poll_pending_lines();
+        self.supervise();
         let (services, concerns_all) = self.swarm.kernel.changed.take_services();
         self.expectations.note_written(&services);
         self.wake_terminals(services, concerns_all);
@@ -621,6 +626,8 @@ impl World for Stage {
                     self.poll(process);
                 }
             }
+            // `after_step` does what is due.
+            Event::ContainerStep => {}
             event => self.swarm.process(event),
         }
         self.after_step();

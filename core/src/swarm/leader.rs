@@ -267,6 +267,7 @@ impl Leader {
             | Event::NewCertificate { .. }
             | Event::AgentStep { .. }
             | Event::ScenarioStep { .. }
+            | Event::ContainerStep
             | Event::PollProcess { .. } => {}
         }
     }

@@ -31,7 +31,9 @@ impl Swarm {
     pub(crate) fn wipe(&mut self, node: NodeId) {
         self.leave(node);
         self.agents.get_mut(node).forget_images();
-        self.kernel.volumes.remove(&node);
+        if let Some(node) = self.kernel.store.node(node).cloned() {
+            self.wipe_host(node.hostname());
+        }
     }
 
     /// `docker swarm init --force-new-cluster`: the manager on a node restarts as the only member.

@@ -11,6 +11,7 @@
 
 mod adoption;
 mod certificates;
+mod containers;
 mod expiry;
 mod invariants;
 mod leader;
@@ -202,7 +203,7 @@ impl Swarm {
         self.cluster().container(task)
     }
 
-    fn cluster(&self) -> Cluster<'_> {
+    pub(crate) fn cluster(&self) -> Cluster<'_> {
         Cluster {
             context: &self.kernel,
             agents: &self.agents,

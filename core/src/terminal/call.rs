@@ -111,6 +111,14 @@ impl Call {
 
     /// Runs it at a node.
     pub fn run(&self, swarm: &mut Swarm, at: NodeId) -> Execution {
+        if let Some(machine) = swarm
+            .kernel
+            .store
+            .node(at)
+            .and_then(|node| node.description.clone())
+        {
+            swarm.kernel.hosts.current = machine;
+        }
         match self {
             Self::Docker(command, program) => {
                 if let Some(node) = swarm.kernel.store.node(at) {

@@ -5,8 +5,8 @@
 
 use std::sync::Arc;
 
-use super::container;
 use super::pages::image_of;
+use super::{container, container_files, set_container_files};
 use crate::agent::{hostname_of, spec_on_node};
 use crate::client::absolute;
 use crate::docker::Outcome;
@@ -24,11 +24,8 @@ const NGINX_WELCOME: &str = "<!DOCTYPE html>\n<html>\n<head>\n\
     <title>Welcome to nginx!</title>\n</head>\n<body>\n\
     <h1>Welcome to nginx!</h1>\n</body>\n</html>\n";
 
-/// All files of a container.
-pub fn container_files(swarm: &Swarm, task: TaskId) -> Files {
-    if let Some(files) = swarm.mesh.files(task) {
-        return files.clone();
-    }
+/// The files with which a container is created.
+pub(super) fn first_files(swarm: &Swarm, task: TaskId) -> Files {
     let mut files = Files::default();
     files.write("/etc/hostname", format!("{}\n", hostname(swarm, task)));
     if image_of(swarm, task) == "nginx" {
@@ -62,15 +59,20 @@ pub(super) fn read(swarm: &Swarm, task: TaskId, name: &str) -> Option<Arc<str>> 
 }
 
 /// Writes a file into a container.
-pub(super) fn write(swarm: &mut Swarm, task: TaskId, name: &str, content: Arc<str>) {
+pub(super) fn write(
+    swarm: &mut Swarm,
+    task: TaskId,
+    name: &str,
+    content: Arc<str>,
+) -> Result<(), String> {
     let mut files = container_files(swarm, task);
     files.write(name, content);
-    swarm.mesh.set_files(task, files);
+    set_container_files(swarm, task, &files)
 }
 
 pub(super) fn hostname(swarm: &Swarm, task: TaskId) -> String {
     let seed = swarm.kernel.settings.seed;
-    match swarm.kernel.store.task(task) {
+    match swarm.task_of(task) {
         Some(stored) => hostname_of(&spec_on_node(&swarm.kernel, stored), seed, task),
         None => hostname_of(&TaskSpec::default(), seed, task),
     }
@@ -107,8 +109,8 @@ pub(super) fn cp(swarm: &mut Swarm, at: NodeId, matches: &Matches) -> Outcome {
             } else {
                 path
             };
-            write(swarm, task, &path, content);
-            Outcome::default()
+            write(swarm, task, &path, content)
+                .map_or_else(Outcome::refused_by_daemon, |()| Outcome::default())
         }
         (Some((name, path)), None) => {
             let task = match container::find(swarm, at, &name) {

@@ -8,7 +8,6 @@
 use serde::Serialize;
 
 use super::inspect::{manager_address, tls};
-use crate::agent::Agent;
 use crate::api;
 use crate::context::Context;
 use crate::docker::print::{
@@ -206,7 +205,7 @@ fn engine(swarm: &Swarm, at: NodeId) -> EngineInfo {
     };
     let description = node.description.as_deref().cloned().unwrap_or_default();
     let agent = swarm.agent(at);
-    let containers = || agent.into_iter().flat_map(Agent::containers);
+    let containers = || swarm.containers(at);
     let running = containers().filter(|of| of.container.runs_at(context.now));
     let running = running.count() as u64;
     EngineInfo {

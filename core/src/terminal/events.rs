@@ -8,9 +8,9 @@
 //! events across a restart.
 
 use super::Execution;
-use super::container::{id_of, labels_of};
+use super::container::{id_of, labels_of, name_of};
 use super::wait::{Wait, WaitStep};
-use crate::agent::{Agent, Happening, HealthState};
+use crate::agent::{Happening, HealthState};
 use crate::collections::Order as _;
 use crate::context::Context;
 use crate::control::Refusal;
@@ -126,8 +126,12 @@ fn text(events: &[Event], command: &Events) -> String {
 /// The time right after the next event that is due for a container of the node.
 fn next_of_containers(swarm: &Swarm, at: NodeId) -> Option<SimTime> {
     let now = swarm.kernel.now;
-    let containers = swarm.agent(at)?.containers();
-    let moments = containers.flat_map(|of| of.container.past(SimTime::MAX));
+    let moments = swarm.containers(at).flat_map(|of| of.past(SimTime::MAX));
+    let removed = swarm
+        .standalones()
+        .removed()
+        .map(|(at, _)| (at, Happening::Removed));
+    let moments = moments.chain(removed);
     let next = moments.map(|(at, _)| at).filter(|at| *at >= now).min();
     next.map(|at| at + 1)
 }
@@ -142,21 +146,17 @@ fn between(swarm: &Swarm, at: NodeId, from: SimTime, end: SimTime) -> Vec<Event>
         let changes = context.recent.iter().filter(|(at, _)| is_within(*at));
         events.extend(changes.filter_map(|(at, change)| of_change(context, at, change)));
     }
-    let agent = swarm.agent(at);
-    let present = agent.into_iter().flat_map(Agent::containers);
-    let present = present.map(|of| (None, of));
-    let removed = agent.into_iter().flat_map(Agent::removed_containers);
-    let removed = removed.map(|(at, of)| (Some(at), of));
+    let present = swarm.containers(at).map(|of| (None, of));
+    let removed = swarm.removed_containers(at).map(|(at, of)| (Some(at), of));
     for (removed_at, of) in present.chain(removed) {
-        let mut past = of.container.past(removed_at.unwrap_or(end));
+        let mut past = of.past(removed_at.unwrap_or(end));
         past.extend(removed_at.map(|at| (at, Happening::Removed)));
         past.retain(|(at, _)| is_within(*at));
         if past.is_empty() {
             continue;
         }
         let mut attributes = labels_of(swarm, at, &of);
-        let name = attributes.get("com.docker.swarm.task.name").cloned();
-        attributes.insert("name".to_owned(), name.unwrap_or_default());
+        attributes.insert("name".to_owned(), name_of(swarm, at, &of));
         attributes.insert("image".to_owned(), of.spec.container.image.clone());
         let id = id_of(swarm, &of);
         events.extend(
@@ -190,6 +190,11 @@ fn of_container((at, what): (SimTime, Happening), id: &str, attributes: &Labels)
             "die"
         }
         Happening::Removed => "destroy",
+        Happening::Paused => "pause",
+        Happening::Unpaused => "unpause",
+        Happening::Restarted => "restart",
+        Happening::Renamed => "rename",
+        Happening::Updated => "update",
     };
     Event {
         at,

@@ -5,11 +5,12 @@
 //!
 //! An interactive shell ends at once; a console continues it.
 //!
-//! Left out: users, privileges.
+//! Left out: permissions.
 
 use super::container_files::hostname;
 use super::{ContainerProcess, Execution, container};
-use crate::agent::{container_id, spec_on_node};
+use crate::agent::spec_on_node;
+use crate::control::{Code, Refusal};
 use crate::docker::Outcome;
 use crate::docker::flags::Matches;
 use crate::ids::{NodeId, TaskId};
@@ -19,23 +20,28 @@ use crate::swarm::Swarm;
 /// The names of shells, which can run interactively.
 pub const SHELLS: [&str; 4] = ["sh", "ash", "bash", "dash"];
 
+/// Finds a container in which a program can be started.
+pub(super) fn find_enterable(swarm: &Swarm, at: NodeId, name: &str) -> Result<TaskId, Refusal> {
+    let found = container::lifecycle::find_running(swarm, at, name)?;
+    if found.container.is_paused_at(swarm.kernel.now) {
+        let message = format!("Container {name} is paused, unpause the container before exec");
+        return Err(Refusal::new(Code::AlreadyExists, message));
+    }
+    Ok(found.task)
+}
+
 /// `docker exec`
 pub(super) fn exec(swarm: &Swarm, at: NodeId, matches: &Matches) -> Execution {
     let [name, command @ ..] = matches.args.as_slice() else {
         return Outcome::refused("docker exec needs a container").into();
     };
-    let task = match container::find(swarm, at, name) {
-        Ok(found) if !found.container.runs_at(swarm.kernel.now) => {
-            let id = container_id(swarm.kernel.settings.seed, found.task);
-            return Outcome::refused_by_daemon(format!("container {id} is not running")).into();
-        }
-        Ok(found) => found.task,
-        Err(missing) => return Outcome::refused_by_daemon(missing).into(),
+    let task = match find_enterable(swarm, at, name) {
+        Ok(task) => task,
+        Err(refusal) => return refusal.into(),
     };
     let input = swarm.kernel.client.input();
     let input = input.filter(|_| matches.flag("interactive"));
-    let is_shell = |program: &str| SHELLS.contains(&program.rsplit('/').next().unwrap_or(program));
-    let is_interactive = matches!(command, [program] if input.is_none() && is_shell(program));
+    let is_interactive = input.is_none() && is_shell(command);
     let mut shell = container_shell(swarm, task);
     for variable in matches.texts("env") {
         let (name, value) = match variable.split_once('=') {
@@ -47,6 +53,7 @@ pub(super) fn exec(swarm: &Swarm, at: NodeId, matches: &Matches) -> Execution {
             shell.export(name);
         }
     }
+    shell.user = matches.text("user").map(Into::into).or(shell.user);
     match matches.text_or_empty("workdir").as_str() {
         "" => {}
         directory => shell.directory = directory.into(),
@@ -56,6 +63,7 @@ pub(super) fn exec(swarm: &Swarm, at: NodeId, matches: &Matches) -> Execution {
         task,
         container: name.clone(),
         is_interactive: is_interactive && matches.flag("interactive"),
+        is_main: false,
     }))
 }
 
@@ -63,7 +71,7 @@ pub(super) fn exec(swarm: &Swarm, at: NodeId, matches: &Matches) -> Execution {
 /// (`container.CreateDaemonEnvironment`) and the variables of its spec, but not those of its image.
 pub fn container_shell(swarm: &Swarm, task: TaskId) -> Shell {
     let mut shell = Shell::default();
-    let stored = swarm.kernel.store.task(task);
+    let stored = swarm.task_of(task);
     let spec = stored.map(|task| spec_on_node(&swarm.kernel, task));
     let own = spec.iter().flat_map(|spec| spec.container.env.iter());
     let own = own.filter_map(|entry| entry.split_once('='));
@@ -74,5 +82,31 @@ pub fn container_shell(swarm: &Swarm, task: TaskId) -> Shell {
         shell.set(name, value);
         shell.export(name);
     }
+    let runtime = spec.as_ref().map(|spec| &spec.container.runtime);
+    if let Some(runtime) = runtime.filter(|it| !it.dir.is_empty()) {
+        shell.directory = runtime.dir.as_str().into();
+    }
+    shell.user = runtime
+        .map(|it| it.user.as_str())
+        .filter(|it| !it.is_empty())
+        .map(Into::into);
     shell
+}
+
+/// Whether a program is a shell that waits for lines.
+pub fn is_shell(words: &[String]) -> bool {
+    let [shell] = words else {
+        return false;
+    };
+    SHELLS.contains(&shell.rsplit('/').next().unwrap_or_default())
+}
+
+/// Whether a program waits for the end of its input.
+pub fn reads_input(words: &[String]) -> bool {
+    const READERS: [&str; 9] = [
+        "cat", "grep", "head", "sed", "sort", "tail", "tee", "wc", "xargs",
+    ];
+    let program = words.first().and_then(|word| word.rsplit('/').next());
+    let has_file = || words[1..].iter().any(|word| word.starts_with('/'));
+    is_shell(words) || program.is_some_and(|program| READERS.contains(&program) && !has_file())
 }

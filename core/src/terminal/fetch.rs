@@ -220,9 +220,9 @@ impl Fetch {
     fn works(&self, swarm: &Swarm, task: TaskId, done_at: SimTime) -> Result<Fetched, SimTime> {
         let now = swarm.kernel.now;
         let ends_at = self.began_at + self.max_ns;
-        let stored = swarm.kernel.store.task(task);
+        let stored = swarm.task_of(task);
         let image = stored.and_then(|task| image_of(&swarm.kernel.settings, &task.spec));
-        let container = swarm.container(task);
+        let container = swarm.cluster().any_container(task);
         let reception = container.and_then(|it| it.reception(image.map(|image| &image.serving)));
         let cuts_at = reception.map_or(SimTime::ZERO, |it| it.cuts_at);
         let node = stored.and_then(|task| task.node_id);
@@ -250,7 +250,7 @@ impl Fetch {
 
 /// How long a task takes to process a request.
 fn service_ns(swarm: &Swarm, task: TaskId) -> u64 {
-    let Some(task) = swarm.kernel.store.task(task) else {
+    let Some(task) = swarm.task_of(task) else {
         return 0;
     };
     let image = image_of(&swarm.kernel.settings, &task.spec);

@@ -10,6 +10,7 @@ use super::Call;
 use crate::client::{Client, WORKING_DIRECTORY, absolute, directory};
 use crate::collections::BTreeSet;
 use crate::docker::Command;
+use crate::docker::container::ContainerCommand;
 use crate::docker::data_object::DataCommand;
 use crate::docker::service::ServiceCommand;
 use crate::docker::stack::StackCommand;
@@ -54,6 +55,9 @@ pub(super) fn of_command(command: &Command, client: &Client) -> Vec<String> {
         Command::Stack(StackCommand::Deploy(deploy)) => deploy.files.clone(),
         Command::Stack(StackCommand::Config(print)) => print.files.clone(),
         Command::Service(ServiceCommand::Create(create)) => return create.env_files.clone(),
+        Command::Container(ContainerCommand::Create(create) | ContainerCommand::Run(create)) => {
+            return create.env_files.clone();
+        }
         Command::Config(DataCommand::Create(data)) | Command::Secret(DataCommand::Create(data)) => {
             return data.file.iter().cloned().collect();
         }

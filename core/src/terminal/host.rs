@@ -72,6 +72,7 @@ impl Engine {
 
 /// Runs a call on an engine, whether or not it is a node of the swarm.
 pub fn run_at_engine(swarm: &mut Swarm, engine: &Engine, call: &Call) -> Execution {
+    swarm.kernel.hosts.current = engine.description.clone().into();
     let hostname = &engine.description.hostname;
     match (call, call.request()) {
         (Call::Docker(command, program), _) => {

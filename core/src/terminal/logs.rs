@@ -1,4 +1,4 @@
-//! `docker service logs` and `docker logs`, with `--follow`.
+//! `docker service logs`, with `--follow`.
 //!
 //! Upstream: docker/cli `cli/command/service/logs.go`, moby `daemon/cluster/services.go`, SwarmKit
 //! `manager/logbroker`. Upstream, the lines of tasks arrive in the order in which their nodes answer; here
@@ -27,7 +27,6 @@ use crate::time::SimTime;
 enum Target {
     Service(ServiceId),
     Task(TaskId),
-    Container(NodeId, TaskId),
 }
 
 /// How a line is printed.
@@ -37,15 +36,8 @@ enum Layout {
         options: Box<ServiceLogs>,
         slot_digits: usize,
     },
-    Container {
-        timestamps: bool,
-        details: bool,
-    },
     /// As the engine sends lines to a client, which adds the names of the tasks.
-    Sent {
-        timestamps: bool,
-        details: bool,
-    },
+    Sent { timestamps: bool, details: bool },
 }
 
 /// A terminal that follows the output of containers.
@@ -65,14 +57,12 @@ impl Follow {
         std::mem::take(&mut self.fresh)
     }
 
-    /// Prints new lines. `docker logs` ends with the container; `docker service logs` goes on until it is
-    /// interrupted.
+    /// Prints new lines. It goes on until it is interrupted.
     pub(super) fn poll(&mut self, swarm: &Swarm) -> WaitStep {
         let now = swarm.kernel.now;
         let from = self.told_until + 1;
         let mut lines: Vec<(SimTime, usize, TaskId, String)> = Vec::new();
         let mut next: Option<SimTime> = None;
-        let mut has_ended = matches!(self.target, Target::Container(..));
         for (node, task) in places(&swarm.kernel, self.target) {
             let Some(output) = Output::of(swarm, node, task) else {
                 continue;
@@ -81,12 +71,7 @@ impl Follow {
                 let new = output.lines(from, now).into_iter().enumerate();
                 lines.extend(new.map(|(index, (at, line))| (at, index, task, line)));
             }
-            let mut at = output.next(now);
-            if matches!(self.target, Target::Container(..)) {
-                at = at.or_else(|| output.ends_after(now));
-            }
-            next = next.into_iter().chain(at).min();
-            has_ended &= output.has_ended(now);
+            next = next.into_iter().chain(output.next(now)).min();
         }
         self.told_until = now;
         lines.order();
@@ -97,11 +82,7 @@ impl Follow {
                 .line(&swarm.kernel, &mut sources, task, at, &line);
             self.fresh.push_str(&text);
         }
-        if has_ended {
-            WaitStep::Done
-        } else {
-            WaitStep::Background(next)
-        }
+        WaitStep::Background(next)
     }
 }
 
@@ -124,10 +105,6 @@ impl Layout {
                     .or_insert_with(|| source(context, task, options.no_resolve));
                 print::service_log_line(source, at, line, options, *slot_digits)
             }
-            Self::Container {
-                timestamps,
-                details,
-            } => print::container_log_line(at, line, *timestamps, *details),
             Self::Sent {
                 timestamps,
                 details,
@@ -170,15 +147,6 @@ impl<'s> Output<'s> {
     fn next(&self, now: SimTime) -> Option<SimTime> {
         self.container.next_output(&self.process.output, now)
     }
-
-    fn ends_after(&self, now: SimTime) -> Option<SimTime> {
-        let end = self.container.end.map(|(at, _)| at);
-        end.filter(|at| *at > now)
-    }
-
-    fn has_ended(&self, now: SimTime) -> bool {
-        self.container.exit_code_at(now).is_some()
-    }
 }
 
 /// The tasks that have the output of a target, with their nodes, in order of slot.
@@ -195,7 +163,6 @@ fn places(context: &Context, target: Target) -> Vec<(NodeId, TaskId)> {
             let task = context.store.task(task);
             task.and_then(|task| place(task)).into_iter().collect()
         }
-        Target::Container(node, task) => vec![(node, task)],
     }
 }
 
@@ -286,66 +253,6 @@ pub(super) fn sent(swarm: &Swarm, target: &str, options: &ServiceLogs) -> Result
     Ok(past(swarm, target, &layout, from, context.now, tail))
 }
 
-/// The logs of the container of a task as the Engine API sends them.
-pub(super) fn sent_by_container(
-    swarm: &Swarm,
-    at: NodeId,
-    task: TaskId,
-    options: &ServiceLogs,
-) -> Result<String, Refusal> {
-    let now = swarm.kernel.now;
-    let layout = Layout::Container {
-        timestamps: options.timestamps,
-        details: options.details,
-    };
-    let from = since("since", &options.since, now)?.unwrap_or(SimTime::ZERO);
-    let tail = options.tail.parse().ok();
-    let target = Target::Container(at, task);
-    Ok(past(swarm, target, &layout, from, now, tail))
-}
-
-/// `docker logs` of the container of a task.
-pub(super) fn container_logs(
-    swarm: &Swarm,
-    at: NodeId,
-    task: TaskId,
-    command: &crate::docker::container::ContainerLogs,
-) -> Execution {
-    let now = swarm.kernel.now;
-    let bounds = since("since", &command.since, now)
-        .and_then(|from| Ok((from, since("until", &command.until, now)?)));
-    let (from, until) = match bounds {
-        Ok(bounds) => bounds,
-        Err(refusal) => return refusal.into(),
-    };
-    let target = Target::Container(at, task);
-    let layout = Layout::Container {
-        timestamps: command.timestamps,
-        details: command.details,
-    };
-    // Anything but a number means all lines.
-    let tail = command.tail.parse().ok();
-    let until = until.unwrap_or(now).min(now);
-    let text = past(
-        swarm,
-        target,
-        &layout,
-        from.unwrap_or(SimTime::ZERO),
-        until,
-        tail,
-    );
-    // An `--until` in the past leaves nothing to follow. One in the future does not end the command.
-    let follow = command.follow && until == now;
-    answer(
-        swarm,
-        target,
-        layout,
-        follow,
-        Outcome::printed(text),
-        || None,
-    )
-}
-
 /// The output so far: the last `tail` lines of every container.
 fn past(
     swarm: &Swarm,
@@ -407,9 +314,7 @@ fn missing(swarm: &Swarm, target: Target) -> Option<String> {
             .tasks_of_service(service)
             .map(|task| &**task)
             .collect(),
-        Target::Task(task) | Target::Container(_, task) => {
-            store.task(task).map(|task| &**task).into_iter().collect()
-        }
+        Target::Task(task) => store.task(task).map(|task| &**task).into_iter().collect(),
     };
     let nodes: crate::collections::BTreeSet<NodeId> =
         tasks.iter().filter_map(|task| task.node_id).collect();
@@ -431,7 +336,7 @@ fn missing(swarm: &Swarm, target: Target) -> Option<String> {
 }
 
 /// Parses the time in a flag such as `--since`.
-fn since(flag: &str, text: &str, now: SimTime) -> Result<Option<SimTime>, Refusal> {
+pub(super) fn since(flag: &str, text: &str, now: SimTime) -> Result<Option<SimTime>, Refusal> {
     if text.is_empty() {
         return Ok(None);
     }

@@ -38,7 +38,7 @@ pub(super) fn getent(swarm: &mut Swarm, task: Option<TaskId>, arguments: &[&str]
     let (Some(task), ["hosts", name]) = (task, arguments) else {
         return Outcome::refused("usage: getent hosts NAME; other databases are not simulated");
     };
-    match swarm.data_plane().resolve(task, name) {
+    match swarm.data_plane().resolve_host(task, name) {
         Some(addresses) => {
             let lines = addresses.iter();
             let lines = lines.map(|address| format!("{:<15} {name}\n", address.to_string()));

@@ -7,7 +7,9 @@
 mod call;
 mod container;
 mod container_files;
+mod container_layers;
 mod data_object;
+mod disk;
 mod engine;
 mod events;
 mod exec;
@@ -35,8 +37,10 @@ mod volume;
 mod wait;
 
 pub use call::Call;
-pub use container_files::container_files;
-pub use exec::{SHELLS, container_shell};
+pub use container::attach::{Attachment, Until};
+pub use container::supervisor::Supervisor;
+pub use container_layers::{container_files, set_container_files};
+pub use exec::{SHELLS, container_shell, is_shell, reads_input};
 pub(crate) use existing::create as create_existing;
 pub use files::{bring_files, files_of, missing_files};
 pub use host::{Engine, NO_NODE, run_at_engine};
@@ -84,6 +88,8 @@ pub struct ContainerProcess {
     pub container: String,
     /// Whether it is a shell that waits for lines of a terminal.
     pub is_interactive: bool,
+    /// Whether it stands for the first process of the container, which ends with it.
+    pub is_main: bool,
 }
 
 /// The rest of a command, which runs after the manager has processed its first part.
@@ -179,7 +185,8 @@ pub fn run(swarm: &mut Swarm, at: NodeId, command: &Command) -> Execution {
         Command::Config(command) => data_object::run::<Config>(context, command).into(),
         Command::Secret(command) => data_object::run::<Secret>(context, command).into(),
         Command::Stack(command) => stack::run(context, at, command),
-        Command::Volume(command) => volume::run(context, at, command).into(),
+        Command::Volume(command) => volume::run(swarm, at, command).into(),
+        Command::Disk(command) => disk::run(swarm, at, command).into(),
         Command::Events(command) => events::events(swarm, at, command),
         Command::Info(format) => engine::info(swarm, at, format).into(),
         Command::Version(format) => engine::version(context, at, format).into(),

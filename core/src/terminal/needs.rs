@@ -26,6 +26,7 @@ pub(super) fn of_command(command: &Command) -> Needs {
         | Command::Events(_)
         | Command::Version(_)
         | Command::Container(_)
+        | Command::Disk(_)
         | Command::Stack(StackCommand::Config(_))
         | Command::Network(NetworkCommand::Ls(_) | NetworkCommand::Inspect(_))
         | Command::Other(_) => Needs::Nothing,
@@ -42,6 +43,11 @@ pub(super) fn of_command(command: &Command) -> Needs {
         | Command::Secret(DataCommand::Ls { .. } | DataCommand::Inspect { .. })
         | Command::Node(NodeCommand::Ls(_) | NodeCommand::Ps(_) | NodeCommand::Inspect(_)) => {
             Needs::Answer
+        }
+        Command::Network(NetworkCommand::Create(create))
+            if super::network::local::is_meant(&create.spec, &create.scope) =>
+        {
+            Needs::Nothing
         }
         _ => Needs::Write,
     }

@@ -2,10 +2,9 @@
 //!
 //! Upstream: moby `daemon/server/router/network/network_routes.go`, `daemon/network.go`,
 //! `daemon/network/filter.go`, `daemon/cluster/networks.go`. A manager lists all networks of the swarm, a
-//! worker those that its tasks use; each engine has four local networks in addition.
-//!
-//! Left out: user-defined networks of a single engine, and removing the ingress network, for which docker
-//! asks for confirmation.
+//! worker those that its tasks use; each engine has its `local` networks in addition.
+
+pub(super) mod local;
 
 use std::sync::Arc;
 
@@ -22,47 +21,11 @@ use crate::docker::Outcome;
 use crate::docker::network::{NetworkCreate, NetworkInspect, NetworkLs, NetworkRm, check_ranges};
 use crate::docker::print::{self, NetworkRow};
 use crate::docker::values::Filter;
+use crate::engine::is_predefined_network as is_predefined;
 use crate::ids::{NetworkId, NodeId, engine_id};
 use crate::model::{
     Labels, Network, NetworkAttachmentConfig, NetworkSpec, Node, NodeRole, OVERLAY, Task, TaskState,
 };
-
-/// A local network of an engine: name, driver, subnet (`172.<n>.0.0/16`), options.
-type OwnNetwork = (
-    &'static str,
-    &'static str,
-    Option<u8>,
-    &'static [(&'static str, &'static str)],
-);
-
-/// The local networks of every engine.
-const OWN: [OwnNetwork; 4] = [
-    (
-        "bridge",
-        "bridge",
-        Some(17),
-        &[
-            ("com.docker.network.bridge.default_bridge", "true"),
-            ("com.docker.network.bridge.enable_icc", "true"),
-            ("com.docker.network.bridge.enable_ip_masquerade", "true"),
-            ("com.docker.network.bridge.host_binding_ipv4", "0.0.0.0"),
-            ("com.docker.network.bridge.name", "docker0"),
-            ("com.docker.network.driver.mtu", "1500"),
-        ],
-    ),
-    (
-        "docker_gwbridge",
-        "bridge",
-        Some(18),
-        &[
-            ("com.docker.network.bridge.enable_icc", "false"),
-            ("com.docker.network.bridge.enable_ip_masquerade", "true"),
-            ("com.docker.network.bridge.name", "docker_gwbridge"),
-        ],
-    ),
-    ("host", "host", None, &[]),
-    ("none", "null", None, &[]),
-];
 
 /// A network as a node knows it.
 struct Known {
@@ -71,31 +34,27 @@ struct Known {
     network: Option<Arc<Network>>,
 }
 
-/// Whether a name is reserved for a predefined network.
-fn is_predefined(name: &str) -> bool {
-    matches!(name, "bridge" | "host" | "none" | "default")
-}
-
 /// `docker network create`
 pub(super) fn create(context: &mut Context, at: NodeId, command: &NetworkCreate) -> Outcome {
     match create_one(context, at, &command.spec, &command.scope) {
-        Ok(id) => Outcome::printed(format!("{}\n", context.ids.text(id))),
+        Ok(id) => Outcome::printed(id + "\n"),
         Err(refusal) => refusal.into(),
     }
 }
 
-/// Creates a swarm network.
+/// Creates a network of the swarm or of one engine. Returns its id.
 pub(super) fn create_one(
     context: &mut Context,
     at: NodeId,
     spec: &NetworkSpec,
     scope: &str,
-) -> Result<NetworkId, Refusal> {
+) -> Result<String, Refusal> {
     let name = &spec.annotations.name;
     let is_manager = is_manager(context, at);
     let is_taken = |other: &Arc<Network>| other.name() == name && !other.is_predefined();
     let refuse = |code, message: String| Err(Refusal::new(code, message));
-    if is_manager && context.store.networks_by_name(name).any(is_taken) {
+    let is_local = !is_predefined(name) && local::name_of(context, name).as_ref() == Some(name);
+    if is_local || is_manager && context.store.networks_by_name(name).any(is_taken) {
         let message = format!("network with name {name} already exists");
         return refuse(Code::AlreadyExists, message);
     }
@@ -104,12 +63,19 @@ pub(super) fn create_one(
         return refuse(Code::PermissionDenied, message);
     }
     match spec.driver_name.as_str() {
+        _ if local::is_meant(spec, scope) => return local::create(context, at, spec),
         OVERLAY if scope != "local" => {}
         // Without a driver, an engine creates a bridge network, the managers an overlay network.
         "" if spec.ingress || scope == "swarm" => {}
-        "" | OVERLAY | "bridge" | "host" | "null" | "ipvlan" | "macvlan" => {
+        driver @ ("host" | "null") => {
+            return refuse(
+                Code::PermissionDenied,
+                format!("only one instance of {driver:?} network is allowed"),
+            );
+        }
+        "" | OVERLAY | "bridge" | "ipvlan" | "macvlan" => {
             return Err(Refusal::not_simulated(
-                "networks of one node are not simulated yet (create one with --driver overlay)",
+                "only bridge networks of one node and overlay networks of the swarm are simulated",
             ));
         }
         driver => return refuse(Code::NotFound, format!("plugin {driver:?} not found")),
@@ -125,7 +91,8 @@ pub(super) fn create_one(
     if let Err(error) = check_ranges(&spec.ipam) {
         return refuse(Code::InvalidArgument, error);
     }
-    Ok(control::create_network(context, spec.clone())?)
+    let id = control::create_network(context, spec.clone())?;
+    Ok(context.ids.text(id))
 }
 
 /// `docker network ls`
@@ -312,17 +279,18 @@ pub(super) fn remove(context: &mut Context, at: NodeId, name: &str) -> Result<()
 
 fn remove_known(context: &mut Context, at: NodeId, found: &Known) -> Result<(), Refusal> {
     let Some(network) = &found.network else {
-        let name = &found.shown.name;
-        return Err(if is_predefined(name) {
-            let message = format!("{name} is a pre-defined network and cannot be removed");
-            Refusal::new(Code::PermissionDenied, message)
-        } else {
-            Refusal::not_simulated(format!("removing {name} is not simulated yet"))
-        });
+        return local::remove(context, at, &found.shown);
     };
     // A worker could only remove its local part of the network, which is in use.
     if let Some(refusal) = refuse_without_manager(context, at) {
         return Err(refusal);
+    }
+    if let Some(user) = context.hosts.endpoints_in(&found.shown.id).next() {
+        let (id, task) = (&found.shown.id, context.ids.text(user.container));
+        let message = format!(
+            "rpc error: code = FailedPrecondition desc = network {id} is in use by task {task}"
+        );
+        return Err(Refusal::new(Code::FailedPrecondition, message));
     }
     Ok(control::remove_network(context, network.id)?)
 }
@@ -334,7 +302,9 @@ pub(super) fn resolve(
     networks: &mut [NetworkAttachmentConfig],
 ) -> Result<(), Refusal> {
     for wish in networks {
-        let network = find::network(context, &wish.target)?;
+        let network = find::network(context, &wish.target).map_err(|missing| {
+            local::refuse_for_service(context, &wish.target).unwrap_or(missing)
+        })?;
         wish.target = context.ids.text(network.id);
     }
     Ok(())
@@ -347,36 +317,9 @@ fn is_manager(context: &Context, at: NodeId) -> bool {
 
 /// Every network that the engine of a node knows.
 fn known(context: &Context, at: NodeId) -> Vec<Known> {
-    let seed = context.settings.seed;
-    let created_at = context.store.node(at).map(|node| node.meta.created_at);
-    let own = OWN.iter().map(|&(name, driver, subnet, options)| Known {
-        shown: Shown {
-            id: engine_id(seed, &format!("network {name} of node {}", at.0)),
-            name: name.to_owned(),
-            created: created_at.unwrap_or_default(),
-            scope: "local",
-            driver: driver.to_owned(),
-            enable_ipv4: true,
-            ipam: IpamInspect {
-                driver: "default",
-                options: None,
-                // The networks `host` and `none` have no addresses of their own.
-                config: subnet.map(|second| {
-                    vec![IpamRange {
-                        subnet: format!("172.{second}.0.0/16"),
-                        gateway: format!("172.{second}.0.1"),
-                        range: String::new(),
-                    }]
-                }),
-            },
-            options: options
-                .iter()
-                .map(|&(key, value)| (key.to_owned(), value.to_owned()))
-                .collect(),
-            containers: Some(BTreeMap::new()),
-            labels: Some(Labels::new()),
-            ..Shown::default()
-        },
+    let own = local::all(context, at, &context.machine(at).hostname).into_iter();
+    let own = own.map(|shown| Known {
+        shown,
         network: None,
     });
     let sees_all = is_manager(context, at);
@@ -394,7 +337,14 @@ fn known(context: &Context, at: NodeId) -> Vec<Known> {
 
 /// Whether a swarm network exists on a node.
 fn is_on(context: &Context, at: NodeId, network: &Network) -> bool {
-    network.spec.ingress || attached(context, at, network).next().is_some()
+    context.store.node(at).is_some_and(|node| {
+        let mut standalone = context.hosts.endpoints.iter();
+        network.spec.ingress
+            || attached(context, at, network).next().is_some()
+            || standalone.any(|it| {
+                it.host == node.hostname() && it.network_id == context.ids.text(network.id)
+            })
+    })
 }
 
 /// The tasks of a node whose containers are on a network.
@@ -485,7 +435,12 @@ fn endpoints(
             );
             (key, endpoint)
         });
-    tasks.chain(balancer).collect()
+    let standalone = local::endpoints(
+        context,
+        &context.machine(at).hostname,
+        &context.ids.text(network.id),
+    );
+    tasks.chain(balancer).chain(standalone).collect()
 }
 
 /// The id of a task's endpoint on a network.

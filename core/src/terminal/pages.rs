@@ -17,7 +17,7 @@ const NGINX_NOT_FOUND: &str = "<html>\r\n<head><title>404 Not Found</title></hea
 
 /// The familiar name of a task's image, without its tag.
 pub(super) fn image_of(swarm: &Swarm, task: TaskId) -> String {
-    let task = swarm.kernel.store.task(task);
+    let task = swarm.task_of(task);
     let image = task.map_or("", |task| task.spec.container.image.as_str());
     let name = familiar(image);
     let name = name.split('@').next().unwrap_or_default();
@@ -55,12 +55,13 @@ impl Page {
 
 /// The response of a container: the one in the scenario, or else the page that its image is known for.
 pub(super) fn served(swarm: &Swarm, task: TaskId, path: &str) -> Page {
-    let stored = swarm.kernel.store.task(task);
+    let stored = swarm.task_of(task);
     let declared =
         stored.and_then(|task| crate::agent::image_of(&swarm.kernel.settings, &task.spec));
     if let Some(answer) = declared.and_then(|image| image.serving.answer.as_ref()) {
         let node = stored.and_then(|task| swarm.kernel.store.node(task.node_id?));
-        let name = stored.map(|task| swarm.kernel.store.task_name(task));
+        let name = swarm.standalones().get(task).map(|it| it.name.clone());
+        let name = name.or_else(|| stored.map(|task| swarm.kernel.store.task_name(task)));
         let text = answer
             .replace("{hostname}", &hostname(swarm, task))
             .replace("{task}", &name.unwrap_or_default())

@@ -97,6 +97,14 @@ pub(super) fn registry_notice(context: &Context, image: &str, no_resolve: bool) 
 
 /// A generated name for a service without one, as the engine does it.
 pub(super) fn invented_name(context: &Context) -> String {
+    let store = &context.store;
+    invent_name(store.services().count(), &|name| {
+        store.service_by_name(name).is_none()
+    })
+}
+
+/// The first free name in a fixed series, from a position on.
+pub(super) fn invent_name(mut attempt: usize, is_free: &dyn Fn(&str) -> bool) -> String {
     const QUALITIES: [&str; 12] = [
         "brave", "calm", "clever", "eager", "gentle", "keen", "lucid", "quiet", "sharp", "sunny",
         "vivid", "wise",
@@ -105,7 +113,6 @@ pub(super) fn invented_name(context: &Context) -> String {
         "babbage", "curie", "dijkstra", "euler", "gauss", "hopper", "knuth", "lamport", "lovelace",
         "noether", "shannon", "turing",
     ];
-    let mut attempt = context.store.services().count();
     loop {
         let quality = QUALITIES[attempt % QUALITIES.len()];
         let person = PEOPLE[(attempt * 5 + attempt / QUALITIES.len()) % PEOPLE.len()];
@@ -114,7 +121,7 @@ pub(super) fn invented_name(context: &Context) -> String {
             round => round.to_string(),
         };
         let name = format!("{quality}_{person}{suffix}");
-        if context.store.service_by_name(&name).is_none() {
+        if is_free(&name) {
             return name;
         }
         attempt += 1;

@@ -8,6 +8,7 @@
 //! `read` has the read-only requests, `write` the changes, `membership` those that concern the machine and
 //! not its node. `routes` lists what is not simulated.
 
+mod containers;
 mod membership;
 mod read;
 mod request;

@@ -6,25 +6,32 @@ mod cluster;
 
 use std::sync::Arc;
 
+use super::container::create::is_valid_name;
 use super::inspect::{finish, look_up};
 use super::{find, is_manager, join};
-use crate::agent::{LOCAL, container_id, spec_on_node};
+use crate::agent::{LOCAL, container_id};
 use crate::api;
 use crate::context::Context;
-use crate::control::Refusal;
+use crate::control::{self, Code, Refusal};
 use crate::docker::Outcome;
 use crate::docker::print::{self, AnyVolume, VolumeRow};
 use crate::docker::values::Filter;
 use crate::docker::volume::{VolumeCommand, VolumeCreate};
 use crate::ids::{NodeId, engine_id};
-use crate::model::{LocalVolume, MountType, Task, TaskState};
+use crate::model::{LocalVolume, MountType, TaskSpec};
+use crate::swarm::Swarm;
+
+/// The label of a volume whose name the engine has chosen.
+pub(super) const ANONYMOUS: &str = "com.docker.volume.anonymous";
 
 /// Runs a command of `docker volume`.
-pub(super) fn run(context: &mut Context, at: NodeId, command: &VolumeCommand) -> Outcome {
+pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &VolumeCommand) -> Outcome {
+    let context = &mut swarm.kernel;
     match command {
         VolumeCommand::Create(create) => match &create.cluster {
             Some(of_cluster) => cluster::create(context, at, create, of_cluster),
-            None => create_one(context, at, create),
+            None => create_one(context, at, create)
+                .map_or_else(Outcome::from, |name| Outcome::printed(name + "\n")),
         },
         VolumeCommand::Inspect { names, format } => {
             let (found, refusal) = look_up(names, |name| any(context, at, name).map(Arc::new));
@@ -45,7 +52,7 @@ pub(super) fn run(context: &mut Context, at: NodeId, command: &VolumeCommand) ->
             quiet,
             cluster,
         } => {
-            let listed = match listed(context, at, filters) {
+            let listed = match listed(swarm, at, filters) {
                 Ok(listed) => listed,
                 Err(refusal) => return refusal.into(),
             };
@@ -55,19 +62,21 @@ pub(super) fn run(context: &mut Context, at: NodeId, command: &VolumeCommand) ->
             print::volume_ls(listed, format, *quiet)
                 .map_or_else(|refusal| refusal, Outcome::printed)
         }
-        VolumeCommand::Rm { names, force } => {
-            join(names.iter().map(|name| rm(context, at, name, *force)))
-        }
+        VolumeCommand::Rm { names, force } => join(names.iter().map(|name| {
+            remove(swarm, at, name, *force)
+                .map_or_else(Outcome::from, |()| Outcome::printed(format!("{name}\n")))
+        })),
     }
 }
 
 /// The local volumes of a node that match the filters, and on a manager all cluster volumes: the filters do
 /// not apply to them.
 pub(super) fn listed(
-    context: &Context,
+    swarm: &Swarm,
     at: NodeId,
     filters: &[Filter],
 ) -> Result<Vec<AnyVolume>, Refusal> {
+    let context = &swarm.kernel;
     let known = ["dangling", "driver", "label", "name"];
     if let Some(unknown) = filters.iter().find(|f| !known.contains(&f.key.as_str())) {
         return Err(Refusal::invalid(format!(
@@ -76,12 +85,16 @@ pub(super) fn listed(
         )));
     }
     let mut listed = cluster::all(context, at);
-    let rows = context.volumes.get(&at).into_iter().flatten();
+    let rows = context
+        .volumes
+        .get(&context.machine(at).hostname)
+        .into_iter()
+        .flatten();
     let rows = rows.map(|(name, volume)| VolumeRow {
         name: name.clone(),
         volume: volume.clone(),
     });
-    let rows = rows.filter(|row| passes(context, at, row, filters));
+    let rows = rows.filter(|row| passes(swarm, at, row, filters));
     listed.extend(rows.map(AnyVolume::Local));
     Ok(listed)
 }
@@ -95,7 +108,10 @@ pub(super) fn api_volume(context: &Context, volume: &AnyVolume) -> api::Volume {
 }
 
 fn volume(context: &Context, at: NodeId, name: &str) -> Option<VolumeRow> {
-    let volume = context.volumes.get(&at)?.get(name)?;
+    let volume = context
+        .volumes
+        .get(&context.machine(at).hostname)?
+        .get(name)?;
     Some(VolumeRow {
         name: name.to_owned(),
         volume: volume.clone(),
@@ -113,59 +129,65 @@ pub(super) fn any(context: &Context, at: NodeId, name: &str) -> Result<AnyVolume
     Err(Refusal::not_found(format!("get {name}: no such volume")))
 }
 
-fn create_one(context: &mut Context, at: NodeId, create: &VolumeCreate) -> Outcome {
-    let volumes = context.volumes.entry(at).or_default();
-    let name = if create.name.is_empty() {
-        let purpose = format!("volume {} of node {}", volumes.len(), at.0);
-        engine_id(context.settings.seed, &purpose)
-    } else {
-        create.name.clone()
-    };
-    let is_right = |c: char| c.is_ascii_alphanumeric() || "_.-".contains(c);
-    if !name.starts_with(|c: char| c.is_ascii_alphanumeric())
-        || name.len() < 2
-        || !name.chars().all(is_right)
-    {
-        return Outcome::refused_by_daemon(format!(
+/// Creates a local volume unless it exists. Returns its name.
+pub(super) fn create_one(
+    context: &mut Context,
+    at: NodeId,
+    create: &VolumeCreate,
+) -> Result<String, Refusal> {
+    let (mut name, mut labels) = (create.name.clone(), create.labels.clone());
+    if name.is_empty() {
+        let purpose = format!("anonymous volume {}", context.hosts.next_serial());
+        name = engine_id(context.settings.seed, &purpose);
+        labels.insert(ANONYMOUS.to_owned(), String::new());
+    }
+    if !is_valid_name(&name) {
+        return Err(Refusal::invalid(format!(
             "create {name}: {name:?} includes invalid characters for a local volume name, only \
              \"[a-zA-Z0-9][a-zA-Z0-9_.-]\" are allowed. If you intended to pass a host directory, \
              use absolute path"
-        ));
+        )));
     }
-    if create.driver != LOCAL {
-        let driver = &create.driver;
-        return Outcome::refused_by_daemon(format!(
+    let driver = create.driver.as_str();
+    if !matches!(driver, "" | LOCAL) {
+        return Err(Refusal::not_found(format!(
             "create {name}: error looking up volume plugin {driver}: plugin {driver:?} not found"
-        ));
+        )));
     }
-    // An existing volume is kept.
+    let volumes = context
+        .volumes
+        .entry(context.machine(at).hostname.clone())
+        .or_default();
     volumes.entry(name.clone()).or_insert_with(|| LocalVolume {
-        driver: create.driver.clone(),
-        labels: create.labels.clone(),
+        driver: LOCAL.to_owned(),
+        labels,
         options: create.options.clone(),
         created_at: context.now,
     });
-    Outcome::printed(format!("{name}\n"))
+    Ok(name)
 }
 
-/// The tasks whose containers on a node have the volume mounted.
-fn users<'k>(context: &'k Context, at: NodeId, name: &str) -> Vec<&'k Arc<Task>> {
-    let mounts_it = |task: &&Arc<Task>| {
-        let spec = spec_on_node(context, task);
-        let mut mounts = spec.container.mounts.iter();
-        task.status.state >= TaskState::Ready
-            && task.status.state != TaskState::Rejected
-            && mounts.any(|mount| mount.kind == MountType::Volume && mount.source == name)
-    };
-    context.store.tasks_of_node(at).filter(mounts_it).collect()
+fn mounts(spec: &TaskSpec, name: &str) -> bool {
+    spec.container
+        .mounts
+        .iter()
+        .any(|mount| mount.kind == MountType::Volume && mount.source == name)
 }
 
-fn passes(context: &Context, at: NodeId, row: &VolumeRow, filters: &[Filter]) -> bool {
+/// The ids of the containers that have a volume mounted.
+pub(super) fn users(swarm: &Swarm, at: NodeId, name: &str) -> Vec<String> {
+    let users = swarm.containers(at).filter(|of| mounts(of.spec, name));
+    users
+        .map(|of| container_id(swarm.kernel.settings.seed, of.task))
+        .collect()
+}
+
+fn passes(swarm: &Swarm, at: NodeId, row: &VolumeRow, filters: &[Filter]) -> bool {
     let any = |key: &str, holds: &dyn Fn(&str) -> bool| {
         let mut values = filters.iter().filter(|filter| filter.key == key).peekable();
         values.peek().is_none() || values.any(|filter| holds(&filter.value))
     };
-    let is_dangling = users(context, at, &row.name).is_empty();
+    let is_dangling = users(swarm, at, &row.name).is_empty();
     any("name", &|value| row.name.contains(value))
         && any("driver", &|value| row.volume.driver == value)
         && any("dangling", &|value| {
@@ -177,29 +199,50 @@ fn passes(context: &Context, at: NodeId, row: &VolumeRow, filters: &[Filter]) ->
             .all(|filter| find::has_label(&row.volume.labels, &filter.value))
 }
 
-fn rm(context: &mut Context, at: NodeId, name: &str, force: bool) -> Outcome {
-    if volume(context, at, name).is_none() {
-        return match any(context, at, name) {
-            Ok(AnyVolume::Cluster(volume)) => cluster::rm(context, &volume, name, force),
-            Ok(AnyVolume::Local(_)) => Outcome::default(),
-            Err(refusal) if force && refusal.is_not_found() => {
-                Outcome::printed(format!("{name}\n"))
-            }
-            Err(refusal) => refusal.into(),
-        };
+/// Removes a volume that is not in use. With `force`, a missing one is no error.
+pub(super) fn remove(
+    swarm: &mut Swarm,
+    at: NodeId,
+    name: &str,
+    force: bool,
+) -> Result<(), Refusal> {
+    match any(&swarm.kernel, at, name) {
+        Ok(AnyVolume::Local(_)) => {}
+        Ok(AnyVolume::Cluster(volume)) => {
+            return Ok(control::remove_volume(&mut swarm.kernel, volume.id, force)?);
+        }
+        Err(refusal) if force && refusal.is_not_found() => return Ok(()),
+        Err(refusal) => return Err(refusal),
     }
-    let containers: Vec<String> = users(context, at, name)
-        .into_iter()
-        .map(|task| container_id(context.settings.seed, task.id))
-        .collect();
-    if !containers.is_empty() {
-        let containers = containers.join(", ");
-        return Outcome::refused_by_daemon(format!(
-            "remove {name}: volume is in use - [{containers}]"
-        ));
+    let users = users(swarm, at, name);
+    if !users.is_empty() {
+        let message = format!("remove {name}: volume is in use - [{}]", users.join(", "));
+        return Err(Refusal::new(Code::AlreadyExists, message));
     }
-    if let Some(volumes) = context.volumes.get_mut(&at) {
+    let host = swarm.kernel.machine(at).hostname.clone();
+    delete(&mut swarm.kernel, &host, name);
+    Ok(())
+}
+
+/// Removes a volume if it is anonymous and no standalone container uses it.
+pub(super) fn remove_anonymous(swarm: &mut Swarm, host: &str, name: &str) {
+    let volume = swarm.kernel.volumes.get(host).and_then(|all| all.get(name));
+    if volume.is_some_and(|it| it.labels.contains_key(ANONYMOUS))
+        && !swarm
+            .standalones()
+            .iter()
+            .any(|it| mounts(&it.task.spec, name))
+    {
+        delete(&mut swarm.kernel, host, name);
+    }
+}
+
+fn delete(context: &mut Context, host: &str, name: &str) {
+    if let Some(volumes) = context.volumes.get_mut(host) {
         volumes.remove(name);
     }
-    Outcome::printed(format!("{name}\n"))
+    context
+        .client
+        .files_at_mut(host)
+        .remove(&api::mountpoint(name));
 }

@@ -18,6 +18,7 @@ use jobs::JobProgress;
 use replicated::ReplicatedProgress;
 use roots::RootRotation;
 
+use super::container::attach::Attached;
 use super::events::Watch;
 use super::fetch::Program;
 use super::logs::Follow;
@@ -54,6 +55,7 @@ enum Kind {
     Gone(Gone),
     Removal(Box<Removal>),
     Roots(Box<RootRotation>),
+    Attached(Box<Attached>),
 }
 
 /// A command that ends at a known time with a known outcome.
@@ -131,6 +133,24 @@ impl Wait {
         Self(Kind::Logs(Box::new(follow)))
     }
 
+    /// Follows a container.
+    pub(super) fn attached(attached: Attached) -> Self {
+        Self(Kind::Attached(Box::new(attached)))
+    }
+
+    /// Whether a change of a container concerns it, even if the store does not change.
+    pub fn watches_containers(&self) -> bool {
+        matches!(self.0, Kind::Attached(_) | Kind::Events(_))
+    }
+
+    /// Passes Ctrl-C on to the container that it is attached to. Returns the standard error so far.
+    pub fn forward_interrupt(&mut self, swarm: &mut Swarm) -> String {
+        match &mut self.0 {
+            Kind::Attached(attached) => attached.interrupt(swarm),
+            _ => String::new(),
+        }
+    }
+
     /// Follows the events of an engine.
     pub(super) fn events(watch: Watch) -> Self {
         Self(Kind::Events(Box::new(watch)))
@@ -140,6 +160,7 @@ impl Wait {
     pub fn follows_output(&self) -> bool {
         match &self.0 {
             Kind::Logs(_) => true,
+            Kind::Attached(attached) => attached.is_endless,
             Kind::Pause(pause) => pause.in_background,
             _ => false,
         }
@@ -200,6 +221,7 @@ impl Wait {
             Kind::Roots(wait) => wait.text(columns),
             Kind::Ping(ping) => ping.summary(),
             Kind::Logs(_)
+            | Kind::Attached(_)
             | Kind::Events(_)
             | Kind::Pause(_)
             | Kind::Fetch(_)
@@ -243,6 +265,7 @@ impl Wait {
             | Kind::Removal(_)
             | Kind::Roots(_) => String::new(),
             Kind::Logs(follow) => follow.take_fresh(),
+            Kind::Attached(attached) => attached.take_fresh(),
             Kind::Events(watch) => watch.take_fresh(),
             Kind::Ping(ping) => ping.take_fresh(),
         }
@@ -263,6 +286,7 @@ impl Wait {
             }
             Kind::Ping(ping) => ping.interrupt(),
             Kind::Logs(_)
+            | Kind::Attached(_)
             | Kind::Events(_)
             | Kind::Pause(_)
             | Kind::Fetch(_)
@@ -278,6 +302,7 @@ impl Wait {
             Kind::Ping(ping) => ping.poll(swarm),
             Kind::Convergence(wait) => wait.poll(&swarm.kernel),
             Kind::Logs(follow) => follow.poll(swarm),
+            Kind::Attached(attached) => attached.poll(swarm),
             Kind::Events(watch) => watch.poll(swarm),
             Kind::Roots(wait) => wait.poll(&swarm.kernel),
             Kind::Pause(pause) if pause.until.is_some_and(|until| until <= swarm.kernel.now) => {

@@ -18,7 +18,7 @@ const SECOND_NS: i128 = 1_000_000_000;
 /// Shorter jumps are treated as rounding errors.
 const JUMP_NS: i128 = 1_000_000;
 /// The JSON keys whose values are timestamps in engine responses.
-const MOMENTS: [&str; 11] = [
+const MOMENTS: [&str; 12] = [
     "CompletedAt",
     "Created",
     "CreatedAt",
@@ -27,6 +27,7 @@ const MOMENTS: [&str; 11] = [
     "StartedAt",
     "Timestamp",
     "UpdatedAt",
+    "read",
     "time",
     "timeNano",
     "Date",

@@ -7,20 +7,21 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use axum::body::{Body, Bytes};
+use axum::body::Body;
 use axum::extract::Request;
-use axum::http::{HeaderValue, Response, StatusCode, header};
-use hyper_util::rt::TokioIo;
+use axum::http::{Response, StatusCode, header};
 use swarmlab_core::api::{ExecConfig, ExecInspect, ExecStart, ProcessConfig, from_body};
 use swarmlab_core::console::{Printed, is_shell, reads_input};
-use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
+use swarmlab_core::terminal::Response as Answer;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
+use super::State;
+use super::attach::{self, Connection, Encoding, error};
 use super::http::{Engine, refuse, with_head};
+use super::tty::{Tty, Typed};
 
 /// The maximum size of standard input.
 const INPUT_BYTES_MAX: u64 = 1 << 20;
-const FRAMES: &str = "application/vnd.docker.multiplexed-stream";
-const RAW: &str = "application/vnd.docker.raw-stream";
 
 /// The execs that clients have created, by id.
 #[derive(Default)]
@@ -35,23 +36,34 @@ pub(super) struct Exec {
     exit_code: Option<u8>,
 }
 
-impl Execs {
-    /// Creates an exec, and returns its id.
-    pub(super) fn declare(&mut self, container: &str, body: &str) -> Result<String, String> {
-        let config: ExecConfig = from_body(body).map_err(|error| error.to_string())?;
-        if config.cmd.is_empty() {
-            return Err("No exec command specified".to_owned());
-        }
-        let id = format!("{:064x}", self.0.len() + 1);
-        let exec = Exec {
-            container: container.to_owned(),
+/// `POST /containers/X/exec`: creates an exec, and returns its id.
+pub(super) fn create(
+    state: &mut State,
+    node: &str,
+    name: &str,
+    body: &str,
+) -> Result<String, Answer> {
+    let container = attach::inspect(state, node, name)?.id;
+    // This fails, with the same error, unless the container runs.
+    attach::get(state, node, name, "top")?;
+    let config: ExecConfig = from_body(body).map_err(|why| error(400, &why.to_string()))?;
+    if config.cmd.is_empty() {
+        return Err(error(400, "No exec command specified"));
+    }
+    Tty::new(&config.detach_keys).map_err(|why| error(400, &why))?;
+    let id = format!("{:064x}", state.execs.0.len() + 1);
+    state.execs.0.insert(
+        id.clone(),
+        Exec {
+            container,
             config,
             exit_code: None,
-        };
-        self.0.insert(id.clone(), exec);
-        Ok(id)
-    }
+        },
+    );
+    Ok(id)
+}
 
+impl Execs {
     pub(super) fn find(&mut self, id: &str) -> Option<&mut Exec> {
         self.0.get_mut(id)
     }
@@ -88,24 +100,6 @@ pub(super) fn missing(id: &str) -> Response<Body> {
     refuse(StatusCode::NOT_FOUND, &message)
 }
 
-/// Encodes output for the client: one frame per stream, or raw text with CR LF for a TTY.
-fn sent(printed: &Printed, is_tty: bool) -> Bytes {
-    if is_tty {
-        let text = format!("{}{}", printed.stdout, printed.stderr);
-        return text.replace('\n', "\r\n").into();
-    }
-    let mut bytes = Vec::new();
-    for (stream, text) in [(1, &printed.stdout), (2, &printed.stderr)] {
-        if !text.is_empty() {
-            let length = u32::try_from(text.len()).unwrap_or(u32::MAX);
-            bytes.extend([stream, 0, 0, 0]);
-            bytes.extend(length.to_be_bytes());
-            bytes.extend(text.as_bytes());
-        }
-    }
-    bytes.into()
-}
-
 /// `POST /exec/X/start`
 pub(super) async fn start(engine: Engine, id: String, mut request: Request) -> Response<Body> {
     let upgrade = hyper::upgrade::on(&mut request);
@@ -118,32 +112,27 @@ pub(super) async fn start(engine: Engine, id: String, mut request: Request) -> R
     let Some(exec) = exec else {
         return missing(&id);
     };
-    let is_tty = exec.config.tty;
-    let content_type = if is_tty { RAW } else { FRAMES };
-    let running = Running { engine, id, exec };
+    let config = &exec.config;
+    let encoding = Encoding {
+        is_tty: config.tty,
+        is_framed: !start.tty.unwrap_or(config.tty),
+        streams: [config.attach_stdout, config.attach_stderr].map(|it| it != Some(false)),
+    };
+    let running = Running {
+        engine,
+        id,
+        exec,
+        encoding,
+    };
     if start.detach {
         tokio::spawn(async move { running.run(String::new()).await });
         return with_head(StatusCode::OK, "application/json", Body::empty());
     }
     if !is_upgraded {
         let output = running.run(String::new()).await;
-        return with_head(
-            StatusCode::OK,
-            content_type,
-            Body::from(sent(&output, is_tty)),
-        );
+        return with_head(StatusCode::OK, encoding.content_type(), Body::from(output));
     }
-    tokio::spawn(async move {
-        if let Ok(upgraded) = upgrade.await {
-            // A client may disconnect at any time.
-            let _ = running.attach(TokioIo::new(upgraded)).await;
-        }
-    });
-    let mut response = with_head(StatusCode::SWITCHING_PROTOCOLS, content_type, Body::empty());
-    let headers = response.headers_mut();
-    headers.insert(header::CONNECTION, HeaderValue::from_static("Upgrade"));
-    headers.insert(header::UPGRADE, HeaderValue::from_static("tcp"));
-    response
+    attach::upgrade(upgrade, encoding, |connection| running.talk(connection))
 }
 
 /// An exec that has been started.
@@ -151,104 +140,75 @@ struct Running {
     engine: Engine,
     id: String,
     exec: Exec,
+    encoding: Encoding,
 }
 
 impl Running {
-    /// Runs the command, and returns its output.
-    async fn run(&self, input: String) -> Printed {
-        self.run_words(self.exec.config.cmd.clone(), input).await
-    }
-
-    async fn run_words(&self, words: Vec<String>, input: String) -> Printed {
-        let (engine, id) = (self.engine.clone(), self.id.clone());
-        let container = self.exec.container.clone();
+    /// Runs the command, and returns its encoded output.
+    async fn run(&self, input: String) -> Vec<u8> {
+        let (engine, id, exec) = (self.engine.clone(), self.id.clone(), self.exec.clone());
         let work = move || {
             let mut state = engine.served.now();
-            let done = state.console.exec(&engine.node, &container, &words, &input);
+            let done = state
+                .console
+                .exec(&engine.node, &exec.container, &exec.config, &input);
             if let Some(exec) = state.execs.find(&id) {
                 exec.exit_code = Some(done.exit_code);
             }
             done
         };
-        tokio::task::spawn_blocking(work).await.unwrap_or_default()
+        let Printed { stdout, stderr, .. } =
+            tokio::task::spawn_blocking(work).await.unwrap_or_default();
+        [
+            self.encoding.encode(false, &stdout),
+            self.encoding.encode(true, &stderr),
+        ]
+        .concat()
     }
 
     /// Connects the command to the client.
-    async fn attach(&self, mut connection: impl AsyncRead + AsyncWrite + Unpin) -> io::Result<()> {
+    async fn talk(self, mut connection: Connection) -> io::Result<()> {
         let config = &self.exec.config;
-        let is_shell = is_shell(&config.cmd);
-        if config.tty && config.attach_stdin && is_shell {
-            self.converse(&mut connection).await?;
-        } else {
-            let reads = config.attach_stdin && reads_input(&config.cmd);
-            let mut input = Vec::new();
-            if reads {
-                let mut limited = (&mut connection).take(INPUT_BYTES_MAX);
-                limited.read_to_end(&mut input).await?;
+        let mut input = Vec::new();
+        if config.attach_stdin && reads_input(&config.cmd) {
+            if config.tty {
+                return self.converse(connection).await;
             }
-            let input = String::from_utf8_lossy(&input).into_owned();
-            let output = self.run(input).await;
-            connection.write_all(&sent(&output, config.tty)).await?;
+            (&mut connection)
+                .take(INPUT_BYTES_MAX)
+                .read_to_end(&mut input)
+                .await?;
         }
-        connection.shutdown().await?;
-        // Closing a connection with unread input resets it, and the client loses the output.
-        let mut rest = [0; 1024];
-        while connection.read(&mut rest).await? > 0 {}
-        Ok(())
+        let output = self.run(String::from_utf8_lossy(&input).into_owned()).await;
+        connection.write_all(&output).await?;
+        attach::close(connection).await
     }
 
-    /// An interactive shell: echoes the input, and runs it line by line.
-    async fn converse(
-        &self,
-        connection: &mut (impl AsyncRead + AsyncWrite + Unpin),
-    ) -> io::Result<()> {
-        const PROMPT: &[u8] = b"/ # ";
-        let shell = &self.exec.config.cmd[0];
-        let mut line = Vec::new();
-        connection.write_all(PROMPT).await?;
-        loop {
-            let byte = match connection.read_u8().await {
-                Ok(byte) => byte,
-                Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Ok(()),
-                Err(error) => return Err(error),
-            };
-            match byte {
-                b'\r' | b'\n' => {
-                    connection.write_all(b"\r\n").await?;
-                    let typed = String::from_utf8_lossy(&std::mem::take(&mut line)).into_owned();
-                    let typed = typed.trim();
-                    if typed == "exit" {
-                        return Ok(());
+    /// A command that reads from a terminal: it is run for each line.
+    async fn converse(&self, mut connection: Connection) -> io::Result<()> {
+        let config = &self.exec.config;
+        let prompt: &[u8] = if is_shell(&config.cmd) { b"/ # " } else { b"" };
+        let mut tty = Tty::new(&config.detach_keys).map_err(io::Error::other)?;
+        connection.write_all(prompt).await?;
+        while let Ok(key) = connection.read_u8().await {
+            let typed = tty.press(key);
+            connection.write_all(&std::mem::take(&mut tty.echo)).await?;
+            match typed {
+                None => continue,
+                Some(Typed::Detach) => return Ok(()),
+                Some(Typed::Interrupt) if !prompt.is_empty() => {}
+                Some(Typed::End | Typed::Interrupt) => break,
+                Some(Typed::Line(line)) => {
+                    let exits =
+                        !prompt.is_empty() && line.split_whitespace().next() == Some("exit");
+                    connection.write_all(&self.run(line).await).await?;
+                    if exits {
+                        break;
                     }
-                    if !typed.is_empty() {
-                        let words = [shell, "-c", typed].map(str::to_owned).to_vec();
-                        let output = self.run_words(words, String::new()).await;
-                        connection.write_all(&sent(&output, true)).await?;
-                    }
-                    connection.write_all(PROMPT).await?;
                 }
-                // Ctrl-D
-                4 if line.is_empty() => {
-                    connection.write_all(b"\r\n").await?;
-                    return Ok(());
-                }
-                // Ctrl-C
-                3 => {
-                    line.clear();
-                    connection.write_all(b"^C\r\n").await?;
-                    connection.write_all(PROMPT).await?;
-                }
-                // Backspace
-                8 | 127 if line.pop().is_some() => {
-                    connection.write_all(b"\x08 \x08").await?;
-                }
-                8 | 127 => {}
-                byte if byte >= b' ' => {
-                    line.push(byte);
-                    connection.write_all(&[byte]).await?;
-                }
-                _ => {}
             }
+            connection.write_all(prompt).await?;
         }
+        attach::close(connection).await
     }
 }

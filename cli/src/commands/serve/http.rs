@@ -14,7 +14,7 @@ use swarmlab_core::api::{ErrorResponse, ExecCreated};
 use swarmlab_core::terminal::{Request as Asked, Response as Answer, Target, headers};
 
 use super::clock::Times;
-use super::{Served, State, exec, stream};
+use super::{Served, State, attach, exec, stream};
 
 /// The engine of one node.
 #[derive(Clone)]
@@ -40,6 +40,11 @@ async fn answer(Shared(engine): Shared<Engine>, request: Request) -> Response<Bo
     let target = Target::read(&address);
     match (method.as_str(), target.path().as_slice()) {
         ("GET", ["events"]) => return stream::events(engine, address),
+        ("GET", ["containers", name, action @ ("logs" | "stats")])
+        | ("POST", ["containers", name, action @ ("attach" | "wait")]) => {
+            return attach::answer(engine, name, action, request)
+                .unwrap_or_else(|refusal| respond(&refusal, None));
+        }
         ("GET", [_, _, "logs"]) if target.flag("follow") => return stream::logs(engine, address),
         ("POST", ["exec", id, "start"]) => {
             return exec::start(engine, (*id).to_owned(), request).await;
@@ -91,16 +96,9 @@ impl Engine {
         let target = Target::read(&asked.target);
         Some(match (asked.method.as_str(), target.path().as_slice()) {
             ("POST", ["containers", name, "exec"]) => {
-                let look = Asked::new("GET", &format!("/containers/{name}/json"), "");
-                match state.console.ask(&self.node, &look) {
-                    Ok((found, _)) if found.status == 200 => {
-                        match state.execs.declare(name, &asked.body) {
-                            Ok(id) => json(StatusCode::CREATED, &ExecCreated { id }),
-                            Err(why) => refuse(StatusCode::BAD_REQUEST, &why),
-                        }
-                    }
-                    Ok((refusal, _)) => respond(&refusal, None),
-                    Err(why) => refuse(StatusCode::SERVICE_UNAVAILABLE, &why),
+                match exec::create(state, &self.node, name, &asked.body) {
+                    Ok(id) => json(StatusCode::CREATED, &ExecCreated { id }),
+                    Err(refusal) => respond(&refusal, None),
                 }
             }
             ("GET", ["exec", id, "json"]) => match state.execs.find(id) {

@@ -2,7 +2,7 @@
 //!
 //! Upstream: docker/cli `cli/command/network`.
 //!
-//! Left out: `connect`, `disconnect` and `prune`, which concern containers without a task.
+//! `connect` and `disconnect` are in [`super::container`], `prune` is in [`super::disk`].
 
 mod create;
 #[cfg(test)]

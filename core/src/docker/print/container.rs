@@ -9,9 +9,9 @@ use serde_json::{Map, Value};
 use super::fields::{ellipsis, label_list};
 use super::format::{Format, Row, list, object};
 use super::{familiar_image, short_id};
-use crate::collections::Order as _;
+use crate::api::{PortSummary, port_key};
 use crate::docker::Outcome;
-use crate::model::{Labels, PortConfig, PublishMode};
+use crate::model::Labels;
 use crate::time::human_age;
 
 /// A container in a list.
@@ -34,7 +34,9 @@ pub struct ContainerRow {
     /// `Up 5 minutes`.
     pub status: String,
     /// Its published ports, while it runs.
-    pub ports: Vec<PortConfig>,
+    pub ports: Vec<PortSummary>,
+    /// The names of its networks.
+    pub networks: Vec<String>,
     /// Its labels.
     pub labels: Labels,
     /// Do not truncate IDs, commands and images.
@@ -53,6 +55,7 @@ impl Row for ContainerRow {
         ("Status", "STATUS"),
         ("Ports", "PORTS"),
         ("Names", "NAMES"),
+        ("Networks", "NETWORKS"),
         ("Labels", "LABELS"),
     ];
     const COLUMNS: &'static [&'static str] = &[
@@ -89,6 +92,7 @@ impl Row for ContainerRow {
             ("State", Value::from(self.state)),
             ("Status", Value::from(self.status.as_str())),
             ("Ports", Value::from(ports(&self.ports))),
+            ("Networks", Value::from(self.networks.join(","))),
             ("Names", Value::from(self.name.as_str())),
             ("Labels", Value::from(label_list(&self.labels))),
         ])
@@ -124,20 +128,10 @@ fn quoted(text: &str) -> String {
 }
 
 /// Formats ports as `HOST->CONTAINER`; for ports of the routing mesh only the container port.
-fn ports(ports: &[PortConfig]) -> String {
-    let text = |port: &PortConfig| {
-        let target = format!("{}/{}", port.target_port, port.protocol);
-        match port.publish_mode {
-            PublishMode::Ingress => target,
-            PublishMode::Host => {
-                let published = port.published_port;
-                format!("0.0.0.0:{published}->{target}, [::]:{published}->{target}")
-            }
-        }
+fn ports(ports: &[PortSummary]) -> String {
+    let text = |port: &PortSummary| {
+        let host = port.host_address().map(|address| address + "->");
+        host.unwrap_or_default() + &port_key(port.private_port, port.protocol)
     };
-    let mut sorted: Vec<&PortConfig> = ports.iter().collect();
-    sorted.order_by_key(|port| (port.target_port, port.protocol.as_str()));
-    let mut texts: Vec<String> = sorted.into_iter().map(text).collect();
-    texts.dedup();
-    texts.join(", ")
+    ports.iter().map(text).collect::<Vec<_>>().join(", ")
 }

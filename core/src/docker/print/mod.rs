@@ -25,6 +25,7 @@ mod swarm;
 mod table;
 mod task;
 mod template;
+mod usage;
 mod version;
 mod volume;
 
@@ -50,6 +51,7 @@ pub use swarm::{join_command, leave_warning, swarm_initialized, unlock_command};
 pub use table::Table;
 pub use task::{TaskListOptions, TaskRow, task_ls};
 pub use template::Template;
+pub use usage::{DiskRow, StatsRow, disk_size};
 pub use version::{Component, ServerVersion, version};
 pub use volume::{AnyVolume, VolumeRow, volume_ls};
 

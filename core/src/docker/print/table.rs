@@ -34,7 +34,7 @@ impl Table {
             .collect()
     }
 
-    fn aligned(&self, gap: usize, width_min: usize) -> String {
+    pub(crate) fn aligned(&self, gap: usize, width_min: usize) -> String {
         let mut widths: Vec<usize> = Vec::new();
         for line in &self.lines {
             let padded = line.len().saturating_sub(1);

@@ -105,7 +105,10 @@ pub(super) fn check_health(matches: &Matches) -> Result<(), Outcome> {
     Ok(())
 }
 
-fn health(matches: &Matches, health: &mut Option<HealthConfig>) -> Result<(), Outcome> {
+pub(in crate::docker) fn health(
+    matches: &Matches,
+    health: &mut Option<HealthConfig>,
+) -> Result<(), Outcome> {
     check_health(matches)?;
     if matches.flag("no-healthcheck") {
         *health = Some(HealthConfig {

@@ -129,6 +129,20 @@ impl Process {
                 self.restore(*before);
             }
         }
+        self.has_exited = true;
+    }
+
+    /// Whether it has ended by `exit`, and not with its last command.
+    pub fn has_exited(&self) -> bool {
+        self.has_exited
+    }
+
+    /// Ends it with an error that its caller has found.
+    pub fn abort(&mut self, why: &str) -> Step {
+        self.frames.clear();
+        self.printed.push((true, format!("sh: {why}\n")));
+        self.shell.status = 1;
+        Step::Ended
     }
 
     /// `break` and `continue`

@@ -20,7 +20,13 @@ pub(super) fn clear(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn whoami(io: &mut Io<'_>) -> u8 {
-    io.out += "root\n";
+    let user = io
+        .shell
+        .user
+        .as_deref()
+        .and_then(|user| user.split(':').next());
+    io.out += user.filter(|user| *user != "0").unwrap_or("root");
+    io.out.push('\n');
     0
 }
 

@@ -42,6 +42,7 @@ struct RunningShell {
     /// The container as `docker exec` named it.
     container_name: String,
     is_interactive: bool,
+    is_main: bool,
     /// Output captured for the shell that called it.
     printed: Outcome,
 }
@@ -57,6 +58,8 @@ pub struct ContainerShell {
     pub shell: Shell,
     /// Whether it was started interactively (`docker exec -i`).
     pub is_interactive: bool,
+    /// Whether it stands for the first process of the container (`docker run -i`).
+    pub is_main: bool,
 }
 
 impl RunningShell {
@@ -94,6 +97,7 @@ impl Stage {
             container: None,
             container_name: String::new(),
             is_interactive: false,
+            is_main: false,
             printed: Outcome::default(),
         };
         let line = RunningScript {
@@ -112,6 +116,8 @@ impl Stage {
 
     /// Ends the current program of a script, or the command itself if no script was started.
     pub(super) fn end(&mut self, process: u32, outcome: &Outcome) {
+        // The next program must see what this one has done to containers.
+        self.supervise();
         match self.scripts.get_mut(&process) {
             Some(line) => {
                 line.returned = Some(outcome.clone());
@@ -182,10 +188,16 @@ impl Stage {
                 line.printed.error = outcome.error;
                 line.printed.hint = outcome.hint;
             }
-            let step = shell.process.next(&mut files, now.0);
+            let mut step = shell.process.next(&mut files, now.0);
             if !files.is_same(&before) {
                 match shell.container {
-                    Some(task) => self.swarm.mesh.set_files(task, files),
+                    Some(task) => {
+                        if let Err(why) =
+                            terminal::set_container_files(&mut self.swarm, task, &files)
+                        {
+                            step = shell.process.abort(&why);
+                        }
+                    }
                     None => self.swarm.kernel.client.set_files(files),
                 }
             }
@@ -255,6 +267,7 @@ impl Stage {
             name: ended.container_name,
             shell,
             is_interactive: ended.is_interactive,
+            is_main: ended.is_main,
         });
     }
 
@@ -297,6 +310,7 @@ impl Stage {
                 container: Some(started.task),
                 container_name: started.container,
                 is_interactive: started.is_interactive,
+                is_main: started.is_main,
                 printed: Outcome::default(),
             });
             // Lets the new shell start immediately.

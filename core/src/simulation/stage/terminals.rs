@@ -103,6 +103,22 @@ impl Terminal {
 }
 
 impl Stage {
+    /// Brings standalone containers up to date, and wakes the commands that follow them.
+    pub(super) fn supervise(&mut self) {
+        if self.supervisor.has_work(&self.swarm) {
+            self.supervisor
+                .advance(&mut self.swarm, &|host| self.machines.node_by_name(host));
+        }
+        if std::mem::take(&mut self.swarm.standalones_mut().has_changed) {
+            let now = self.swarm.kernel.now;
+            for (&process, terminal) in &mut self.terminals {
+                if terminal.waits.front().is_some_and(Wait::watches_containers) {
+                    terminal.look_again(&mut self.swarm.kernel, process, Some(now), false);
+                }
+            }
+        }
+    }
+
     /// Schedules the next poll of waiting programs if something that concerns them has changed: one of
     /// these services, or something that concerns all.
     pub(super) fn wake_terminals(&mut self, services: BTreeSet<ServiceId>, concerns_all: bool) {

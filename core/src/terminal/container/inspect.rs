@@ -4,15 +4,15 @@
 //! fields that the simulation models. Left out: objects without a variant in [`ObjectType`].
 
 use super::ps::{health, state};
-use super::{find, id_of, labels_of, name_of};
+use super::{find, id_of, labels_of, name_of, ports};
 use crate::agent::{CommandLine, ContainerOf, LOCAL, hostname_of};
 use crate::api::{self, AnyObject};
-use crate::collections::BTreeMap;
 use crate::docker::Outcome;
 use crate::docker::container::{Inspect, ObjectType};
 use crate::docker::print;
+use crate::engine::is_predefined_network;
 use crate::ids::{NodeId, engine_id};
-use crate::model::{Mount, MountType, NodeRole, PublishMode};
+use crate::model::{Mount, MountType, NodeRole};
 use crate::swarm::Swarm;
 use crate::terminal::inspect::{api_node, api_task, finish};
 use crate::terminal::network::endpoint_id;
@@ -93,9 +93,15 @@ pub(in crate::terminal) fn api_container(
     let past = |at: Option<SimTime>| at.filter(|at| *at <= now);
     let state = api::ContainerState {
         status: word,
-        running: word == "running",
+        running: !matches!(word, "created" | "exited"),
+        paused: word == "paused",
+        restarting: word == "restarting",
+        error: of.standalone.map(|it| it.error.clone()).unwrap_or_default(),
         pid: of.pid_at(now),
-        exit_code: container.exit_code_at(now).unwrap_or(0),
+        exit_code: match of.standalone {
+            Some(it) if !it.error.is_empty() => it.exits.1,
+            _ => container.exit_code_at(now).unwrap_or(0),
+        },
         started_at: past(container.started_at),
         finished_at: past(container.end.map(|(at, _)| at)),
         health: container.health_at(now).map(|_| api::Health {
@@ -107,24 +113,20 @@ pub(in crate::terminal) fn api_container(
     let line = CommandLine::of(&swarm.kernel.settings, of.spec);
     let mut words = line.clone().words().into_iter();
     let networks = networks(swarm, of);
-    let is_running = word == "running";
-    let mut ports: BTreeMap<String, Option<Vec<api::PortBinding>>> = BTreeMap::new();
-    for port in of.ports.iter().filter(|_| is_running) {
-        let bindings = ports.entry(format!("{}/{}", port.target_port, port.protocol));
-        let bindings = bindings.or_default();
-        if port.publish_mode == PublishMode::Host {
-            let host_port = port.published_port.to_string();
-            let binding = |host_ip| api::PortBinding {
-                host_ip,
-                host_port: host_port.clone(),
-            };
-            let all = bindings.get_or_insert_default();
-            all.extend(["0.0.0.0", "::"].map(binding));
+    let mut ports = api::PortMap::new();
+    for port in ports::shown(swarm, of) {
+        let bindings = ports
+            .entry(api::port_key(port.private_port, port.protocol))
+            .or_default();
+        if let Some(host_ip) = port.ip {
+            let host_port = port.public_port.to_string();
+            bindings
+                .get_or_insert_default()
+                .push(api::PortBinding { host_ip, host_port });
         }
     }
-    let wanted = ports.iter();
-    let wanted = wanted.filter_map(|(port, bindings)| Some((port.clone(), bindings.clone()?)));
-    let resources = &of.spec.resources;
+    let settings = settings_of(swarm, at, of);
+    let bridge = networks.get("bridge").cloned().unwrap_or_default();
     api::Container {
         id: id_of(swarm, of),
         created: container.created_at,
@@ -133,49 +135,40 @@ pub(in crate::terminal) fn api_container(
         state,
         image: image_id(swarm, &spec.image),
         name: format!("/{}", name_of(swarm, at, of)),
-        restart_count: 0,
+        restart_count: of.standalone.map_or(0, |it| it.restart_count),
         platform: "linux",
-        host_config: api::HostConfig {
-            network_mode: network_mode(&networks),
-            port_bindings: wanted.collect(),
-            restart_policy: api::ContainerRestart {
-                name: "no",
-                maximum_retry_count: 0,
-            },
-            auto_remove: false,
-            readonly_rootfs: spec.runtime.read_only,
-            memory: resources.limits.memory_bytes,
-            nano_cpus: resources.limits.cpu_nano,
-            memory_reservation: resources.reservations.memory_bytes,
-        },
+        host_config: settings.host,
         mounts: mounts(of),
         config: api::ContainerConfig {
             hostname: hostname_of(of.spec, swarm.kernel.settings.seed, of.task),
-            domainname: String::new(),
-            user: spec.runtime.user.clone(),
-            attach_stdin: false,
-            attach_stdout: false,
-            attach_stderr: false,
-            tty: spec.runtime.tty,
-            open_stdin: spec.runtime.open_stdin,
-            stdin_once: false,
-            env: or_null(spec.env.clone()),
-            cmd: or_null(line.command),
-            image: spec.image.clone(),
-            volumes: None,
-            working_dir: spec.runtime.dir.clone(),
-            entrypoint: or_null(line.entrypoint),
-            on_build: None,
-            labels: labels_of(swarm, at, of),
-            stop_signal: spec.stop_signal.clone(),
+            cmd: line.command,
+            entrypoint: line.entrypoint,
+            ..settings.config
         },
-        network_settings: api::NetworkSettings { ports, networks },
+        network_settings: api::NetworkSettings {
+            ports,
+            gateway: bridge.gateway,
+            ip_address: bridge.ip_address,
+            ip_prefix_len: bridge.ip_prefix_len,
+            mac_address: bridge.mac_address,
+            networks,
+        },
     }
 }
 
-/// The engine sends `null` here instead of an empty list.
-fn or_null(words: Vec<String>) -> Option<Vec<String>> {
-    (!words.is_empty()).then_some(words)
+/// The settings with which a container was created.
+pub(super) fn settings_of(
+    swarm: &Swarm,
+    at: NodeId,
+    of: &ContainerOf<'_>,
+) -> api::ContainerSettings {
+    if let Some(it) = of.standalone {
+        return it.settings.clone();
+    }
+    let mut settings = api::ContainerSettings::of_task(of.spec, of.ports);
+    settings.config.labels = labels_of(swarm, at, of);
+    settings.host.network_mode = network_mode(swarm, of);
+    settings
 }
 
 /// The id of an image: on a real engine the digest of its configuration, here derived from its name.
@@ -185,8 +178,15 @@ pub(super) fn image_id(swarm: &Swarm, image: &str) -> String {
 }
 
 /// The network mode of a container. Networks of the swarm are attached in addition to it.
-pub(super) fn network_mode(networks: &api::Networks) -> String {
-    let is_on_host = networks.contains_key("host");
+pub(super) fn network_mode(swarm: &Swarm, of: &ContainerOf<'_>) -> String {
+    if let Some(it) = of.standalone {
+        return it.settings.host.network_mode.clone();
+    }
+    let mut networks = swarm
+        .task_of(of.task)
+        .into_iter()
+        .flat_map(|task| &task.networks);
+    let is_on_host = networks.any(|it| it.network.name() == "host");
     if is_on_host { "host" } else { "bridge" }.to_owned()
 }
 
@@ -226,9 +226,25 @@ pub(super) fn mounts(of: &ContainerOf<'_>) -> Vec<api::MountPoint> {
     mounts.map(point).collect()
 }
 
-/// The swarm networks of a running container, with its addresses. Empty if it is not running.
+/// The networks of a container, with its addresses while it runs.
 pub(super) fn networks(swarm: &Swarm, of: &ContainerOf<'_>) -> api::Networks {
     let context = &swarm.kernel;
+    if let Some(it) = of.standalone {
+        let mut networks = it.settings.networks.clone();
+        for endpoint in context.hosts.endpoints_of(of.task) {
+            let name = &endpoint.network;
+            let shown = networks.entry(name.clone()).or_default();
+            shown.network_id.clone_from(&endpoint.network_id);
+            shown.endpoint_id.clone_from(&endpoint.id);
+            shown.gateway.clone_from(&endpoint.gateway);
+            shown.dns_names =
+                (!is_predefined_network(name)).then(|| it.dns_names(context.settings.seed, name));
+            if let Some(address) = endpoint.address {
+                shown.set_address(address);
+            }
+        }
+        return networks;
+    }
     let task = context.store.task(of.task);
     let task = task.filter(|_| of.container.runs_at(context.now));
     let attachments = task.into_iter().flat_map(|task| {

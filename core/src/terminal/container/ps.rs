@@ -1,7 +1,7 @@
 //! `docker ps`: the containers of a node (moby `daemon/list.go`).
 
-use super::{containers, find, id_of, inspect, labels_of, name_of};
-use crate::agent::{CommandLine, ContainerOf, HealthState};
+use super::{find, id_of, inspect, labels_of, name_of, ports};
+use crate::agent::{CommandLine, ContainerOf, HealthState, Phase};
 use crate::api;
 use crate::collections::Order as _;
 use crate::control::Refusal;
@@ -10,7 +10,7 @@ use crate::docker::container::ContainerPs;
 use crate::docker::print::{self, ContainerRow};
 use crate::docker::values::Filter;
 use crate::ids::NodeId;
-use crate::model::{Labels, PublishMode};
+use crate::model::Labels;
 use crate::swarm::Swarm;
 use crate::time::{SimTime, human_age};
 
@@ -45,8 +45,9 @@ pub(in crate::terminal) fn listed<'s>(
     let now = swarm.kernel.now;
     let has = |key: &str| filters.iter().any(|filter| filter.key == key);
     let all = all || last.is_some() || ["status", "exited", "before", "since"].into_iter().any(has);
-    let mut shown: Vec<ContainerOf<'_>> = containers(swarm, at)
-        .filter(|of| all || of.container.runs_at(now))
+    let mut shown: Vec<ContainerOf<'_>> = swarm
+        .containers(at)
+        .filter(|of| all || !matches!(state(of, now), "created" | "exited"))
         .filter(|of| passes(swarm, at, of, filters))
         .collect();
     shown.order_by_key(|of| std::cmp::Reverse((of.container.created_at, of.task)));
@@ -62,21 +63,6 @@ pub(in crate::terminal) fn api_summary(
 ) -> api::ContainerSummary {
     let row = row(swarm, at, of, true);
     let networks = inspect::networks(swarm, of);
-    let ports = row.ports.iter().flat_map(|port| {
-        let is_host = port.publish_mode == PublishMode::Host;
-        // The routing mesh publishes ports on the load balancer, not on the container.
-        let ips: &[Option<&'static str>] = if is_host {
-            &[Some("0.0.0.0"), Some("::")]
-        } else {
-            &[None]
-        };
-        ips.iter().map(move |ip| api::PortSummary {
-            ip: *ip,
-            private_port: port.target_port,
-            public_port: if is_host { port.published_port } else { 0 },
-            protocol: port.protocol,
-        })
-    });
     api::ContainerSummary {
         id: row.id.clone(),
         names: vec![format!("/{}", row.name)],
@@ -84,12 +70,12 @@ pub(in crate::terminal) fn api_summary(
         image: row.image.clone(),
         command: row.command.clone(),
         created: of.container.created_at.to_unix_s(),
-        ports: ports.collect(),
+        ports: row.ports.clone(),
         labels: row.labels.clone(),
         state: row.state,
         status: row.status.clone(),
         host_config: api::HostSummary {
-            network_mode: inspect::network_mode(&networks),
+            network_mode: inspect::network_mode(swarm, of),
         },
         network_settings: api::NetworkSummary { networks },
         mounts: inspect::mounts(of),
@@ -98,8 +84,15 @@ pub(in crate::terminal) fn api_summary(
 
 /// The state of a container as docker prints it.
 pub(in crate::terminal) fn state(of: &ContainerOf<'_>, now: SimTime) -> &'static str {
-    if of.container.runs_at(now) {
+    if of.container.is_paused_at(now) {
+        "paused"
+    } else if of.container.runs_at(now) {
         "running"
+    } else if of
+        .standalone
+        .is_some_and(|it| it.phase != Phase::Idle && it.exits.0 > 0)
+    {
+        "restarting"
     } else if of.container.exit_code_at(now).is_some() {
         "exited"
     } else {
@@ -130,6 +123,14 @@ fn row(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>, no_trunc: bool) -> Conta
                 known => format!("{up} ({known})"),
             }
         }
+        (Some(started_at), _) if state == "paused" => {
+            format!("Up {} (Paused)", human_age(age_ns(started_at)))
+        }
+        (_, end) if state == "restarting" => {
+            let code = of.standalone.map_or(0, |it| it.exits.1);
+            let ended_at = end.map_or(now, |(at, _)| at.min(now));
+            format!("Restarting ({code}) {} ago", human_age(age_ns(ended_at)))
+        }
         (_, Some((ended_at, code))) if state == "exited" => {
             format!("Exited ({code}) {} ago", human_age(age_ns(ended_at)))
         }
@@ -157,10 +158,8 @@ fn row(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>, no_trunc: bool) -> Conta
         age_ns: age_ns(of.container.created_at),
         state,
         status,
-        ports: match state {
-            "running" => of.ports.to_vec(),
-            _ => Vec::new(),
-        },
+        ports: ports::shown(swarm, of),
+        networks: inspect::networks(swarm, of).into_keys().collect(),
         labels: labels_of(swarm, at, of),
         no_trunc,
     }
@@ -171,7 +170,8 @@ fn refuse(swarm: &Swarm, at: NodeId, filters: &[Filter]) -> Option<Refusal> {
     let refusals = filters.iter().filter_map(|Filter { key, value }| {
         let wrong = || Refusal::invalid(format!("invalid filter '{key}={value}'"));
         match key.as_str() {
-            "id" | "label" | "ancestor" => None,
+            "id" | "label" | "ancestor" | "volume" | "network" => None,
+            "publish" | "expose" if api::parse_port_key(value).is_some() => None,
             "name" => value
                 .contains(['*', '+', '?', '[', '(', '|', '{', '\\'])
                 .then(|| {
@@ -201,9 +201,9 @@ fn refuse(swarm: &Swarm, at: NodeId, filters: &[Filter]) -> Option<Refusal> {
                 (!known.contains(&value.as_str())).then(wrong)
             }
             "before" | "since" => find(swarm, at, value).err(),
-            "isolation" | "volume" | "network" | "publish" | "expose" => Some(
-                Refusal::not_simulated(format!("docker ps --filter {key} is not simulated yet")),
-            ),
+            "isolation" | "publish" | "expose" => Some(Refusal::not_simulated(format!(
+                "docker ps --filter {key}={value} is not simulated yet"
+            ))),
             _ => Some(Refusal::invalid(format!("invalid filter '{key}'"))),
         }
     });
@@ -234,7 +234,32 @@ fn passes(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>, filters: &[Filter]) -
         && any("name", &|value| has_name(&name_of(swarm, at, of), value))
         && any("status", &|value| value == state(of, now))
         && any("health", &|value| value == health(of, now))
-        && any("is-task", &|value| matches!(value, "1" | "true"))
+        && any("is-task", &|value| {
+            matches!(value, "1" | "true")
+                == of.standalone.is_none_or(crate::agent::Standalone::was_task)
+        })
+        && any("volume", &|value| {
+            of.spec
+                .container
+                .mounts
+                .iter()
+                .any(|it| it.source == value || it.target == value)
+        })
+        && any("network", &|value| {
+            inspect::networks(swarm, of)
+                .iter()
+                .any(|(name, it)| name == value || it.network_id.starts_with(value))
+        })
+        && any("publish", &|value| {
+            ports::shown(swarm, of)
+                .iter()
+                .any(|it| api::parse_port_key(value) == Some((it.public_port, it.protocol)))
+        })
+        && any("expose", &|value| {
+            ports::shown(swarm, of)
+                .iter()
+                .any(|it| api::parse_port_key(value) == Some((it.private_port, it.protocol)))
+        })
         && any("exited", &|value| {
             of.container
                 .exit_code_at(now)
@@ -243,7 +268,7 @@ fn passes(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>, filters: &[Filter]) -
                 == Some(value)
         })
         && any("ancestor", &|value| {
-            image == value || image.split_once(':') == Some((value, "latest"))
+            crate::agent::familiar(image) == crate::agent::familiar(value)
         })
         && any("before", &|value| {
             other(value).is_some_and(|other| order(of) < other)

@@ -66,13 +66,18 @@ pub(super) fn answer(swarm: &Swarm, asked: &Asked<'_>) -> Result<Response, Refus
         ["secrets", name] => data_of::<Secret>(context, name)?,
         ["configs", name] => data_of::<Config>(context, name)?,
         ["networks"] => list(network::listed(context, at, &asked.filters()?)?),
-        ["networks", name] => found(&network::shown(context, at, name)?),
+        ["networks", name] => {
+            let shown = network::shown(context, at, name)?;
+            if !["", shown.scope].contains(&asked.target.value("scope")) {
+                return Err(Refusal::not_found(format!("network {name} not found")));
+            }
+            found(&shown)
+        }
         ["containers", "json"] => containers(swarm, asked)?,
         ["containers", name, "json"] => {
             let of = container::find(swarm, at, name)?;
             found(&container::api_container(swarm, at, &of))
         }
-        ["containers", name, "logs"] => container_logs(swarm, asked, name)?,
         ["events"] => {
             let wanted = Events {
                 filters: asked.filters()?,
@@ -88,7 +93,7 @@ pub(super) fn answer(swarm: &Swarm, asked: &Asked<'_>) -> Result<Response, Refus
         ["distribution", .., "json"] => distribution(context, &path[1..path.len() - 1].join("/"))?,
         ["images", "json"] | ["plugins"] => list::<api::Nothing>([]),
         ["volumes"] => {
-            let volumes = volume::listed(context, at, &asked.filters()?)?;
+            let volumes = volume::listed(swarm, at, &asked.filters()?)?;
             found(&api::VolumeList {
                 volumes: volumes
                     .iter()
@@ -101,7 +106,7 @@ pub(super) fn answer(swarm: &Swarm, asked: &Asked<'_>) -> Result<Response, Refus
             let volume = volume::any(context, at, name)?;
             found(&volume::api_volume(context, &volume))
         }
-        _ => return Err(routes::refuse("GET", &path)),
+        _ => super::containers::read(swarm, asked)?.ok_or_else(|| routes::refuse("GET", &path))?,
     })
 }
 
@@ -178,14 +183,8 @@ fn log_options(asked: &Asked<'_>) -> ServiceLogs {
     }
 }
 
-fn container_logs(swarm: &Swarm, asked: &Asked<'_>, name: &str) -> Result<Response, Refusal> {
-    let task = container::find(swarm, asked.at, name)?.task;
-    let text = logs::sent_by_container(swarm, asked.at, task, &log_options(asked))?;
-    Ok(log_stream(text))
-}
-
 /// Logs as plain lines. The caller that forwards them adds the frames of the stream.
-fn log_stream(text: String) -> Response {
+pub(super) fn log_stream(text: String) -> Response {
     Response {
         status: 200,
         content_type: LOG_STREAM.to_owned(),

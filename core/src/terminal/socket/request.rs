@@ -65,7 +65,12 @@ impl Request {
         let target = Target::read(&self.target);
         match (target.path().as_slice(), self.is_question()) {
             // These concern the machine, not its node.
-            (["swarm", "init" | "join" | "leave" | "unlock"], false) => Needs::Nothing,
+            (
+                ["swarm", "init" | "join" | "leave" | "unlock"]
+                | ["networks", "prune"]
+                | ["networks", _, _],
+                false,
+            ) => Needs::Nothing,
             (
                 [
                     "swarm" | "nodes" | "services" | "tasks" | "secrets" | "configs",
@@ -206,6 +211,7 @@ impl Response {
             200 => "OK",
             201 => "Created",
             204 => "No Content",
+            304 => "Not Modified",
             400 => "Bad Request",
             401 => "Unauthorized",
             403 => "Forbidden",

@@ -6,49 +6,29 @@ use crate::control::Refusal;
 const NOT_SIMULATED: &[(&str, &str)] = &[
     ("DELETE", "images/**"),
     ("DELETE", "plugins/**"),
-    ("DELETE", "volumes/*"),
     ("GET", "containers/*/archive"),
     ("GET", "containers/*/attach/ws"),
-    ("GET", "containers/*/changes"),
     ("GET", "containers/*/export"),
-    ("GET", "containers/*/stats"),
-    ("GET", "containers/*/top"),
     ("GET", "images/**/get"),
     ("GET", "images/**/history"),
     ("GET", "images/**/json"),
     ("GET", "images/get"),
     ("GET", "images/search"),
     ("GET", "plugins/**"),
-    ("GET", "system/df"),
     ("HEAD", "containers/*/archive"),
     ("POST", "auth"),
     ("POST", "build"),
     ("POST", "build/*"),
     ("POST", "commit"),
     ("POST", "containers/*/attach"),
-    ("POST", "containers/*/pause"),
-    ("POST", "containers/*/rename"),
-    ("POST", "containers/*/resize"),
-    ("POST", "containers/*/restart"),
-    ("POST", "containers/*/start"),
-    ("POST", "containers/*/unpause"),
-    ("POST", "containers/*/update"),
-    ("POST", "containers/*/wait"),
-    ("POST", "containers/create"),
-    ("POST", "containers/prune"),
     ("POST", "grpc"),
     ("POST", "images/**/push"),
     ("POST", "images/**/tag"),
     ("POST", "images/create"),
     ("POST", "images/load"),
     ("POST", "images/prune"),
-    ("POST", "networks/*/connect"),
-    ("POST", "networks/*/disconnect"),
-    ("POST", "networks/prune"),
     ("POST", "plugins/**"),
     ("POST", "session"),
-    ("POST", "volumes/create"),
-    ("POST", "volumes/prune"),
     ("PUT", "containers/*/archive"),
     ("PUT", "volumes/*"),
 ];
@@ -62,16 +42,7 @@ pub(super) fn refuse(method: &str, path: &[&str]) -> Refusal {
     if !NOT_SIMULATED.iter().any(|route| is_known(&route)) {
         return Refusal::not_found("page not found");
     }
-    let hint = match path {
-        ["containers", "create"] => {
-            "; a simulated swarm runs services, not single containers: docker service create IMAGE"
-        }
-        _ => "",
-    };
-    Refusal::not_simulated(format!(
-        "{method} /{} is not simulated{hint}",
-        path.join("/")
-    ))
+    Refusal::not_simulated(format!("{method} /{} is not simulated", path.join("/")))
 }
 
 fn matches(pattern: &[&str], path: &[&str]) -> bool {
@@ -100,8 +71,8 @@ mod tests {
         assert_eq!(status("GET", "images/library/nginx/json"), 501);
         assert_eq!(status("GET", "images/nginx/json"), 501);
         assert_eq!(status("GET", "images/json/x"), 404);
-        assert_eq!(status("POST", "containers/web/restart"), 501);
-        assert_eq!(status("GET", "containers/web/restart"), 404);
+        assert_eq!(status("POST", "containers/web/attach"), 501);
+        assert_eq!(status("GET", "containers/web/attach"), 404);
         assert_eq!(status("GET", "nothing"), 404);
     }
 }

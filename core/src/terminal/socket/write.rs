@@ -9,7 +9,7 @@ use crate::control::{self, DataObject, Rotation};
 use crate::ids::ObjectId;
 use crate::model::{Annotations, Config, NodeSpec, Secret, ServiceSpec};
 use crate::swarm::Swarm;
-use crate::terminal::{container, data_object, find, network, node, service};
+use crate::terminal::{data_object, find, network, node, service};
 
 pub(super) fn answer(
     swarm: &mut Swarm,
@@ -17,10 +17,8 @@ pub(super) fn answer(
     method: &str,
 ) -> Result<Answer, Refusal> {
     let path = asked.target.path();
-    if let ["containers", name, ..] = *path.as_slice()
-        && let Some(answer) = container(swarm, asked, method, name)
-    {
-        return answer;
+    if let Some(answer) = super::containers::write(swarm, asked, method)? {
+        return Ok(answer);
     }
     let context = &mut swarm.kernel;
     let response = match (method, path.as_slice()) {
@@ -52,39 +50,6 @@ pub(super) fn answer(
         (method, path) => return Err(routes::refuse(method, path)),
     };
     Ok(response.into())
-}
-
-/// Kills, stops or removes a container. `None` for any other request.
-fn container(
-    swarm: &mut Swarm,
-    asked: &Asked<'_>,
-    method: &str,
-    name: &str,
-) -> Option<Result<Answer, Refusal>> {
-    let (at, target) = (asked.at, &asked.target);
-    let signal = target.value("signal");
-    let done = match (method, &target.path()[2..]) {
-        ("POST", ["kill"]) => {
-            container::kill_one(swarm, at, name, signal).map(|()| done(204).into())
-        }
-        ("POST", ["stop"]) => {
-            let timeout_s = target.value("t").parse().ok();
-            container::stop_one(swarm, at, name, signal, timeout_s).map(|end| match end {
-                // It was not running.
-                None => done(304).into(),
-                Some(end) => Answer {
-                    response: done(204),
-                    sent_at: end,
-                },
-            })
-        }
-        ("DELETE", []) => {
-            let force = target.flag("force");
-            container::rm_one(swarm, at, name, force).map(|()| done(204).into())
-        }
-        _ => return None,
-    };
-    Some(done)
 }
 
 fn done(status: u16) -> Response {
@@ -218,7 +183,6 @@ fn remove_data<T: DataObject>(context: &mut Context, name: &str) -> Result<Respo
 fn create_network(context: &mut Context, asked: &Asked<'_>) -> Result<Response, Refusal> {
     let sent: api::Network = asked.decode()?;
     let id = network::create_one(context, asked.at, &sent.to_model(), &sent.scope)?;
-    let id = context.ids.text(id);
     let warning = String::new();
     Ok(Response::json(201, &api::NetworkCreated { id, warning }))
 }

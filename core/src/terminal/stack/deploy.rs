@@ -146,17 +146,19 @@ impl Deployment<'_> {
         if find::network(self.context, name).is_ok() {
             return Ok(());
         }
-        Err(Outcome::refused(if name == "docker_gwbridge" {
-            format!(
-                "network {name:?} is declared as external, but it is not in the right scope: \
+        Err(Outcome::refused(
+            if network::local::name_of(self.context, name).is_some() {
+                format!(
+                    "network {name:?} is declared as external, but it is not in the right scope: \
                  \"local\" instead of \"swarm\""
-            )
-        } else {
-            format!(
-                "network {name:?} is declared as external, but could not be found. You need to \
+                )
+            } else {
+                format!(
+                    "network {name:?} is declared as external, but could not be found. You need to \
                  create a swarm-scoped network before the stack is deployed"
-            )
-        }))
+                )
+            },
+        ))
     }
 
     /// Creates a network, unless the stack already has it.

@@ -109,11 +109,3 @@ pub(super) fn update(
         Err(error) => error.into(),
     }
 }
-
-/// `docker volume rm`
-pub(super) fn rm(context: &mut Context, volume: &Arc<Volume>, name: &str, force: bool) -> Outcome {
-    match control::remove_volume(context, volume.id, force) {
-        Ok(()) => Outcome::printed(format!("{name}\n")),
-        Err(error) => error.into(),
-    }
-}

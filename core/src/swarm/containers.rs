@@ -1,0 +1,90 @@
+//! The containers of an engine: those of its tasks, and standalone ones.
+
+use std::sync::Arc;
+
+use super::Swarm;
+use crate::agent::{Agent, ContainerOf, Standalone, Standalones};
+use crate::context::Context;
+use crate::ids::{NodeId, TaskId};
+use crate::model::Task;
+use crate::time::SimTime;
+
+impl Swarm {
+    /// The standalone containers of all machines.
+    pub(crate) fn standalones(&self) -> &Standalones {
+        &self.agents.standalones
+    }
+
+    pub(crate) fn standalones_mut(&mut self) -> &mut Standalones {
+        &mut self.agents.standalones
+    }
+
+    /// Changes a standalone container, if it exists.
+    pub(crate) fn with_standalone<R>(
+        &mut self,
+        id: TaskId,
+        act: impl FnOnce(&mut Context, &mut Standalone) -> R,
+    ) -> Option<R> {
+        Some(act(&mut self.kernel, self.agents.standalones.get_mut(id)?))
+    }
+
+    /// The task that describes a container of either kind.
+    pub(crate) fn task_of(&self, container: TaskId) -> Option<&Arc<Task>> {
+        self.cluster().task(container)
+    }
+
+    /// All containers of an engine.
+    pub(crate) fn containers(&self, at: NodeId) -> impl Iterator<Item = ContainerOf<'_>> {
+        let host = &self.kernel.machine(at).hostname;
+        let of_tasks = self.agent(at).into_iter().flat_map(Agent::containers);
+        // A task's container becomes a standalone one when a command starts it again.
+        let of_tasks = of_tasks.filter(|of| self.standalones().get(of.task).is_none());
+        let others = self.standalones().iter().filter(move |it| it.host == *host);
+        of_tasks.chain(others.map(Standalone::view))
+    }
+
+    /// The most recently removed containers of an engine, with the time.
+    pub(crate) fn removed_containers(
+        &self,
+        at: NodeId,
+    ) -> impl Iterator<Item = (SimTime, ContainerOf<'_>)> {
+        let host = &self.kernel.machine(at).hostname;
+        let others = move || {
+            self.standalones()
+                .removed()
+                .filter(move |(_, it)| it.host == *host)
+        };
+        let of_tasks = self
+            .agent(at)
+            .into_iter()
+            .flat_map(Agent::removed_containers);
+        let of_tasks =
+            of_tasks.filter(move |(_, of)| others().all(|(_, it)| it.task.id != of.task));
+        of_tasks.chain(others().map(|(at, it)| (at, it.view())))
+    }
+
+    /// Whether there is a leader, and the network connects a node to it.
+    pub(crate) fn reaches_leader(&self, node: NodeId) -> bool {
+        let context = &self.kernel;
+        let leader = self
+            .acting()
+            .and_then(|member| context.raft.seat_of(member));
+        context.raft.is_empty()
+            || leader
+                .is_some_and(|seat| seat.host == node || context.network.connects(node, seat.host))
+    }
+
+    /// Deletes the containers, networks and volumes that a machine has beside the swarm.
+    pub(crate) fn wipe_host(&mut self, host: &str) {
+        let own = self.standalones().iter().filter(|it| it.host == host);
+        for id in own.map(|it| it.task.id).collect::<Vec<_>>() {
+            self.agents.standalones.remove(id, self.kernel.now);
+        }
+        let context = &mut self.kernel;
+        context.hosts.networks.remove(host);
+        context.hosts.endpoints.retain(|it| it.host != host);
+        context.hosts.ports.retain(|it| it.host != host);
+        context.volumes.remove(host);
+        context.client.files_at_mut(host).remove("/var/lib/docker");
+    }
+}
