@@ -7,6 +7,7 @@
 //! simulate swarms in Rust.
 
 mod args;
+mod batch;
 mod commands;
 mod complete;
 mod docker;
@@ -18,6 +19,8 @@ mod many;
 mod output;
 mod plugin;
 mod progress;
+#[doc(hidden)]
+pub mod records;
 mod report;
 mod stacks;
 
@@ -88,6 +91,7 @@ fn dispatch(arguments: Arguments) -> io::Result<ExitCode> {
         Command::Playground(page) => commands::playground::run(&page),
         Command::Check(check) => commands::check::run(&check, arguments.color),
         Command::Sweep(sweep) => commands::sweep::run(&sweep, arguments.color),
+        Command::Merge(merge) => commands::merge::run(&merge),
         Command::Plan(plan) => commands::plan::run(&plan, arguments.color),
         Command::Maintain(maintain) => commands::maintain::run(&maintain, arguments.color),
         Command::Learn(learn) => commands::learn::run(&learn, arguments.color),

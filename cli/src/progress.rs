@@ -1,6 +1,8 @@
 //! A progress bar on standard error for long operations. It appears after a delay, and only on
 //! terminals.
 
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
@@ -51,6 +53,48 @@ impl Progress {
 impl Drop for Progress {
     fn drop(&mut self) {
         if let Some(bar) = &self.bar {
+            bar.finish_and_clear();
+        }
+    }
+}
+
+/// The progress of many runs.
+pub(crate) struct Counter {
+    started_at: Instant,
+    done: AtomicUsize,
+    total: usize,
+    bar: OnceLock<ProgressBar>,
+}
+
+impl Counter {
+    pub(crate) fn new(done: usize, total: usize) -> Self {
+        Self {
+            started_at: Instant::now(),
+            done: done.into(),
+            total,
+            bar: OnceLock::new(),
+        }
+    }
+
+    /// Counts finished runs.
+    pub(crate) fn add(&self, count: usize) {
+        let done = (count + self.done.fetch_add(count, Ordering::Relaxed)) as u64;
+        if self.started_at.elapsed() > PATIENCE {
+            let new = || {
+                let bar = bar(self.total as u64, "{pos} of {len} runs, {eta} left");
+                // The runs so far took no time as far as the bar knows.
+                bar.set_position(done);
+                bar.reset_eta();
+                bar
+            };
+            self.bar.get_or_init(new).set_position(done);
+        }
+    }
+}
+
+impl Drop for Counter {
+    fn drop(&mut self) {
+        if let Some(bar) = self.bar.get() {
             bar.finish_and_clear();
         }
     }

@@ -2,11 +2,11 @@
 
 use std::path::PathBuf;
 
-use clap::Args;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use clap::{Args, ValueEnum};
 use swarmlab_core::explore::fault::Kind;
 
-use super::{Overrides, Reports, duration};
+use super::{Overrides, Parts, ReportFile, ReportFormat, duration, report_file};
 
 pub(super) const HELP: &str = "\
 Injects failures (power, network, engine, process, a whole zone), one at a time, whenever something
@@ -25,10 +25,12 @@ Examples:
       no failures: do the expectations hold for 200 placements?
   swarmlab check --only-expected --keep broken scenario.yaml
       for CI; replay the failing cases with `swarmlab run broken/*.yaml`
+  swarmlab check --faults 2 --runs 100000 --resume runs.jsonl cluster.yaml
+      after Ctrl-C or a crash, the same command continues
 
 Exit codes:
   0  nothing breaks
-  1  at least one failure breaks something
+  1  at least one failure breaks something, or the search was interrupted
   2  invalid arguments or an unreadable file";
 
 #[derive(Debug, Args)]
@@ -65,11 +67,35 @@ pub(crate) struct Check {
     pub(crate) force: bool,
     #[command(flatten)]
     pub(crate) overrides: Overrides,
-    #[command(flatten)]
-    pub(crate) reports: Reports,
+    /// Output format
+    #[arg(long, default_value = "text", value_parser = format())]
+    pub(crate) format: CheckFormat,
+    /// Also write the result to a file: .html, .md, .xml (JUnit), .json or .txt
+    #[arg(long, value_name = "FILE", value_parser = report_file)]
+    pub(crate) report: Vec<ReportFile>,
     /// Print only what breaks something, a line each
     #[arg(long, short)]
     pub(crate) quiet: bool,
+    #[command(flatten)]
+    pub(crate) parts: Parts,
+}
+
+/// Output formats of a check.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum CheckFormat {
+    Report(ReportFormat),
+    Jsonl,
+}
+
+fn format() -> impl TypedValueParser<Value = CheckFormat> {
+    let reports = ReportFormat::value_variants()
+        .iter()
+        .filter_map(ValueEnum::to_possible_value);
+    let jsonl =
+        PossibleValue::new("jsonl").help("One JSON object per run, printed as the runs finish");
+    PossibleValuesParser::new(reports.chain([jsonl])).map(|name| {
+        ReportFormat::from_str(&name, false).map_or(CheckFormat::Jsonl, CheckFormat::Report)
+    })
 }
 
 fn fault_kind() -> impl TypedValueParser<Value = Kind> {

@@ -11,6 +11,7 @@ mod import;
 mod lesson;
 mod maintain;
 mod man;
+mod merge;
 mod plan;
 mod playground;
 mod run;
@@ -28,7 +29,7 @@ use swarmlab_core::scenario::{Scenario, Setting};
 use swarmlab_core::time::{SimTime, parse_duration};
 use swarmlab_core::units::{Bytes, Duration};
 
-pub(crate) use check::Check;
+pub(crate) use check::{Check, CheckFormat};
 pub(crate) use compare::Compare;
 pub(crate) use completions::Completions;
 pub(crate) use diagnostic::Diagnostic;
@@ -38,6 +39,7 @@ pub(crate) use import::Import;
 pub(crate) use lesson::{Learn, Lesson, LessonCommand, LessonTest, Mark, MarkFormat};
 pub(crate) use maintain::Maintain;
 pub(crate) use man::Man;
+pub(crate) use merge::{Merge, Parts};
 pub(crate) use plan::Plan;
 pub(crate) use playground::Playground;
 pub(crate) use run::{Format, Live, Picture, Run, Show};
@@ -110,6 +112,9 @@ pub(crate) enum Command {
     /// Run a scenario with many parameter values and tabulate the results
     #[command(after_long_help = sweep::HELP)]
     Sweep(Sweep),
+    /// Put the shards of a sweep or a check together
+    #[command(after_long_help = merge::HELP)]
+    Merge(Merge),
     /// Show where two runs diverge, and why
     #[command(after_long_help = compare::HELP)]
     Compare(Compare),

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, ValueEnum};
 use swarmlab_core::explore::sweep::Variation;
 
-use super::Overrides;
+use super::{Overrides, Parts};
 
 pub(super) const HELP: &str = "\
 Examples:
@@ -16,6 +16,8 @@ Examples:
   swarmlab sweep scenario.yaml --vary images.web.warm_up=0s..10s..2s --seeds 20
       how much varies at random?
   swarmlab sweep scenario.yaml --vary traffic.people.rate=10..100..10 --format csv > rates.csv
+  swarmlab sweep scenario.yaml --seeds 100000 --resume runs.jsonl
+      after Ctrl-C or a crash, the same command continues
 
 NAME is a variable or the path of a key in the file; list elements are addressed by index or name.
 VALUES is a list (2,4,8), an inclusive range (2..6), a range with a step (10..100..10), or a
@@ -40,6 +42,8 @@ pub(crate) struct Sweep {
     /// Exit with 1 if any run fails
     #[arg(long)]
     pub(crate) strict: bool,
+    #[command(flatten)]
+    pub(crate) parts: Parts,
 }
 
 /// Output formats of a sweep.
@@ -51,6 +55,6 @@ pub(crate) enum SweepFormat {
     Csv,
     /// One JSON object with all runs.
     Json,
-    /// One JSON object per run.
+    /// One JSON object per run, printed as the runs finish.
     Jsonl,
 }

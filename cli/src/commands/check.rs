@@ -1,59 +1,88 @@
 //! `swarmlab check`
 
-use std::io;
+use std::io::{self, Write as _};
 use std::path::Path;
 
-use swarmlab_core::explore::check::{Check, Player, Search, Verdict};
+use swarmlab_core::explore::check::Search;
+use swarmlab_core::explore::check_batch::CheckBatch;
 use swarmlab_core::explore::document::{Extent, document};
 use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::explore::findings::{Finding, Findings};
 
-use crate::args::{self, Color, ReportFormat};
+use crate::args::{self, CheckFormat, Color, ReportFormat};
+use crate::batch::{self, End, Sink};
 use crate::exit_code::ExitCode;
-use crate::input::{self, Past};
-use crate::output::complain;
-use crate::{files, many, report};
+use crate::output::{self, complain};
+use crate::{files, input, report};
+
+const TEXT: CheckFormat = CheckFormat::Report(ReportFormat::Text);
 
 pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode> {
-    let overrides = &arguments.overrides;
-    let loaded = input::load(&arguments.file, overrides, Past::Forgotten, color);
-    let Some((scenario, _)) = loaded else {
+    let args::Check {
+        file,
+        parts,
+        format,
+        ..
+    } = arguments;
+    let streams = *format == CheckFormat::Jsonl;
+    let writes_files = !arguments.report.is_empty() || arguments.keep.is_some();
+    batch::check_shard(parts, streams, writes_files || !streams && *format != TEXT)?;
+    let Some((input, scenario)) = batch::load(file, &arguments.overrides, color)? else {
         return Ok(ExitCode::Input);
     };
-    let check = Check::new(&scenario, input::options(overrides), &search(arguments))
-        .expect("a stage has been set for it");
-    let order = check.play_order();
-    let played = many::map_until_interrupted(&order, Player::default, |player, &number| {
-        player.play(&check, &check.cases()[number])
-    })?;
-    let mut verdicts: Vec<Option<Verdict>> = vec![None; order.len()];
-    for (&number, verdict) in order.iter().zip(played) {
-        verdicts[number] = verdict;
-    }
-    let left = verdicts.iter().filter(|verdict| verdict.is_none()).count();
-    if left > 0 {
-        complain!(
-            "swarmlab: interrupted: {left} of {} runs are missing",
-            order.len()
-        );
-    }
-    let findings = check.findings_of_played(verdicts);
-    let extent = match arguments.reports.format {
-        _ if arguments.quiet => Extent::BRIEF,
-        ReportFormat::Text if arguments.reports.report.is_empty() => Extent::SHORT,
-        _ => Extent::FULL,
+    let search = search(arguments);
+    let batch = match CheckBatch::new(&input, &scenario, &search) {
+        Ok(batch) => batch,
+        Err(mistakes) => {
+            let name = file.to_string_lossy();
+            input::report_with(&input.settings, &mistakes, &input.text, &name, color);
+            return Ok(ExitCode::Input);
+        }
     };
-    let document = document(&findings, &arguments.file.to_string_lossy(), extent);
-    report::write(&document, &findings, &arguments.reports, color)?;
-    if let Some(directory) = &arguments.keep {
-        keep(&findings, directory, arguments.force)?;
+    if let Some(shortfall) = batch.check().shortfall(&search) {
+        complain!("swarmlab: warning: {shortfall} with --runs");
     }
-    // What was not played may break something.
-    Ok(if findings.hold() && left == 0 {
+    let reports = parts.shard.is_none() && (writes_files || !streams);
+    let mut holds = true;
+    for problem in batch.check().failing_problems() {
+        holds = false;
+        if !reports {
+            complain!("swarmlab: without any failure: {problem}");
+        }
+    }
+    let mut verdicts = Vec::new();
+    let print: Sink<'_> = &mut output::write_document;
+    let end = batch::run(&batch, parts, streams.then_some(print), |verdict| {
+        holds &= verdict.is_empty();
+        verdicts.extend(reports.then_some(verdict));
+    })?;
+    if reports {
+        write(&batch.findings(verdicts), arguments, color)?;
+    }
+    Ok(if holds && matches!(end, End::Complete) {
         ExitCode::Ok
     } else {
         ExitCode::Failed
     })
+}
+
+fn write(findings: &Findings, arguments: &args::Check, color: Color) -> io::Result<()> {
+    let extent = match arguments.format {
+        _ if arguments.quiet => Extent::BRIEF,
+        TEXT if arguments.report.is_empty() => Extent::SHORT,
+        _ => Extent::FULL,
+    };
+    let document = document(findings, &arguments.file.to_string_lossy(), extent);
+    report::write_files(&document, findings, &arguments.report)?;
+    if let CheckFormat::Report(format) = arguments.format {
+        let mut out = output::stdout(color);
+        report::print(&mut out, &document, findings, format)?;
+        out.flush()?;
+    }
+    match &arguments.keep {
+        Some(directory) => keep(findings, directory, arguments.force),
+        None => Ok(()),
+    }
 }
 
 fn search(arguments: &args::Check) -> Search {

@@ -12,6 +12,7 @@ pub(crate) mod lesson;
 pub(crate) mod maintain;
 pub(crate) mod man;
 pub(crate) mod mark;
+pub(crate) mod merge;
 pub(crate) mod plan;
 pub(crate) mod playground;
 pub(crate) mod run;

@@ -2,77 +2,76 @@
 
 use std::io::{self, Write};
 
-use anstyle::Style;
+use anstyle::{AnsiColor, Style};
 use schemars::JsonSchema;
 use serde::Serialize;
-use serde_json::{Map, Value, json};
-use swarmlab_core::diagnostic::Diagnostics;
-use swarmlab_core::explore::sweep::{Played, Run, Sweep, Variation};
+use serde_json::Value;
+use serde_json::value::RawValue;
+use swarmlab_core::escape;
+use swarmlab_core::explore::sweep::{self, Summary, Sweep, SweepBatch};
 use swarmlab_core::report::json::SCHEMA_VERSION;
-use swarmlab_core::report::outcome::Outcome;
-use swarmlab_core::report::problems::Problem;
-use swarmlab_core::scenario::Scenario;
 
 use crate::args::{self, Color, SweepFormat};
+use crate::batch::{self, End, Sink};
 use crate::exit_code::ExitCode;
-use crate::{files, input, many, output, report};
+use crate::{input, output, report};
 
+const BAD: Style = AnsiColor::Red.on_default();
 const HEADING: Style = Style::new().bold();
 const DIM: Style = Style::new().dimmed();
 
 pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode> {
     let sweep = Sweep::new(arguments.vary.clone(), arguments.seeds).map_err(io::Error::other)?;
-    let text = files::read(&arguments.file)?;
-    let name = arguments.file.to_string_lossy();
-    let given = &arguments.overrides.set;
-    let scenario = match Scenario::parse_with(&text, given) {
-        Ok((mut scenario, warnings)) => {
-            input::report(&warnings, &text, &name, color);
-            input::bring_files(&mut scenario, &arguments.file);
-            scenario
-        }
-        Err(mistakes) => {
-            input::report_with(given, &mistakes, &text, &name, color);
-            return Ok(ExitCode::Input);
-        }
+    let args::Sweep {
+        file,
+        parts,
+        format,
+        ..
+    } = arguments;
+    let is_document = matches!(format, SweepFormat::Csv | SweepFormat::Json);
+    batch::check_shard(parts, *format == SweepFormat::Jsonl, is_document)?;
+    let Some((input, scenario)) = batch::load(file, &arguments.overrides, color)? else {
+        return Ok(ExitCode::Input);
     };
-    let options = input::options(&arguments.overrides);
-    let runs = sweep.runs();
-    let played = many::map(&runs, |run| {
-        run.play(&text, given, &scenario.files, options)
-    });
-    let played: Result<Vec<Played>, (&Run, Diagnostics)> = std::iter::zip(&runs, played)
-        .map(|(run, played)| played.map_err(|mistakes| (run, mistakes)))
-        .collect();
-    let played = match played {
-        Ok(played) => played,
-        Err((run, mistakes)) => {
-            input::report_with(&run.settings, &mistakes, &text, &name, color);
-            return Ok(ExitCode::Input);
-        }
+    let (text, name) = (input.text.clone(), file.to_string_lossy());
+    let batch = SweepBatch::new(input, sweep);
+    let sweep = batch.sweep();
+    let (mut runs, mut records, mut fails) = (Vec::new(), String::new(), false);
+    let sink: Option<Sink<'_>> = match format {
+        SweepFormat::Text | SweepFormat::Csv => None,
+        SweepFormat::Jsonl => Some(&mut output::write_document),
+        SweepFormat::Json => Some(&mut |more| {
+            records.push_str(more);
+            Ok(())
+        }),
     };
-    let fails = |played: &Played| played.outcome.failed().next().is_some();
+    let tabulates = sink.is_none() && parts.shard.is_none();
+    let end = batch::run(&batch, parts, sink, |run| {
+        fails |= !run.mistakes.is_empty() || arguments.strict && !run.failed.is_empty();
+        runs.extend(tabulates.then_some(run));
+    })?;
+    if let End::Invalid(invalid) = end {
+        input::report_with(&invalid.settings, &invalid.diagnostics, &text, &name, color);
+        return Ok(ExitCode::Input);
+    }
     let mut out = output::stdout(color);
-    match arguments.format {
-        SweepFormat::Text => {
+    match format {
+        SweepFormat::Text if !runs.is_empty() => {
             let title = scenario.title.as_deref().unwrap_or("Untitled");
             writeln!(out, "{HEADING}{title}{HEADING:#}  {DIM}{name}{DIM:#}\n")?;
-            write!(out, "{}", sweep.tell(&played, report::width()))?;
-            write_mistakes(&mut out, &played)?;
-            // Suggest a run that fails, if there is one.
-            let shown = played.iter().position(fails).unwrap_or_default();
-            let again = again(arguments, &runs[shown], &played[shown]);
+            write!(out, "{}", sweep.tell(&runs, report::width()))?;
+            write_mistakes(&mut out, &runs)?;
+            let again = again(arguments, sweep, &runs);
             writeln!(out, "\n{DIM}One of them in full: {again}{DIM:#}")?;
         }
         SweepFormat::Csv => {
-            let mut records = csv::Writer::from_writer(&mut out);
-            for record in sweep.records(&played) {
-                records.write_record(record)?;
+            let mut table = csv::Writer::from_writer(&mut out);
+            for record in sweep.records(&runs) {
+                table.write_record(record.iter().map(|text| escape::cell(text).into_owned()))?;
             }
-            records.flush()?;
+            table.flush()?;
         }
         SweepFormat::Json => {
-            let runs = runs.iter().zip(&played);
             let variations = sweep.variations().iter();
             let record = Record {
                 schema_version: SCHEMA_VERSION,
@@ -81,54 +80,35 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
                 variations: variations
                     .map(|one| Varied {
                         name: &one.name,
-                        values: values(one),
+                        values: one.json_values(),
                     })
                     .collect(),
-                runs: runs
-                    .map(|(run, played)| RunRecord::of(&sweep, run, played))
-                    .collect(),
+                runs: records
+                    .lines()
+                    .map(serde_json::from_str)
+                    .collect::<Result<_, _>>()?,
             };
-            let result = serde_json::to_value(record).map_err(io::Error::other)?;
-            writeln!(out, "{result}")?;
+            serde_json::to_writer(&mut out, &record)?;
+            writeln!(out)?;
         }
-        SweepFormat::Jsonl => {
-            for (run, played) in runs.iter().zip(&played) {
-                let record = RunRecord::of(&sweep, run, played);
-                let record = serde_json::to_value(record).map_err(io::Error::other)?;
-                writeln!(out, "{record}")?;
-            }
-        }
+        SweepFormat::Text | SweepFormat::Jsonl => {}
     }
     out.flush()?;
-    let has_mistake = played.iter().any(|run| mistakes(run).next().is_some());
-    Ok(
-        if has_mistake || arguments.strict && played.iter().any(fails) {
-            ExitCode::Failed
-        } else {
-            ExitCode::Ok
-        },
-    )
+    Ok(if fails || matches!(end, End::Interrupted) {
+        ExitCode::Failed
+    } else {
+        ExitCode::Ok
+    })
 }
 
-/// Errors in the scenario's commands: such a run does not show what was asked for.
-fn mistakes(played: &Played) -> impl Iterator<Item = &Problem> {
-    let problems = played.outcome.problems.iter();
-    problems.filter(|one| one.is_mistake())
-}
-
-/// Writes each error once, with the number of runs that have it.
-fn write_mistakes(out: &mut impl Write, played: &[Played]) -> io::Result<()> {
-    let mut counts: Vec<(&Problem, String, usize)> = Vec::new();
-    for problem in played.iter().flat_map(mistakes) {
-        let text = problem.to_string();
-        match counts.iter_mut().find(|(_, known, _)| *known == text) {
-            Some((.., count)) => *count += 1,
-            None => counts.push((problem, text, 1)),
+/// Writes each wrong command once, with the number of runs that have it.
+fn write_mistakes(out: &mut impl Write, runs: &[Summary]) -> io::Result<()> {
+    for (mistake, count) in sweep::mistakes(runs) {
+        let (text, all) = (&mistake.text, runs.len());
+        writeln!(out, "{BAD}✗ {text} (in {count} of {all} runs){BAD:#}")?;
+        if let Some(remedy) = &mistake.remedy {
+            writeln!(out, "    {DIM}→ {remedy}{DIM:#}")?;
         }
-    }
-    for (problem, text, count) in counts {
-        let text = format!("{text} (in {count} of {} runs)", played.len());
-        output::write_problem(out, problem, &text)?;
     }
     Ok(())
 }
@@ -146,7 +126,8 @@ pub(crate) struct Record<'s> {
     /// The parameters with their values.
     variations: Vec<Varied<'s>>,
     /// The runs.
-    runs: Vec<RunRecord<'s>>,
+    #[schemars(with = "Vec<sweep::Record<'s>>")]
+    runs: Vec<&'s RawValue>,
 }
 
 /// A parameter.
@@ -158,53 +139,16 @@ struct Varied<'s> {
     values: Vec<Value>,
 }
 
-/// A run.
-#[derive(Serialize, JsonSchema)]
-#[schemars(rename = "Run")]
-struct RunRecord<'s> {
-    /// The values of the parameters, by name.
-    values: Map<String, Value>,
-    /// The seed.
-    seed: u64,
-    /// The result.
-    outcome: &'s Outcome,
-}
-
-impl<'s> RunRecord<'s> {
-    fn of(sweep: &Sweep, run: &Run, played: &'s Played) -> Self {
-        let settings = run.settings.iter().zip(sweep.variations());
-        let values = settings.map(|(setting, variation)| {
-            let mut all = variation.values.iter();
-            let at = all.position(|value| *value == setting.value);
-            let value = at.map(|at| values(variation).swap_remove(at));
-            (setting.name.clone(), value.unwrap_or_default())
-        });
-        Self {
-            values: values.collect(),
-            seed: played.seed,
-            outcome: &played.outcome,
-        }
-    }
-}
-
-/// The values of a variation as JSON: numbers if all of them are numbers.
-fn values(variation: &Variation) -> Vec<Value> {
-    let values = variation.values.iter();
-    let numbers: Option<Vec<Value>> = values
-        .map(|value| {
-            let number: serde_json::Number = value.parse().ok()?;
-            Some(number.into())
-        })
-        .collect();
-    numbers.unwrap_or_else(|| variation.values.iter().map(|value| json!(value)).collect())
-}
-
-/// The command that repeats one of the runs.
-fn again(arguments: &args::Sweep, run: &Run, played: &Played) -> String {
+/// The command that repeats one of the runs: one that fails, if there is one.
+fn again(arguments: &args::Sweep, sweep: &Sweep, runs: &[Summary]) -> String {
+    let number = runs
+        .iter()
+        .position(|run| !run.failed.is_empty())
+        .unwrap_or_default();
     let mut overrides = arguments.overrides.clone();
-    overrides.set.extend_from_slice(&run.settings);
+    overrides.set.extend(sweep.settings(number));
     if arguments.seeds.is_some() {
         overrides.ties = overrides.ties.or(Some(args::Ties::Seeded));
     }
-    input::again(&arguments.file, played.seed, &overrides)
+    input::again(&arguments.file, runs[number].seed, &overrides)
 }

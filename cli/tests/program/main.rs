@@ -8,6 +8,7 @@ mod help;
 mod import;
 mod lessons;
 mod maintain;
+mod merge;
 mod plan;
 mod playground;
 #[cfg(unix)]

@@ -6,16 +6,16 @@
 
 use serde::Serialize;
 
-use super::fault::{Fault, Kind, Mishap, Target};
+use super::cases::{cases, singles};
+use super::fault::{Fault, Kind};
 use super::findings::Findings;
 use super::requirement::{Cost, Judged, Requirement, requirements};
 use super::undisturbed;
-use crate::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::collections::{BTreeMap, Order as _};
 use crate::context::Ties;
 use crate::diagnostic::Diagnostics;
 use crate::report::problems::{Problem, Severity};
-use crate::rng::Stream;
-use crate::scenario::{Action, Scenario, Step};
+use crate::scenario::{Scenario, Step};
 use crate::simulation::{Options, Simulation};
 use crate::time::{MINUTE, SimTime};
 
@@ -23,7 +23,7 @@ use crate::time::{MINUTE, SimTime};
 const RECOVERY_NS: u64 = 3 * MINUTE;
 
 /// The faults to try, and the limits of the search.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Search {
     /// The kinds of faults.
     pub kinds: Vec<Kind>,
@@ -93,8 +93,10 @@ pub fn check(
 ) -> Result<Findings, Diagnostics> {
     let check = Check::new(scenario, options, search)?;
     let mut player = Player::default();
-    let verdicts = check.cases().iter();
-    let verdicts = verdicts.map(|case| player.play(&check, case)).collect();
+    let mut verdicts = vec![Verdict::new(); check.cases.len()];
+    for number in check.play_order() {
+        verdicts[number] = player.play(&check, &check.cases[number]);
+    }
     Ok(check.findings(verdicts))
 }
 
@@ -115,8 +117,11 @@ impl Check {
         scenario.expectations = expectations.collect();
         let seed = options.seed.unwrap_or(scenario.seed);
         let singles = singles(&scenario, &run, search);
-        let seeds = || (0..search.seed_count.max(1)).map(|number| seed.wrapping_add(number));
-        let single_count = singles.len().saturating_mul(seeds().count());
+        let seed_count = usize::try_from(search.seed_count.max(1)).unwrap_or(usize::MAX);
+        let single_count = singles.len().saturating_mul(seed_count);
+        let seeds = (0..seed_count.min(search.run_count_max))
+            .map(|number| seed.wrapping_add(number as u64));
+        let seeds: Vec<u64> = seeds.collect();
         let options = match search.seed_count {
             0 | 1 => options,
             _ => Options {
@@ -125,7 +130,7 @@ impl Check {
             },
         };
         Ok(Self {
-            cases: cases(&singles, seeds, search),
+            cases: cases(&singles, &seeds, search),
             scenario,
             options,
             promises,
@@ -143,6 +148,31 @@ impl Check {
     /// The cases.
     pub fn cases(&self) -> &[Case] {
         &self.cases
+    }
+
+    /// The problems that fail the check without any fault. A command that the cluster refuses is not one.
+    pub fn failing_problems(&self) -> impl Iterator<Item = &Problem> {
+        self.problems.iter().filter(|problem| {
+            let is_step = matches!(problem, Problem::Line(_) | Problem::Fault(_));
+            !is_step || problem.severity() == Severity::Error
+        })
+    }
+
+    /// A warning if the limit of runs excludes seeds, or all combinations of faults, that `search` asks for.
+    pub fn shortfall(&self, search: &Search) -> Option<String> {
+        let (limit, seeds) = (search.run_count_max as u64, search.seed_count.max(1));
+        let needed = seeds.saturating_add(self.single_count as u64);
+        if seeds > limit {
+            Some(format!(
+                "only {limit} of {seeds} seeds are tried: allow more runs"
+            ))
+        } else if search.fault_count_max > 1 && needed >= limit {
+            Some(format!(
+                "no run is left for several failures at once: allow more than {needed} runs"
+            ))
+        } else {
+            None
+        }
     }
 
     /// The numbers of the cases in the order that is fastest for a [`Player`].
@@ -165,13 +195,17 @@ impl Check {
         Findings::new(self, verdicts)
     }
 
-    /// The findings from the cases that have a verdict, as if there were no others.
+    /// The findings from the cases that have a verdict. The others count as missing.
     pub fn findings_of_played(mut self, verdicts: Vec<Option<Verdict>>) -> Findings {
+        let total = self.cases.len();
         let cases = std::mem::take(&mut self.cases).into_iter().zip(verdicts);
         let played = cases.filter_map(|(case, verdict)| Some((case, verdict?)));
         let (cases, verdicts) = played.unzip();
         self.cases = cases;
-        self.findings(verdicts)
+        let missing = total - self.cases.len();
+        let mut findings = self.findings(verdicts);
+        findings.missing = missing;
+        findings
     }
 
     /// The scenario with the faults of a case and the requirements.
@@ -241,6 +275,8 @@ impl Check {
 #[derive(Clone, Debug, Default)]
 pub struct Player {
     undisturbed: Option<Undisturbed>,
+    /// The requirements that parts of combinations violate. Many combinations share a part.
+    parts: BTreeMap<Case, Vec<usize>>,
 }
 
 /// The run without faults, just before a moment.
@@ -263,8 +299,12 @@ impl Player {
                 }
                 let mut fewer = case.clone();
                 fewer.faults.remove(without);
-                let known = self.broken(check, &fewer);
-                broken.retain(|(promise, _)| known.iter().all(|(other, _)| other != promise));
+                let known = self.parts.remove(&fewer).unwrap_or_else(|| {
+                    let verdict = self.broken(check, &fewer).into_iter();
+                    verdict.map(|(promise, _)| promise).collect()
+                });
+                broken.retain(|(promise, _)| !known.contains(promise));
+                self.parts.insert(fewer, known);
             }
         }
         broken
@@ -277,6 +317,9 @@ impl Player {
             .first()
             .map_or(SimTime::ZERO, |fault| fault.at_ns);
         let known = self.undisturbed.take();
+        if known.as_ref().is_some_and(|known| known.seed != case.seed) {
+            self.parts = BTreeMap::new();
+        }
         let known = known.filter(|known| known.seed == case.seed && known.before <= first);
         let mut run = known.map_or_else(|| check.undisturbed(case.seed), |known| known.run);
         run.run_up_to(first);
@@ -318,152 +361,4 @@ fn problems(run: &undisturbed::Undisturbed, only_expected: bool) -> Vec<Problem>
         }
     });
     problems.cloned().collect()
-}
-
-/// All single faults in order of time.
-fn singles(scenario: &Scenario, run: &undisturbed::Undisturbed, search: &Search) -> Vec<Fault> {
-    let mut faults = Vec::new();
-    let kinds = |target: Target| {
-        let kinds = search.kinds.iter().copied();
-        kinds.filter(move |kind| kind.target() == target)
-    };
-    let zones = zones(scenario);
-    for moment in &run.moments {
-        let until_ns = moment.at + search.lasting_ns;
-        let is_typed_at = |name: &str| {
-            scenario.steps.iter().any(|step| {
-                let is_then = step.at >= moment.at && step.at <= until_ns;
-                is_then && matches!(&step.action, Action::Run { on, .. } if on == name)
-            })
-        };
-        let nodes = scenario.nodes.iter().map(|node| &node.name);
-        let nodes = nodes.filter(|name| !is_typed_at(name));
-        let of_nodes =
-            nodes.flat_map(|name| kinds(Target::Node).map(move |kind| (kind, name, until_ns)));
-        let zones = zones
-            .iter()
-            .filter(|(_, nodes)| !nodes.iter().any(|name| is_typed_at(name)));
-        let of_zones = zones
-            .flat_map(|(label, _)| kinds(Target::Zone).map(move |kind| (kind, label, until_ns)));
-        let tasks = moment.running.iter();
-        let of_tasks =
-            tasks.flat_map(|name| kinds(Target::Task).map(move |kind| (kind, name, moment.at)));
-        let all = of_nodes.chain(of_zones).chain(of_tasks);
-        faults.extend(all.map(|(kind, subject, until_ns)| Fault {
-            at_ns: moment.at,
-            until_ns,
-            mishap: Mishap {
-                kind,
-                subject: subject.clone(),
-            },
-        }));
-    }
-    faults
-}
-
-/// The labels that several nodes have in common, but not all, with these nodes. Of labels for the same
-/// nodes, only the first counts.
-fn zones(scenario: &Scenario) -> Vec<(String, Vec<&str>)> {
-    let mut by_label: BTreeMap<String, Vec<&str>> = BTreeMap::new();
-    for node in &scenario.nodes {
-        for (key, value) in &node.labels {
-            let nodes = by_label.entry(format!("{key}={value}")).or_default();
-            nodes.push(&node.name);
-        }
-    }
-    let mut zones: Vec<(String, Vec<&str>)> = Vec::new();
-    for (label, nodes) in by_label {
-        let is_part = nodes.len() > 1 && nodes.len() < scenario.nodes.len();
-        if is_part && zones.iter().all(|(_, known)| *known != nodes) {
-            zones.push((label, nodes));
-        }
-    }
-    zones
-}
-
-/// The runs without faults, then every single fault with every seed, or a random sample if there are too
-/// many, then random combinations.
-fn cases<S: Iterator<Item = u64>>(
-    singles: &[Fault],
-    seeds: impl Fn() -> S,
-    search: &Search,
-) -> Vec<Case> {
-    let mut lots = Stream::new(seeds().next().unwrap_or_default(), "explore");
-    let case = |seed, faults| Case { seed, faults };
-    let mut cases: Vec<Case> = seeds().map(|seed| case(seed, Vec::new())).collect();
-    let calm_count = cases.len().min(search.run_count_max);
-    if search.fault_count_max > 0 {
-        let alone = singles.iter().flat_map(|fault| {
-            let fault = std::slice::from_ref(fault);
-            seeds().map(|seed| case(seed, fault.to_vec()))
-        });
-        cases.extend(alone);
-    }
-    if cases.len() > search.run_count_max {
-        let mut alone = cases.split_off(calm_count);
-        lots.shuffle(&mut alone);
-        put_different_first(&mut alone);
-        alone.truncate(search.run_count_max - calm_count);
-        cases.extend(alone);
-        cases.order();
-        return cases;
-    }
-    let mut known: BTreeSet<Case> = BTreeSet::new();
-    let seeds: Vec<u64> = seeds().collect();
-    for count in 2..=search.fault_count_max {
-        let left = (search.run_count_max - cases.len()) / (search.fault_count_max + 1 - count);
-        // Some combinations are drawn twice.
-        for _ in 0..left.saturating_mul(2) {
-            if known.len() >= left {
-                break;
-            }
-            let seed = seeds[pick(&mut lots, seeds.len())];
-            if let Some(faults) = together(singles, count, &mut lots) {
-                known.insert(case(seed, faults));
-            }
-        }
-        cases.extend(std::mem::take(&mut known));
-    }
-    cases
-}
-
-/// Orders cases with one fault so that each fault comes once before any comes again. Zones are few and
-/// matter most, so they come first.
-fn put_different_first(cases: &mut Vec<Case>) {
-    let mut counts: BTreeMap<&Mishap, usize> = BTreeMap::new();
-    let round = |case: &Case, count: usize| {
-        let is_zone = case.faults[0].mishap.kind.target() == Target::Zone;
-        (count, !is_zone)
-    };
-    let mut rounds = Vec::new();
-    for case in &*cases {
-        let count = counts.entry(&case.faults[0].mishap).or_default();
-        rounds.push(round(case, *count));
-        *count += 1;
-    }
-    let mut rounds: Vec<_> = rounds.into_iter().zip(std::mem::take(cases)).collect();
-    rounds.order_by_key(|(round, _)| *round);
-    cases.extend(rounds.into_iter().map(|(_, case)| case));
-}
-
-/// Faults of different nodes and tasks that overlap in time.
-fn together(singles: &[Fault], count: usize, lots: &mut Stream) -> Option<Vec<Fault>> {
-    let first = singles.get(pick(lots, singles.len()))?;
-    let mut faults = vec![first.clone()];
-    for _ in 1..count {
-        let subjects: Vec<&str> = faults.iter().map(|one| &*one.mishap.subject).collect();
-        let others = singles.iter().filter(|other| {
-            let is_then = other.at_ns >= first.at_ns && other.at_ns <= first.until_ns;
-            is_then && !subjects.contains(&&*other.mishap.subject)
-        });
-        let others: Vec<&Fault> = others.collect();
-        let other = others.get(pick(lots, others.len()))?;
-        faults.push(Fault::clone(other));
-    }
-    faults.order();
-    Some(faults)
-}
-
-fn pick(lots: &mut Stream, count: usize) -> usize {
-    usize::try_from(lots.below(count as u64)).expect("an index below the length")
 }

@@ -257,6 +257,10 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
             None => "What breaks if something fails".to_owned(),
         },
         headline: match (bad, findings.hold()) {
+            _ if findings.missing > 0 => format!(
+                "Interrupted with {} runs left: so far, {bad} of {all} requirements do not hold",
+                findings.missing
+            ),
             (0, true) => format!("Nothing breaks: {all} of {all} requirements hold in every run"),
             (0, false) => "The scenario has problems even without a failure".to_owned(),
             _ => format!("{bad} of {all} requirements do not hold in every run"),
@@ -271,6 +275,7 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
             .promises
             .iter()
             .map(|one| case(one, file))
+            .chain((findings.missing > 0).then(|| interrupted(findings.missing)))
             .collect(),
     }
 }
@@ -314,5 +319,15 @@ fn case(finding: &Finding, file: &str) -> Case {
             }),
             _ => None,
         },
+    }
+}
+
+/// The case that keeps the test report of an interrupted search from passing.
+fn interrupted(missing: usize) -> Case {
+    Case {
+        name: "the search is complete".to_owned(),
+        verdict: Verdict::Bad,
+        text: format!("interrupted with {missing} runs left"),
+        place: None,
     }
 }

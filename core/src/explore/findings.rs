@@ -6,12 +6,12 @@ use serde::Serialize;
 
 use super::check::{Case, Check, Verdict};
 use super::document::{Extent, document};
-use super::fault::Mishap;
+use super::fault::{Kind, Mishap};
 use super::requirement::{Cost, Requirement};
 use crate::collections::{BTreeMap, Order as _};
 use crate::message::{AnyOf, Message, check as message, joined};
 use crate::report::document::text;
-use crate::report::problems::{Problem, Severity};
+use crate::report::problems::Problem;
 use crate::scenario::Scenario;
 use crate::units::Duration;
 
@@ -28,6 +28,8 @@ pub struct Findings {
     pub schema_version: u32,
     /// The number of runs without faults, with one fault, with two, and so on.
     pub runs: Vec<usize>,
+    /// The number of runs that were not simulated because the search was interrupted.
+    pub missing: usize,
     /// The number of possible runs with one fault, including those that were not simulated.
     pub single_count: usize,
     /// How long each fault lasted.
@@ -71,7 +73,7 @@ pub struct Way {
 
 impl Findings {
     pub(super) fn new(check: Check, verdicts: Vec<Verdict>) -> Self {
-        let mut broken: Vec<BTreeMap<Vec<Mishap>, Broken>> = Vec::new();
+        let mut broken: Vec<BTreeMap<Vec<&Mishap>, Broken>> = Vec::new();
         broken.resize_with(check.promises.len(), BTreeMap::new);
         for (case, verdict) in check.cases.iter().zip(verdicts) {
             for (promise, cost) in verdict {
@@ -87,18 +89,23 @@ impl Findings {
                 }
             }
         }
+        let mut tried: BTreeMap<Vec<&Mishap>, Vec<&Case>> = BTreeMap::new();
+        for case in &check.cases {
+            tried.entry(mishaps(case)).or_default().push(case);
+        }
         let findings = check.promises.iter().zip(broken);
         let findings = findings.map(|(judged, ways)| {
-            let mut tried: BTreeMap<Vec<Mishap>, usize> = BTreeMap::new();
-            for case in check.cases.iter().filter(|case| judged.is_about(case)) {
-                *tried.entry(mishaps(case)).or_default() += 1;
-            }
             let ways = ways.into_iter().map(|(mishaps, way)| Way {
                 broken: way.count,
-                of: tried.get(&mishaps).copied().unwrap_or_default(),
+                of: tried
+                    .get(&mishaps)
+                    .into_iter()
+                    .flatten()
+                    .filter(|case| judged.is_about(case))
+                    .count(),
                 cost: way.cost,
                 worst: way.worst.clone(),
-                mishaps,
+                mishaps: mishaps.into_iter().cloned().collect(),
             });
             let mut ways: Vec<Way> = ways.collect();
             ways.order_by(|a, b| {
@@ -121,21 +128,19 @@ impl Findings {
             promises,
             problems: check.problems.clone(),
             runs,
+            missing: 0,
             single_count: check.single_count,
             lasting_ns: check.lasting_ns,
             check,
         }
     }
 
-    /// Whether every run met every requirement, and the scenario itself has no problems. A command that
-    /// the cluster refuses is not a problem of the scenario.
+    /// Whether every run was simulated and met every requirement, and the scenario itself has no
+    /// problems. A command that the cluster refuses is not a problem of the scenario.
     pub fn hold(&self) -> bool {
-        let is_refused = |problem: &Problem| {
-            let is_step = matches!(problem, Problem::Line(_) | Problem::Fault(_));
-            is_step && problem.severity() < Severity::Error
-        };
-        self.promises.iter().all(|finding| finding.ways.is_empty())
-            && self.problems.iter().all(is_refused)
+        self.missing == 0
+            && self.promises.iter().all(|finding| finding.ways.is_empty())
+            && self.check.failing_problems().next().is_none()
     }
 
     /// The run with the worst effect as a scenario, with the requirement as its expectation. `promise`
@@ -177,8 +182,8 @@ struct Broken<'c> {
     worst: &'c Case,
 }
 
-fn mishaps(case: &Case) -> Vec<Mishap> {
-    case.faults.iter().map(|one| one.mishap.clone()).collect()
+fn mishaps(case: &Case) -> Vec<&Mishap> {
+    case.faults.iter().map(|one| &one.mishap).collect()
 }
 
 impl fmt::Display for Findings {
@@ -235,7 +240,8 @@ impl Finding {
                 let (a, b) = (&way.mishaps[..], &self.ways[group[0]].mishaps[..]);
                 matches!((a, b), ([a], [b]) if a.kind == b.kind)
             };
-            match groups.iter_mut().find(is_alike) {
+            // Only single faults are grouped. They come first, after the run without any.
+            match groups.iter_mut().take(1 + Kind::ALL.len()).find(is_alike) {
                 Some(group) => group.push(number),
                 None => groups.push(vec![number]),
             }

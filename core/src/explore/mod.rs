@@ -4,7 +4,10 @@
 //! ([`Outcome`](crate::report::outcome::Outcome)). Each run depends on its scenario only, so callers can
 //! run them in parallel; the core has no threads.
 
+pub mod batch;
+mod cases;
 pub mod check;
+pub mod check_batch;
 pub mod compare;
 pub mod document;
 pub mod fault;

@@ -91,6 +91,18 @@ pub struct Cost {
     pub remedy: Option<Message>,
 }
 
+impl Cost {
+    pub(super) fn new(size: u64, message: Message, remedy: Option<Message>) -> Self {
+        Self {
+            size,
+            // The output of a command may have several lines.
+            text: message.to_string().replace('\n', " / "),
+            message,
+            remedy,
+        }
+    }
+}
+
 /// The requirements for a scenario: the general ones, then its own. Runs with failures last up to
 /// `longest`; a general requirement that fails within that time without any failure is left out.
 pub(super) fn requirements(
@@ -290,15 +302,10 @@ impl Judged {
                 None => (0, seen),
             },
         };
-        Some(Cost {
-            size,
-            // The output of a command may have several lines.
-            text: message.to_string().replace('\n', " / "),
-            message,
-            remedy: self
-                .counts_lost_tasks(run)
-                .then(message::running_and_serving),
-        })
+        let remedy = self
+            .counts_lost_tasks(run)
+            .then(message::running_and_serving);
+        Some(Cost::new(size, message, remedy))
     }
 
     /// Whether it expects a number of running tasks, and some of those are on nodes that are down.

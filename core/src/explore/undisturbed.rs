@@ -55,6 +55,7 @@ impl Undisturbed {
             scenario,
             Options {
                 forget_past: true,
+                untraced: true,
                 ..options
             },
         )?;

@@ -39,7 +39,7 @@ pub use crate::report::outcome::Outcome;
 pub use crate::report::problems::Problem;
 pub use crate::scenario::Scenario;
 
-use crate::explore::check::Check;
+use crate::explore::check::check;
 use crate::report::{availability, traffic};
 use crate::simulation::Options;
 use crate::terminal;
@@ -166,9 +166,7 @@ impl Lab {
     /// requirements that they violate. Tests assert [`Findings::hold`].
     pub fn check(&self, search: &Search) -> Result<Findings, Error> {
         let scenario = self.scenario()?;
-        let check = Check::new(&scenario, Options::default(), search)?;
-        let verdicts = check.cases().iter().map(|case| check.play(case)).collect();
-        Ok(check.findings(verdicts))
+        Ok(check(&scenario, Options::default(), search)?)
     }
 
     /// The scenario with the files that its commands read.

@@ -4,8 +4,8 @@ use std::fmt;
 
 use serde::{Serialize, Serializer};
 
-use super::Message;
 use super::wording::{any_of, listed};
+use super::{Message, Shape};
 use crate::model::{RestartCondition, TaskState};
 use crate::shell::quoted;
 use crate::time::format_duration;
@@ -85,6 +85,8 @@ impl Serialize for Argument {
 pub trait Parameter {
     /// Its type in TypeScript.
     const TYPESCRIPT: &'static str;
+    /// How it is read from JSON.
+    const SHAPE: Shape;
 
     /// Converts the value to the argument that the message stores.
     fn keep(self) -> Argument;
@@ -128,6 +130,7 @@ pub enum UpdateKind {
 
 impl Parameter for &str {
     const TYPESCRIPT: &'static str = "string";
+    const SHAPE: Shape = Shape::Text;
 
     fn keep(self) -> Argument {
         Argument::Text(self.to_owned())
@@ -136,6 +139,7 @@ impl Parameter for &str {
 
 impl<T: AsRef<str>> Parameter for &[T] {
     const TYPESCRIPT: &'static str = "string[]";
+    const SHAPE: Shape = Shape::Names;
 
     fn keep(self) -> Argument {
         Argument::Names(self.iter().map(|name| name.as_ref().to_owned()).collect())
@@ -144,6 +148,7 @@ impl<T: AsRef<str>> Parameter for &[T] {
 
 impl Parameter for AnyOf {
     const TYPESCRIPT: &'static str = "string[]";
+    const SHAPE: Shape = Shape::AnyOf;
 
     fn keep(self) -> Argument {
         Argument::AnyOf(self.0)
@@ -152,6 +157,7 @@ impl Parameter for AnyOf {
 
 impl Parameter for u64 {
     const TYPESCRIPT: &'static str = "number";
+    const SHAPE: Shape = Shape::Count;
 
     fn keep(self) -> Argument {
         Argument::Count(self)
@@ -160,6 +166,7 @@ impl Parameter for u64 {
 
 impl Parameter for Duration {
     const TYPESCRIPT: &'static str = "number";
+    const SHAPE: Shape = Shape::Duration;
 
     fn keep(self) -> Argument {
         Argument::Duration(self.0)
@@ -168,6 +175,7 @@ impl Parameter for Duration {
 
 impl Parameter for CommandLine {
     const TYPESCRIPT: &'static str = "string";
+    const SHAPE: Shape = Shape::CommandLine;
 
     fn keep(self) -> Argument {
         Argument::CommandLine(self.0)
@@ -176,6 +184,7 @@ impl Parameter for CommandLine {
 
 impl Parameter for Message {
     const TYPESCRIPT: &'static str = "Message";
+    const SHAPE: Shape = Shape::Message;
 
     fn keep(self) -> Argument {
         Argument::Message(Box::new(self))
@@ -184,6 +193,7 @@ impl Parameter for Message {
 
 impl Parameter for Vec<Message> {
     const TYPESCRIPT: &'static str = "Message[]";
+    const SHAPE: Shape = Shape::Messages;
 
     fn keep(self) -> Argument {
         Argument::Messages(self)
@@ -192,6 +202,7 @@ impl Parameter for Vec<Message> {
 
 impl Parameter for UpdateKind {
     const TYPESCRIPT: &'static str = "\"update\" | \"rollback\"";
+    const SHAPE: Shape = Shape::Text;
 
     fn keep(self) -> Argument {
         Argument::Word(match self {
@@ -203,6 +214,7 @@ impl Parameter for UpdateKind {
 
 impl Parameter for TaskState {
     const TYPESCRIPT: &'static str = "(typeof TASK_STATES)[number]";
+    const SHAPE: Shape = Shape::Text;
 
     fn keep(self) -> Argument {
         Argument::Word(self.as_str())
@@ -211,6 +223,7 @@ impl Parameter for TaskState {
 
 impl Parameter for RestartCondition {
     const TYPESCRIPT: &'static str = "\"none\" | \"on-failure\" | \"any\"";
+    const SHAPE: Shape = Shape::Text;
 
     fn keep(self) -> Argument {
         Argument::Word(self.as_str())

@@ -1,7 +1,6 @@
 //! The macro that declares messages.
 
 /// The declaration of a message, as translators need it.
-#[cfg(any(test, feature = "schema"))]
 #[derive(Clone, Copy, Debug)]
 pub struct Entry {
     /// The stable code.
@@ -12,6 +11,8 @@ pub struct Entry {
     pub english: &'static str,
     /// The arguments with their types in TypeScript.
     pub parameters: &'static [(&'static str, &'static str)],
+    pub(super) wording: &'static super::Wording,
+    pub(super) shapes: &'static [super::Shape],
 }
 
 /// Declares a function for each message, and `CATALOG` with all of them. The code of a message consists
@@ -37,7 +38,6 @@ macro_rules! messages {
         )*
 
         /// The messages of this file.
-        #[cfg(any(test, feature = "schema"))]
         pub(super) const CATALOG: &[$crate::message::Entry] = &[$($crate::message::Entry {
             code: concat!($part, ".", stringify!($code)),
             about: concat!($($about),+),
@@ -46,6 +46,12 @@ macro_rules! messages {
                 stringify!($name),
                 <$kind as $crate::message::Parameter>::TYPESCRIPT,
             )),*],
+            wording: &$crate::message::Wording {
+                code: concat!($part, ".", stringify!($code)),
+                english: $english,
+                names: &[$(stringify!($name)),*],
+            },
+            shapes: &[$(<$kind as $crate::message::Parameter>::SHAPE),*],
         }),*];
     };
 }

@@ -19,6 +19,7 @@ pub mod expect;
 pub mod fault;
 pub mod placement;
 pub mod problem;
+mod read;
 pub mod risk;
 pub mod service;
 pub mod task;
@@ -30,9 +31,9 @@ use std::fmt;
 use serde::ser::{Serialize, SerializeMap, SerializeStruct, Serializer};
 
 pub use argument::{AnyOf, Argument, CommandLine, Parameter, UpdateKind};
-#[cfg(any(test, feature = "schema"))]
 pub use define::Entry;
 use define::messages;
+pub use read::Shape;
 pub use wording::{any_of, listed};
 
 /// A message for the user.
@@ -149,7 +150,6 @@ pub fn joined(
 }
 
 /// All messages.
-#[cfg(any(test, feature = "schema"))]
 pub fn catalog() -> impl Iterator<Item = &'static Entry> {
     let parts = [
         check::CATALOG,

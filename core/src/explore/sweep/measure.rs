@@ -1,9 +1,7 @@
 //! The measures of a run: numbers that can be compared, and which of two is worse.
 
+use super::summary::{Summary, Took};
 use crate::collections::{BTreeSet, Order as _};
-use crate::report::outcome::Outcome;
-use crate::report::stalls::StallKind;
-use crate::simulation::End;
 use crate::time::format_briefly;
 use crate::units::decimal_text;
 
@@ -45,12 +43,18 @@ pub(super) enum What {
 pub(super) struct Value {
     /// The larger, the worse.
     pub(super) badness: u64,
-    /// The text in the table; empty if there is no value.
-    pub(super) text: String,
+    amount: Amount,
     /// The total, if the value is a part of one.
     of: Option<u64>,
-    /// The number in records; empty if there is none.
-    pub(super) number: String,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+enum Amount {
+    #[default]
+    Absent,
+    Count(u64),
+    Took(Took),
+    Texts(Vec<String>),
 }
 
 impl What {
@@ -105,13 +109,11 @@ impl What {
 
 impl Measure {
     /// The measures of these runs: services, then clients, each in order of appearance.
-    pub(super) fn all<'o>(outcomes: impl Iterator<Item = &'o Outcome> + Clone) -> Vec<Self> {
-        let services = outcomes.clone().flat_map(|outcome| {
-            let services = outcome.services.iter().map(|service| &service.service);
-            let unplaced = outcome.unplaced.iter().map(|unplaced| &unplaced.service);
-            services.chain(unplaced)
-        });
-        let clients = outcomes.flat_map(|outcome| outcome.traffic.iter().map(|it| &it.client));
+    pub(super) fn all(runs: &[Summary]) -> Vec<Self> {
+        let services = runs
+            .iter()
+            .flat_map(|run| names(&run.services).chain(names(&run.unplaced)));
+        let clients = runs.iter().flat_map(|run| names(&run.clients));
         let mut all = Vec::new();
         let mut add = |subject: &str, whats: &[What]| {
             let subject = subject.to_owned();
@@ -139,76 +141,82 @@ impl Measure {
     }
 
     /// Its value in a run.
-    pub(super) fn of(&self, outcome: &Outcome) -> Value {
-        let mut services = outcome.services.iter();
-        let mut clients = outcome.traffic.iter();
-        let mut service = || services.find(|service| service.service == self.subject);
-        let mut client = || clients.find(|client| client.client == self.subject);
+    pub(super) fn of(&self, run: &Summary) -> Value {
+        let service = || entry(&run.services, &self.subject);
+        let client = || entry(&run.clients, &self.subject);
         let value = match self.what {
-            What::Unplaced => {
-                let mut unplaced = outcome.unplaced.iter();
-                let own = unplaced.find(|unplaced| unplaced.service == self.subject);
-                Some(Value::count(own.map_or(0, |own| own.count)))
-            }
+            What::Unplaced => entry(&run.unplaced, &self.subject)
+                .or(Some(0))
+                .map(Value::count),
             What::Short => service().map(|service| Value::duration(service.short_ns)),
             What::Lowest => service().and_then(|service| {
-                let lowest = service.lowest?;
+                let (running, of) = service.lowest?;
                 Some(Value {
-                    badness: u64::MAX - lowest.running,
-                    of: Some(lowest.of),
-                    ..Value::count(lowest.running)
+                    badness: u64::MAX - running,
+                    of: Some(of),
+                    ..Value::count(running)
                 })
             }),
-            What::Update => {
-                let mut updates = outcome.updates.iter();
-                let own = updates.find(|update| update.service == self.subject);
-                own.map(|own| own.took_ns.map_or_else(Value::never, Value::duration))
-            }
-            What::Sent => client().map(|client| Value::count(client.counts.sent)),
+            What::Update => entry(&run.updates, &self.subject).map(Value::took),
+            What::Sent => client().map(|client| Value::count(client.sent)),
             What::Failed => client().map(|client| Value {
-                of: Some(client.counts.sent),
-                ..Value::count(client.counts.failed())
+                of: Some(client.sent),
+                ..Value::count(client.failed)
             }),
-            What::Latency => client().map(|client| Value::duration(client.latency.p99_ns)),
-            What::Lines => Some(Value::count(outcome.failed_lines.into())),
-            What::Stuck => Some(stuck(outcome)),
-            What::Rest => match outcome.end {
-                End::Quiet => Some(Value::duration(outcome.ended_at_ns.as_nanos())),
-                // The run had a fixed end and did not wait for the swarm to settle.
-                End::Until => None,
-                End::Overtime | End::TooManyEvents => Some(Value::never()),
-            },
+            What::Latency => client().map(|client| Value::duration(client.p99_ns)),
+            What::Lines => Some(Value::count(run.failed_lines.into())),
+            What::Stuck => Some(Value::new(
+                run.stuck.len() as u64,
+                Amount::Texts(run.stuck.clone()),
+            )),
+            What::Rest => run.rest.map(Value::took),
         };
         value.unwrap_or_default()
     }
 }
 
 impl Value {
-    fn count(count: u64) -> Self {
+    const fn new(badness: u64, amount: Amount) -> Self {
         Self {
-            badness: count,
-            text: count.to_string(),
+            badness,
+            amount,
             of: None,
-            number: count.to_string(),
         }
     }
 
-    /// Seconds in records, and a rounded duration in the table.
-    fn duration(ns: u64) -> Self {
-        Self {
-            badness: ns,
-            text: format_briefly(ns),
-            of: None,
-            number: seconds(ns),
+    const fn count(count: u64) -> Self {
+        Self::new(count, Amount::Count(count))
+    }
+
+    const fn duration(ns: u64) -> Self {
+        Self::took(Took::Ns(ns))
+    }
+
+    const fn took(took: Took) -> Self {
+        let badness = match took {
+            Took::Ns(ns) => ns,
+            Took::Forever => u64::MAX,
+        };
+        Self::new(badness, Amount::Took(took))
+    }
+
+    /// The text in the table, with durations rounded; empty if there is no value.
+    fn text(&self) -> String {
+        match &self.amount {
+            Amount::Absent | Amount::Count(_) => self.number(),
+            Amount::Took(Took::Ns(ns)) => format_briefly(*ns),
+            Amount::Took(Took::Forever) => "never".to_owned(),
+            Amount::Texts(texts) => texts.join(", "),
         }
     }
 
-    fn never() -> Self {
-        Self {
-            badness: u64::MAX,
-            text: "never".to_owned(),
-            of: None,
-            number: String::new(),
+    /// The number in records, with durations in seconds; empty if there is none.
+    pub(super) fn number(&self) -> String {
+        match &self.amount {
+            Amount::Absent | Amount::Took(Took::Forever) => String::new(),
+            Amount::Count(count) => count.to_string(),
+            Amount::Took(Took::Ns(ns)) => seconds(*ns),
+            Amount::Texts(texts) => texts.len().to_string(),
         }
     }
 
@@ -225,10 +233,10 @@ impl Value {
         else {
             return String::new();
         };
-        let mut text = median.text.clone();
-        if worst.text != median.text {
+        let mut text = median.text();
+        if worst.text() != text {
             let median = if text.is_empty() { "-" } else { &text };
-            text = format!("{median} ({})", worst.text);
+            text = format!("{median} ({})", worst.text());
         }
         match worst.of {
             Some(of) => format!("{text} of {of}"),
@@ -242,33 +250,20 @@ pub(super) fn seconds(ns: u64) -> String {
     decimal_text(ns, 9)
 }
 
-/// What waits forever, except what has its own column: tasks without a node, updates, and the commands
-/// that wait for them.
-fn stuck(outcome: &Outcome) -> Value {
-    let told = outcome.stalls.iter().filter_map(|stall| {
-        let why = match stall.kind {
-            StallKind::NoAddress => "has no address",
-            StallKind::GivenUp => "is given up",
-            StallKind::Job => "waits for a node",
-            StallKind::Update
-            | StallKind::Stopped
-            | StallKind::Status
-            | StallKind::Unplaced
-            | StallKind::Line
-            | StallKind::Pitfall => return None,
-        };
-        Some(format!("{} {why}", stall.subject))
-    });
-    let told: Vec<String> = distinct(told);
-    Value {
-        text: told.join(", "),
-        ..Value::count(told.len() as u64)
-    }
+/// The entry of a service or a client.
+fn entry<T: Copy>(entries: &[(String, T)], name: &str) -> Option<T> {
+    entries
+        .iter()
+        .find_map(|(own, value)| (own == name).then_some(*value))
+}
+
+fn names<T>(entries: &[(String, T)]) -> impl Iterator<Item = &String> {
+    entries.iter().map(|(name, _)| name)
 }
 
 /// Each text once, in the order of its first appearance.
-fn distinct<T: AsRef<str>>(texts: impl Iterator<Item = T>) -> Vec<String> {
+pub(super) fn distinct<T: AsRef<str> + Clone + Ord>(texts: impl Iterator<Item = T>) -> Vec<String> {
     let mut seen = BTreeSet::new();
-    let texts = texts.map(|text| text.as_ref().to_owned());
-    texts.filter(|text| seen.insert(text.clone())).collect()
+    let texts = texts.filter(|text| seen.insert(text.clone()));
+    texts.map(|text| text.as_ref().to_owned()).collect()
 }

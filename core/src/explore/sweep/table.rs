@@ -4,10 +4,9 @@ use std::fmt::Write as _;
 
 use super::measure::{Measure, Value, What, seconds};
 use super::verdict::shown;
-use super::{Played, Sweep};
+use super::{Summary, Sweep};
 use crate::collections::BTreeMap;
 use crate::docker::print::Table;
-use crate::escape::cell;
 use crate::report::document::wrap;
 
 /// If more expectations fail than this, they share one column.
@@ -34,15 +33,17 @@ impl Sweep {
     /// A row for each variant with its parameters and the measures that depend on them. Below it, once,
     /// the measures that do not, and the values for which all expectations hold. If the table is wider than
     /// `width` characters, the other columns follow below.
-    pub fn tell(&self, played: &[Played], width: usize) -> String {
-        let variants: Vec<&[Played]> = played.chunks(self.runs_per_variant()).collect();
-        let outcomes = played.iter().map(|run| &run.outcome);
+    ///
+    /// `played` may be the first runs only. Then nothing is said about the sweep as a whole.
+    pub fn tell(&self, played: &[Summary], width: usize) -> String {
+        let variants: Vec<&[Summary]> = played.chunks(self.runs_per_variant()).collect();
+        let is_complete = played.len() == self.run_count();
         let failing = failing(played);
         let mut columns = failures(&failing, &variants);
-        let measures = Measure::all(outcomes).into_iter();
+        let measures = Measure::all(played).into_iter();
         for measure in measures.filter(|measure| measure.what != What::Sent) {
-            let of_variant = |runs: &&[Played]| {
-                let values = runs.iter().map(|run| measure.of(&run.outcome));
+            let of_variant = |runs: &&[Summary]| {
+                let values = runs.iter().map(|run| measure.of(run));
                 values.collect::<Vec<Value>>()
             };
             let values: Vec<Vec<Value>> = variants.iter().map(of_variant).collect();
@@ -55,16 +56,16 @@ impl Sweep {
                     && values.iter().flatten().all(Value::is_nothing),
             });
         }
-        let is_one = variants.len() == 1;
+        let shows_constants = variants.len() == 1 || !is_complete;
         let (constant, varying): (Vec<Column>, Vec<Column>) = columns
             .into_iter()
-            .filter(|column| !(is_one && column.is_nothing))
-            .partition(|column| column.is_constant() && !is_one);
-        let mut text = if varying.is_empty() && !is_one {
+            .filter(|column| !(shows_constants && column.is_nothing))
+            .partition(|column| column.is_constant() && !shows_constants);
+        let mut text = if varying.is_empty() && !shows_constants {
             self.no_difference(&variants)
         } else {
             let blocks = self.blocks(&varying, width).into_iter();
-            let blocks = blocks.map(|columns| self.table(columns));
+            let blocks = blocks.map(|columns| self.table(columns, variants.len()));
             blocks.collect::<Vec<String>>().join("\n")
         };
         if !failing.is_empty() {
@@ -75,7 +76,7 @@ impl Sweep {
             wrap(&mut text, &claim, "", "    ", width);
         }
         if self.seeds.is_some_and(|count| count > 1) {
-            let seeds = self.runs_per_variant();
+            let seeds = self.runs_per_variant().min(played.len());
             let _ = writeln!(
                 text,
                 "\nNumbers are the median of {seeds} seeds (and the worst of them)."
@@ -97,7 +98,13 @@ impl Sweep {
                 }
             }
         }
-        if let Some(verdict) = self.verdict(&variants) {
+        if !is_complete {
+            let (done, all) = (played.len(), self.run_count());
+            let _ = writeln!(
+                text,
+                "\nIncomplete: these are the first {done} of {all} runs."
+            );
+        } else if let Some(verdict) = self.verdict(&variants) {
             text.push('\n');
             for line in verdict.lines() {
                 let indent = if line.starts_with(' ') { "  " } else { "" };
@@ -131,7 +138,7 @@ impl Sweep {
         blocks
     }
 
-    fn table(&self, columns: &[Column]) -> String {
+    fn table(&self, columns: &[Column], row_count: usize) -> String {
         let names = self.variations.iter().map(|one| one.name.clone());
         let mut subjects: Vec<String> = names.clone().map(|_| String::new()).collect();
         for of_subject in columns.chunk_by(|one, next| one.subject == next.subject) {
@@ -146,7 +153,8 @@ impl Sweep {
         let mut table = Table::default();
         table.line(subjects);
         table.line(names.chain(titles));
-        for (index, settings) in self.variants().iter().enumerate() {
+        for index in 0..row_count {
+            let settings = self.settings(index * self.runs_per_variant());
             let values = settings.iter().map(|setting| shown(&setting.value));
             let cells = columns
                 .iter()
@@ -160,15 +168,15 @@ impl Sweep {
     }
 
     /// The text instead of a table whose rows would all be equal.
-    fn no_difference(&self, variants: &[&[Played]]) -> String {
+    fn no_difference(&self, variants: &[&[Summary]]) -> String {
         let names: Vec<&str> = self
             .variations
             .iter()
             .map(|one| one.name.as_str())
             .collect();
         let names = names.join(" and ");
-        let fingerprints = |runs: &[Played]| {
-            let of = runs.iter().map(|run| run.outcome.fingerprint);
+        let fingerprints = |runs: &[Summary]| {
+            let of = runs.iter().map(|run| run.fingerprint.clone());
             of.collect::<Vec<_>>()
         };
         let first = fingerprints(variants[0]);
@@ -185,8 +193,8 @@ impl Sweep {
 
     /// A record with the names of the columns, then one for each run: parameters, seed, measures.
     /// Durations are in seconds; a field is empty if something has not ended.
-    pub fn records(&self, played: &[Played]) -> Vec<Vec<String>> {
-        let measures = Measure::all(played.iter().map(|run| &run.outcome));
+    pub fn records(&self, played: &[Summary]) -> impl Iterator<Item = Vec<String>> {
+        let measures = Measure::all(played);
         let names = self.variations.iter().map(|one| one.name.clone());
         let fixed = [
             "expectations",
@@ -198,37 +206,39 @@ impl Sweep {
             .chain(["seed".to_owned()])
             .chain(measures.iter().map(Measure::key))
             .chain(fixed.map(str::to_owned));
-        let mut records = vec![head.collect()];
-        for (run, Played { seed, outcome }) in self.runs().into_iter().zip(played) {
-            let settings = run.settings.into_iter().map(|setting| setting.value);
+        let head = head.collect();
+        let records = played.iter().enumerate().map(move |(number, run)| {
+            let values = self
+                .choices(number)
+                .map(|(one, index)| one.values[index].clone());
             let fixed = [
-                outcome.expectations.len().to_string(),
-                outcome.failed().count().to_string(),
-                seconds(outcome.ended_at_ns.as_nanos()),
-                outcome.fingerprint.to_string(),
+                run.expectation_count.to_string(),
+                run.failed.len().to_string(),
+                seconds(run.ended_at_ns),
+                run.fingerprint.clone(),
             ];
-            let record = settings
-                .chain([seed.to_string()])
-                .chain(measures.iter().map(|measure| measure.of(outcome).number))
+            let record = values
+                .chain([run.seed.to_string()])
+                .chain(measures.iter().map(|measure| measure.of(run).number()))
                 .chain(fixed);
-            records.push(record.collect());
-        }
-        let cells =
-            |record: Vec<String>| record.iter().map(|text| cell(text).into_owned()).collect();
-        records.into_iter().map(cells).collect()
+            record.collect()
+        });
+        std::iter::once(head).chain(records)
     }
 }
 
 /// The expectations that fail somewhere, by line.
-fn failing(played: &[Played]) -> BTreeMap<u32, &str> {
-    let failed = played.iter().flat_map(|run| run.outcome.failed());
-    failed.map(|one| (one.line, one.claim.as_str())).collect()
+fn failing(played: &[Summary]) -> BTreeMap<u32, &str> {
+    let failed = played.iter().flat_map(|run| &run.failed);
+    failed
+        .map(|(line, claim)| (*line, claim.as_str()))
+        .collect()
 }
 
 /// A column for each failing expectation, or one for all if there are many.
-fn failures(failing: &BTreeMap<u32, &str>, variants: &[&[Played]]) -> Vec<Column> {
-    let count = |runs: &[Played], line: u32| {
-        let fails = |run: &&Played| run.outcome.failed().any(|one| one.line == line);
+fn failures(failing: &BTreeMap<u32, &str>, variants: &[&[Summary]]) -> Vec<Column> {
+    let count = |runs: &[Summary], line: u32| {
+        let fails = |run: &&Summary| run.failed.iter().any(|(own, _)| *own == line);
         runs.iter().filter(fails).count()
     };
     let column = |title: String, cells: Vec<String>| Column {
@@ -239,7 +249,7 @@ fn failures(failing: &BTreeMap<u32, &str>, variants: &[&[Played]]) -> Vec<Column
         is_nothing: false,
     };
     if failing.len() > FAILURE_COLUMNS_MAX {
-        let cell = |runs: &&[Played]| {
+        let cell = |runs: &&[Summary]| {
             let lines = failing.keys().filter(|&&line| count(runs, line) > 0);
             lines.map(u32::to_string).collect::<Vec<_>>().join(", ")
         };
@@ -247,7 +257,7 @@ fn failures(failing: &BTreeMap<u32, &str>, variants: &[&[Played]]) -> Vec<Column
         return vec![column("fails in line".to_owned(), cells)];
     }
     let columns = failing.keys().map(|&line| {
-        let cell = |runs: &&[Played]| match (count(runs, line), runs.len()) {
+        let cell = |runs: &&[Summary]| match (count(runs, line), runs.len()) {
             (0, _) => "holds".to_owned(),
             (failed, all) if failed == all => "fails".to_owned(),
             (failed, all) => format!("fails {failed} of {all}"),

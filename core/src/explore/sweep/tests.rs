@@ -4,10 +4,9 @@ use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
 
-use super::{Sweep, Variation};
-use crate::collections::BTreeMap;
+use super::{Player, Summary, Sweep, SweepBatch, Variation};
+use crate::explore::batch::{Batch as _, Input, Invalid};
 use crate::scenario::Setting;
-use crate::simulation::Options;
 
 #[test]
 fn values_are_lists_and_ranges() {
@@ -41,7 +40,7 @@ fn mistakes_in_variations() {
         "N=0.5..2",
         "N=1s..5ms",
         "N=1m30s..2m",
-        "N=1..1000000",
+        "N=0..1000000",
     ] {
         let wrong = text.parse::<Variation>();
         let _ = match wrong {
@@ -54,7 +53,7 @@ fn mistakes_in_variations() {
         Sweep::new(variations.collect(), seeds).expect_err("it is refused")
     };
     let _ = writeln!(all, "{}", sweep(&["N=1", "N=2"], None));
-    let _ = writeln!(all, "{}", sweep(&["N=1..100", "M=1..60"], Some(2)));
+    let _ = writeln!(all, "{}", sweep(&["N=1..100", "M=1..60"], Some(20_000)));
     expect![[r#"
         REPLICAS: write a name and its values, such as REPLICAS=2..6
         =1,2: write a name and its values, such as REPLICAS=2..6
@@ -64,9 +63,9 @@ fn mistakes_in_variations() {
         N=0.5..2: a range with decimals needs a step, such as 0.5..2..0.5
         N=1s..5ms: a range has one unit, and `s` is not `ms`
         N=1m30s..2m: `1m30s..2m` is no range: write FIRST..LAST or FIRST..LAST..STEP, such as 10..50 or 10..50..10
-        N=1..1000000: `1..1000000` has more than 10000 values, and so many runs are not played
+        N=0..1000000: `1..1000000` has more than 1000000 values: use a larger step
         `N` is varied twice: give all its values at once, such as N=1,2,5..8
-        that makes 12000 runs, at most 10000 are played: vary less, or in larger steps (10..100..10)
+        that makes 120000000 runs, and the limit is 100000000: vary less, or in larger steps (10..100..10)
     "#]]
     .assert_eq(&all);
 }
@@ -87,15 +86,25 @@ expect:
 - {at: end, traffic: people, failed: {at_most: 10}}
 ";
 
+fn play(sweep: &Sweep) -> Result<Vec<Summary>, Invalid> {
+    let input = Input {
+        text: SCENARIO.to_owned(),
+        ..Input::default()
+    };
+    let batch = SweepBatch::new(input, sweep.clone());
+    let mut player = Player::default();
+    (0..batch.run_count())
+        .map(|number| batch.play(&mut player, number, None))
+        .collect()
+}
+
 /// The table of a sweep, or the errors of the first run that cannot be simulated.
 fn told(variations: &[&str], seeds: Option<u32>) -> String {
     let variations = variations.iter().map(|text| text.parse().expect(text));
     let sweep = Sweep::new(variations.collect(), seeds).expect("a sweep");
-    let runs = sweep.runs().into_iter();
-    let played = runs.map(|run| run.play(SCENARIO, &[], &BTreeMap::new(), Options::default()));
-    match played.collect::<Result<Vec<_>, _>>() {
+    match play(&sweep) {
         Ok(played) => sweep.tell(&played, 100),
-        Err(wrong) => wrong.iter().fold(String::new(), |text, one| {
+        Err(wrong) => wrong.diagnostics.iter().fold(String::new(), |text, one| {
             let is_meant = Setting::is_meant(one, SCENARIO);
             let place = if is_meant { 0 } else { one.span.line };
             let help = one.help.as_deref().unwrap_or_default();
@@ -270,13 +279,9 @@ fn names_that_are_not_there() {
 fn records_are_for_programs() {
     let variations = vec!["REPLICAS=2,8".parse().expect("a variation")];
     let sweep = Sweep::new(variations, Some(2)).expect("a sweep");
-    let runs = sweep.runs();
-    let played = runs
-        .iter()
-        .map(|run| run.play(SCENARIO, &[], &BTreeMap::new(), Options::default()));
-    let played: Vec<_> = played.map(|one| one.expect("it can be played")).collect();
+    let played = play(&sweep).expect("valid variants");
     let records = sweep.records(&played);
-    let lines: Vec<String> = records.iter().map(|record| record.join(",")).collect();
+    let lines: Vec<String> = records.map(|record| record.join(",")).collect();
     expect![[r#"
         REPLICAS,seed,web.unplaced,web.lowest,web.short_s,web.update_s,people.sent,people.failed,people.p99_s,lines_failed,stuck,rest_s,expectations,expectations_failed,ended_at_s,fingerprint
         2,1,0,1,1.2,13.1,250,12,0.011775,0,0,30,2,2,30,05329c3441b5cfd5

@@ -5,8 +5,13 @@
 
 use std::str::FromStr;
 
-use super::RUN_COUNT_MAX;
+use serde_json::Value;
+
+use super::measure::distinct;
 use crate::units::decimal_text;
+
+/// The maximum number of values in a range.
+const VALUE_COUNT_MAX: u64 = 1_000_000;
 
 /// A parameter and its values, in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,16 +40,31 @@ impl FromStr for Variation {
                 [first, last @ ..] if is_number && !last.is_empty() => range(&part, first, last)?,
                 _ => vec![part],
             };
-            for value in more {
-                if !values.contains(&value) {
-                    values.push(value);
-                }
-            }
+            values.extend(more);
         }
-        Ok(Self {
+        Ok(Self::new(name, &values))
+    }
+}
+
+impl Variation {
+    /// A parameter with these values. Duplicates are dropped.
+    pub fn new(name: &str, values: &[String]) -> Self {
+        Self {
             name: name.to_owned(),
-            values,
-        })
+            values: distinct(values.iter()),
+        }
+    }
+
+    /// The values as JSON: numbers if all of them are numbers, and no two the same (tags 1.1 and 1.10).
+    pub fn json_values(&self) -> Vec<Value> {
+        let values = self.values.iter();
+        let numbers = values
+            .clone()
+            .map(|value| value.parse().ok().map(Value::Number));
+        let numbers: Option<Vec<Value>> = numbers.collect();
+        numbers
+            .filter(|all| distinct(all.iter().map(Value::to_string)).len() == all.len())
+            .unwrap_or_else(|| values.cloned().map(Value::String).collect())
     }
 }
 
@@ -159,9 +179,9 @@ fn range(text: &str, first: &str, others: &[&str]) -> Result<Vec<String>, String
         return Err("a range with a step of 0 never ends".to_owned());
     }
     let step_count = from.abs_diff(to) / step;
-    if step_count >= RUN_COUNT_MAX {
+    if step_count >= VALUE_COUNT_MAX {
         return Err(format!(
-            "`{text}` has more than {RUN_COUNT_MAX} values, and so many runs are not played"
+            "`{text}` has more than {VALUE_COUNT_MAX} values: use a larger step"
         ));
     }
     let value = |index: u64| {

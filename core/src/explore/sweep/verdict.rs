@@ -1,12 +1,13 @@
 //! The sentence that says for which parameter values all expectations hold.
 
-use super::{Played, Sweep, Variation};
+use super::{Summary, Sweep, Variation};
+use crate::collections::BTreeSet;
 
 impl Sweep {
     /// `Both expectations hold for REPLICAS 2 to 4.`; nothing if nothing is expected.
-    pub(super) fn verdict(&self, variants: &[&[Played]]) -> Option<String> {
+    pub(super) fn verdict(&self, variants: &[&[Summary]]) -> Option<String> {
         let first = variants.first()?.first()?;
-        let (all, hold) = match first.outcome.expectations.len() {
+        let (all, hold) = match first.expectation_count {
             0 => return None,
             1 => ("the expectation".to_owned(), "holds"),
             2 => ("both expectations".to_owned(), "hold"),
@@ -17,7 +18,7 @@ impl Sweep {
         } else {
             ""
         };
-        let holds = |runs: &&[Played]| runs.iter().all(|run| run.outcome.failed().next().is_none());
+        let holds = |runs: &&[Summary]| runs.iter().all(|run| run.failed.is_empty());
         let good: Vec<bool> = variants.iter().map(holds).collect();
         let described = described(&self.variations, &good);
         let values = match described.as_slice() {
@@ -47,8 +48,9 @@ fn described(variations: &[Variation], is_meant: &[bool]) -> Vec<String> {
     let parts = is_meant.chunks(is_meant.len() / first.values.len());
     let parts: Vec<Vec<String>> = parts.map(|part| described(others, part)).collect();
     let mut lines = Vec::new();
-    for (at, part) in parts.iter().enumerate() {
-        if parts[..at].contains(part) {
+    let mut seen = BTreeSet::new();
+    for part in &parts {
+        if !seen.insert(part) {
             continue;
         }
         let alike: Vec<bool> = parts.iter().map(|other| other == part).collect();

@@ -1,0 +1,264 @@
+//! Runs a sweep or a check on all processors, and passes the results on in order as they come.
+
+use std::io;
+use std::ops::Range;
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{self, Receiver, SyncSender};
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+use swarmlab_core::explore::batch::{Batch, Cursor, Input, Invalid, Shard};
+use swarmlab_core::scenario::Scenario;
+
+use crate::args::{Color, Overrides, Parts};
+use crate::output::{self, complain};
+use crate::progress::Counter;
+use crate::records::Journal;
+use crate::{files, input};
+
+/// A thread takes about this much work at a time.
+const CHUNK_TIME: Duration = Duration::from_millis(10);
+/// How far a thread may get ahead of the output.
+const CHUNKS_PER_THREAD: usize = 256;
+/// The exit code that shells report for a process that Ctrl-C ended.
+const KILLED_BY_CTRL_C: i32 = 130;
+
+/// Reads a scenario and its files. `None` if it is invalid; the errors have been printed.
+pub(crate) fn load(
+    path: &Path,
+    overrides: &Overrides,
+    color: Color,
+) -> io::Result<Option<(Input, Scenario)>> {
+    let text = files::read(path)?;
+    let parsed = Scenario::parse_with(&text, &overrides.set);
+    let (Ok((_, diagnostics)) | Err(diagnostics)) = &parsed;
+    input::report_with(
+        &overrides.set,
+        diagnostics,
+        &text,
+        &path.to_string_lossy(),
+        color,
+    );
+    Ok(parsed.ok().map(|(mut scenario, _)| {
+        input::bring_files(&mut scenario, path);
+        let input = Input {
+            text,
+            settings: overrides.set.clone(),
+            files: scenario.files.clone(),
+            options: input::options(overrides),
+        };
+        (input, scenario)
+    }))
+}
+
+/// Takes whole lines of records.
+pub(crate) type Sink<'s> = &'s mut dyn FnMut(&str) -> io::Result<()>;
+
+/// How a batch ended.
+pub(crate) enum End {
+    Complete,
+    /// By Ctrl-C. A note has been printed.
+    Interrupted,
+    Invalid(Invalid),
+}
+
+/// Runs what `parts` selects. `see` gets every summary and `sink` every record, starting with those in
+/// the file to resume.
+pub(crate) fn run<B: Batch>(
+    batch: &B,
+    parts: &Parts,
+    mut sink: Option<Sink<'_>>,
+    mut see: impl FnMut(B::Summary),
+) -> io::Result<End> {
+    if parts.resume.as_deref().is_some_and(is_stdout) {
+        return Err(io::Error::other(
+            "--resume writes its file itself: do not redirect the output to it",
+        ));
+    }
+    let shard = parts.shard.unwrap_or(Shard::ALL);
+    let total = shard.run_count(batch.run_count());
+    let prints = sink.is_some() && output::is_watched();
+    let has_records = sink.is_some() || parts.resume.is_some();
+    let mut write = |records: &str| sink.as_mut().map_or(Ok(()), |sink| sink(records));
+    let mut cursor = Cursor::new(shard);
+    let mut written = Ok(());
+    let journal = parts.resume.as_ref().map(|path| {
+        Journal::open(path, |record| {
+            see(cursor.read(batch, record)?);
+            if written.is_ok() {
+                written = write(record);
+            }
+            Ok(())
+        })
+    });
+    let mut journal = journal.transpose()?;
+    written?;
+    let mut done = cursor.position();
+    let work = Work {
+        batch,
+        shard,
+        has_records,
+        left: Mutex::new(done..total),
+        stops: catch_ctrl_c()?,
+    };
+    let counter = Counter::new(done, total);
+    let jobs = parts
+        .jobs
+        .map_or_else(rayon::current_num_threads, usize::from);
+    let invalid = work.on_threads(jobs.min(total - done), |chunks| {
+        for chunk in chunks {
+            if let Some(journal) = &mut journal {
+                journal.append(&chunk.records)?;
+            }
+            write(&chunk.records)?;
+            done += chunk.summaries.len();
+            if !prints {
+                counter.add(chunk.summaries.len());
+            }
+            chunk.summaries.into_iter().for_each(&mut see);
+            if !chunk.is_complete {
+                return Ok(chunk.invalid);
+            }
+        }
+        Ok(None)
+    })?;
+    drop(counter);
+    if let Some(invalid) = invalid {
+        return Ok(End::Invalid(invalid));
+    }
+    if done < total {
+        let advice = match parts.resume {
+            Some(_) => "run the same command again to continue",
+            None => "--resume FILE keeps runs, and continues the output of --format jsonl",
+        };
+        complain!(
+            "swarmlab: interrupted: {} of {total} runs are missing; {advice}",
+            total - done
+        );
+        return Ok(End::Interrupted);
+    }
+    if let (Some(shard), Some(path)) = (parts.shard, &parts.resume) {
+        let all = batch.run_count();
+        complain!(
+            "shard {shard}: {total} of {all} runs are in {}",
+            path.display()
+        );
+    }
+    Ok(End::Complete)
+}
+
+/// Whether standard output goes to this file, as with `--resume runs.jsonl >> runs.jsonl`.
+fn is_stdout(path: &Path) -> bool {
+    same_file::Handle::stdout().is_ok_and(|out| {
+        path.is_file() && same_file::Handle::from_path(path).is_ok_and(|file| file == out)
+    })
+}
+
+/// A flag that Ctrl-C sets. A second Ctrl-C ends the process at once.
+#[expect(clippy::exit, reason = "a single run cannot be stopped in another way")]
+fn catch_ctrl_c() -> io::Result<Arc<AtomicBool>> {
+    let flag = Arc::new(AtomicBool::new(false));
+    let pressed = Arc::clone(&flag);
+    let mut first_at = None;
+    let press = move || {
+        pressed.store(true, Ordering::Relaxed);
+        // Wrappers such as `timeout` deliver one Ctrl-C twice.
+        if first_at.get_or_insert_with(Instant::now).elapsed() > crate::progress::PATIENCE {
+            std::process::exit(KILLED_BY_CTRL_C);
+        }
+    };
+    ctrlc::set_handler(press).map_err(io::Error::other)?;
+    Ok(flag)
+}
+
+/// What the threads share.
+struct Work<'b, B> {
+    batch: &'b B,
+    shard: Shard,
+    has_records: bool,
+    /// The positions in the shard that no thread has taken.
+    left: Mutex<Range<usize>>,
+    stops: Arc<AtomicBool>,
+}
+
+/// The results of consecutive runs.
+struct Chunk<B: Batch> {
+    summaries: Vec<B::Summary>,
+    records: String,
+    is_complete: bool,
+    invalid: Option<Invalid>,
+}
+
+impl<B: Batch> Work<'_, B> {
+    /// Hands the chunks to `read` in order, and stops the threads when it returns.
+    fn on_threads<R>(
+        &self,
+        count: usize,
+        read: impl FnOnce(&mut dyn Iterator<Item = Chunk<B>>) -> io::Result<R>,
+    ) -> io::Result<R> {
+        std::thread::scope(|scope| {
+            let (queue, promised) = mpsc::sync_channel(count * CHUNKS_PER_THREAD);
+            for queue in std::iter::repeat_n(queue, count) {
+                std::thread::Builder::new().spawn_scoped(scope, move || self.serve(&queue))?;
+            }
+            let result = read(&mut promised.iter().map_while(|chunk| chunk.recv().ok()));
+            self.stops.store(true, Ordering::Relaxed);
+            result
+        })
+    }
+
+    /// Takes chunks until none is left or wanted.
+    fn serve(&self, queue: &SyncSender<Receiver<Chunk<B>>>) -> Option<()> {
+        let mut player = B::Player::default();
+        let mut size = 1;
+        while !self.stops.load(Ordering::Relaxed) {
+            let (result, promise) = mpsc::sync_channel(1);
+            let mut left = self.left.lock().ok().filter(|left| left.start < left.end)?;
+            let positions = left.start..left.end.min(left.start + size);
+            left.start = positions.end;
+            // The lock keeps the queue in the order of the runs.
+            queue.send(promise).ok()?;
+            drop(left);
+            let started_at = Instant::now();
+            result.send(self.play(&mut player, positions)).ok()?;
+            size = if started_at.elapsed() < CHUNK_TIME {
+                size * 2
+            } else {
+                size.div_ceil(2)
+            };
+        }
+        None
+    }
+
+    fn play(&self, player: &mut B::Player, positions: Range<usize>) -> Chunk<B> {
+        let count = positions.len();
+        let (mut summaries, mut records) = (Vec::with_capacity(count), String::new());
+        let mut positions = positions.take_while(|_| !self.stops.load(Ordering::Relaxed));
+        let played = positions.try_for_each(|position| {
+            let records = self.has_records.then_some(&mut records);
+            summaries.push(
+                self.batch
+                    .play(player, self.shard.number(position), records)?,
+            );
+            Ok(())
+        });
+        Chunk {
+            is_complete: summaries.len() == count,
+            summaries,
+            records,
+            invalid: played.err(),
+        }
+    }
+}
+
+/// Refuses a shard whose records go nowhere, or that is to be reported as if it were the whole batch.
+pub(crate) fn check_shard(parts: &Parts, streams: bool, reports: bool) -> io::Result<()> {
+    if parts.shard.is_some() && (reports || !streams && parts.resume.is_none()) {
+        return Err(io::Error::other(
+            "a shard writes only its runs: use --resume FILE or --format jsonl. For a report, merge \
+             all shards and pass the result to --resume",
+        ));
+    }
+    Ok(())
+}

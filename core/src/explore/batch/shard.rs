@@ -1,0 +1,51 @@
+//! Shards: the parts of a batch.
+
+use std::fmt;
+use std::str::FromStr;
+
+/// Part K of N: every Nth run, starting with the Kth. Neighbouring runs cost about the same, so the
+/// parts do, too.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Shard {
+    first: usize,
+    step: usize,
+}
+
+impl Shard {
+    /// The whole batch.
+    pub const ALL: Self = Self { first: 0, step: 1 };
+
+    /// How many runs it has of a batch of `total`.
+    pub const fn run_count(self, total: usize) -> usize {
+        total.saturating_sub(self.first).div_ceil(self.step)
+    }
+
+    /// The number of the run at a position in the shard.
+    pub const fn number(self, position: usize) -> usize {
+        self.first
+            .saturating_add(position.saturating_mul(self.step))
+    }
+}
+
+impl FromStr for Shard {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        match text
+            .split_once('/')
+            .map(|(part, count)| (part.parse::<usize>(), count.parse()))
+        {
+            Some((Ok(part), Ok(step))) if (1..=step).contains(&part) => Ok(Self {
+                first: part - 1,
+                step,
+            }),
+            _ => Err("expected shard K of N with K from 1 to N, such as 2/8".to_owned()),
+        }
+    }
+}
+
+impl fmt::Display for Shard {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}", self.first + 1, self.step)
+    }
+}
