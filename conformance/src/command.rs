@@ -28,6 +28,9 @@ pub struct Arguments {
     /// Fail if docs/conformance.md is out of date
     #[arg(long, conflicts_with_all = ["data", "only", "write"])]
     check: bool,
+    /// Print the recordings of a directory as lines for `recordings.jsonl`
+    #[arg(long, value_name = "DIR", exclusive = true)]
+    pack: Option<PathBuf>,
     /// Play the scenarios of a JSON file and print how they went, for `cargo xtask test`
     #[arg(long, value_name = "FILE", hide = true, exclusive = true)]
     play: Option<PathBuf>,
@@ -37,6 +40,12 @@ pub struct Arguments {
 pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     if let Some(file) = &arguments.play {
         writeln!(std::io::stdout(), "{}", native::play(file)?)?;
+        return Ok(ExitCode::SUCCESS);
+    }
+    if let Some(directory) = &arguments.pack {
+        for recording in Source::at(directory).recordings()? {
+            writeln!(std::io::stdout(), "{}", serde_json::to_string(&recording)?)?;
+        }
         return Ok(ExitCode::SUCCESS);
     }
     let source = arguments.data.as_ref().map_or_else(Source::own, Source::at);

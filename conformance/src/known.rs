@@ -73,12 +73,25 @@ pub const CERTIFICATES: Rule = Rule {
         model computes when certificates expire and rotate, but has no certificates to print.",
 };
 
-/// Containers that were started with `docker run`.
-pub const CONTAINERS_OF_ONE_NODE: Rule = Rule {
-    title: "containers that belong to no service",
-    reason: "`docker run` starts a container outside of the swarm. The model only has containers of \
-        services and refuses the command. The recorded commands of this kind were refused too, with \
-        another text and exit code.",
+/// Errors that Engine 28.2.2 words differently.
+pub const ENGINE_WORDING: Rule = Rule {
+    title: "errors that a later engine words differently",
+    reason: "The model has the texts of moby 28.2.2. `Range of CPUs is from` is now `range of CPUs is \
+        from` (`daemon/daemon_unix.go:508`). `container cannot be disconnected from host network or \
+        connected to host network` is now `cannot connect container to host network - container must \
+        be created in host network mode` (`runconfig/errors.go:9`). `starting container failed: \
+        driver failed` is now `starting container failed: failed to set up container networking: \
+        driver failed` (`daemon/container_operations.go:41`). The rest of each error, the states and \
+        the times must agree.",
+};
+
+/// Client 28 resolves sources of mounts that start with a dot.
+pub const DOT_SOURCE: Rule = Rule {
+    title: "a bind source that starts with a dot",
+    reason: "Client 20.10 sends `./data` as it is, and the agent answers `invalid bind mount source, \
+        must be an absolute path: ./data`. Client 28 makes the path absolute (`opts/mount.go:103`), \
+        which leads to `bind source path does not exist: /srv/data`, as recorded with that client. \
+        Recordings of the old client are played with `data`.",
 };
 
 /// A published port has a binding for each address family.
@@ -173,7 +186,8 @@ pub const NETWORK_GONE: Rule = Rule {
 pub const RULES: &[&Rule] = &[
     &LOG_DRIVERS,
     &CERTIFICATES,
-    &CONTAINERS_OF_ONE_NODE,
+    &ENGINE_WORDING,
+    &DOT_SOURCE,
     &HOST_PORTS_TWICE,
     &JOB_TASKS_STAY,
     &PROGRESS,

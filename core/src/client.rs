@@ -76,6 +76,16 @@ impl Client {
         self.input.clone_from(&call.input);
     }
 
+    /// The hostname of the current host.
+    pub fn hostname(&self) -> &str {
+        &self.name
+    }
+
+    /// The absolute form of a path that the current program was given.
+    pub fn path(&self, name: &str) -> String {
+        absolute(&self.shell.directory, name)
+    }
+
     fn here(&self) -> &Machine {
         self.machines.get(&self.name).unwrap_or(&self.first)
     }

@@ -129,6 +129,8 @@ pub struct NodeSetup {
     pub plugins: Vec<Plugin>,
     /// Paths that exist only on machines that list them.
     pub paths: Vec<String>,
+    /// Ports that are in use outside of the swarm.
+    pub ports_taken: Vec<u32>,
     /// Whether it is part of the swarm from the start.
     pub joined: bool,
     /// Its position in the file.
@@ -312,6 +314,7 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
     for (key, tree) in root.get("images").into_iter().flat_map(NodeRef::entries) {
         let name = key.text().unwrap_or_default();
         if let Some(image) = file.images.get(name) {
+            image::check_nodes(name, image, tree, &names, &mut checker);
             images.insert(
                 name.to_owned(),
                 image::lower(name, image, tree, &mut checker),

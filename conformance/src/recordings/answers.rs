@@ -3,7 +3,7 @@
 use super::play::{Answer, Played};
 use super::{Findings, Recording, Step, losses, texts};
 use crate::Difference;
-use crate::known::{CERTIFICATES, CONTAINERS_OF_ONE_NODE, Rule};
+use crate::known::{CERTIFICATES, Rule};
 
 /// The times, relative to its recorded start, at which a read-only command may have read the state:
 /// clients take a while to start.
@@ -78,13 +78,8 @@ pub(super) fn compare(
 
 /// The rule for a command that is not simulated at all.
 pub(super) fn not_of_the_model(line: &str) -> Option<&'static Rule> {
-    if line.starts_with("docker run ") {
-        Some(&CONTAINERS_OF_ONE_NODE)
-    } else if line.starts_with("docker swarm ca --rotate") {
-        Some(&CERTIFICATES)
-    } else {
-        None
-    }
+    line.starts_with("docker swarm ca --rotate")
+        .then_some(&CERTIFICATES)
 }
 
 /// Sorts output whose order is random. Tasks that are named after a node, or after the id of a

@@ -166,8 +166,7 @@ impl Context {
                 Some(Failure {
                     is_start,
                     after_ns: between(from, Some(change.t - GATHERING_S))?,
-                    // The model knows by itself which images do not exist.
-                    err: (!change.err.starts_with("No such image")).then(|| change.err.clone()),
+                    err: is_of_the_image(&change.err).then(|| change.err.clone()),
                     code: change.exit_code.unwrap_or(0),
                 })
             });
@@ -224,6 +223,11 @@ impl Context {
 fn is_of_the_engine(change: &TaskChange) -> bool {
     change.state == TaskState::Rejected && !change.message.contains("constraint enforcer")
         || change.state == TaskState::Failed && change.err.starts_with("starting container failed")
+}
+
+/// Whether an error is about the files of an image. The model has to find all others by itself.
+fn is_of_the_image(err: &str) -> bool {
+    err.contains("unable to start container process: exec:") || err.contains("unable to find user")
 }
 
 /// The hostname of the task's node. Empty if it never had one.

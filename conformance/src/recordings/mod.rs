@@ -23,6 +23,7 @@ mod recording;
 pub mod shell;
 pub mod stories;
 pub mod texts;
+mod wording;
 
 pub use recording::{
     NewLeader, NodeAtStart, NodeChange, RecordedTask, Recording, ServiceChange, Step, TaskChange,
@@ -92,6 +93,8 @@ pub fn judge(recording: &Recording) -> Verdict {
     if let Some(missing) = missing(recording) {
         return Verdict::NotYet(missing);
     }
+    let (recording, mut findings) = wording::translate(recording);
+    let recording = &recording;
     let runs = play::follow(recording, choices::of(recording))
         .and_then(|followed| Ok((followed, play::play_freely(recording)?)));
     let (followed, (free, pictures)) = match runs {
@@ -107,7 +110,7 @@ pub fn judge(recording: &Recording) -> Verdict {
     if let Some(missing) = refused(recording, &followed) {
         return Verdict::NotYet(missing);
     }
-    let mut findings = compare(recording, &followed);
+    findings.append(compare(recording, &followed));
     findings.append(free::compare(recording, &free, &pictures));
     findings.verdict()
 }

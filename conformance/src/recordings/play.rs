@@ -29,6 +29,9 @@ const GLANCE_S: f64 = 0.1;
 /// A command takes effect within this time.
 const CLIENT_S: f64 = 1.5;
 
+/// Sources of bind mounts that the recorded machines did not have.
+const MISSING_PATHS: [&str; 2] = ["/nosuch", "/srv/data"];
+
 /// The result of a run.
 #[derive(Clone, Debug)]
 pub struct Played {
@@ -79,6 +82,12 @@ pub fn scenario(recording: &Recording) -> Scenario {
     if let Some(first) = nodes.first() {
         nodes.extend(join::machines(recording, first));
     }
+    // A path that one machine lists is missing on all others.
+    nodes.push(NodeSetup {
+        name: "elsewhere".to_owned(),
+        paths: MISSING_PATHS.map(str::to_owned).into(),
+        ..NodeSetup::default()
+    });
     Scenario {
         seed: 1,
         nodes,

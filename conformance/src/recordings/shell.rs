@@ -32,7 +32,7 @@ pub fn understands(line: &str) -> bool {
         let inner = substitution(stage).is_none_or(|(_, inner, _)| understands(inner));
         inner
             && match words[..] {
-                ["docker", ..] => true,
+                ["docker", ..] | ["cd", _, "&&", "docker", ..] => true,
                 ["echo", _] => index == 0,
                 ["head", count] => count.starts_with('-'),
                 ["sed", ..] => Sed::parse(stage).is_some(),
@@ -100,6 +100,11 @@ pub fn run(simulation: &mut Simulation, on: &str, line: &str) -> Typed {
         } else {
             if let (Some(text), Some(rest)) = (&typed, stage.strip_suffix(" -")) {
                 stage = format!("{rest} {TYPED}{text}");
+            }
+            if let Some((directory, _)) =
+                stage.strip_prefix("cd ").and_then(|it| it.split_once(' '))
+            {
+                stage = format!("mkdir -p {directory}; ({stage})");
             }
             let process = simulation.type_line(on, &stage);
             if simulation.is_waiting(process) && errors.is_empty() {

@@ -9,9 +9,11 @@ use crate::known::{
     LOG_DRIVERS, NEWER_CLIENT, OUTPUT, PROGRESS, Rule,
 };
 
-/// Masks ids of 25 characters.
+/// Masks ids of 25 or 64 characters.
 pub fn mask_ids(text: &str) -> String {
-    mask_words(text, |word, _| is_id(word).then_some("<id>"))
+    mask_words(text, |word, _| {
+        (is_id(word) || word.len() == 64).then_some("<id>")
+    })
 }
 
 /// Masks ids, ages, times and the version of the engine in a printed text, and the column widths

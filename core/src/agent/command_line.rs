@@ -102,7 +102,7 @@ impl CommandLine {
                 command: own.args.clone(),
             };
         }
-        let image = Self::of_image(settings, &own.image);
+        let image = Self::of_image(settings, own.origin());
         Self {
             command: match own.args.as_slice() {
                 [] => image.command,
@@ -113,7 +113,7 @@ impl CommandLine {
     }
 
     /// The command line of an image. The scenario's setting takes precedence.
-    fn of_image(settings: &Settings, reference: &str) -> Self {
+    pub(crate) fn of_image(settings: &Settings, reference: &str) -> Self {
         let declared = registry::declared(settings, reference);
         let declared = declared.and_then(|image| image.command.as_deref());
         if let Some(words) = declared.and_then(|line| crate::shell::split(line).ok()) {

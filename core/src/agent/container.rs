@@ -32,6 +32,8 @@ const OUTPUT_LINES_MAX: usize = 10_000;
 pub struct Container {
     /// When it was created.
     pub created_at: SimTime,
+    /// The digest of its image.
+    pub image: Option<std::sync::Arc<str>>,
     /// When its process starts; can be in the future.
     pub started_at: Option<SimTime>,
     /// When its process exits and with which code, if known; can be in the future.
@@ -183,6 +185,7 @@ impl Container {
         if self.started_at.is_some_and(|at| at > now) {
             *self = Self {
                 created_at: self.created_at,
+                image: self.image.take(),
                 ..Self::default()
             };
         }
@@ -309,6 +312,7 @@ impl Container {
         ContainerStatus {
             pid: self.pid_at(task, now),
             exit_code: self.exit_code_at(now).unwrap_or(0),
+            ports: None,
         }
     }
 

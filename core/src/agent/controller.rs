@@ -5,18 +5,23 @@
 
 use super::container::{Container, Ending, UNSEEN, container_name};
 use super::health;
-use super::registry::ImageCache;
 use super::template;
 use super::timing;
 use super::{ContainerOf, EngineEnd};
+use super::{familiar, pull, use_image, volume};
 use crate::context::Context;
-use crate::ids::{NodeId, ServiceId, TaskId};
-use crate::model::{Endpoint, PublishMode, Task, TaskSpec, Text};
+use crate::engine::{self, BoundPort};
+use crate::ids::{NodeId, ServiceId, TaskId, engine_id};
+use crate::model::{
+    ContainerStatus, Endpoint, NodeDescription, PortConfig, PublishMode, Task, TaskSpec, Text,
+};
 use crate::time::{SECOND, SimTime};
 use std::sync::Arc;
 
 /// Delay between removing a container from load balancing and stopping it.
 const NETWORK_PAUSE_NS: u64 = 2 * SECOND;
+/// The exit code of a container that could not be started.
+const NOT_STARTED: i32 = 128;
 
 /// The engine's side of a task.
 #[derive(Clone, Debug)]
@@ -25,11 +30,16 @@ pub(super) struct Controller {
     pub(super) task: TaskId,
     /// The task's spec with its templates expanded.
     pub(super) spec: Arc<TaskSpec>,
-    /// The error if expanding them failed.
+    /// Why the agent does not accept the task.
     pub(super) refusal: Option<String>,
     pub(super) owner: Owner,
     /// Whether it is attached to a network other than the node's own.
     is_on_network: bool,
+    /// Whether it shares the network of its machine, or why its networks conflict.
+    is_host_network: Result<bool, &'static str>,
+    pub(super) machine: Arc<NodeDescription>,
+    /// Its ports after the start, if some are in host mode.
+    ports: Option<Arc<Vec<PortConfig>>>,
     pub(super) container: Option<Container>,
 }
 
@@ -55,6 +65,10 @@ impl Owner {
     }
 }
 
+fn is_host(port: &PortConfig) -> bool {
+    port.publish_mode == PublishMode::Host
+}
+
 impl Controller {
     pub(super) fn new(context: &Context, node: NodeId, task: &Task) -> Self {
         let ports = task.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
@@ -63,7 +77,13 @@ impl Controller {
             .any(|port| port.publish_mode == PublishMode::Ingress);
         let mut networks = task.networks.iter();
         let is_attached = networks.any(|attachment| attachment.network.name() != "bridge");
-        let (spec, refusal) = match template::fill_in(context, node, task) {
+        let machine = context
+            .store
+            .node(node)
+            .and_then(|it| it.description.clone())
+            .unwrap_or_default();
+        let checked = engine::check_task(&task.spec, &machine);
+        let (spec, refusal) = match checked.and_then(|()| template::fill_in(context, node, task)) {
             Ok(spec) => (spec, None),
             Err(why) => (Arc::clone(&task.spec), Some(why)),
         };
@@ -74,6 +94,9 @@ impl Controller {
             refusal,
             owner: Owner::of(context, task),
             is_on_network: is_published || is_attached,
+            is_host_network: engine::check_networks(&task.networks),
+            machine,
+            ports: None,
             container: None,
         }
     }
@@ -88,7 +111,10 @@ impl Controller {
             service_name: &owner.service_name,
             slot: owner.slot,
             spec: &self.spec,
-            ports: owner.endpoint.as_ref().map_or(&[], |it| &it.ports),
+            ports: self
+                .ports
+                .as_deref()
+                .map_or(self.wanted_ports(), Vec::as_slice),
             container: container.filter(|it| !it.is_removed)?,
             standalone: None,
         })
@@ -113,18 +139,124 @@ impl Controller {
         })
     }
 
-    /// When the container will be created; as an error, when the image pull will fail.
-    pub(super) fn prepare(
-        &self,
-        context: &Context,
-        images: &mut ImageCache,
-    ) -> Result<SimTime, SimTime> {
-        let settings = &context.settings;
-        if let Some(failure) = timing::failure(context, self.task, false) {
-            return Err(context.now + failure.after_ns);
+    /// When the container can be created, or its image turns out to be missing.
+    pub(super) fn prepare(&self, context: &mut Context) -> SimTime {
+        let image_at = pull::demand(context, &self.machine.hostname, &self.spec.container);
+        match (timing::failure(context, self.task, false), image_at) {
+            (Some(failure), _) => context.now + failure.after_ns,
+            (None, Ok(at)) => at + timing::create_ns(context, self.task),
+            (None, Err(at)) => at,
         }
-        let image_at = images.demand(settings, self.node, context.now, &self.spec)?;
-        Ok(image_at + timing::create_ns(context, self.task))
+    }
+
+    /// Creates the container.
+    pub(super) fn create(&mut self, context: &mut Context) -> Result<(), String> {
+        engine::check_create(&self.spec, &self.machine)?;
+        if let Some(err) = timing::failure(context, self.task, false).and_then(|it| it.err.clone())
+        {
+            return Err(err);
+        }
+        let image = use_image(context, &self.machine.hostname, &mut self.spec);
+        if image.is_none() {
+            let reference = self.spec.container.reference();
+            let digest = reference.find('@').map_or("", |at| &reference[at..]);
+            return Err(format!("No such image: {}{digest}", familiar(&reference)));
+        }
+        volume::mount(context, self.node, self.task, &self.spec)?;
+        self.is_host_network?;
+        self.container = Some(Container {
+            created_at: context.now,
+            image,
+            ..Container::default()
+        });
+        Ok(())
+    }
+
+    /// Creates the container of a task that was there before the simulation began.
+    pub(super) fn adopt(&mut self, context: &mut Context, task: &Task) {
+        let host = &self.machine.hostname;
+        pull::adopt(context, host, &self.spec.container);
+        self.container = Some(Container {
+            image: use_image(context, host, &mut self.spec),
+            ..Container::of_old(&context.settings, task, &self.spec, context.now)
+        });
+        if self.has_host_ports() {
+            // It runs already, even if the scenario says that its port is taken.
+            let _ = self.bind(context, &[]);
+        }
+    }
+
+    /// The container status in the task's report.
+    pub(super) fn status(&self, now: SimTime) -> Option<ContainerStatus> {
+        let status = self.container.as_ref()?.status(self.task, now);
+        Some(ContainerStatus {
+            ports: self.ports.clone(),
+            ..status
+        })
+    }
+
+    fn wanted_ports(&self) -> &[PortConfig] {
+        self.owner.endpoint.as_ref().map_or(&[], |it| &it.ports)
+    }
+
+    pub(super) fn has_host_ports(&self) -> bool {
+        self.wanted_ports().iter().any(is_host)
+    }
+
+    /// The ports of the machine that the container holds.
+    pub(super) fn bound_ports(&self, now: SimTime) -> impl Iterator<Item = BoundPort> {
+        let runs = self.container.as_ref().is_some_and(|it| it.runs_at(now));
+        let ports = self.ports.as_deref().filter(|_| runs).into_iter().flatten();
+        ports.copied().filter(is_host).map(BoundPort::from)
+    }
+
+    /// Binds the ports in host mode. The host network ignores them, and of several for one target only the
+    /// last counts (`portBindings`).
+    fn bind(&mut self, context: &mut Context, busy: &[BoundPort]) -> Result<(), String> {
+        let (mut ports, mut wanted) = (Vec::new(), Vec::<BoundPort>::new());
+        for &port in self.wanted_ports() {
+            if !is_host(&port) {
+                ports.push(port);
+            } else if self.is_host_network != Ok(true) {
+                wanted.retain(|it| {
+                    (it.port.target_port, it.port.protocol) != (port.target_port, port.protocol)
+                });
+                wanted.push(port.into());
+            }
+        }
+        let host = &self.machine.hostname;
+        let bound = context.ports.allocate(host, &wanted, busy).map_err(|why| {
+            let name = self.name(context);
+            engine::endpoint_error(&name, &engine_id(context.settings.seed, &name), &why)
+        })?;
+        context.ports.advance(host, &bound);
+        ports.extend(bound.iter().map(|it| it.port));
+        self.ports = Some(Arc::new(ports));
+        Ok(())
+    }
+
+    /// Completes the start, or leaves the container without a process. `busy` are the ports of other tasks.
+    pub(super) fn finish_start(
+        &mut self,
+        context: &mut Context,
+        busy: &[BoundPort],
+    ) -> Result<(), String> {
+        let bound = if self.has_host_ports() {
+            self.bind(context, busy)
+        } else {
+            Ok(())
+        };
+        let checked =
+            bound.and_then(|()| engine::check_start(&self.spec, self.is_host_network == Ok(true)));
+        if let (Err(why), Some(container)) = (checked, &mut self.container) {
+            container.started_at = None;
+            container.end = Some((context.now, NOT_STARTED));
+            return Err(format!("starting container failed: {why}"));
+        }
+        match timing::failure(context, self.task, true) {
+            Some(failure) => Err(failure.err.clone().unwrap_or_default()),
+            None => Ok(()),
+        }
     }
 
     /// Starts the container. Returns when its process will be running, and whether it had already

@@ -7,11 +7,11 @@
 use crate::context::Settings;
 use crate::engine::Health;
 use crate::model::{HealthConfig, TaskSpec};
-use crate::shell::{Files, Process, Step};
-use crate::time::{HOUR, SECOND};
+use crate::time::SECOND;
 use crate::units::Duration;
 
-use super::{program, registry};
+use super::probe::Probes;
+use super::registry;
 
 const INTERVAL_NS: u64 = 30 * SECOND;
 const START_INTERVAL_NS: u64 = 5 * SECOND;
@@ -27,9 +27,8 @@ pub(super) struct HealthPlan {
     pub(super) unhealthy_ns: Option<u64>,
 }
 
-/// The health status changes of a task's container; none without a health check. The check's
-/// command is run in the simulated shell: if it fails by itself the check never passes, otherwise
-/// it passes once the process listens.
+/// The health status changes of a task's container; none without a health check. The scenario's `health`
+/// takes precedence over the check's command.
 pub(super) fn plan_of(settings: &Settings, spec: &TaskSpec) -> Option<HealthPlan> {
     let image = registry::of(settings, spec);
     let declared = image.and_then(|image| image.health);
@@ -38,62 +37,30 @@ pub(super) fn plan_of(settings: &Settings, spec: &TaskSpec) -> Option<HealthPlan
     if kind.is_some_and(|kind| kind == "NONE") || (kind.is_none() && declared.is_none()) {
         return None;
     }
-    // The check fails until the process listens.
-    let warm_up = image.and_then(|image| image.serving.warm_up);
-    let listens = Health::PassesAfter(warm_up.unwrap_or(Duration(0)));
-    let takes = image.and_then(|image| image.probe);
-    let takes_ns = takes.map_or(0, |takes| takes.0);
-    // The image's behaviour in the scenario takes precedence over the command.
-    let probe = Probe::of(spec).filter(|_| declared.is_none());
-    let (health, takes_ns) = match probe {
-        Some(probe) if !probe.asks_process && probe.code != 0 => (Health::Never, probe.takes_ns),
-        _ => (declared.unwrap_or(listens), takes_ns),
-    };
-    Some(plan_with(spec, health, takes_ns))
-}
-
-/// The result of a health check's command, as far as the simulated shell can tell.
-struct Probe {
-    code: u8,
-    takes_ns: u64,
-    /// Whether it queries the container's process or runs a program of the image.
-    asks_process: bool,
-}
-
-impl Probe {
-    /// Runs the command. None if there is none, or it is not supported.
-    fn of(spec: &TaskSpec) -> Option<Self> {
-        let test = &spec.container.healthcheck.as_ref()?.test;
-        let (kind, command) = test.split_first()?;
-        let words = if kind == "CMD-SHELL" {
-            [&["sh".to_owned(), "-c".to_owned()], command].concat()
-        } else {
-            command.to_vec()
-        };
-        let mut process = Process::of_words(words, program::environment(spec));
-        let (mut files, mut takes_ns, mut asks_process) = (Files::default(), 0_u64, false);
-        loop {
-            match process.next(&mut files, takes_ns) {
-                // This succeeds once the process listens.
-                Step::Run(_) => {
-                    asks_process = true;
-                    process.resume(&mut files, "", "", 0);
-                }
-                Step::Sleep(ns) => takes_ns = takes_ns.checked_add(ns?)?,
-                Step::Watch(_) => return None,
-                Step::Ended => break,
-            }
-            // It exceeds any timeout and fails.
-            if takes_ns > HOUR {
-                break;
-            }
-        }
-        (!process.was_mistaken()).then(|| Self {
-            code: process.shell().status,
-            takes_ns,
-            asks_process,
-        })
+    let takes_ns = image
+        .and_then(|image| image.probe)
+        .map_or(0, |takes| takes.0);
+    if let Some(health) = declared {
+        return Some(plan_with(spec, health, takes_ns));
     }
+    let probes = Probes::of(settings, spec);
+    let plan = |health| plan_with(spec, health, probes.takes_ns);
+    let Some(passes_ns) = probes.passes_ns else {
+        return Some(plan(Health::Never));
+    };
+    // The check fails until the process listens.
+    let warm_up_ns = image
+        .and_then(|image| image.serving.warm_up)
+        .map_or(0, |it| it.0);
+    let passing = plan(Health::PassesAfter(Duration(passes_ns.max(warm_up_ns))));
+    Some(match (passing.healthy_ns, probes.fails_ns) {
+        (Some(healthy_ns), Some(fails_ns)) if healthy_ns < fails_ns => HealthPlan {
+            healthy_ns: Some(healthy_ns),
+            ..plan(Health::FailsAfter(Duration(fails_ns)))
+        },
+        (_, Some(_)) => plan(Health::Never),
+        (_, None) => passing,
+    })
 }
 
 /// A health check that stops a container before its process is ready.

@@ -13,10 +13,11 @@ mod health;
 mod main_process;
 mod pause;
 mod port;
+mod probe;
 mod process;
 mod program;
+mod pull;
 mod registry;
-mod signal;
 mod standalone;
 mod task_manager;
 mod template;
@@ -35,9 +36,10 @@ pub use health::{EarlyStop, early_stop};
 pub(crate) use main_process::{is_base_image, is_endless, script_of};
 pub(crate) use port::Listening;
 pub(crate) use process::Process;
+pub(crate) use pull::{PullError, origin_of, pull, resolve, use_image};
 pub use registry::familiar;
 pub(crate) use registry::{
-    ALL_OTHERS as ALL_OTHER_IMAGES, is_missing, key_of as image_key, of as image_of,
+    declared as declared_image, is_missing, key_of as image_key, local_name, of as image_of,
 };
 pub use signal::{KILL, TERM, signal_number};
 pub use standalone::LogLine;
@@ -48,17 +50,17 @@ pub use volume::LOCAL;
 pub(crate) use volume::check_path;
 
 pub use crate::engine::{
-    Assignments, Behaviour, Health, Image, LocalVolumes, OnSigterm, Output, Report, SERVICE_TIME,
-    STORAGE_PLUGIN_NS, Serving, Timing,
+    ALL_OTHER_IMAGES, Assignments, Behaviour, BoundPort, Health, Image, LocalVolumes, OnSigterm,
+    Output, Report, SERVICE_TIME, STORAGE_PLUGIN_NS, Serving, Timing, check_create, check_start,
 };
 
 use std::sync::Arc;
 
-use registry::ImageCache;
 use task_manager::TaskManager;
 
 use crate::collections::{BTreeMap, BTreeSet};
-use crate::context::{Context, Event, Settings, Timer};
+use crate::context::{Context, Event, Timer};
+use crate::engine::signal;
 use crate::ids::{NodeId, ServiceId, TaskId};
 use crate::model::{ContainerStatus, PortConfig, Task, TaskSpec, TaskState};
 use crate::time::SimTime;
@@ -67,7 +69,6 @@ use crate::time::SimTime;
 #[derive(Clone, Debug, Default)]
 pub struct Agent {
     tasks: BTreeMap<TaskId, TaskManager>,
-    images: ImageCache,
     power: Power,
     /// The timer of a running boot.
     boot: Option<Timer>,
@@ -174,9 +175,12 @@ impl Agent {
             .tasks
             .entry(task.id)
             .or_insert_with(|| TaskManager::new(context, node, task));
-        manager.assign(context, &mut self.images, task.desired_state, &mut reports);
+        manager.assign(context, task.desired_state, &mut reports);
         if task.desired_state >= TaskState::Shutdown && !context.settings.images.is_empty() {
-            self.cancel_pull(context, &task.spec.container.image);
+            let name = familiar(task.spec.container.origin());
+            self.cancel_pulls(context, |image| {
+                image == name && !self.tasks.values().any(|it| it.needs_image(image))
+            });
         }
         reports
     }
@@ -189,21 +193,24 @@ impl Agent {
         node: NodeId,
         task: &Task,
     ) -> Option<ContainerStatus> {
-        self.images.add(&task.spec.container.image, context.now);
         let manager = TaskManager::adopt(context, node, task);
         let status = manager.status.container.clone();
         self.tasks.insert(task.id, manager);
         status
     }
 
-    /// Cancels an image pull that no task needs any more.
-    fn cancel_pull(&mut self, context: &Context, reference: &str) {
-        let name = familiar(reference);
-        // The tasks are only searched if there is a pull.
-        if self.images.is_pulling(context.now, &name)
-            && !self.tasks.values().any(|other| other.needs_image(&name))
-        {
-            self.images.cancel(&name);
+    /// Cancels the pulls of some images.
+    fn cancel_pulls(&self, context: &mut Context, is_meant: impl Fn(&str) -> bool) {
+        let Some(manager) = self.tasks.values().next() else {
+            return;
+        };
+        let (host, now) = (&manager.controller.machine.hostname, context.now);
+        if !context.images.of(host, now).pulls.is_empty() {
+            context
+                .images
+                .of_mut(host, now)
+                .pulls
+                .retain(|(_, image)| !is_meant(&image.content.origin));
         }
     }
 
@@ -226,8 +233,14 @@ impl Agent {
     /// Handles the end of an operation or a change of a container.
     pub fn on_step(&mut self, context: &mut Context, task: TaskId) -> Vec<Report> {
         let mut reports = Vec::new();
+        let binds = self.tasks.get(&task).is_some_and(TaskManager::binds_ports);
+        let busy = if binds {
+            self.bound_ports(context.now)
+        } else {
+            Vec::new()
+        };
         if let Some(manager) = self.tasks.get_mut(&task) {
-            manager.on_step(context, &mut self.images, &mut reports);
+            manager.on_step(context, &busy, &mut reports);
         }
         reports
     }
@@ -268,23 +281,12 @@ impl Agent {
         self.removed.iter()
     }
 
-    /// The number of images on the engine: pulled ones, those of its containers, and those that the
-    /// scenario puts on every node.
-    pub fn image_count(&self, settings: &Settings, now: SimTime) -> u64 {
-        let mut names: BTreeSet<&str> = self.images.names(now).collect();
-        let is_everywhere = |image: &Image| {
-            !image.missing && image.tags.is_empty() && (image.preloaded || image.size.is_none())
-        };
-        let everywhere = settings.images.iter();
-        let everywhere = everywhere
-            .filter(|(name, image)| *name != registry::ALL_OTHERS && is_everywhere(image));
-        names.extend(everywhere.map(|(name, _)| name.as_str()));
-        let used: BTreeSet<String> = self
-            .containers()
-            .map(|of| familiar(&of.spec.container.image))
-            .collect();
-        names.extend(used.iter().map(String::as_str));
-        names.len() as u64
+    /// The ports of the machine that the containers of tasks hold.
+    pub fn bound_ports(&self, now: SimTime) -> Vec<BoundPort> {
+        self.tasks
+            .values()
+            .flat_map(|it| it.controller.bound_ports(now))
+            .collect()
     }
 
     /// Whether the engine is running.
@@ -317,7 +319,7 @@ impl Agent {
         }
         self.power = Power::WithoutEngine;
         self.engine_end = Some(how);
-        self.images.crash(context.now);
+        self.cancel_pulls(context, |_| true);
         for manager in self.tasks.values_mut() {
             manager.end_engine(context, how);
         }
@@ -338,7 +340,7 @@ impl Agent {
         if let Some(boot) = self.boot.take() {
             context.queue.cancel(boot);
         }
-        self.images.crash(context.now);
+        self.cancel_pulls(context, |_| true);
         for manager in self.tasks.values_mut() {
             manager.crash(context);
         }
@@ -356,11 +358,6 @@ impl Agent {
         was_up
     }
 
-    /// Deletes all images.
-    pub(crate) fn forget_images(&mut self) {
-        self.images = ImageCache::default();
-    }
-
     /// Drops all tasks after an orderly shutdown of the engine. Final states that were not reported
     /// are lost: when the tasks are assigned again, the agent finds no containers for them.
     fn forget_all(&mut self, context: &mut Context) {
@@ -374,11 +371,6 @@ impl Agent {
         for manager in std::mem::take(&mut self.tasks).into_values() {
             self.removed.add(context.now, manager.remove(context));
         }
-    }
-
-    /// Moves the images to the agent of the machine's new node.
-    pub(crate) fn hand_over_images(&mut self, to: &mut Self) {
-        to.images = std::mem::take(&mut self.images);
     }
 
     /// Starts to boot the machine or its engine. False if neither had stopped.
@@ -413,7 +405,7 @@ impl Agent {
             None => {}
         }
         for manager in self.tasks.values_mut() {
-            manager.proceed(context, &mut self.images, &mut Vec::new());
+            manager.proceed(context, &mut Vec::new());
         }
     }
 

@@ -57,7 +57,7 @@ impl Listening {
                 Self::Anywhere
             };
         }
-        let name = registry::familiar(&container.image);
+        let name = registry::familiar(container.origin());
         let name = name
             .rsplit_once(':')
             .map_or(name.as_str(), |(name, _)| name);

@@ -39,6 +39,8 @@ pub(super) struct Program {
     pub end: Option<(u64, u8)>,
     /// Whether it ignores SIGTERM.
     pub ignores_sigterm: bool,
+    /// Its files after each change, with its age in nanoseconds.
+    pub files: Vec<(u64, Files)>,
 }
 
 impl Program {
@@ -49,7 +51,7 @@ impl Program {
         let mut words: Vec<String> = [&container.command[..], &container.args[..]].concat();
         if words.is_empty() {
             // Images with longer command lines run servers, which are not simulated.
-            let ((_, [program]) | ([program], [])) = well_known(&container.image)? else {
+            let ((_, [program]) | ([program], [])) = well_known(container.origin())? else {
                 return None;
             };
             words.push((*program).to_owned());
@@ -62,6 +64,7 @@ impl Program {
                 output: Vec::new(),
                 end: (!has_terminal).then_some((0, 0)),
                 ignores_sigterm: container.runtime.init != Some(true),
+                files: Vec::new(),
             });
         }
         shell::find(&words[0])?;
@@ -96,6 +99,7 @@ struct Preview {
     /// Output of the current line, which has not ended yet.
     line: String,
     hears_sigterm: bool,
+    history: Vec<(u64, Files)>,
 }
 
 /// The state of a script at a pause, with its age and the number of lines printed so far.
@@ -115,6 +119,7 @@ impl Preview {
             output: Vec::new(),
             line: String::new(),
             hears_sigterm: false,
+            history: Vec::new(),
         }
     }
 
@@ -123,6 +128,13 @@ impl Preview {
         while moments.len() < SLEEPS_MAX {
             let step = self.process.next(&mut self.files, self.age_ns);
             self.read_output();
+            if self
+                .history
+                .last()
+                .is_none_or(|(_, files)| !files.is_same(&self.files))
+            {
+                self.history.push((self.age_ns, self.files.clone()));
+            }
             // What fails here may work in the image, which can have other files and options.
             if self.process.was_mistaken() {
                 return None;
@@ -170,6 +182,7 @@ impl Preview {
             output: self.output,
             end,
             ignores_sigterm: !self.hears_sigterm,
+            files: self.history,
         }
     }
 

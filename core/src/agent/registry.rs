@@ -1,17 +1,10 @@
-//! Images: which ones exist, and which ones a node has.
+//! The names of images, and what the scenario declares about them.
 //!
-//! Upstream: `distribution/reference` for names, `moby daemon/images` for the store. A node pulls
-//! an image once; tasks that need it at the same time wait for the same pull. Parallel pulls do not
-//! share bandwidth. Images that the scenario does not declare, or declares without a size, are on
-//! every node from the start.
+//! Upstream: `distribution/reference`. Registries have every image that the scenario does not call missing.
 
-use super::timing;
-use crate::collections::BTreeMap;
 use crate::context::Settings;
-use crate::engine::Image;
-use crate::ids::NodeId;
+use crate::engine::{ALL_OTHER_IMAGES, Image, split_name};
 use crate::model::TaskSpec;
-use crate::time::SimTime;
 
 /// The familiar name of an image reference, with a tag and without a digest: `web:latest` for
 /// `docker.io/library/web@sha256:...`.
@@ -27,13 +20,19 @@ pub fn familiar(reference: &str) -> String {
     }
 }
 
-/// The name under which a scenario declares all images that it does not list.
-pub(crate) const ALL_OTHERS: &str = "*";
+/// The name of a reference in an image store. A digest replaces the tag.
+pub(crate) fn local_name(reference: &str) -> String {
+    let name = familiar(reference);
+    match reference.split_once('@') {
+        Some((_, digest)) => format!("{}@{digest}", split_name(&name).0),
+        None => name,
+    }
+}
 
 /// The key under which a declared image is stored: the repository if it lists its tags, else the
 /// familiar name.
 pub(crate) fn key_of(name: &str, image: &Image) -> String {
-    if name == ALL_OTHERS {
+    if name == ALL_OTHER_IMAGES {
         return name.to_owned();
     }
     let name = familiar(name);
@@ -45,18 +44,18 @@ pub(crate) fn key_of(name: &str, image: &Image) -> String {
 
 /// The declared image of a task.
 pub(crate) fn of<'s>(settings: &'s Settings, spec: &TaskSpec) -> Option<&'s Image> {
-    declared(settings, &spec.container.image)
+    declared(settings, spec.container.origin())
 }
 
 /// The declaration of an image: for its tag, or else for its repository, or else for all others.
-pub(super) fn declared<'s>(settings: &'s Settings, reference: &str) -> Option<&'s Image> {
+pub(crate) fn declared<'s>(settings: &'s Settings, reference: &str) -> Option<&'s Image> {
     if settings.images.is_empty() {
         return None;
     }
     let name = familiar(reference);
     let own = settings.images.get(&name);
     let own = own.or_else(|| settings.images.get(name.rsplit_once(':')?.0));
-    own.or_else(|| settings.images.get(ALL_OTHERS))
+    own.or_else(|| settings.images.get(ALL_OTHER_IMAGES))
 }
 
 /// Whether no registry has an image. A reference with a digest ignores the tags.
@@ -71,63 +70,6 @@ pub(crate) fn is_missing(settings: &Settings, reference: &str) -> bool {
         let is_known = image.tags.is_empty() || reference.contains('@');
         image.missing || !(is_known || image.tags.iter().any(is_it))
     })
-}
-
-/// The images that a node pulled, with the time at which each pull is complete.
-#[derive(Clone, Debug, Default)]
-pub(super) struct ImageCache {
-    complete_at: BTreeMap<String, SimTime>,
-}
-
-impl ImageCache {
-    /// When the image of a task is available; as an error, when the pull will fail.
-    pub(super) fn demand(
-        &mut self,
-        settings: &Settings,
-        node: NodeId,
-        now: SimTime,
-        spec: &TaskSpec,
-    ) -> Result<SimTime, SimTime> {
-        if is_missing(settings, &spec.container.image) {
-            return Err(now + timing::refuse_ns(settings));
-        }
-        let image = of(settings, spec).filter(|image| !image.preloaded);
-        let Some(size) = image.and_then(|image| image.size) else {
-            return Ok(now);
-        };
-        let complete_at = self
-            .complete_at
-            .entry(familiar(&spec.container.image))
-            .or_insert_with(|| now + timing::pull_ns(settings, node, size.0));
-        Ok((*complete_at).max(now))
-    }
-
-    /// Adds the image of a container that was there before the simulation began.
-    pub(super) fn add(&mut self, reference: &str, now: SimTime) {
-        self.complete_at.entry(familiar(reference)).or_insert(now);
-    }
-
-    /// The familiar names of the images that are available.
-    pub(super) fn names(&self, now: SimTime) -> impl Iterator<Item = &str> {
-        let there = self.complete_at.iter().filter(move |(_, at)| **at <= now);
-        there.map(|(name, _)| name.as_str())
-    }
-
-    /// Drops incomplete pulls after a crash.
-    pub(super) fn crash(&mut self, now: SimTime) {
-        self.complete_at
-            .retain(|_, complete_at| *complete_at <= now);
-    }
-
-    /// Whether an image is being pulled.
-    pub(super) fn is_pulling(&self, now: SimTime, name: &str) -> bool {
-        self.complete_at.get(name).is_some_and(|at| *at > now)
-    }
-
-    /// Cancels the pull of an image.
-    pub(super) fn cancel(&mut self, name: &str) {
-        self.complete_at.remove(name);
-    }
 }
 
 #[cfg(test)]

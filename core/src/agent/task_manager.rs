@@ -7,11 +7,10 @@
 //! without an address in one of the task's networks checks again only once, at the end of the
 //! timeout, instead of ten times a second.
 
-use super::container::{Container, Ending};
+use super::container::Ending;
 use super::controller::Controller;
-use super::registry::{ImageCache, familiar};
-use super::{EngineEnd, Report};
-use super::{timing, volume};
+use super::registry::familiar;
+use super::{BoundPort, EngineEnd, Report};
 use crate::context::{Context, Event, EventQueue, Timer};
 use crate::ids::NodeId;
 use crate::model::{ContainerStatus, Task, TaskState, TaskStatus, Text};
@@ -40,8 +39,6 @@ enum Operation {
     AwaitAddress,
     /// Pulling the image and creating the container.
     Prepare,
-    /// Waiting for a pull or creation that will fail.
-    PrepareInVain,
     /// Starting the container.
     Start,
     /// As `Start`, for a process that was already started; its health check is ignored.
@@ -70,10 +67,8 @@ impl TaskManager {
     /// Takes over a task that was running, or had run to completion, before the simulation began.
     pub(super) fn adopt(context: &mut Context, node: NodeId, task: &Task) -> Self {
         let mut manager = Self::new(context, node, task);
-        let spec = &manager.controller.spec;
-        let container = Container::of_old(&context.settings, task, spec, context.now);
-        manager.status.container = Some(container.status(task.id, context.now));
-        manager.controller.container = Some(container);
+        manager.controller.adopt(context, task);
+        manager.status.container = manager.controller.status(context.now);
         if task.status.state == TaskState::Running {
             manager.watch(context, Operation::Wait, &mut Vec::new());
         }
@@ -84,7 +79,6 @@ impl TaskManager {
     pub(super) fn assign(
         &mut self,
         context: &mut Context,
-        images: &mut ImageCache,
         desired_state: TaskState,
         reports: &mut Vec<Report>,
     ) {
@@ -96,7 +90,7 @@ impl TaskManager {
             Some(Operation::Shutdown | Operation::Start | Operation::StartAgain) => {}
             Some(Operation::Pause) | None => {
                 self.abandon(&mut context.queue);
-                self.proceed(context, images, reports);
+                self.proceed(context, reports);
             }
             Some(_) if !has_changed => {}
             Some(operation) => {
@@ -118,7 +112,12 @@ impl TaskManager {
     pub(super) fn needs_image(&self, name: &str) -> bool {
         self.status.state <= TaskState::Preparing
             && self.desired_state < TaskState::Shutdown
-            && familiar(&self.controller.spec.container.image) == name
+            && familiar(self.controller.spec.container.origin()) == name
+    }
+
+    /// Whether its next step binds ports of the machine.
+    pub(super) fn binds_ports(&self) -> bool {
+        self.operation == Some(Operation::Start) && self.controller.has_host_ports()
     }
 
     /// Cancels the current operation.
@@ -139,7 +138,7 @@ impl TaskManager {
     pub(super) fn on_step(
         &mut self,
         context: &mut Context,
-        images: &mut ImageCache,
+        busy: &[BoundPort],
         reports: &mut Vec<Report>,
     ) {
         self.timer = None;
@@ -149,34 +148,16 @@ impl TaskManager {
                 self.fail(context, TaskState::Rejected, err.to_owned(), reports);
             }
             Some(Operation::AwaitAddress) => {
-                return self.prepare(context, images);
+                return self.prepare(context);
             }
-            Some(Operation::Prepare) => {
-                let Controller { node, task, .. } = self.controller;
-                match volume::mount(context, node, task, &self.controller.spec) {
-                    Ok(()) => {
-                        self.controller.container = Some(Container {
-                            created_at: context.now,
-                            ..Container::default()
-                        });
-                        self.reach(context, TaskState::Ready, "prepared", reports);
-                    }
-                    Err(why) => self.fail(context, TaskState::Rejected, why, reports),
-                }
-            }
-            Some(Operation::PrepareInVain) => {
-                let name = familiar(&self.controller.spec.container.image);
-                let failure = timing::failure(context, self.controller.task, false);
-                let err = failure.and_then(|failure| failure.err.clone());
-                let err = err.unwrap_or_else(|| format!("No such image: {name}"));
-                self.fail(context, TaskState::Rejected, err, reports);
-            }
+            Some(Operation::Prepare) => match self.controller.create(context) {
+                Ok(()) => self.reach(context, TaskState::Ready, "prepared", reports),
+                Err(why) => self.fail(context, TaskState::Rejected, why, reports),
+            },
             Some(Operation::Start)
-                if timing::failure(context, self.controller.task, true).is_some() =>
+                if let Err(why) = self.controller.finish_start(context, busy) =>
             {
-                let failure = timing::failure(context, self.controller.task, true);
-                let err = failure.and_then(|failure| failure.err.clone());
-                self.fail(context, TaskState::Failed, err.unwrap_or_default(), reports);
+                self.fail(context, TaskState::Failed, why, reports);
             }
             Some(Operation::Start)
                 if self.has_health_check() && self.desired_state >= TaskState::Shutdown =>
@@ -201,7 +182,7 @@ impl TaskManager {
             }
             Some(Operation::Pause) | None => {}
         }
-        self.proceed(context, images, reports);
+        self.proceed(context, reports);
     }
 
     fn has_health_check(&self) -> bool {
@@ -315,12 +296,7 @@ impl TaskManager {
     }
 
     /// Starts the next operation, as upstream's `exec.Do`.
-    pub(super) fn proceed(
-        &mut self,
-        context: &mut Context,
-        images: &mut ImageCache,
-        reports: &mut Vec<Report>,
-    ) {
+    pub(super) fn proceed(&mut self, context: &mut Context, reports: &mut Vec<Report>) {
         loop {
             let (state, desired) = (self.status.state, self.desired_state);
             if desired >= TaskState::Shutdown {
@@ -338,7 +314,7 @@ impl TaskManager {
                     let until = context.now + ADDRESS_WAIT_NS;
                     return self.begin(context, Operation::AwaitAddress, until);
                 }
-                TaskState::Preparing => return self.prepare(context, images),
+                TaskState::Preparing => return self.prepare(context),
                 // The engine removed the container while it was shut down.
                 TaskState::Starting | TaskState::Running if self.controller.container.is_none() => {
                     let err = format!("No such container: {}", self.controller.name(context));
@@ -378,11 +354,9 @@ impl TaskManager {
         }
     }
 
-    fn prepare(&mut self, context: &mut Context, images: &mut ImageCache) {
-        match self.controller.prepare(context, images) {
-            Ok(at) => self.begin(context, Operation::Prepare, at),
-            Err(at) => self.begin(context, Operation::PrepareInVain, at),
-        }
+    fn prepare(&mut self, context: &mut Context) {
+        let at = self.controller.prepare(context);
+        self.begin(context, Operation::Prepare, at);
     }
 
     fn begin(&mut self, context: &mut Context, operation: Operation, until: SimTime) {
@@ -422,9 +396,7 @@ impl TaskManager {
         self.status.err = err;
         self.status.timestamp = context.now;
         if state >= TaskState::Starting {
-            let status =
-                |container: &Container| container.status(self.controller.task, context.now);
-            self.status.container = self.controller.container.as_ref().map(status);
+            self.status.container = self.controller.status(context.now);
         }
         self.report(reports);
     }

@@ -40,7 +40,7 @@ pub(super) fn refuse_ns(settings: &Settings) -> u64 {
 }
 
 /// Pulling an image of a given size.
-pub(super) fn pull_ns(settings: &Settings, _: NodeId, size_bytes: u64) -> u64 {
+pub(super) fn pull_ns(settings: &Settings, size_bytes: u64) -> u64 {
     let timing = &settings.timing;
     let per_second = u128::from(timing.image_pull_bytes_per_second.max(1));
     let transfer_ns = u128::from(size_bytes) * u128::from(SECOND) / per_second;

@@ -11,7 +11,9 @@ mod base64;
 mod container;
 mod data;
 mod go_json;
+mod image;
 mod local;
+mod negative;
 mod network;
 mod object;
 mod response;
@@ -30,10 +32,15 @@ pub use container::{
 };
 pub use data::{ConfigSpec, DataSpec, SecretSpec};
 pub use go_json::{BodyError, from_body};
+pub use image::{
+    AuthConfig, ImageConfig, ImageDeleted, ImageInspect, ImageSummary, ImagesPruned, LoggedIn,
+    Progress, RootFs,
+};
 pub use local::{
     Connect, ContainerCreated, ContainerUsage, DiskUsage, FileChange, Input, Pruned, Stats, Top,
     UsageData, VolumeCreate, VolumeUsage, Waited,
 };
+pub use negative::Signed;
 pub use network::{
     ConfigFrom, EndpointResource, Ipam, IpamInspect, IpamRange, Network, NetworkInspect, Peer,
 };

@@ -10,8 +10,8 @@ use super::service::Nothing;
 use super::{DataSpec, EndpointSpec, Port, ServiceSpec, TaskSpec, is_default, rfc3339};
 use crate::ids::IdTexts;
 use crate::model::{
-    self, Availability, GenericResource, Labels, Meta, NodeRole, NodeState, PublishMode, TaskState,
-    UpdateState, Version,
+    self, Availability, GenericResource, Labels, Meta, NodeRole, NodeState, TaskState, UpdateState,
+    Version,
 };
 use crate::time::SimTime;
 
@@ -282,11 +282,10 @@ impl Task {
     /// A task. `container_id` is shown once the agent has reported the container.
     pub fn of(task: &model::Task, ids: &IdTexts, container_id: &str) -> Self {
         let status = &task.status;
-        let ports = task.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
         // The agent reports host-mode ports while the task runs.
-        let ports = ports.filter(|port| {
-            port.publish_mode == PublishMode::Host && status.state == TaskState::Running
-        });
+        let ports = task
+            .host_ports()
+            .filter(|_| status.state == TaskState::Running);
         Self {
             head: Head::of(ids.text(task.id), &task.meta),
             labels: Labels::new(),

@@ -23,7 +23,7 @@ use crate::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::client::Client;
-use crate::engine::{Hosts, LocalVolumes};
+use crate::engine::{HostPorts, Hosts, Images, LocalVolumes};
 use crate::ids::{IdTexts, NodeId, TaskId};
 use crate::model::NodeDescription;
 use crate::network::Network;
@@ -62,6 +62,10 @@ pub struct Context {
     pub volumes: LocalVolumes,
     /// Bridge networks, and the addresses and ports of standalone containers.
     pub hosts: Hosts,
+    /// The images of machines and registries.
+    pub images: Images,
+    /// The ports of machines.
+    pub ports: HostPorts,
     /// Recent changes of the store, for `docker events`.
     pub recent: RecentChanges,
     /// What has changed since waiting commands were last woken.
@@ -106,6 +110,8 @@ impl Context {
             expired: BTreeMap::new(),
             volumes: LocalVolumes::new(),
             hosts: Hosts::default(),
+            images: Images::new(&settings.images),
+            ports: HostPorts::default(),
             recent: RecentChanges::default(),
             changed: Changed::default(),
             client: Client::default(),

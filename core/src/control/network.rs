@@ -27,9 +27,10 @@ pub fn create_network(context: &mut Context, spec: NetworkSpec) -> Result<Networ
     let name = &spec.annotations.name;
     // Names are compared ignoring case.
     if store.networks_by_name(name).next().is_some() {
-        let message =
-            format!("name conflicts with an existing object: network {name} already exists");
-        return Err(ControlError::new(Code::AlreadyExists, message));
+        return Err(ControlError::new(
+            Code::Unknown,
+            "name conflicts with an existing object",
+        ));
     }
     context
         .store

@@ -117,10 +117,10 @@ fn container(spec: &TaskSpec) -> Result<(), ControlError> {
             "ContainerSpec: image reference must be provided",
         ));
     }
-    if !is_reference(&container.image) {
+    if !is_reference(&container.reference()) {
         let message = format!(
             "ContainerSpec: {:?} is not a valid repository/tag",
-            container.image
+            container.reference()
         );
         return Err(ControlError::invalid(message));
     }

@@ -392,8 +392,15 @@ impl Matches {
     pub fn nanos(&self, name: &str) -> Option<u64> {
         match self.last(name)? {
             Value::Nanos(value) => Some(*value),
+            Value::Int(value) => u64::try_from(*value).ok(),
             _ => None,
         }
+    }
+
+    /// The same without a flag.
+    pub(super) fn without(mut self, name: &str) -> Self {
+        self.given.retain(|(flag, _)| *flag != name);
+        self
     }
 
     /// A ratio, if it was given.

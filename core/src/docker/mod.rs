@@ -7,13 +7,14 @@
 //! This module has no store and no clock. A [`Command`] is a valid request; an invalid line is an
 //! [`Outcome`] already. [`crate::terminal`] runs commands.
 //!
-//! Left out: commands without a part in a swarm (known by name only), plugins, contexts, credentials.
+//! Left out: commands without a part in a swarm (known by name only), plugins, contexts.
 
 pub mod container;
 pub mod data_object;
 pub mod disk;
 pub mod events;
 pub mod flags;
+pub mod image;
 pub mod network;
 pub mod node;
 mod outcome;
@@ -47,6 +48,8 @@ pub enum Command {
     Container(container::ContainerCommand),
     /// `docker service ...`
     Service(service::ServiceCommand),
+    /// `docker image ...`, `docker login` and `docker logout`
+    Image(image::ImageCommand),
     /// `docker node ...`
     Node(node::NodeCommand),
     /// `docker swarm ...`
@@ -127,6 +130,10 @@ fn typed(invocation: Invocation) -> Result<Command, Outcome> {
     let matches = &invocation.matches;
     Ok(match invocation.path.as_slice() {
         ["service", name] => Command::Service(service::ServiceCommand::read(name, matches)?),
+        ["image", name]
+        | [name @ ("images" | "pull" | "push" | "tag" | "rmi" | "login" | "logout")] => {
+            Command::Image(image::ImageCommand::read(name, matches)?)
+        }
         ["node", name] => Command::Node(node::NodeCommand::read(name, matches)?),
         ["swarm", name] => Command::Swarm(swarm::SwarmCommand::read(name, matches)?),
         path @ (["container" | "network" | "system" | "volume", "prune"] | ["system", "df"]) => {
@@ -208,9 +215,7 @@ fn invocation(words: &[String]) -> Result<Invocation, Outcome> {
 /// The swarm command that replaces a command for a single engine.
 fn instead(path: &[&str]) -> Option<&'static str> {
     Some(match path.last().copied()? {
-        "pull" | "images" | "image" => {
-            "nodes load images when they need them; a scenario says how large they are"
-        }
+        "build" => "declare the image in the scenario: `missing: true` with `preloaded_on: [NODE]`",
         _ => return None,
     })
 }

@@ -45,6 +45,8 @@ pub struct StackDeploy {
     pub quiet: bool,
     /// When to look up the digests of images: `always`, `changed` or `never`.
     pub resolve_image: String,
+    /// Pass the login for the registry on to the nodes.
+    pub with_registry_auth: bool,
 }
 
 /// A list of the tasks of a stack.
@@ -89,6 +91,7 @@ impl StackCommand {
                     detach: matches.bool("detach"),
                     prune: matches.flag("prune"),
                     quiet: matches.flag("quiet"),
+                    with_registry_auth: matches.flag("with-registry-auth"),
                     resolve_image: matches
                         .text("resolve-image")
                         .unwrap_or_else(|| "always".to_owned()),

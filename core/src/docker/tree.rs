@@ -47,6 +47,19 @@ const KINDS: &[(&str, &[&str], Kind)] = &[
         &["cert-expiry", "dispatcher-heartbeat"],
         Kind::SignedDuration,
     ),
+    (
+        "docker service",
+        &[
+            "restart-delay",
+            "restart-window",
+            "update-delay",
+            "update-monitor",
+            "rollback-delay",
+            "rollback-monitor",
+            "stop-grace-period",
+        ],
+        Kind::SignedDuration,
+    ),
     ("docker volume create", &["label"], LABELS),
 ];
 /// The same for the flags that `docker run` and `docker create` share.

@@ -22,7 +22,7 @@ pub struct Hosts {
     /// The endpoints of all running standalone containers.
     pub endpoints: Vec<LocalEndpoint>,
     /// The host ports that they hold.
-    pub ports: Vec<BoundPort>,
+    pub ports: Vec<HostPort>,
     /// The node of each machine when it got its first standalone container, which fixes the ids of its
     /// predefined networks.
     pub first_nodes: BTreeMap<String, NodeId>,
@@ -92,7 +92,7 @@ pub fn is_predefined_network(name: &str) -> bool {
 
 /// A port of a machine that leads to a container.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct BoundPort {
+pub struct HostPort {
     /// The hostname of the machine.
     pub host: String,
     /// The container.
@@ -103,7 +103,7 @@ pub struct BoundPort {
     pub address: Option<IpAddr>,
 }
 
-impl BoundPort {
+impl HostPort {
     /// Whether both cannot be bound on one machine.
     pub fn collides(&self, other: &Self) -> bool {
         let overlap = |(a, b): (IpAddr, IpAddr)| {

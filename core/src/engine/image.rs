@@ -11,6 +11,10 @@ pub const SERVICE_TIME: Duration = Duration(10 * MILLISECOND);
 
 /// An image: its size and the behaviour of its containers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "independent keys of a scenario"
+)]
 pub struct Image {
     /// The download size for nodes that do not have the image.
     pub size: Option<Bytes>,
@@ -34,11 +38,23 @@ pub struct Image {
     pub serving: Serving,
     /// Whether every node has the image from the start.
     pub preloaded: bool,
+    /// The machines that have it from the start, by hostname.
+    pub preloaded_on: Vec<String>,
+    /// Whether its registry needs a login.
+    pub private: bool,
     /// Whether no registry has the image, so that it cannot be pulled.
     pub missing: bool,
     /// The tags that the registry has, if the image is a repository with known tags. They all share
     /// these settings, and other tags cannot be pulled. A trailing `*` matches any suffix.
     pub tags: Vec<String>,
+}
+
+impl Image {
+    /// Whether every machine has it from the start. That is the default for an image without a size.
+    pub(super) fn is_everywhere(&self) -> bool {
+        let is_restricted = self.missing || self.private || !self.preloaded_on.is_empty();
+        self.preloaded || self.size.is_none() && !is_restricted
+    }
 }
 
 /// How a process answers requests.

@@ -3,13 +3,22 @@
 //!
 //! [`crate::agent`] implements the behaviour.
 
+mod checks;
 mod host;
 mod image;
+mod image_store;
+mod ports;
 mod session;
+pub(crate) mod signal;
 mod timing;
 
-pub use host::{BoundPort, Hosts, LocalEndpoint, LocalNetwork, is_predefined_network};
+pub use checks::{check_create, check_networks, check_start, check_task};
+pub use host::{HostPort, Hosts, LocalEndpoint, LocalNetwork, is_predefined_network};
 pub use image::{Behaviour, Health, Image, OnSigterm, Output, SERVICE_TIME, Serving};
+pub use image_store::{
+    ALL_OTHER_IMAGES, Content, ImageStore, Images, LocalImage, image_id, split_name,
+};
+pub use ports::{BoundPort, HostPorts, endpoint_error};
 pub use session::{Assignments, Report};
 pub use timing::{STORAGE_PLUGIN_NS, Timing};
 

@@ -277,8 +277,8 @@ fn runs(cluster: Cluster<'_>, task: TaskId) -> bool {
 /// The task that publishes a port in host mode on this node, and the target port.
 fn host_port(cluster: Cluster<'_>, node: NodeId, port: u32) -> Option<(TaskId, u32)> {
     let target = |task: &Arc<Task>| {
-        let endpoint = task.endpoint.as_deref()?;
-        let port = target_port(&endpoint.ports, port, PublishMode::Host)?;
+        let ports: Vec<_> = task.host_ports().copied().collect();
+        let port = target_port(&ports, port, PublishMode::Host)?;
         Some((task.id, port))
     };
     let mut tasks = cluster.context.store.tasks_of_node(node).filter_map(target);

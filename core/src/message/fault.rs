@@ -34,6 +34,9 @@ messages! {
     /// There is nothing to thaw.
     not_frozen(node: &str) = "the engine of {node} is not frozen";
 
+    /// A tag of a registry moves.
+    image_pushed(image: &str) = "a new build of {image} is pushed";
+
     /// A container is killed.
     container_killed(task: &str) = "the process of {task} is killed";
     /// There is no container to kill.

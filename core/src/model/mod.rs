@@ -39,8 +39,8 @@ pub use runtime::{
 pub use service::{
     ContainerSpec, Driver, Endpoint, EndpointMode, EndpointSpec, FailureAction, HealthConfig,
     JobStatus, Mount, MountOptions, MountType, Placement, PortConfig, PortProtocol, PublishMode,
-    ResourceAmounts, ResourceRequirements, RestartCondition, RestartPolicy, Service, ServiceMode,
-    ServiceSpec, TaskSpec, UpdateConfig, UpdateOrder, UpdateState, UpdateStatus,
+    PullOptions, ResourceAmounts, ResourceRequirements, RestartCondition, RestartPolicy, Service,
+    ServiceMode, ServiceSpec, TaskSpec, UpdateConfig, UpdateOrder, UpdateState, UpdateStatus,
 };
 pub use task::{ContainerStatus, JobIteration, SlotKey, Task, TaskState, TaskStatus};
 pub use text::Text;

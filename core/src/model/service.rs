@@ -163,8 +163,11 @@ pub struct TaskSpec {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
 pub struct ContainerSpec {
-    /// Image reference.
+    /// Image reference, without the digest that a tag is pinned to.
     pub image: String,
+    /// How nodes get the image.
+    #[serde(skip)]
+    pub pull: PullOptions,
     /// Container labels.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub labels: Labels,
@@ -191,6 +194,42 @@ pub struct ContainerSpec {
     pub stop_signal: String,
     /// Other settings. Flattened in the API.
     pub runtime: RuntimeOptions,
+}
+
+/// How nodes get the image of a container.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PullOptions {
+    /// The digest that the tag is pinned to. Without one, each node asks the registry for the tag.
+    pub digest: Option<Arc<str>>,
+    /// Whether nodes get a login for the registry (`--with-registry-auth`).
+    pub has_login: bool,
+    /// The first name of the image, if it was tagged with another one.
+    pub origin: Option<Arc<str>>,
+}
+
+impl ContainerSpec {
+    /// The image as the API shows it: `web:1@sha256:...`.
+    pub fn reference(&self) -> String {
+        match &self.pull.digest {
+            Some(digest) => format!("{}@{digest}", self.image),
+            None => self.image.clone(),
+        }
+    }
+
+    /// Sets the image and the digest of its tag.
+    pub fn set_reference(&mut self, reference: &str) {
+        let has_tag = |name: &str| name.rsplit('/').next().is_some_and(|it| it.contains(':'));
+        let pinned = reference.split_once('@').filter(|(name, _)| has_tag(name));
+        pinned
+            .map_or(reference, |(name, _)| name)
+            .clone_into(&mut self.image);
+        self.pull.digest = pinned.map(|(_, digest)| digest.into());
+    }
+
+    /// The name under which the behaviour of the image is known.
+    pub fn origin(&self) -> &str {
+        self.pull.origin.as_deref().unwrap_or(&self.image)
+    }
 }
 
 /// A health check. Zero stands for the engine's default.

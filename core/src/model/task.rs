@@ -6,8 +6,8 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Driver, Endpoint, GenericResource, Meta, NetworkAttachment, Node, Service, TaskSpec, Text,
-    Version, VolumeAttachment,
+    Driver, Endpoint, GenericResource, Meta, NetworkAttachment, Node, PortConfig, PublishMode,
+    Service, TaskSpec, Text, Version, VolumeAttachment,
 };
 use crate::ids::{NodeId, ServiceId, TaskId};
 use crate::time::SimTime;
@@ -96,6 +96,20 @@ impl Task {
         }
     }
 
+    /// Its ports in host mode: as its agent has reported them, or else as the service asks for them.
+    pub fn host_ports(&self) -> impl Iterator<Item = &PortConfig> {
+        let bound = self
+            .status
+            .container
+            .as_ref()
+            .and_then(|it| it.ports.as_deref());
+        let ports = bound.or(self.endpoint.as_ref().map(|it| &it.ports));
+        ports
+            .into_iter()
+            .flatten()
+            .filter(|port| port.publish_mode == PublishMode::Host)
+    }
+
     /// Whether the task should still run (`desired <= COMPLETE`).
     pub fn is_wanted(&self) -> bool {
         self.desired_state <= TaskState::Complete
@@ -148,6 +162,9 @@ pub struct ContainerStatus {
     pub pid: u32,
     /// The exit code.
     pub exit_code: i32,
+    /// The ports of the task as the engine has bound them, if some are in host mode.
+    #[serde(skip)]
+    pub ports: Option<Arc<Vec<PortConfig>>>,
 }
 
 /// The state of a task. The numbers are SwarmKit's; states are compared by number.

@@ -3,7 +3,7 @@
 
 use super::task::{node_meets, parse_constraints};
 use crate::ids::IdTexts;
-use crate::model::{Service, Task, TaskSpec};
+use crate::model::{Service, Task, TaskSpec, TaskState};
 use crate::store::Store;
 
 /// Whether a task has to be replaced to match its service.
@@ -19,7 +19,21 @@ pub fn is_task_dirty(store: &Store, ids: &IdTexts, service: &Service, task: &Tas
         return !node.is_some_and(|node| node_meets(&constraints, node, ids));
     }
     let endpoint = task.endpoint.as_ref().map(|endpoint| &endpoint.spec);
-    task.spec != *wanted || endpoint != service.spec.endpoint.as_ref()
+    task.spec != *wanted && !needs_no_new_login(task, wanted)
+        || endpoint != service.spec.endpoint.as_ref()
+}
+
+/// Whether only the login for the registry has changed, and the task already has its image.
+fn needs_no_new_login(task: &Task, wanted: &TaskSpec) -> bool {
+    let has_login = wanted.container.pull.has_login;
+    let has_image = task.desired_state <= TaskState::Running
+        && (TaskState::Ready..=TaskState::Running).contains(&task.status.state);
+    if !has_image || task.spec.container.pull.has_login == has_login {
+        return false;
+    }
+    let mut old = TaskSpec::clone(&task.spec);
+    old.container.pull.has_login = has_login;
+    old == *wanted
 }
 
 /// Whether two specs differ in nothing but their placement.

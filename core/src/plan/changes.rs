@@ -152,7 +152,15 @@ fn wanted_tasks(store: &Store, service: &Service) -> u64 {
 
 fn compare(before: &Store, context: &Context, old: &Service, new: &Service) -> Change {
     let json = |service: &Service| {
-        let object = ServiceSpec::of(&service.spec, &context.ids, false);
+        let mut object = ServiceSpec::of(&service.spec, &context.ids, false);
+        // Digests are of interest only where a tag has moved.
+        if old.spec.task.container.image != new.spec.task.container.image {
+            object
+                .task_template
+                .container_spec
+                .image
+                .clone_from(&service.spec.task.container.image);
+        }
         let mut value = serde_json::to_value(&object).unwrap_or_default();
         name_networks(&mut value, context);
         value

@@ -81,6 +81,11 @@ pub enum Action {
         /// The machine.
         node: String,
     },
+    /// A new build of an image is pushed under its tag.
+    Push {
+        /// The image.
+        image: String,
+    },
     /// Ends all partitions and resets all slow links.
     Heal,
     /// Ctrl-C: interrupts the newest running command on a node.
@@ -112,6 +117,7 @@ pub(crate) enum Operand {
     /// Two nodes and a latency.
     Link,
     Task,
+    Image,
     Network,
     /// A node; in the shell, the current one by default.
     Terminal,
@@ -310,6 +316,9 @@ actions! {
     /// The machine (one with `joined: false`) that joins the swarm.
     join(Node) = Join { node },
         "a machine joins the swarm";
+    /// The image of which a new build is pushed to its registry, so that the tag has another digest.
+    push(Image) = Push { image },
+        "a new build of an image is pushed under its tag";
     /// The node on which Ctrl-C interrupts the newest running command.
     interrupt(Terminal) = Interrupt { node },
         "Ctrl-C for the newest command that still runs on a node";
@@ -356,6 +365,15 @@ impl Verb {
 
     /// Creates the action with these operands.
     pub(crate) fn action(&self, words: Vec<String>) -> Result<Action, String> {
+        let is_wrong =
+            |word: &&String| word.contains('@') || !crate::control::is_image_reference(word);
+        if self.operand == Operand::Image
+            && let Some(word) = words.iter().find(is_wrong)
+        {
+            return Err(format!(
+                "`{word}` is not an image with a tag, such as `app:latest`"
+            ));
+        }
         (self.build)(words)
     }
 
@@ -376,6 +394,7 @@ impl Operand {
             Self::NodesOrLabels => "NODE...",
             Self::Link => "NODE NODE 300ms|usual",
             Self::Task => "web.1",
+            Self::Image => "IMAGE",
             Self::Network => "",
             Self::Terminal => "[NODE]",
         }
@@ -387,7 +406,7 @@ impl Operand {
             Self::Node | Self::NodeOrLabel | Self::Terminal => 1,
             Self::NodesOrLabels => usize::MAX,
             Self::Link => 2,
-            Self::Task | Self::Network => 0,
+            Self::Task | Self::Image | Self::Network => 0,
         }
     }
 

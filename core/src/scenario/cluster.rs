@@ -143,6 +143,10 @@ pub(super) struct NodeFile {
     /// missing on the others; a path that no machine lists exists everywhere.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) paths: Vec<String>,
+    /// Ports that containers outside of the swarm hold. The scheduler does not know them; a task that
+    /// publishes one in host mode fails.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) ports_taken: Vec<u32>,
     /// Whether it is part of the swarm from the start (the default). Otherwise a step can make it
     /// join.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -335,6 +339,15 @@ impl Builder<'_, '_> {
                 .error(Code::InvalidValue, place("platform"), message)
                 .help = Some("expected `linux/x86_64` or the like".to_owned());
         }
+        if file
+            .ports_taken
+            .iter()
+            .any(|port| !(1..=65_535).contains(port))
+        {
+            let message = "ports are numbers from 1 to 65535";
+            self.checker
+                .error(Code::InvalidValue, place("ports_taken"), message);
+        }
         let plugins = self.plugins(file, place);
         NodeSetup {
             name: String::new(),
@@ -357,6 +370,7 @@ impl Builder<'_, '_> {
             availability: file.availability.unwrap_or_default(),
             plugins,
             paths: file.paths.clone(),
+            ports_taken: file.ports_taken.clone(),
             joined: file.joined.unwrap_or(true),
             span,
         }

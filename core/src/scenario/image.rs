@@ -4,7 +4,7 @@ use crate::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::check::Checker;
+use super::check::{Checker, Names};
 use crate::agent::{
     ALL_OTHER_IMAGES, Behaviour, Health, Image, OnSigterm, Output, SERVICE_TIME, Serving,
 };
@@ -83,6 +83,13 @@ pub(super) struct ImageFile {
     /// Every node has the image from the start.
     #[serde(skip_serializing_if = "Option::is_none")]
     preloaded: Option<bool>,
+    /// The nodes that have the image from the start. With `missing`, it was built there and never
+    /// pushed.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    preloaded_on: Vec<String>,
+    /// The registry needs a login: `docker login`, and `--with-registry-auth` for services.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    private: Option<bool>,
     /// The image is in no registry and cannot be pulled.
     #[serde(skip_serializing_if = "Option::is_none")]
     missing: Option<bool>,
@@ -249,8 +256,38 @@ pub(super) fn lower(
             on_sigterm: file.on_sigterm.unwrap_or_default(),
         },
         preloaded,
+        preloaded_on: file.preloaded_on.clone(),
+        private: file.private.unwrap_or(false),
         missing,
         tags: file.tags.clone(),
+    }
+}
+
+/// Checks the nodes that have an image from the start.
+pub(super) fn check_nodes(
+    name: &str,
+    file: &ImageFile,
+    tree: NodeRef<'_>,
+    names: &Names,
+    checker: &mut Checker<'_>,
+) {
+    let Some(list) = tree.get("preloaded_on") else {
+        return;
+    };
+    if name == ALL_OTHER_IMAGES || !file.tags.is_empty() {
+        let message = "`preloaded_on` needs a single image, such as `app:1`";
+        checker.error(Code::KeyConflict, tree.key_span("preloaded_on"), message);
+    }
+    refuse_several(
+        &[
+            ("preloaded", file.preloaded == Some(true)),
+            ("preloaded_on", true),
+        ],
+        tree,
+        checker,
+    );
+    for (node, tree) in file.preloaded_on.iter().zip(list.elements()) {
+        names.check_node(node, tree.span(), checker);
     }
 }
 
@@ -318,6 +355,8 @@ pub(super) fn raise(image: &Image) -> ImageFile {
         warm_up: image.serving.warm_up,
         on_sigterm: Some(image.serving.on_sigterm).filter(|it| *it != OnSigterm::Finish),
         preloaded: image.preloaded.then_some(true),
+        preloaded_on: image.preloaded_on.clone(),
+        private: image.private.then_some(true),
         missing: image.missing.then_some(true),
         tags: image.tags.clone(),
         ..ImageFile::default()

@@ -21,6 +21,7 @@ pub use files::{Files, absolute};
 pub use line::Line;
 pub use parse::{SyntaxError, parse};
 pub use paste::{Paste, paste};
+pub(crate) use pattern::matches as matches_pattern;
 pub use process::{Call, Printed, Process, Step};
 pub use programs::{Outside, PROGRAMS, Program, find, not_found};
 pub use state::Shell;

@@ -1,7 +1,7 @@
 //! Pattern matching for file names, `case` and `${NAME%...}` (POSIX.1 2.13).
 
 /// A pattern with the wildcards `*`, `?` and `[...]`; a backslash escapes a character.
-pub(super) fn matches(pattern: &str, text: &str) -> bool {
+pub(crate) fn matches(pattern: &str, text: &str) -> bool {
     let pattern: Vec<char> = pattern.chars().collect();
     let text: Vec<char> = text.chars().collect();
     let (mut p, mut t) = (0, 0);

@@ -238,9 +238,6 @@ impl Stage {
             tx.create_node(node)
         });
         let host = self.machines.host(machine);
-        if let Some(before) = self.machines.last_node(machine) {
-            self.swarm.move_in(before, node);
-        }
         self.swarm.kernel.network.renumber(host, node);
         self.machines.put(machine, Place::Member(node));
         node

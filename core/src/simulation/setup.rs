@@ -82,6 +82,11 @@ pub(super) fn stage(
         swarm.kernel.network = crate::network::Network::new(latency.0);
     }
     swarm.kernel.client = scenario.client();
+    for setup in &scenario.nodes {
+        for &port in &setup.ports_taken {
+            swarm.kernel.ports.take(&setup.name, port);
+        }
+    }
     let now = swarm.kernel.now;
     let Ok(nodes) = swarm.kernel.store.update(now, |tx| {
         tx.update_cluster(|cluster| {

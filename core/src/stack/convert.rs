@@ -11,6 +11,7 @@ use super::error::{StackError, Why, undefined};
 use super::normal::pairs;
 use super::types::{Objects, ServiceConfig, StackConfig, is_external};
 use super::value::{Data, Entry, Node};
+use crate::api::Signed;
 use crate::collections::{BTreeSet, Order as _};
 use crate::docker::stack::LABEL_NAMESPACE;
 use crate::docker::values::{parse_cpus, with_default_tag};
@@ -171,6 +172,13 @@ pub fn service(
     };
     let mut refusal = None;
     let spec = spec(stack, service, config, &mut refusal).map_err(at_service)?;
+    let is_negative = |it: &&Signed| {
+        it.key
+            .split('.')
+            .fold(&service.body, Node::at)
+            .is_negative_duration()
+    };
+    let refusal = refusal.or_else(|| Signed::ALL.iter().find(is_negative).map(Signed::error));
     Ok(StackService {
         key: service.name.clone(),
         spec,
@@ -216,6 +224,7 @@ fn spec(
         capabilities(&body.texts_of("cap_add"), &body.texts_of("cap_drop"));
     let is = |key: &str| body.bool_of(key).unwrap_or_default();
     let container = ContainerSpec {
+        pull: crate::model::PullOptions::default(),
         image: with_default_tag(&body.text_of("image")),
         command: body.texts_of("entrypoint"),
         args: body.texts_of("command"),
@@ -436,10 +445,16 @@ fn restart(body: &Node, refusal: &mut Option<String>) -> Result<Option<RestartPo
     }
     let restart = body.text_of("restart");
     let (word, count) = match restart.split_once(':') {
+        Some(("", _)) => {
+            return Err(
+                "invalid restart policy format: no policy provided before colon".to_owned(),
+            );
+        }
+        Some((word, "")) => (word, 0),
         Some((word, count)) => {
-            let count = count
-                .parse()
-                .map_err(|_| "maximum retry count must be an integer".to_owned())?;
+            let count = count.parse().map_err(
+                |_| "invalid restart policy format: maximum retry count must be an integer",
+            )?;
             (word, count)
         }
         None => (restart.as_str(), 0),

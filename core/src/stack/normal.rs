@@ -111,6 +111,7 @@ impl Normalizer<'_> {
             },
             Schema::Map(map) => self.map(node, map),
             Schema::List(item, _) => Data::List(self.items(node, item)),
+            Schema::Duration if node.is_negative_duration() => node.data.clone(),
             Schema::Duration => {
                 let duration_ns = node.duration();
                 duration_ns.map_or(Data::Null, |ns| Data::Text(format_duration(ns)))

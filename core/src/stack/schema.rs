@@ -245,7 +245,8 @@ impl Check {
                 }
             }
             Schema::Duration => match &node.data {
-                Data::Text(text) if parse_duration(text).is_ok() => {}
+                Data::Text(text)
+                    if parse_duration(text.strip_prefix('-').unwrap_or(text)).is_ok() => {}
                 Data::Text(_) => {
                     let help = Some(advice::DURATION.to_owned());
                     self.mistake(span, "Does not match format 'duration'", help);

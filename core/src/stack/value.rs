@@ -209,6 +209,12 @@ impl Node {
         u64::try_from(self.at(key).int()?).ok()
     }
 
+    /// Whether it is a duration below zero, which only the manager refuses.
+    pub(super) fn is_negative_duration(&self) -> bool {
+        let text = self.text().and_then(|text| text.strip_prefix('-'));
+        text.is_some_and(|text| parse_duration(text).is_ok_and(|ns| ns > 0))
+    }
+
     /// The value of a duration, in nanoseconds.
     pub(super) fn duration(&self) -> Option<u64> {
         parse_duration(self.text()?).ok()

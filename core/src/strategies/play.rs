@@ -132,6 +132,7 @@ fn machine(node: &Node, name: String, address: String, joined: bool) -> NodeSetu
         availability: node.spec.availability,
         plugins: Vec::new(),
         paths: Vec::new(),
+        ports_taken: Vec::new(),
         joined,
         ..NodeSetup::default()
     }

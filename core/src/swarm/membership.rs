@@ -27,10 +27,9 @@ impl Swarm {
         }
     }
 
-    /// A machine loses its disk: it leaves the node, and its images and volumes are gone.
+    /// A machine loses its disk: it leaves the node, and its volumes are gone.
     pub(crate) fn wipe(&mut self, node: NodeId) {
         self.leave(node);
-        self.agents.get_mut(node).forget_images();
         if let Some(node) = self.kernel.store.node(node).cloned() {
             self.wipe_host(node.hostname());
         }
@@ -57,13 +56,6 @@ impl Swarm {
         self.handle_raft_news();
         self.begin_session(node);
         self.settle();
-    }
-
-    /// A machine becomes another node; its images stay on its disk.
-    pub(crate) fn move_in(&mut self, before: NodeId, now: NodeId) {
-        let mut old = std::mem::take(self.agents.get_mut(before));
-        old.hand_over_images(self.agents.get_mut(now));
-        *self.agents.get_mut(before) = old;
     }
 
     /// Resets the cluster after its last manager left. The remaining workers are not told.

@@ -204,14 +204,13 @@ fn engine(swarm: &Swarm, at: NodeId) -> EngineInfo {
         };
     };
     let description = node.description.as_deref().cloned().unwrap_or_default();
-    let agent = swarm.agent(at);
     let containers = || swarm.containers(at);
     let running = containers().filter(|of| of.container.runs_at(context.now));
     let running = running.count() as u64;
     EngineInfo {
         containers_running: running,
         containers_stopped: containers().count() as u64 - running,
-        images: agent.map_or(0, |agent| agent.image_count(&context.settings, context.now)),
+        images: context.images.of(node.hostname(), context.now).images.len() as u64,
         swarm: Some(swarm_of(context, node)),
         ..described(&description)
     }

@@ -315,7 +315,7 @@ fn of_service(delta: &Delta<Service>) -> Vec<Difference> {
     let Delta::Updated { old, new } = delta else {
         return Vec::new();
     };
-    let image = |service: &Service| Some(service.spec.task.container.image.clone());
+    let image = |service: &Service| Some(service.spec.task.container.reference());
     let replicas = |service: &Service| match service.spec.mode {
         ServiceMode::Replicated { replicas } => Some(replicas.to_string()),
         _ => None,

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use super::data_object::look_up_references;
+use super::image::{Lookup, pin};
 use super::network;
 use crate::api;
 use crate::context::Context;
@@ -87,6 +88,17 @@ fn service(context: &mut Context, service: &api::ServiceSpec) -> Result<(), Stri
     network::resolve(context, &mut Arc::make_mut(&mut spec.task).networks)
         .map_err(|refusal| format!("Error response from daemon: {}", refusal.message))?;
     look_up_references(context, &mut spec).map_err(|refusal| refusal.message)?;
+    // Its tag has not moved since it was deployed, and its nodes could pull it.
+    let is_private =
+        crate::agent::image_of(&context.settings, &spec.task).is_some_and(|it| it.private);
+    pin(
+        context,
+        &mut spec,
+        Lookup {
+            resolves: true,
+            login: Some(is_private),
+        },
+    );
     let created = control::create_service(context, spec);
     created.map(|_| ()).map_err(|error| error.to_string())
 }

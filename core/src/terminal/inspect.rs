@@ -48,7 +48,7 @@ pub(super) fn services(context: &Context, command: &ServiceInspect) -> Outcome {
             .iter()
             .map(|service| api::Service::of(service, &context.ids, true))
             .collect();
-        print::inspect(&objects, &command.format)
+        print::inspect_as(&objects, &command.format, "swarm.Service")
     };
     finish(printed, refusal)
 }
@@ -61,7 +61,7 @@ pub(super) fn nodes(context: &Context, at: NodeId, command: &NodeInspect) -> Out
         Ok(print::node_pretty(&pretty))
     } else {
         let objects: Vec<api::Node> = found.iter().map(|node| api_node(context, node)).collect();
-        print::inspect(&objects, &command.format)
+        print::inspect_as(&objects, &command.format, "swarm.Node")
     };
     finish(printed, refusal)
 }

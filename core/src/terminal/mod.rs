@@ -18,6 +18,7 @@ mod fetch;
 mod files;
 mod find;
 mod host;
+mod image;
 mod inspect;
 mod logs;
 mod look_up;
@@ -184,6 +185,7 @@ pub fn run(swarm: &mut Swarm, at: NodeId, command: &Command) -> Execution {
         Command::Network(NetworkCommand::Rm(rm)) => network::rm(context, at, rm).into(),
         Command::Config(command) => data_object::run::<Config>(context, command).into(),
         Command::Secret(command) => data_object::run::<Secret>(context, command).into(),
+        Command::Image(command) => image::run(swarm, at, command).unwrap_or_else(Execution::from),
         Command::Stack(command) => stack::run(context, at, command),
         Command::Volume(command) => volume::run(swarm, at, command).into(),
         Command::Disk(command) => disk::run(swarm, at, command).into(),

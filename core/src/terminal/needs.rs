@@ -24,6 +24,7 @@ pub(super) fn of_command(command: &Command) -> Needs {
     match command {
         Command::Info(_)
         | Command::Events(_)
+        | Command::Image(_)
         | Command::Version(_)
         | Command::Container(_)
         | Command::Disk(_)

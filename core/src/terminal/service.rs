@@ -4,10 +4,10 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use super::data_object::look_up_references;
+use super::image::{Lookup, pin};
 use super::tasks::{TaskFilters, task_row};
 use super::wait::Wait;
 use super::{Execution, find, join, network};
-use crate::agent::is_missing;
 use crate::client::Client;
 use crate::collections::{BTreeMap, Order as _};
 use crate::context::Context;
@@ -19,12 +19,13 @@ use crate::docker::service::{
 };
 use crate::docker::values::Filter;
 use crate::ids::{NodeId, ServiceId};
-use crate::model::{Service, ServiceMode, Task, TaskState};
+use crate::model::{Service, ServiceMode, ServiceSpec, Task, TaskState};
 use crate::stack::env_file;
 
 /// `docker service create`
 pub(super) fn create(context: &mut Context, command: &ServiceCreate) -> Execution {
     let mut spec = command.spec.clone();
+    complete_mounts(&context.client, &mut spec);
     let env = &mut Arc::make_mut(&mut spec.task).container.env;
     if let Err(refusal) = complete_environment(&context.client, env, &command.env_files) {
         return refusal.into();
@@ -41,11 +42,13 @@ pub(super) fn create(context: &mut Context, command: &ServiceCreate) -> Executio
     if let Err(refusal) = look_up_references(context, &mut spec) {
         return refusal.into();
     }
-    let notice = registry_notice(
+    let lookup = Lookup::of_client(
         context,
-        &spec.task.container.image,
-        command.no_resolve_image,
+        &spec,
+        !command.no_resolve_image,
+        command.with_registry_auth,
     );
+    let notice = pin(context, &mut spec, lookup);
     match control::create_service(context, spec) {
         Ok(id) => {
             let text = context.ids.text(id);
@@ -68,17 +71,25 @@ pub(super) fn complete_environment(
     env: &mut Vec<String>,
     files: &[String],
 ) -> Result<(), Outcome> {
-    let mut read = BTreeMap::new();
+    let mut read: Vec<(String, Option<String>)> = Vec::new();
     for name in files {
-        let content = client.read(name);
-        let added = content.and_then(|content| env_file(content, client, &mut read));
-        added.map_err(|why| Outcome::refused(why).as_mistake())?;
+        let refused = |why: String| Outcome::refused(why).as_mistake();
+        // Line by line, because the order of the file is kept.
+        for line in client.read(name).map_err(refused)?.lines() {
+            let mut variable = BTreeMap::new();
+            env_file(line, client, &mut variable).map_err(|why| {
+                let why = why.trim_start_matches("poorly formatted environment: ");
+                refused(format!("invalid env file ({name}): {why}"))
+            })?;
+            read.retain(|(name, _)| !variable.contains_key(name));
+            read.extend(variable);
+        }
     }
     for entry in &mut *env {
         if let Some(value) = client.variable(entry) {
             *entry = format!("{entry}={value}");
         }
-        read.remove(entry.split('=').next().unwrap_or_default());
+        read.retain(|(name, _)| entry.split('=').next() != Some(name));
     }
     let read = read.into_iter();
     let read = read.map(|(name, value)| format!("{name}={}", value.unwrap_or_default()));
@@ -86,13 +97,13 @@ pub(super) fn complete_environment(
     Ok(())
 }
 
-/// The notice about an image that is not in a registry. Pinning images to a digest, as the real client does,
-/// is not modelled: tags never move here, so it would change nothing.
-pub(super) fn registry_notice(context: &Context, image: &str, no_resolve: bool) -> String {
-    if no_resolve || !is_missing(&context.settings, image) {
-        return String::new();
+/// Makes the sources of mounts absolute that start with a dot (docker/cli `opts/mount.go`).
+pub(super) fn complete_mounts(client: &Client, spec: &mut ServiceSpec) {
+    for mount in &mut Arc::make_mut(&mut spec.task).container.mounts {
+        if mount.source.starts_with('.') {
+            mount.source = client.path(&mount.source);
+        }
     }
-    print::unresolved_image(image)
 }
 
 /// A generated name for a service without one, as the engine does it.
@@ -232,6 +243,11 @@ pub(super) fn ps(context: &Context, at: NodeId, command: &ServicePs) -> Outcome 
     for name in &command.services {
         match find::service(context, name) {
             Ok(service) => services.push(service.id),
+            Err(refusal) if !refusal.is_not_found() => {
+                return Outcome::refused(format!(
+                    "multiple services found with provided prefix: {name}"
+                ));
+            }
             Err(_) => missing.push(Outcome::refused(format!("no such service: {name}"))),
         }
     }

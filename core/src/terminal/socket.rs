@@ -9,6 +9,7 @@
 //! not its node. `routes` lists what is not simulated.
 
 mod containers;
+mod images;
 mod membership;
 mod read;
 mod request;
@@ -78,6 +79,7 @@ struct Asked<'r> {
     at: NodeId,
     target: Target,
     body: &'r str,
+    login: Option<bool>,
 }
 
 impl<'r> Asked<'r> {
@@ -106,6 +108,7 @@ impl<'r> Asked<'r> {
             at,
             target,
             body: &request.body,
+            login: request.login,
         })
     }
 

@@ -133,7 +133,7 @@ pub(super) fn task_row(context: &Context, task: &Task, options: &TaskListOptions
         (_, None) => String::new(),
     };
     let place = match (task.slot, task.node_id) {
-        (0, Some(node)) => context.ids.text(node),
+        (0, node) => node.map(|node| context.ids.text(node)).unwrap_or_default(),
         (slot, _) => slot.to_string(),
     };
     let node = match task.node_id.map(|id| (id, context.store.node(id))) {
@@ -141,15 +141,11 @@ pub(super) fn task_row(context: &Context, task: &Task, options: &TaskListOptions
         Some((id, _)) => context.ids.text(id),
         None => String::new(),
     };
-    let ports = task.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
-    let host_ports = ports
-        .filter(|port| port.publish_mode == crate::model::PublishMode::Host)
-        .copied();
     TaskRow {
         id: context.ids.text(task.id),
         name: format!("{service_name}.{place}"),
         created_at: task.meta.created_at,
-        image: task.spec.container.image.clone(),
+        image: task.spec.container.reference(),
         node,
         desired_state: task.desired_state,
         state: task.status.state,
@@ -157,7 +153,7 @@ pub(super) fn task_row(context: &Context, task: &Task, options: &TaskListOptions
         error: task.status.err.to_string(),
         // The agent reports ports while the task runs.
         ports: match task.status.state {
-            TaskState::Running => host_ports.collect(),
+            TaskState::Running => task.host_ports().copied().collect(),
             _ => Vec::new(),
         },
     }

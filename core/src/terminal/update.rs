@@ -4,7 +4,8 @@
 use std::sync::Arc;
 
 use super::data_object::look_up_references;
-use super::service::{complete_environment, registry_notice};
+use super::image::{Lookup, pin};
+use super::service::{complete_environment, complete_mounts};
 use super::wait::Wait;
 use super::{Execution, find};
 use crate::context::Context;
@@ -28,6 +29,7 @@ pub(super) fn update(context: &mut Context, command: &ServiceUpdate) -> Executio
         Ok(spec) => spec,
         Err(refusal) => return refusal.into(),
     };
+    complete_mounts(&context.client, &mut spec);
     let env = &mut Arc::make_mut(&mut spec.task).container.env;
     if let Err(refusal) = complete_environment(&context.client, env, &[]) {
         return refusal.into();
@@ -39,8 +41,9 @@ pub(super) fn update(context: &mut Context, command: &ServiceUpdate) -> Executio
         return refusal.into();
     }
     // The registry is queried only if the command sets the image.
-    let no_resolve = command.no_resolve_image || !command.changes_image;
-    let notice = registry_notice(context, &spec.task.container.image, no_resolve);
+    let resolves = command.changes_image && !command.no_resolve_image;
+    let lookup = Lookup::of_client(context, &spec, resolves, command.with_registry_auth);
+    let notice = pin(context, &mut spec, lookup);
     let version = service.meta.version;
     if let Err(error) = control::update_service(context, service.id, version, spec) {
         return Outcome::from(error).into();

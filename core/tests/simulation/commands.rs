@@ -28,7 +28,7 @@ until: 300s
 steps:
 - at: 1s
   run: >-
-    docker service create -d --name web --replicas 2 -p 8080:80 --update-delay 1s
+    docker service create --no-resolve-image -d --name web --replicas 2 -p 8080:80 --update-delay 1s
     --label tier=front --env A=1 --constraint node.role==worker nginx:latest
 ";
 
@@ -246,7 +246,7 @@ fn an_update_replaces_the_tasks_and_can_be_taken_back() {
                      1|1/2: running   \n\
                      1|2/2: running   \n\
                      1|verify: Service web converged \n";
-    let line = "docker service update --image nginx:2 web";
+    let line = "docker service update --no-resolve-image --image nginx:2 web";
     assert_eq!(typed(&mut run, line), converged);
     assert_eq!(typed(&mut run, image), "exit 0\n1|nginx:2\n");
     let running = "docker service ps --format '{{.Name}} {{.Image}} {{.DesiredState}}' web";

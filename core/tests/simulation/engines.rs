@@ -25,7 +25,7 @@ printf config | docker config create mycfg -
 docker service create --name api --detach app:1
 docker service create --name web --detach -p 8080:80 --update-delay 1s --env A=1 --label tier=front \
     --constraint node.role==worker --limit-cpu 0.5 --limit-memory 50M --reserve-memory 20M \
-    --health-cmd true --log-driver json-file --hostname h --mount type=volume,src=v,dst=/v \
+    --health-cmd true --log-driver json-file --hostname h --mount type=volume,src=vol,dst=/v \
     --restart-condition any nginx:latest
 docker service create --name sx --detach --secret mysec --config mycfg --network mynet app:1
 docker service create --name each --detach --mode global app:1
@@ -377,7 +377,7 @@ fn statuses_are_those_of_the_real_engine() {
         (&format!("DELETE /containers/{id}"), "", 404),
         ("POST /swarm/unlock", r#"{"UnlockKey":""}"#, 409),
         // These objects exist on other nodes only; the last one does not exist.
-        ("GET /images/library/nginx/json", "", 501),
+        ("GET /images/library/nginx/history", "", 501),
         ("POST /containers/create", "{}", 501),
         ("GET /system/df", "", 501),
         ("GET /nothing", "", 404),

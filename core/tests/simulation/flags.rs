@@ -217,8 +217,8 @@ const CHANGES: &[&str] = &[
     "--secret-rm old-sec",
     "--stop-grace-period 3s",
     "--stop-signal SIGINT",
-    "--sysctl-add a=b",
-    "--sysctl-rm c",
+    "--sysctl-add net.a=b",
+    "--sysctl-rm net.c",
     "--tty",
     "--ulimit-add nofile=9",
     "--ulimit-rm nproc",
@@ -249,7 +249,7 @@ steps:
     docker service create -d --name web --replicas 2 --constraint node.role==worker --label c=d
     --container-label c=d --dns 9.9.9.9 --dns-option y --dns-search c.d --env A=1 --group h
     --host b:2.2.2.2 --mount type=tmpfs,target=/y --network old-net --config old-cfg
-    --secret old-sec --placement-pref spread=node.labels.b --sysctl c=d --ulimit nproc=5
+    --secret old-sec --placement-pref spread=node.labels.b --sysctl net.c=d --ulimit nproc=5
     --publish 80:80 app:1 a
 ";
 
@@ -349,8 +349,8 @@ fn some_changes_replace_tasks() {
         --secret-rm old-sec
         --stop-grace-period 3s
         --stop-signal SIGINT
-        --sysctl-add a=b
-        --sysctl-rm c
+        --sysctl-add net.a=b
+        --sysctl-rm net.c
         --tty
         --ulimit-add nofile=9
         --ulimit-rm nproc

@@ -10,6 +10,7 @@ mod checks;
 mod commands;
 mod comparisons;
 mod containers;
+mod engine_model;
 mod engines;
 mod expectations;
 mod explain;

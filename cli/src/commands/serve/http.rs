@@ -51,6 +51,11 @@ async fn answer(Shared(engine): Shared<Engine>, request: Request) -> Response<Bo
         }
         _ => {}
     }
+    let auth = request.headers().get("x-registry-auth");
+    let auth = auth
+        .and_then(|value| value.to_str().ok())
+        .unwrap_or_default()
+        .to_owned();
     let content_type = request.headers().get(header::CONTENT_TYPE);
     let content_type = content_type.and_then(|value| value.to_str().ok());
     let content_type = content_type.unwrap_or("application/json").to_owned();
@@ -60,6 +65,7 @@ async fn answer(Shared(engine): Shared<Engine>, request: Request) -> Response<Bo
     let body = String::from_utf8_lossy(&body);
     let mut asked = Asked::new(&method, &address, &body);
     asked.content_type = content_type;
+    asked.set_registry_auth(&auth);
     let work = move || engine.ask(asked);
     match tokio::task::spawn_blocking(work).await {
         Ok((answer, wait)) => {

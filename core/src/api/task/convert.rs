@@ -277,7 +277,7 @@ impl ContainerSpec {
             soft: ulimit.soft,
         });
         Self {
-            image: container.image.clone(),
+            image: container.reference(),
             labels: container.labels.clone(),
             command: container.command.clone(),
             args: container.args.clone(),
@@ -324,6 +324,7 @@ impl ContainerSpec {
             start_interval_ns: health.start_interval,
         });
         model::ContainerSpec {
+            pull: model::PullOptions::default(),
             image: self.image.clone(),
             labels: self.labels.clone(),
             command: self.command.clone(),

@@ -7,8 +7,17 @@ use crate::docker::Outcome;
 
 /// Prints objects. Not for `--pretty`, which differs for each kind of object.
 pub fn inspect<T: Serialize>(objects: &[T], format: &InspectFormat) -> Result<String, Outcome> {
+    inspect_as(objects, format, super::template_fields::RAW)
+}
+
+/// The same for objects that templates see as a Go struct of this type.
+pub fn inspect_as<T: Serialize>(
+    objects: &[T],
+    format: &InspectFormat,
+    type_name: &str,
+) -> Result<String, Outcome> {
     let objects: Vec<String> = objects.iter().map(json).collect();
-    print(&objects, format)
+    print(&objects, format, type_name)
 }
 
 /// An object as JSON on one line.
@@ -17,7 +26,7 @@ pub fn json<T: Serialize>(object: &T) -> String {
 }
 
 /// An object is serialised once, on one line; the other formats are made from that.
-fn print(objects: &[String], format: &InspectFormat) -> Result<String, Outcome> {
+fn print(objects: &[String], format: &InspectFormat, type_name: &str) -> Result<String, Outcome> {
     let mut text = String::new();
     match format {
         InspectFormat::Json | InspectFormat::Pretty => {
@@ -33,7 +42,7 @@ fn print(objects: &[String], format: &InspectFormat) -> Result<String, Outcome> 
         InspectFormat::Template(template) => {
             for object in objects {
                 text += &template
-                    .execute_on(object, "map[string]interface {}")
+                    .execute_on(object, type_name)
                     .map_err(Outcome::refused)?;
                 text.push('\n');
             }

@@ -165,7 +165,11 @@ fn update_config(text: &mut String, what: &str, config: &UpdateConfig) {
 
 fn container(text: &mut String, container: &ContainerSpec) {
     let runtime = &container.runtime;
-    let _ = write!(text, "\nContainerSpec:\n Image:\t\t{}", container.image);
+    let _ = write!(
+        text,
+        "\nContainerSpec:\n Image:\t\t{}",
+        container.reference()
+    );
     for (name, words) in [("Args", &container.args), ("Env", &container.env)] {
         if !words.is_empty() {
             let _ = write!(text, "\n {name}:\t\t{} ", words.join(" "));

@@ -9,6 +9,7 @@
 use serde_json::Value;
 use serde_json::value::RawValue;
 
+use super::template_fields::{RAW, SPEC_CONTEXT, field, nil};
 use crate::collections::BTreeMap;
 
 /// A parsed template.
@@ -203,7 +204,7 @@ impl Template {
 
     /// Executes a template of a spec with the fields that it may use.
     pub(crate) fn fill_in(&self, names: &Value) -> Result<String, String> {
-        self.fill(names, None, "*template.Context")
+        self.fill(names, None, SPEC_CONTEXT)
     }
 
     /// Executes the template. `type_name` is the Go type of the value, for the error about an unknown field.
@@ -254,12 +255,37 @@ struct Dot<'v> {
     type_name: &'v str,
 }
 
-impl Dot<'_> {
+impl<'v> Dot<'v> {
+    /// The Go type of the result of a pipe; only that of a plain field is known.
+    fn type_of(self, pipe: &[Call]) -> &'v str {
+        if let [
+            Call {
+                function: None,
+                operands,
+                ..
+            },
+        ] = pipe
+            && let [Operand::Field(path, _)] = &operands[..]
+            && let Ok((_, type_name)) = field(self.value, self.type_name, path, false)
+        {
+            return type_name;
+        }
+        RAW
+    }
+
     fn fill(self, parts: &[Part], text: &mut String) -> Result<(), String> {
         for part in parts {
             match part {
                 Part::Text(literal) => *text += literal,
-                Part::Action(pipe) => *text += &shown(&self.evaluate(pipe)?),
+                Part::Action(pipe) => match (self.evaluate(pipe)?, self.type_of(pipe)) {
+                    (Value::Null, type_name) if let Some(nil) = nil(type_name) => *text += nil,
+                    (value, "time.Duration" | "*time.Duration")
+                        if let Some(ns) = value.as_u64() =>
+                    {
+                        *text += &crate::time::format_duration(ns)
+                    }
+                    (value, _) => *text += &shown(&value),
+                },
                 Part::Block(block) => self.fill_block(block, text)?,
             }
         }
@@ -271,7 +297,12 @@ impl Dot<'_> {
         if !is_true(&subject) {
             return self.fill(&block.otherwise, text);
         }
+        let type_name = match (block.kind, self.type_of(&block.subject)) {
+            (BlockKind::Range, list) => list.strip_prefix("[]").unwrap_or(RAW),
+            (_, type_name) => type_name,
+        };
         let at = |value| Dot {
+            type_name,
             value,
             ordered: None,
             ..self
@@ -440,7 +471,8 @@ impl Call {
         for operand in &self.operands {
             values.push(match operand {
                 Operand::Constant(value) => value.clone(),
-                Operand::Field(path, at) => field(place, root, type_name, path)
+                Operand::Field(path, at) => field(root, type_name, path, place == Place::Spec)
+                    .map(|(value, _)| value)
                     .map_err(|what| place.stopped(*at, &format!(".{}", path.join(".")), &what))?,
             });
         }
@@ -465,6 +497,7 @@ impl Call {
             Some(Function::Len) => Value::from(match &first {
                 Value::Array(items) => items.len(),
                 Value::Object(fields) => fields.len(),
+                Value::Null => 0,
                 other => shown(other).len(),
             }),
             Some(Function::Index) => values.fold(first, |value, key| {
@@ -512,41 +545,6 @@ fn slice(text: &str, ends: impl Iterator<Item = i64>) -> Result<&str, String> {
     let [from, to] = range;
     text.get(from..to)
         .ok_or_else(|| format!("invalid slice index: {from} > {to}"))
-}
-
-/// The Go types of the fields that templates in a spec may use.
-fn type_of_names(path: &[String]) -> &'static str {
-    match path.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-        ["Service"] => "struct { ID string; Name string; Labels map[string]string }",
-        ["Node"] => "struct { ID string; Hostname string; Platform template.Platform }",
-        ["Node", "Platform"] => "template.Platform",
-        ["Task"] => "struct { ID string; Name string; Slot string }",
-        _ => "string",
-    }
-}
-
-fn field(place: Place, root: &Value, type_name: &str, path: &[String]) -> Result<Value, String> {
-    /// Fields that are maps, in which any key may be missing.
-    const MAPS: [&str; 4] = ["Attributes", "Labels", "Options", "Annotations"];
-    let mut value = root;
-    let mut is_in_map = false;
-    for (depth, name) in path.iter().enumerate() {
-        if is_in_map && value.get(name).is_none() {
-            return match place {
-                Place::Format => Ok(Value::Null),
-                Place::Spec => Err(format!("map has no entry for key {name:?}")),
-            };
-        }
-        is_in_map = MAPS.contains(&name.as_str());
-        value = value.get(name).ok_or_else(|| {
-            let type_name = match place {
-                Place::Spec if depth > 0 => type_of_names(&path[..depth]),
-                _ => type_name,
-            };
-            format!("can't evaluate field {name} in type {type_name}")
-        })?;
-    }
-    Ok(value.clone())
 }
 
 /// A value as Go prints it.

@@ -14,6 +14,7 @@ use crate::model::{EndpointSpec, FileReference, ServiceMode, ServiceSpec};
 /// The spec has the names of networks, secrets and configs as typed; the lookup happens when the command
 /// runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "independent switches")]
 pub struct ServiceCreate {
     /// The spec. Without a name, the engine generates one.
     pub spec: ServiceSpec,
@@ -26,6 +27,8 @@ pub struct ServiceCreate {
     pub quiet: bool,
     /// Do not look up the digest and the platforms of the image.
     pub no_resolve_image: bool,
+    /// Pass the login for the registry on to the nodes.
+    pub with_registry_auth: bool,
 }
 
 impl ServiceCreate {
@@ -47,6 +50,12 @@ impl ServiceCreate {
         endpoint(matches, &mut spec);
         task(matches, &mut spec)?;
         // The engine reports the errors from here on, not the client.
+        spec::endpoint_mode(
+            matches
+                .text("endpoint-mode")
+                .map(|word| word.to_lowercase()),
+            &mut spec,
+        )?;
         spec::apply(matches, &mut spec)?;
         Arc::make_mut(&mut spec.task).container.mounts = spec::mounts(matches, "mount")?;
         Ok(Self {
@@ -55,6 +64,7 @@ impl ServiceCreate {
             detach: matches.flag("detach"),
             quiet: matches.flag("quiet"),
             no_resolve_image: matches.flag("no-resolve-image"),
+            with_registry_auth: matches.flag("with-registry-auth"),
         })
     }
 }

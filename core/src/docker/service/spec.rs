@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use crate::api::Signed;
 use crate::collections::{BTreeSet, Order as _};
 use crate::docker::Outcome;
 use crate::docker::flags::Matches;
@@ -32,12 +33,21 @@ pub(super) fn apply(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), Out
     spec.task = Arc::new(task);
     update_config(matches, "update", &mut spec.update)?;
     update_config(matches, "rollback", &mut spec.rollback)?;
-    if let Some(mode) = matches.text("endpoint-mode") {
-        let mut endpoint = spec.endpoint.as_deref().cloned().unwrap_or_default();
-        endpoint.mode = EndpointMode::parse(&mode).ok_or_else(|| {
-            Outcome::refused_by_daemon(format!("invalid resolution mode: {mode:?}"))
-        })?;
-        spec.endpoint = Some(Arc::new(endpoint));
+    let is_negative = |it: &&Signed| matches.int(it.flag).is_some_and(i64::is_negative);
+    match Signed::ALL.iter().find(is_negative) {
+        Some(value) if value.is_invalid() => Err(Outcome::refused_by_daemon(value.error())),
+        Some(value) => Err(Outcome::not_simulated(value.error())),
+        None => Ok(()),
+    }
+}
+
+/// Sets the endpoint mode. Only `create` converts the word to lower case before.
+pub(super) fn endpoint_mode(word: Option<String>, spec: &mut ServiceSpec) -> Result<(), Outcome> {
+    if let Some(word) = word {
+        Arc::make_mut(spec.endpoint.get_or_insert_default()).mode =
+            word_or_default(&word, EndpointMode::parse).ok_or_else(|| {
+                Outcome::refused_by_daemon(format!("invalid resolution mode: {word:?}"))
+            })?;
     }
     Ok(())
 }
@@ -134,8 +144,7 @@ pub(in crate::docker) fn health(
     set("health-start-period", &mut health.start_period_ns);
     set("health-start-interval", &mut health.start_interval_ns);
     if let Some(retries) = matches.int("health-retries") {
-        health.retries = u64::try_from(retries)
-            .map_err(|_| Outcome::refused_by_daemon("Retries in Healthcheck cannot be negative"))?;
+        health.retries = retries.unsigned_abs();
     }
     match matches.text("health-cmd") {
         Some(command) if command.is_empty() => health.test.clear(),

@@ -32,9 +32,13 @@ pub struct ServiceUpdate {
     pub quiet: bool,
     /// Do not look up the digest and the platforms of a new image.
     pub no_resolve_image: bool,
+    /// Pass the login for the registry on to the nodes.
+    pub with_registry_auth: bool,
     /// Whether there is a new image, which is then looked up.
     pub changes_image: bool,
     flags: Matches,
+    /// The added networks as they were typed, by the name that the spec uses.
+    typed_networks: BTreeMap<String, String>,
 }
 
 impl ServiceUpdate {
@@ -45,8 +49,10 @@ impl ServiceUpdate {
             detach: matches.flag("detach"),
             quiet: matches.flag("quiet"),
             no_resolve_image: matches.flag("no-resolve-image"),
+            with_registry_auth: matches.flag("with-registry-auth"),
             changes_image: matches.changed("image"),
             flags: matches.clone(),
+            typed_networks: BTreeMap::new(),
         }
     }
 
@@ -76,7 +82,9 @@ impl ServiceUpdate {
                     Ok(())
                 }
                 ("network-add", Value::Network(network)) => {
-                    network.target = rename(&network.target)?;
+                    let id = rename(&network.target)?;
+                    let typed = std::mem::replace(&mut network.target, id.clone());
+                    self.typed_networks.insert(id, typed);
                     Ok(())
                 }
                 _ => Ok(()),
@@ -91,12 +99,14 @@ impl ServiceUpdate {
         if let Some(conflict) = self.rollback_conflict() {
             return Err(conflict);
         }
-        spec::apply(flags, &mut spec)?;
+        spec::endpoint_mode(flags.text("endpoint-mode"), &mut spec)?;
+        // The client accepts this flag and does not read it (`updateHealthcheck`).
+        spec::apply(&flags.clone().without("health-start-interval"), &mut spec)?;
         labels(flags, "label", &mut spec.annotations.labels);
         let mut task = (*spec.task).clone();
         container(flags, &mut task.container)?;
         placement(flags, &mut task);
-        networks(flags, &mut task)?;
+        networks(flags, &self.typed_networks, &mut task)?;
         generics(flags, &mut task)?;
         if flags.flag("force") {
             task.force_update += 1;
@@ -122,7 +132,7 @@ impl ServiceUpdate {
 fn container(flags: &Matches, container: &mut ContainerSpec) -> Result<(), Outcome> {
     labels(flags, "container-label", &mut container.labels);
     if let Some(image) = flags.text("image") {
-        container.image = with_default_tag(&image);
+        container.set_reference(&with_default_tag(&image));
     }
     if flags.changed("args") {
         container.args = spec::last_words(flags, "args");
@@ -301,7 +311,11 @@ fn placement(flags: &Matches, task: &mut TaskSpec) {
 }
 
 /// Compares networks by name. The caller has resolved names and IDs before, so that both sides use the same.
-fn networks(flags: &Matches, task: &mut TaskSpec) -> Result<(), Outcome> {
+fn networks(
+    flags: &Matches,
+    typed: &BTreeMap<String, String>,
+    task: &mut TaskSpec,
+) -> Result<(), Outcome> {
     if !flags.changed("network-add") && !flags.changed("network-rm") {
         return Ok(());
     }
@@ -317,7 +331,7 @@ fn networks(flags: &Matches, task: &mut TaskSpec) -> Result<(), Outcome> {
             .iter()
             .any(|other| other.target == network.target)
         {
-            let target = &network.target;
+            let target = typed.get(&network.target).unwrap_or(&network.target);
             return Err(Outcome::refused(format!(
                 "service is already attached to network {target}"
             )));

@@ -83,7 +83,16 @@ pub(super) fn parse(text: &str) -> Result<MountValue, String> {
             ));
         }
     }
+    let propagation = &mount.options.propagation;
     Ok(match MountType::parse(&kind) {
+        Some(_)
+            if !matches!(
+                propagation.as_str(),
+                "" | "private" | "rprivate" | "shared" | "rshared" | "slave" | "rslave"
+            ) =>
+        {
+            Err(format!("invalid MountPropagation: {propagation:?}"))
+        }
         Some(kind) => Ok(Mount { kind, ..mount }),
         None => Err(format!("invalid MountType: {kind:?}")),
     })

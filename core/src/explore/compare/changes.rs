@@ -361,6 +361,14 @@ fn fields(a: &NodeSetup, b: &NodeSetup) -> Vec<(&'static str, String, String)> {
             ),
             ("plugins", format!("{:?}", node.plugins)),
             ("paths", node.paths.join(", ")),
+            (
+                "ports_taken",
+                node.ports_taken
+                    .iter()
+                    .map(u32::to_string)
+                    .collect::<Vec<_>>()
+                    .join(", "),
+            ),
             ("place", place.to_owned()),
         ]
     };

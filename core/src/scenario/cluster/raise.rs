@@ -136,6 +136,7 @@ fn raise_node(node: &NodeSetup, index: usize) -> NodeFile {
             .map(|plugin| format!("{}/{}", plugin.kind, plugin.name))
             .collect(),
         paths: node.paths.clone(),
+        ports_taken: node.ports_taken.clone(),
         joined: (!node.joined).then_some(false),
     }
 }

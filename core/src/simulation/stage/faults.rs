@@ -30,6 +30,7 @@ impl Stage {
                 latency_ns,
             } => self.slow_down(node, other, *latency_ns),
             Action::Wipe { node } => self.wipe(node),
+            Action::Push { image } => self.push(image),
             Action::Heal => self.heal(),
             Action::Interrupt { node } => self.interrupt_at(node),
         }
@@ -75,6 +76,7 @@ impl Stage {
             Action::Partition { .. } | Action::Slow { .. } | Action::Heal => Some(Vec::new()),
             Action::Run { .. }
             | Action::Join { .. }
+            | Action::Push { .. }
             | Action::Wipe { .. }
             | Action::Interrupt { .. } => None,
         }
@@ -125,6 +127,12 @@ impl Stage {
         }
         let node = setup::node(self.machines.setup(machine));
         self.add_node(machine, node);
+    }
+
+    fn push(&mut self, image: &str) {
+        let (context, name) = (&mut self.swarm.kernel, crate::agent::familiar(image));
+        context.images.rebuild(&name, context.now);
+        self.note_fault(fault::image_pushed(&name));
     }
 
     fn kill(&mut self, name: &str) {
@@ -223,6 +231,7 @@ impl Stage {
         let Some(machine) = self.machines.find(name) else {
             return self.note_idle_fault(fault::unknown_machine(name));
         };
+        self.swarm.kernel.images.wipe(name);
         let Some(node) = self.machines.node(machine) else {
             self.machines.put(machine, Place::Outside);
             return self.note_fault(fault::disk_empty(name));

@@ -13,7 +13,7 @@ use crate::agent::{
 };
 use crate::context::Context;
 use crate::control::{Code, Refusal};
-use crate::engine::BoundPort;
+use crate::engine::HostPort;
 use crate::ids::{NodeId, TaskId};
 use crate::model::{MountType, Task};
 use crate::swarm::Swarm;
@@ -119,7 +119,7 @@ fn as_standalone(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> Result<Stan
 }
 
 /// The addresses and ports that a container gets if it starts now.
-fn plan(swarm: &Swarm, it: &Standalone) -> Result<(Vec<Planned>, Vec<BoundPort>), Refusal> {
+fn plan(swarm: &Swarm, it: &Standalone) -> Result<(Vec<Planned>, Vec<HostPort>), Refusal> {
     let networks = it.settings.networks.iter();
     let planned: Result<Vec<Planned>, _> = networks
         .map(|(name, wish)| endpoints::plan(swarm, it, name, wish))

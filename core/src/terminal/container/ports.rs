@@ -9,7 +9,7 @@ use crate::api::{ContainerSettings, PortSummary, parse_port_key};
 use crate::collections::Order as _;
 use crate::context::Context;
 use crate::control::{Code, Refusal};
-use crate::engine::BoundPort;
+use crate::engine::HostPort;
 use crate::ids::TaskId;
 use crate::model::{PortConfig, PortProtocol, PublishMode, TaskSpec};
 use crate::swarm::Swarm;
@@ -69,7 +69,7 @@ pub(super) fn plan(
     swarm: &Swarm,
     it: &Standalone,
     endpoint: &str,
-) -> Result<Vec<BoundPort>, Refusal> {
+) -> Result<Vec<HostPort>, Refusal> {
     let mut wanted = wanted(&it.settings).map_err(Refusal::invalid)?;
     for target in exposed(&swarm.kernel, it) {
         if it.settings.host.publish_all_ports && wanted.iter().all(|it| it.target != target) {
@@ -80,7 +80,7 @@ pub(super) fn plan(
             });
         }
     }
-    let bound = |container: TaskId, port: PortConfig, address| BoundPort {
+    let bound = |container: TaskId, port: PortConfig, address| HostPort {
         host: it.host.clone(),
         container,
         port,
@@ -134,7 +134,7 @@ pub(super) fn plan(
 }
 
 /// Replaces the host ports that a container holds.
-pub(super) fn bind(context: &mut Context, it: &Standalone, ports: Vec<BoundPort>) {
+pub(super) fn bind(context: &mut Context, it: &Standalone, ports: Vec<HostPort>) {
     context
         .hosts
         .ports

@@ -1,7 +1,6 @@
 //! Read-only requests.
 
 use super::{Answer, Asked, Refusal, Request, Response, Target, found, list, routes};
-use crate::agent::is_missing;
 use crate::api;
 use crate::ca;
 use crate::context::Context;
@@ -9,7 +8,6 @@ use crate::control::DataObject;
 use crate::docker::events::Events;
 use crate::docker::print::{EventFormat, SwarmInfo};
 use crate::docker::service::ServiceLogs;
-use crate::ids::engine_id;
 use crate::model::{Config, NodeDescription, NodeRole, Secret, Service};
 use crate::swarm::Swarm;
 use crate::terminal::container::{self, ps};
@@ -90,8 +88,8 @@ pub(super) fn answer(swarm: &Swarm, asked: &Asked<'_>) -> Result<Response, Refus
             "application/json".clone_into(&mut response.content_type);
             response
         }
-        ["distribution", .., "json"] => distribution(context, &path[1..path.len() - 1].join("/"))?,
-        ["images", "json"] | ["plugins"] => list::<api::Nothing>([]),
+        ["distribution" | "images", ..] => super::images::read(context, asked)?,
+        ["plugins"] => list::<api::Nothing>([]),
         ["volumes"] => {
             let volumes = volume::listed(swarm, at, &asked.filters()?)?;
             found(&api::VolumeList {
@@ -208,23 +206,4 @@ fn containers(swarm: &Swarm, asked: &Asked<'_>) -> Result<Response, Refusal> {
     )?;
     let shown = shown.iter();
     Ok(list(shown.map(|of| ps::api_summary(swarm, asked.at, of))))
-}
-
-/// The response of a registry about an image. All images are for linux/amd64.
-fn distribution(context: &Context, image: &str) -> Result<Response, Refusal> {
-    if is_missing(&context.settings, image) {
-        return Err(Refusal::not_found(format!("manifest unknown: {image}")));
-    }
-    let digest = engine_id(context.settings.seed, &format!("image {image}"));
-    Ok(found(&api::Distribution {
-        descriptor: api::Descriptor {
-            media_type: "application/vnd.oci.image.index.v1+json",
-            digest: format!("sha256:{digest}"),
-            size: 1_000,
-        },
-        platforms: vec![api::ImagePlatform {
-            architecture: "amd64",
-            os: "linux",
-        }],
-    }))
 }

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use serde::Serialize;
 
 use super::Target;
-use crate::api::ErrorResponse;
+use crate::api::{AuthConfig, ErrorResponse, from_body, to_base64};
 use crate::docker::print;
 use crate::docker::{CLIENT_VERSION, Outcome};
 use crate::shell::quoted;
@@ -16,6 +16,8 @@ const SOCKET: &str = "/var/run/docker.sock";
 const OPTION: &str = "--unix-socket";
 const JSON: &str = "application/json";
 const TEXT: &str = "text/plain; charset=utf-8";
+/// What stands for the credentials of a client.
+const ANY_LOGIN: &str = r#"{"password":"-"}"#;
 /// The content type that curl sends by default.
 const FORM: &str = "application/x-www-form-urlencoded";
 
@@ -30,6 +32,8 @@ pub struct Request {
     pub content_type: String,
     /// The body.
     pub body: String,
+    /// Whether the header `X-Registry-Auth` has credentials; none without the header.
+    pub login: Option<bool>,
 }
 
 /// A response of the Engine API.
@@ -52,6 +56,16 @@ impl Request {
             content_type: JSON.to_owned(),
             // A typed line cannot contain line feeds, and JSON does not need them.
             body: body.trim().replace(['\r', '\n'], " "),
+            login: None,
+        }
+    }
+
+    /// Takes note of the header `X-Registry-Auth`. Credentials are not kept, so no saved session has them.
+    pub fn set_registry_auth(&mut self, header: &str) {
+        self.login = (!header.trim().is_empty()).then(|| AuthConfig::of_header(header).is_login());
+        let is_login = |body| from_body::<AuthConfig>(body).is_ok_and(|it| it.is_login());
+        if Target::read(&self.target).path() == ["auth"] && is_login(&self.body) {
+            ANY_LOGIN.clone_into(&mut self.body);
         }
     }
 
@@ -108,6 +122,10 @@ impl Request {
                 quoted(&self.body)
             );
         }
+        if let Some(login) = self.login {
+            let value = to_base64(if login { ANY_LOGIN } else { "{}" }.as_bytes());
+            let _ = write!(line, " -H 'X-Registry-Auth: {value}'");
+        }
         let address = format!("http://localhost{}", self.target);
         let _ = write!(line, " {}", quoted(&address));
         line
@@ -120,6 +138,7 @@ impl Request {
             target: String::new(),
             content_type: FORM.to_owned(),
             body: String::new(),
+            login: None,
         };
         let (mut shows_head, mut words) = (false, words.iter().copied());
         let missing = |option: &str| {
@@ -138,11 +157,11 @@ impl Request {
                 "-X" | "--request" => value()?.clone_into(&mut request.method),
                 "-d" | "--data" | "--data-raw" => value()?.clone_into(&mut request.body),
                 "-H" | "--header" => {
-                    let header = value()?;
-                    if let Some((name, value)) = header.split_once(':')
-                        && name.eq_ignore_ascii_case("content-type")
-                    {
+                    let (name, value) = value()?.split_once(':').unwrap_or_default();
+                    if name.eq_ignore_ascii_case("content-type") {
                         value.trim().clone_into(&mut request.content_type);
+                    } else if name.eq_ignore_ascii_case("x-registry-auth") {
+                        request.set_registry_auth(value);
                     }
                 }
                 "-I" | "--head" => {

@@ -4,29 +4,23 @@ use crate::control::Refusal;
 
 /// Method and path, without the API version. `*` stands for one segment, `**` for one or more.
 const NOT_SIMULATED: &[(&str, &str)] = &[
-    ("DELETE", "images/**"),
     ("DELETE", "plugins/**"),
     ("GET", "containers/*/archive"),
     ("GET", "containers/*/attach/ws"),
     ("GET", "containers/*/export"),
     ("GET", "images/**/get"),
     ("GET", "images/**/history"),
-    ("GET", "images/**/json"),
     ("GET", "images/get"),
     ("GET", "images/search"),
     ("GET", "plugins/**"),
     ("HEAD", "containers/*/archive"),
-    ("POST", "auth"),
     ("POST", "build"),
     ("POST", "build/*"),
     ("POST", "commit"),
     ("POST", "containers/*/attach"),
     ("POST", "grpc"),
-    ("POST", "images/**/push"),
-    ("POST", "images/**/tag"),
     ("POST", "images/create"),
     ("POST", "images/load"),
-    ("POST", "images/prune"),
     ("POST", "plugins/**"),
     ("POST", "session"),
     ("PUT", "containers/*/archive"),
@@ -68,8 +62,8 @@ mod tests {
             let path: Vec<&str> = path.split('/').collect();
             refuse(method, &path).code.http_status()
         };
-        assert_eq!(status("GET", "images/library/nginx/json"), 501);
-        assert_eq!(status("GET", "images/nginx/json"), 501);
+        assert_eq!(status("GET", "images/library/nginx/history"), 501);
+        assert_eq!(status("GET", "images/nginx/history"), 501);
         assert_eq!(status("GET", "images/json/x"), 404);
         assert_eq!(status("POST", "containers/web/attach"), 501);
         assert_eq!(status("GET", "containers/web/attach"), 404);

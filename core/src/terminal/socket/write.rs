@@ -9,7 +9,7 @@ use crate::control::{self, DataObject, Rotation};
 use crate::ids::ObjectId;
 use crate::model::{Annotations, Config, NodeSpec, Secret, ServiceSpec};
 use crate::swarm::Swarm;
-use crate::terminal::{data_object, find, network, node, service};
+use crate::terminal::{data_object, find, image, network, node, service};
 
 pub(super) fn answer(
     swarm: &mut Swarm,
@@ -17,6 +17,9 @@ pub(super) fn answer(
     method: &str,
 ) -> Result<Answer, Refusal> {
     let path = asked.target.path();
+    if let ["images" | "auth", ..] = *path.as_slice() {
+        return super::images::write(swarm, asked, method);
+    }
     if let Some(answer) = super::containers::write(swarm, asked, method)? {
         return Ok(answer);
     }
@@ -91,9 +94,25 @@ fn update_node(context: &mut Context, asked: &Asked<'_>, name: &str) -> Result<R
     Ok(done(200))
 }
 
+/// The error for a negative value in the spec of a service.
+fn negative(body: &str) -> Option<Refusal> {
+    let body: serde_json::Value = serde_json::from_str(body).ok()?;
+    let number = |pointer| body.pointer(pointer)?.as_i64();
+    let value = api::Signed::ALL
+        .iter()
+        .find(|it| number(it.pointer).is_some_and(i64::is_negative))?;
+    Some(if value.is_invalid() {
+        Refusal::invalid(value.error())
+    } else {
+        Refusal::not_simulated(value.error())
+    })
+}
+
 /// Parses the spec of a service. Networks are found by id or name, secrets and configs by name.
 fn service_spec(context: &Context, asked: &Asked<'_>) -> Result<ServiceSpec, Refusal> {
-    let sent: api::ServiceSpec = asked.decode()?;
+    let sent: api::ServiceSpec = asked
+        .decode()
+        .map_err(|why| negative(asked.body).unwrap_or(why))?;
     if sent.task_template.container_spec == api::ContainerSpec::default() {
         return Err(Refusal::invalid("mismatched Runtime and *Spec fields"));
     }
@@ -103,6 +122,12 @@ fn service_spec(context: &Context, asked: &Asked<'_>) -> Result<ServiceSpec, Ref
     }
     network::resolve(context, &mut Arc::make_mut(&mut spec.task).networks)?;
     data_object::look_up_references(context, &mut spec)?;
+    // Clients look up the digest themselves.
+    let lookup = image::Lookup {
+        resolves: false,
+        login: asked.login,
+    };
+    image::pin(context, &mut spec, lookup);
     Ok(spec)
 }
 
@@ -127,7 +152,13 @@ fn update_service(
     if asked.target.value("rollback") == "previous" {
         control::rollback_service(context, id, seen)?;
     } else {
-        let spec = service_spec(context, asked)?;
+        let mut spec = service_spec(context, asked)?;
+        if asked.login.is_none()
+            && let Some(old) = context.store.service(id)
+        {
+            Arc::make_mut(&mut spec.task).container.pull.has_login =
+                old.spec.task.container.pull.has_login;
+        }
         control::update_service(context, id, seen, spec)?;
     }
     Ok(found(&api::ServiceUpdated::default()))

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::super::data_object::look_up_references;
-use super::super::service::registry_notice;
+use super::super::image::{Lookup, pin};
 use super::super::wait::Wait;
 use super::super::{Execution, find, join, network, refuse_without_manager};
 use super::{refused, services_of};
@@ -58,6 +58,7 @@ pub(super) fn deploy(context: &mut Context, at: NodeId, command: &StackDeploy) -
         at,
         stack: &command.stack,
         resolve,
+        with_registry_auth: command.with_registry_auth,
         printed,
     };
     match deployment.all(&config, command.prune) {
@@ -81,6 +82,7 @@ struct Deployment<'k> {
     stack: &'k str,
     /// `--resolve-image`: when to query the registry for image digests.
     resolve: &'k str,
+    with_registry_auth: bool,
     printed: Outcome,
 }
 
@@ -274,26 +276,31 @@ impl Deployment<'_> {
         network::resolve(self.context, &mut task.networks).map_err(|refusal| {
             failed(&format!("Error response from daemon: {}", refusal.message))
         })?;
-        // The registry notice is printed for updated services, but not for new ones.
-        let image = task.container.image.clone();
-        let asks = known.as_ref().is_some_and(|service| {
-            let before = service.spec.annotations.labels.get(LABEL_IMAGE);
-            match self.resolve {
-                "always" => true,
-                "changed" => before != Some(&image),
-                _ => false,
+        let mut resolves = self.resolve != "never";
+        if let Some(service) = &known {
+            let (old, new) = (&service.spec.task.container, &mut task.container);
+            let is_same = service.spec.annotations.labels.get(LABEL_IMAGE) == Some(&new.image);
+            if is_same && self.resolve != "always" {
+                resolves = false;
+                new.set_reference(&old.reference());
             }
-        });
+            new.pull.has_login = old.pull.has_login;
+            task.force_update = service.spec.task.force_update;
+        }
+        let lookup = Lookup::of_client(self.context, &spec, resolves, self.with_registry_auth);
+        let notice = pin(self.context, &mut spec, lookup);
         let done = match &known {
             Some(service) => {
-                task.force_update = service.spec.task.force_update;
                 let (id, seen) = (service.id, service.meta.version);
                 control::update_service(self.context, id, seen, spec).map(|()| id)
             }
             None => control::create_service(self.context, spec),
         };
         let done = done.map_err(|error| failed(&format!("Error response from daemon: {error}")))?;
-        self.printed.stderr += &registry_notice(self.context, &image, !asks);
+        // The client drops the warnings about new services.
+        if known.is_some() {
+            self.printed.stderr += &notice;
+        }
         Ok(done)
     }
 }

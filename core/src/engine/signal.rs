@@ -17,6 +17,21 @@ pub fn signal_number(text: &str) -> Option<u32> {
     }
     let name = text.to_ascii_uppercase();
     let name = name.strip_prefix("SIG").unwrap_or(&name);
-    let index = NAMES.iter().position(|known| *known == name)?;
-    u32::try_from(index + 1).ok()
+    let offset = |prefix: &str, max: u32| {
+        let offset = name.strip_prefix(prefix)?.parse().ok()?;
+        (1..=max).contains(&offset).then_some(offset)
+    };
+    match name {
+        "IOT" => Some(6),
+        "CLD" => Some(17),
+        "POLL" => Some(29),
+        "RTMIN" => Some(34),
+        "RTMAX" => Some(64),
+        _ if let Some(offset) = offset("RTMIN+", 15) => Some(34 + offset),
+        _ if let Some(offset) = offset("RTMAX-", 14) => Some(64 - offset),
+        _ => (1..)
+            .zip(NAMES)
+            .find(|(_, known)| *known == name)
+            .map(|(number, _)| number),
+    }
 }

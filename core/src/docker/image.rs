@@ -1,0 +1,112 @@
+//! `docker image`, its short forms, `docker login` and `docker logout` (docker/cli `cli/command/image`,
+//! `cli/command/registry`).
+
+use super::Outcome;
+use super::flags::Matches;
+use super::print::{Format, ImageListOptions, InspectFormat};
+use super::values::Filter;
+
+/// A command about images or registries.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the names are docker's commands and flags")]
+pub enum ImageCommand {
+    Ls {
+        filters: Vec<Filter>,
+        options: ImageListOptions,
+    },
+    Inspect {
+        images: Vec<String>,
+        format: InspectFormat,
+    },
+    Pull {
+        image: String,
+        quiet: bool,
+    },
+    Push {
+        image: String,
+        quiet: bool,
+    },
+    Tag {
+        source: String,
+        target: String,
+    },
+    Rm {
+        images: Vec<String>,
+        force: bool,
+    },
+    Prune {
+        filters: Vec<Filter>,
+        all: bool,
+        force: bool,
+    },
+    Login {
+        server: String,
+        has_user: bool,
+        has_password: bool,
+        password_stdin: bool,
+    },
+    Logout {
+        server: String,
+    },
+}
+
+impl ImageCommand {
+    pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, Outcome> {
+        if let Some(flag) = ["tree", "all-tags", "platform"]
+            .iter()
+            .find(|it| matches.changed(it))
+        {
+            return Err(Outcome::not_simulated(format!(
+                "--{flag} is not simulated for images"
+            )));
+        }
+        let (images, mut filters) = (matches.args.clone(), matches.filters());
+        let arg = |index: usize| matches.args.get(index).cloned().unwrap_or_default();
+        let (quiet, force) = (matches.flag("quiet"), matches.flag("force"));
+        Ok(match name {
+            "inspect" => Self::Inspect {
+                images,
+                format: InspectFormat::read(matches)?,
+            },
+            "pull" => Self::Pull {
+                image: arg(0),
+                quiet,
+            },
+            "push" => Self::Push {
+                image: arg(0),
+                quiet,
+            },
+            "tag" => Self::Tag {
+                source: arg(0),
+                target: arg(1),
+            },
+            "rm" | "rmi" => Self::Rm { images, force },
+            "prune" => Self::Prune {
+                filters,
+                all: matches.flag("all"),
+                force,
+            },
+            "login" => Self::Login {
+                server: arg(0),
+                has_user: !matches.text_or_empty("username").is_empty(),
+                has_password: !matches.text_or_empty("password").is_empty(),
+                password_stdin: matches.flag("password-stdin"),
+            },
+            "logout" => Self::Logout { server: arg(0) },
+            _ => {
+                filters.extend(images.into_iter().map(|value| Filter {
+                    key: "reference".to_owned(),
+                    value,
+                }));
+                let options = ImageListOptions {
+                    format: Format::of_list(matches)?,
+                    quiet,
+                    no_trunc: matches.flag("no-trunc"),
+                    digests: matches.flag("digests")
+                        || matches.text_or_empty("format").contains("{{.Digest}}"),
+                };
+                Self::Ls { filters, options }
+            }
+        })
+    }
+}
