@@ -37,13 +37,13 @@ steps:
     on: manager3
     run: docker swarm init --force-new-cluster
     note: >-
-      Workers have to find the one manager that is left. worker1 tries the lost ones first, which takes
-      half a minute: so long that it is called down for a moment.
-  - at: 102s
+      The manager waits 8 s for its connections to the lost ones before it starts again. Then the workers
+      have to find the one manager that is left, and may try the lost ones first.
+  - at: 110s
     on: manager3
     run: docker node ls
     note: The nodes are still there; two of them are managers no longer.
-  - at: 103s
+  - at: 111s
     on: manager3
     run: docker service scale --detach web=6
   - at: 140s
@@ -74,7 +74,7 @@ expect:
     service: web
     running: 4
     why: Tasks run on without managers.
-  - at: 120s
+  - at: 150s
     service: web
     running: 6
     why: One manager is a majority of one.
@@ -82,10 +82,10 @@ expect:
     service: proxy
     running: 1
     why: Its container went with the engine, and was replaced.
-  - at: 101s
+  - at: 109s
     node: manager2
     state: unknown
-  - at: 140s
+  - at: 149s
     node: manager2
     state: down
   - at: end

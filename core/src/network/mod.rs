@@ -6,6 +6,7 @@
 //!
 //! Not modelled: bandwidth, and packet loss.
 
+pub mod ipv6;
 mod syn;
 
 pub use syn::{SYN_RETRIES, SYN_TIMEOUT_NS, syn_pause_ns};

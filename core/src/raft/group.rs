@@ -5,6 +5,7 @@
 //! protocol.
 
 mod connections;
+mod forced;
 mod locks;
 mod refresh;
 
@@ -120,6 +121,8 @@ pub struct Group {
     pub(super) asked: Option<MemberId>,
     /// Connections over which nothing has been received yet.
     fresh: BTreeSet<(MemberId, MemberId)>,
+    /// Nodes whose manager is stopping in order to start a new cluster.
+    stopping: BTreeSet<NodeId>,
     news: Vec<News>,
 }
 
@@ -415,6 +418,7 @@ impl Group {
 
     /// Ends the process on a node.
     pub fn crash(&mut self, host: NodeId, around: &mut Surroundings<'_, impl From<RaftEvent>>) {
+        self.stopping.remove(&host);
         self.each_on(host, around, |seat, now| {
             seat.note_silence(now);
             seat.process = Process::Gone;
@@ -445,41 +449,6 @@ impl Group {
             seat.member.campaign(false);
         }
         self.flush(around);
-    }
-
-    /// Restarts the process on a node as the only member (`--force-new-cluster`). The other members
-    /// are removed, and learn of it when they contact it.
-    pub fn force_new_cluster(
-        &mut self,
-        host: NodeId,
-        around: &mut Surroundings<'_, impl From<RaftEvent>>,
-    ) {
-        let Some(id) = self.member_on(host) else {
-            return;
-        };
-        let Some(seat) = self.seats.get_mut(&id) else {
-            return;
-        };
-        seat.member.force_new_cluster();
-        let others = self.seats.keys().copied().filter(|&other| other != id);
-        self.removed.extend(others);
-        self.restart(host, around);
-    }
-
-    /// Whether the other members continue without this one: those that are running and cannot be
-    /// reached from it have a majority.
-    pub fn goes_on_without(&self, id: MemberId, network: &Network) -> bool {
-        let Some(seat) = self.seats.get(&id) else {
-            return false;
-        };
-        let is_out_of_reach = |other: &&MemberId| {
-            let other = self.seats.get(other);
-            other.is_some_and(|other| {
-                other.process != Process::Gone && !network.connects(seat.host, other.host)
-            })
-        };
-        let count = seat.member.voters.iter().filter(is_out_of_reach).count();
-        seat.member.is_majority(count)
     }
 
     /// Suspends the process on a node; its state is kept.

@@ -77,6 +77,25 @@ impl Group {
         Some((seat.member.leader == Some(id), reachability))
     }
 
+    /// The node of the member that the manager on a node takes for the leader.
+    pub fn leader_known_at(&self, host: NodeId) -> Option<NodeId> {
+        let leader = self.seat_of(self.member_on(host)?)?.member.leader?;
+        Some(self.seat_of(leader)?.host)
+    }
+
+    /// The numbers of reachable and unreachable members that the manager on a node gets from its
+    /// leader. None if no leader answers (moby `daemon/cluster/cluster.go` managerStats).
+    pub fn member_counts(&self, host: NodeId, now: SimTime) -> Option<(u64, u64)> {
+        let own = self.member_on(host)?;
+        let leader = self.seat_of(own)?.member.leader?;
+        let member = &self.seat_of(leader)?.member;
+        let is_reachable =
+            |id: &&MemberId| self.reachability(**id, leader, now) == Reachability::Reachable;
+        let reachable = member.voters.iter().filter(is_reachable).count() as u64;
+        (member.role == Role::Leader && self.connects(own, leader))
+            .then_some((reachable, member.voters.len() as u64 - reachable))
+    }
+
     /// Whether a member has been without a leader for so long that it refuses requests at once.
     pub fn has_lost_quorum(&self, id: MemberId, now: SimTime) -> bool {
         let Some(seat) = self.seat_of(id) else {

@@ -29,7 +29,8 @@ impl Stage {
             return Some(copy.lines.answer().unwrap_or_else(silence));
         };
         if let Some(ending) = terminal.ending {
-            return Some(copy.outcome_of(process, ending.execution));
+            let ended = ending.then.and_then(|then| copy.end_join(then));
+            return Some(copy.outcome_of(process, ended.unwrap_or(ending.execution)));
         }
         let mut outcome = terminal.printed;
         for wait in terminal.waits {

@@ -19,12 +19,11 @@ use crate::docker::print;
 use crate::docker::swarm::{SwarmCommand, SwarmInit, SwarmJoin, SwarmLeave};
 use crate::ids::NodeId;
 use crate::model::{Availability, Cidr, Cluster, ClusterSpec, Founding, Labels, Node, NodeRole};
-use crate::raft::Reachability;
+use crate::network::ipv6;
 use crate::scenario::NodeSetup;
 use crate::swarm::Swarm;
 use crate::terminal::{
-    self, Answer, Call, Engine, Execution, MANAGER_PORT, Membership, Request, Response, Wait,
-    WaitStep,
+    self, Call, Engine, Execution, MANAGER_PORT, Membership, Request, Response, Wait, WaitStep,
 };
 use crate::time::{SECOND, SimTime};
 
@@ -50,11 +49,7 @@ impl Stage {
     pub(super) fn run_at(&mut self, machine: Machine, call: &Call) -> Typed {
         let asked = match (call.membership(), call.request()) {
             (Some(SwarmCommand::Init(init)), _) => {
-                let begun = self.init(machine, init, |spec| init.settings.apply(spec));
-                return match begun {
-                    Ok(node) => self.initialized(machine, node).into(),
-                    Err(refusal) => Typed::Runs(refusal.into()),
-                };
+                return self.init(machine, init, call, |spec| init.settings.apply(spec));
             }
             (Some(SwarmCommand::Join(join)), _) => Ok(Membership::Join(Box::new(join.clone()))),
             (Some(SwarmCommand::Leave(leave)), _) => Ok(Membership::Leave(*leave)),
@@ -68,12 +63,7 @@ impl Stage {
         let done = match asked {
             Err(refusal) => Err(refusal),
             Ok(Membership::Init(init, settings)) => {
-                let begun = self.init(machine, &init, |spec| settings.apply(spec));
-                let node = begun.map(|node| self.swarm.kernel.ids.text(node));
-                return Typed::Runs(call.answer(match node {
-                    Ok(node) => Answer::from(Response::json(200, &node)),
-                    Err(refusal) => refusal.into(),
-                }));
+                return self.init(machine, &init, call, |spec| settings.apply(spec));
             }
             Ok(Membership::Join(join)) => return self.join_swarm(machine, &join, call),
             Ok(Membership::Leave(leave)) => self.leave(machine, leave),
@@ -119,8 +109,31 @@ impl Stage {
         &mut self,
         machine: Machine,
         command: &SwarmInit,
+        call: &Call,
         change: impl FnOnce(&mut ClusterSpec),
-    ) -> Result<NodeId, Refusal> {
+    ) -> Typed {
+        let begun = match self.begin_swarm(machine, command) {
+            Ok(Begun::After(stop_ns)) => {
+                return Typed::EndsLater(Ending {
+                    at: self.swarm.kernel.now + stop_ns,
+                    execution: ended(call, Err(unavailable(terminal::NO_MANAGER))),
+                    then: Some(JoinEnd::Forces(machine, call.clone())),
+                });
+            }
+            Ok(Begun::As(node)) => self.set_first_settings(change).map(|()| node),
+            Err(refusal) => Err(refusal),
+        };
+        Typed::Runs(match (begun, call.request()) {
+            (Ok(node), None) => self.initialized(machine, node).into(),
+            (Ok(node), Some(_)) => {
+                call.answer(Response::json(200, &self.swarm.kernel.ids.text(node)))
+            }
+            (Err(refusal), _) => ended(call, Err(refusal)),
+        })
+    }
+
+    /// Validates `docker swarm init` and starts the first manager.
+    fn begin_swarm(&mut self, machine: Machine, command: &SwarmInit) -> Result<Begun, Refusal> {
         if self.machines.place(machine) != Place::Outside && !command.force_new_cluster {
             return Err(unavailable(ALREADY));
         }
@@ -133,7 +146,7 @@ impl Stage {
                 &command.data_path_addr,
             ],
         )?;
-        let node = match self.machines.place(machine) {
+        match self.machines.place(machine) {
             Place::Outside if self.swarm.kernel.store.node_count() > 0 => {
                 return Err(not_yet("a second swarm beside the first"));
             }
@@ -144,10 +157,14 @@ impl Stage {
                 }
                 let node = self.become_node(machine, NodeRole::Manager, command.availability);
                 self.swarm.found_managers(&[node]);
-                node
+                Ok(Begun::As(node))
             }
-            place => self.force_new_cluster(place)?,
-        };
+            place => self.force_new_cluster(place),
+        }
+    }
+
+    /// Applies the settings of `docker swarm init`.
+    fn set_first_settings(&mut self, change: impl FnOnce(&mut ClusterSpec)) -> Result<(), Refusal> {
         let context = &mut self.swarm.kernel;
         let cluster = context.store.cluster();
         let (seen, mut spec) = (cluster.meta.version, cluster.spec.clone());
@@ -163,7 +180,7 @@ impl Stage {
                 return Err(Refusal::new(error.code, message));
             }
         }
-        Ok(node)
+        Ok(())
     }
 
     /// The output of `docker swarm init`.
@@ -185,9 +202,9 @@ impl Stage {
         ))
     }
 
-    /// `docker swarm init --force-new-cluster`: makes a machine's manager the only member. Returns
-    /// its node.
-    fn force_new_cluster(&mut self, place: Place) -> Result<NodeId, Refusal> {
+    /// `docker swarm init --force-new-cluster`: makes a machine's manager the only member, once it
+    /// has stopped.
+    fn force_new_cluster(&mut self, place: Place) -> Result<Begun, Refusal> {
         let raft = &self.swarm.kernel.raft;
         let known = match place {
             Place::Member(node) => raft.member_on(node).map(|member| (node, member)),
@@ -203,8 +220,14 @@ impl Stage {
                  of their own,",
             ));
         }
+        if !raft.is_stopping(node) {
+            let stop_ns = self.swarm.stop_manager(node);
+            if stop_ns > 0 {
+                return Ok(Begun::After(stop_ns));
+            }
+        }
         self.swarm.force_new_cluster(node);
-        Ok(node)
+        Ok(Begun::As(node))
     }
 
     /// Adds a machine to the swarm as a new node. The first one creates the swarm.
@@ -260,6 +283,9 @@ impl Stage {
         if let Err(refusal) = addresses {
             return refused(refusal);
         }
+        if ipv6::is_address(&command.remote) {
+            return refused(Refusal::not_simulated(ipv6::refusal(&command.remote)));
+        }
         let digest = match command.token.as_str() {
             "" => None,
             token => match ca::digest_of_token(token) {
@@ -310,14 +336,23 @@ impl Stage {
         }
     }
 
-    /// Completes an attempt to join. Returns the error to print if it failed in the end.
+    /// Completes a change of membership. Returns the result if it is not the one known before.
     pub(super) fn end_join(&mut self, end: JoinEnd) -> Option<Execution> {
-        let (JoinEnd::GivesUp(machine) | JoinEnd::Joins(machine, ..)) = end;
+        let (JoinEnd::GivesUp(machine) | JoinEnd::Joins(machine, ..) | JoinEnd::Forces(machine, _)) =
+            end;
         if matches!(self.machines.place(machine), Place::Joining { .. }) {
             self.machines.put(machine, Place::Outside);
         }
         match end {
             JoinEnd::GivesUp(_) => None,
+            JoinEnd::Forces(_, call) => {
+                let node = self.machines.node(machine)?;
+                let has_stopped = self.swarm.kernel.raft.is_stopping(node);
+                match has_stopped.then(|| self.run_at(machine, &call))? {
+                    Typed::Runs(execution) => Some(execution),
+                    Typed::EndsLater(_) => None,
+                }
+            }
             JoinEnd::Joins(.., call) if !self.swarm.can_act() => {
                 Some(ended(&call, Err(ControlError::no_leader().into())))
             }
@@ -419,7 +454,7 @@ impl Stage {
             return Err(unavailable(unlock::LEAVE_LOCKED));
         }
         if !command.force && is_manager {
-            let managers = self.swarm.can_act().then(|| self.managers());
+            let managers = raft.member_counts(node, self.swarm.kernel.now);
             return Err(unavailable(print::leave_warning(managers)));
         }
         self.swarm.leave(node);
@@ -436,20 +471,6 @@ impl Stage {
         if !managers.any(|node| node.role == NodeRole::Manager) {
             self.swarm.erase();
         }
-    }
-
-    /// The number of reachable and unreachable managers.
-    fn managers(&self) -> (u64, u64) {
-        let nodes = self.swarm.kernel.store.nodes();
-        let managers = nodes.filter(|node| node.role == NodeRole::Manager);
-        let context = &self.swarm.kernel;
-        managers.fold((0, 0), |(reachable, unreachable), node| {
-            let standing = context.raft.standing(node.id, context.now);
-            match standing {
-                Some((_, Reachability::Reachable)) => (reachable + 1, unreachable),
-                _ => (reachable, unreachable + 1),
-            }
-        })
     }
 }
 
@@ -495,7 +516,7 @@ fn founding(command: &SwarmInit) -> Result<Founding, Refusal> {
     for text in &command.address_pools {
         let pool: Cidr = text
             .parse()
-            .map_err(|_| not_yet("an address pool of IPv6"))?;
+            .map_err(|_| Refusal::not_simulated(ipv6::refusal(text)))?;
         if founding.subnet_bits < pool.prefix_bits {
             return Err(Refusal::invalid(format!(
                 "invalid CIDR: {text:?}. Subnet size is too small for pool: {}",
@@ -515,6 +536,14 @@ fn founding(command: &SwarmInit) -> Result<Founding, Refusal> {
         }
     }
     Ok(founding)
+}
+
+/// How far `docker swarm init` has come.
+enum Begun {
+    /// The swarm runs, with the machine as this node.
+    As(NodeId),
+    /// The old manager stops first, which takes this many nanoseconds.
+    After(u64),
 }
 
 /// What answers at an address.
@@ -550,6 +579,10 @@ fn ended(call: &Call, done: Result<&str, Refusal>) -> Execution {
 /// and a swarm that is created on loopback can still be reached at the machine's address.
 fn check_addresses(own: &str, addresses: [&Option<String>; 3]) -> Result<(), Refusal> {
     let [listen, advertise, data_path] = addresses.map(Option::as_deref);
+    let mut given = [listen, advertise, data_path].into_iter().flatten();
+    if let Some(address) = given.find(|text| ipv6::is_address(text)) {
+        return Err(Refusal::not_simulated(ipv6::refusal(address)));
+    }
     let port = format!(":{MANAGER_PORT}");
     let host = |text: &str| text.strip_suffix(&port).unwrap_or(text).to_owned();
     let is_own = |text: &str| {

@@ -84,6 +84,8 @@ pub struct Stage {
     pending_lines: BTreeMap<u32, PendingLine>,
     /// Calls that were reported as failed but may still be committed.
     lost_lines: BTreeMap<u32, (NodeId, Call)>,
+    /// Changes of membership that an engine completes although their command was interrupted.
+    unattended: BTreeMap<u32, JoinEnd>,
     /// The most recent API responses, by process number.
     answers: BTreeMap<u32, Arc<Response>>,
     /// The number of commands so far.
@@ -124,6 +126,7 @@ impl Stage {
             watchers: BTreeMap::new(),
             pending_lines: BTreeMap::new(),
             lost_lines: BTreeMap::new(),
+            unattended: BTreeMap::new(),
             answers: BTreeMap::new(),
             process_count: 0,
             lines: Lines::default(),
@@ -337,7 +340,7 @@ impl Stage {
         let node = self.machines.node(machine);
         match node {
             // Managers answer when they can, a frozen engine when it is resumed.
-            Some(node) if !self.swarm.takes_lines(node) || !self.is_about_machines(node, call) => {
+            Some(node) if !self.reads(node, call) || !self.is_about_machines(node, call) => {
                 self.try_line(process, node, line, call);
             }
             _ => {
@@ -448,7 +451,11 @@ impl Stage {
             return;
         };
         if let Some(ending) = terminal.ending.clone() {
-            return self.end_as_known(process, ending);
+            // An earlier call of the same command may have left its timeout in the queue.
+            if ending.at <= self.swarm.kernel.now {
+                self.end_as_known(process, ending);
+            }
+            return;
         }
         terminal.seen = self.swarm.kernel.store.version();
         while let Some(wait) = terminal.waits.front_mut() {
@@ -519,7 +526,10 @@ impl Stage {
             return;
         };
         self.lines.interrupt(process);
-        terminal.look_again(&mut self.swarm.kernel, process, None, false);
+        match terminal.ending.take().and_then(|ending| ending.then) {
+            Some(end) => drop(self.unattended.insert(process, end)),
+            None => terminal.look_again(&mut self.swarm.kernel, process, None, false),
+        }
         if let Some(wait) = terminal.waits.front_mut() {
             terminal.printed.exit_code = wait.interrupt();
             terminal.printed.stderr += &wait.forward_interrupt(&mut self.swarm);
@@ -624,6 +634,8 @@ impl World for Stage {
                 if let Some(terminal) = self.terminals.get_mut(&process) {
                     terminal.alarm = None;
                     self.poll(process);
+                } else if let Some(end) = self.unattended.remove(&process) {
+                    self.end_join(end);
                 }
             }
             // `after_step` does what is due.

@@ -64,7 +64,9 @@ impl Changed {
                 Change::Task(Delta::Updated { old, new }) => {
                     let states = |task: &Task| (task.status.state, task.desired_state);
                     let ((old_state, old_desired), (state, desired)) = (states(old), states(new));
-                    if state < old_state || desired < old_desired {
+                    // A forced cluster restores earlier versions.
+                    let is_restored = new.meta.version.index < old.meta.version.index;
+                    if !is_restored && (state < old_state || desired < old_desired) {
                         self.back.push((Arc::clone(old), Arc::clone(new)));
                     }
                     if old_state < TaskState::Assigned && state == TaskState::Assigned {

@@ -9,6 +9,11 @@ use super::{Leader, Sessions, Swarm};
 use crate::ids::{NodeId, ObjectId};
 use crate::model::{Cluster, Meta};
 use crate::raft::Group;
+use crate::time::SECOND;
+
+/// How long a stopping manager waits for its peers to close their connections (`manager/manager.go`
+/// stopTimeout).
+const STOP_TIMEOUT_NS: u64 = 8 * SECOND;
 
 impl Swarm {
     /// A machine leaves the swarm: its containers are removed and the node goes silent.
@@ -35,13 +40,23 @@ impl Swarm {
         }
     }
 
-    /// `docker swarm init --force-new-cluster`: the manager on a node restarts as the only member.
-    /// The containers on that node are removed; those on other nodes keep running.
-    pub(crate) fn force_new_cluster(&mut self, node: NodeId) {
+    /// The first half of `docker swarm init --force-new-cluster`: stops the manager on a node and
+    /// removes the containers there. Returns how long the manager takes to stop.
+    pub(crate) fn stop_manager(&mut self, node: NodeId) -> u64 {
+        let waits = self.kernel.raft.member_on(node).is_some_and(|member| {
+            let managers = self.kernel.raft.half_open_at(member);
+            let mut peers = managers.chain(self.left_hanging_at(member));
+            peers.any(|peer| self.is_silent(node, peer))
+        });
         self.agents.get_mut(node).drop_all(&mut self.kernel);
         let (raft, mut around) = self.kernel.raft_mut();
-        raft.crash(node, &mut around);
+        raft.stop(node, &mut around);
         self.handle_raft_news();
+        if waits { STOP_TIMEOUT_NS } else { 0 }
+    }
+
+    /// The second half: the manager starts as the only member.
+    pub(crate) fn force_new_cluster(&mut self, node: NodeId) {
         let known = self.kernel.raft.member_on(node);
         if let Some(copy) = known.and_then(|member| self.copies.remove(&member)) {
             // Writes committed by other managers since then are lost.

@@ -130,7 +130,10 @@ impl Swarm {
     /// The managers through which a node can reach the leader.
     fn routes(&self, node: NodeId) -> Vec<MemberId> {
         let raft = &self.kernel.raft;
-        if raft.awaited_key(node).is_some() || self.kernel.expired.contains_key(&node) {
+        if raft.awaited_key(node).is_some()
+            || raft.is_stopping(node)
+            || self.kernel.expired.contains_key(&node)
+        {
             return Vec::new();
         }
         // A node that runs a manager uses no other one. In a recording, when that manager finds the
@@ -231,10 +234,24 @@ impl Swarm {
     /// The time lost on an attempt with a manager that cannot help: a timeout if it does not
     /// answer.
     fn failed_attempt_ns(&self, node: NodeId, host: NodeId) -> u64 {
-        let answers = self.has_power(host)
-            && !self.is_frozen(host)
-            && self.kernel.network.connects(node, host);
-        if answers { 0 } else { CALL_TIMEOUT_NS }
+        if self.is_silent(node, host) {
+            CALL_TIMEOUT_NS
+        } else {
+            0
+        }
+    }
+
+    /// Whether what a node sends to a host gets neither an answer nor a reset.
+    pub(crate) fn is_silent(&self, node: NodeId, host: NodeId) -> bool {
+        !self.has_power(host) || self.is_frozen(host) || !self.kernel.network.connects(node, host)
+    }
+
+    /// The nodes whose last session went through a manager and was not closed.
+    pub(super) fn left_hanging_at(&self, manager: MemberId) -> impl Iterator<Item = NodeId> {
+        let sessions = self.sessions.of.iter();
+        sessions.filter_map(move |(&node, session)| {
+            matches!(session, Session::Silent(via, _) if *via == manager).then_some(node)
+        })
     }
 
     /// Lowers a node's weight for the manager whose session broke.

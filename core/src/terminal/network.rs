@@ -6,6 +6,10 @@
 
 pub(super) mod local;
 
+mod lingering;
+
+pub(super) use lingering::of_swarm;
+
 use std::sync::Arc;
 
 use super::inspect::{finish, look_up};
@@ -26,6 +30,7 @@ use crate::ids::{NetworkId, NodeId, engine_id};
 use crate::model::{
     Labels, Network, NetworkAttachmentConfig, NetworkSpec, Node, NodeRole, OVERLAY, Task, TaskState,
 };
+use crate::network::ipv6;
 
 /// A network as a node knows it.
 struct Known {
@@ -54,13 +59,17 @@ pub(super) fn create_one(
     let is_taken = |other: &Arc<Network>| other.name() == name && !other.is_predefined();
     let refuse = |code, message: String| Err(Refusal::new(code, message));
     let is_local = !is_predefined(name) && local::name_of(context, name).as_ref() == Some(name);
-    if is_local || is_manager && context.store.networks_by_name(name).any(is_taken) {
+    let is_known = context.store.networks_by_name(name).chain(lingering::removed(context, at)).any(is_taken);
+    if is_local || is_manager && is_known {
         let message = format!("network with name {name} already exists");
         return refuse(Code::AlreadyExists, message);
     }
     if is_predefined(name) {
         let message = format!("operation is not permitted on predefined {name} network ");
         return refuse(Code::PermissionDenied, message);
+    }
+    if let Some(range) = spec.ipam.iter().find(|it| ipv6::is_address(&it.subnet)) {
+        return Err(Refusal::not_simulated(ipv6::refusal(&range.subnet)));
     }
     match spec.driver_name.as_str() {
         _ if local::is_meant(spec, scope) => return local::create(context, at, spec),
@@ -79,6 +88,11 @@ pub(super) fn create_one(
             ));
         }
         driver => return refuse(Code::NotFound, format!("plugin {driver:?} not found")),
+    }
+    if !is_manager && context.store.node(at).is_some() {
+        let message = "Cannot create a multi-host network from a worker node. Please create the \
+                       network from a manager node.";
+        return refuse(Code::PermissionDenied, message.to_owned());
     }
     if !is_manager {
         return refuse(
@@ -323,7 +337,7 @@ fn known(context: &Context, at: NodeId) -> Vec<Known> {
         network: None,
     });
     let sees_all = is_manager(context, at);
-    let networks = context.store.networks();
+    let networks = of_swarm(context, at).into_iter();
     let of_swarm = networks.filter(|network| !network.is_predefined());
     let of_swarm = of_swarm.filter_map(|network| {
         let is_here = is_on(context, at, network);

@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use super::tasks::{TaskFilters, task_row};
-use super::{Execution, Next, find, join, network, refuse_without_manager, service};
+use super::{Execution, Next, join, network, refuse_without_manager, service};
 use crate::collections::{BTreeMap, Order as _};
 use crate::context::Context;
 use crate::control::{self, DataObject};
@@ -65,7 +65,7 @@ pub(super) fn run(context: &mut Context, at: NodeId, command: &StackCommand) -> 
                 .into()
         }
         StackCommand::Ps(command) => ps(context, at, command).into(),
-        StackCommand::Rm { stacks, detach } => rm(context, stacks, *detach),
+        StackCommand::Rm { stacks, detach } => rm(context, at, stacks, *detach),
         StackCommand::Services(command) => services(context, command).into(),
     }
 }
@@ -136,7 +136,7 @@ fn ps(context: &Context, at: NodeId, command: &StackPs) -> Outcome {
 
 /// `docker stack rm`. Networks are removed last, after the manager has told the tasks to stop. Without
 /// `detach`, the next stack is removed only after the wait for the tasks of this one.
-pub(super) fn rm(context: &mut Context, stacks: &[String], detach: bool) -> Execution {
+pub(super) fn rm(context: &mut Context, at: NodeId, stacks: &[String], detach: bool) -> Execution {
     let mut printed = Outcome::default();
     let (mut networks, mut awaited) = (Vec::new(), Vec::new());
     let mut stacks = stacks.iter();
@@ -144,7 +144,7 @@ pub(super) fn rm(context: &mut Context, stacks: &[String], detach: bool) -> Exec
         let services = services_of(context, stack);
         let secrets = data_of::<Secret>(context, stack);
         let configs = data_of::<Config>(context, stack);
-        let own = context.store.networks();
+        let own = network::of_swarm(context, at).into_iter();
         let own = own.filter(|network| belongs(&network.spec.annotations.labels, stack));
         let mut names: Vec<String> = own.map(|network| network.name().to_owned()).collect();
         names.order_by(|a, b| natural(a, b));
@@ -237,7 +237,7 @@ pub(super) fn remove_networks(
     for (stack, names, failed_before) in stacks {
         let mut has_failed = *failed_before;
         for name in names {
-            let id = find::network(context, name).map(|found| context.ids.text(found.id));
+            let id = network::shown(context, at, name).map(|found| found.id);
             let removal = NetworkRm {
                 networks: vec![name.clone()],
                 force: false,

@@ -9,6 +9,7 @@ use crate::docker::Outcome;
 use crate::docker::flags::Matches;
 use crate::docker::service::key_values;
 use crate::model::{Annotations, Cidr, IpamConfig, NetworkSpec};
+use crate::network::ipv6;
 
 /// A network to create.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,8 +22,12 @@ pub struct NetworkCreate {
 
 impl NetworkCreate {
     pub(super) fn read(matches: &Matches) -> Result<Self, Outcome> {
+        let mut subnets = matches.texts("subnet").into_iter();
+        let flag = matches.flag("ipv6").then(|| "--ipv6".to_owned());
+        if let Some(what) = flag.or_else(|| subnets.find(|it| ipv6::is_address(it))) {
+            return Err(Outcome::not_simulated(ipv6::refusal(&what)));
+        }
         let not_yet = [
-            ("ipv6", matches.flag("ipv6")),
             ("ipv4=false", matches.bool("ipv4") == Some(false)),
             ("config-only", matches.flag("config-only")),
             ("config-from", matches.changed("config-from")),

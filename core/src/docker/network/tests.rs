@@ -54,7 +54,11 @@ fn ranges_that_fit_nowhere_are_refused() {
             "--subnet 10.5.0.0/16 --gateway 10.6.0.1 n",
             "no matching subnet for gateway 10.6.0.1\n",
         ),
-        ("--ipv6 n", "--ipv6 is not simulated yet\n"),
+        (
+            "--ipv6 n",
+            "--ipv6: IPv6 is not simulated, because the routing mesh and virtual IPs of a swarm \
+             only balance IPv4. Use IPv4\n",
+        ),
     ] {
         assert_eq!(refusal(&format!("{create} {flags}")), text);
     }

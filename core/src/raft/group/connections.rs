@@ -22,6 +22,8 @@ pub(in crate::raft) struct BrokenConnection {
     pub(in crate::raft) since: SimTime,
     /// Whether the only cause is a suspended process.
     is_frozen: bool,
+    /// Whether the process that accepted it has been running since, so that it still has its end.
+    is_half_open: bool,
     redial: Option<Timer>,
 }
 
@@ -59,6 +61,13 @@ impl Group {
         !self.broken.contains_key(&(from, to))
     }
 
+    /// The nodes of the members whose connection to this one broke while it was running.
+    pub fn half_open_at(&self, id: MemberId) -> impl Iterator<Item = NodeId> {
+        let broken = self.broken.iter();
+        let open = broken.filter(move |((_, to), it)| *to == id && it.is_half_open);
+        open.filter_map(|((from, _), _)| Some(self.seats.get(from)?.host))
+    }
+
     /// Whether the connection is up and something has been received over it.
     pub(super) fn is_proven(&self, from: MemberId, to: MemberId) -> bool {
         self.is_up(from, to) && !self.fresh.contains(&(from, to))
@@ -89,11 +98,13 @@ impl Group {
     ) {
         let is_usable = self.is_usable(from, to, around);
         let is_frozen = self.is_only_frozen(from, to, around);
+        let is_half_open = (self.seats.get(&to)).is_some_and(|seat| seat.process != Process::Gone);
         let Some(connection) = self.broken.get_mut(&(from, to)) else {
             if !is_usable {
                 let connection = BrokenConnection {
                     since: around.now,
                     is_frozen,
+                    is_half_open,
                     redial: None,
                 };
                 self.broken.insert((from, to), connection);
@@ -102,6 +113,7 @@ impl Group {
         };
         if !is_usable {
             connection.is_frozen &= is_frozen;
+            connection.is_half_open &= is_half_open;
             around.cancel(&mut connection.redial);
         } else if connection.is_frozen {
             self.come_up(from, to);

@@ -5,6 +5,9 @@
 //! a leader it checks again every second, but refuses at once if there has been none for more than
 //! ten ticks. A leader without a quorum answers reads, while writes wait for the quorum.
 //!
+//! A call that is forwarded to a leader without power, or across a partition, gets neither an answer nor
+//! a reset. It hangs until the timeout, even if another leader is elected meanwhile.
+//!
 //! On a slow link, the latency to the leader and back is added. Not modelled: clients that send
 //! several requests for one command.
 
@@ -12,7 +15,7 @@ use std::sync::Arc;
 
 use super::{Ending, Stage, Typed};
 use crate::context::Event;
-use crate::control::ControlError;
+use crate::control::{Code, ControlError};
 use crate::ids::NodeId;
 use crate::raft::{MemberId, Process, Role};
 use crate::terminal::{Call, Execution, Needs, Request};
@@ -23,6 +26,10 @@ const CALL_TIMEOUT_NS: u64 = 20 * SECOND;
 /// How often a manager checks for a leader.
 const LOOK_NS: u64 = SECOND;
 
+/// The engine's error while the control socket of its manager is closed.
+const STOPPING: &str = "connection error: desc = \"transport: Error while dialing: dial unix \
+                        /var/run/docker/swarm/control.sock: connect: no such file or directory\"";
+
 /// A command that waits for a manager.
 #[derive(Clone, Debug)]
 pub(super) struct PendingLine {
@@ -32,6 +39,8 @@ pub(super) struct PendingLine {
     started_at: SimTime,
     /// The leader that has to commit its write.
     stuck_at: Option<MemberId>,
+    /// The node of the leader that it was forwarded to.
+    sent_to: Option<NodeId>,
     looks_at: Option<SimTime>,
     /// When it reaches the leader, if it is in transit.
     arrives_at: Option<SimTime>,
@@ -48,6 +57,8 @@ enum Route {
     RunOnCopy(MemberId),
     /// It is refused: the swarm has no leader.
     NoLeader,
+    /// It is refused: the manager is stopping.
+    Stopping,
     /// It waits until this leader can commit writes.
     Stuck(MemberId),
     /// It waits for a leader.
@@ -62,6 +73,7 @@ impl PendingLine {
             call: call.clone(),
             started_at,
             stuck_at: None,
+            sent_to: None,
             looks_at: None,
             arrives_at: None,
             is_unread: false,
@@ -89,11 +101,12 @@ impl Stage {
     pub(super) fn try_line(&mut self, process: u32, node: NodeId, line: &Arc<str>, call: &Call) {
         let started_at = self.swarm.kernel.now;
         let mut pending = PendingLine::new(node, line, call, started_at);
-        pending.is_unread = !self.swarm.takes_lines(node);
+        pending.is_unread = !self.reads(node, call);
         if pending.is_unread {
             self.pending_lines.insert(process, pending);
             return;
         }
+        pending.sent_to = self.swarm.kernel.raft.leader_known_at(node);
         let route = self.route(&pending, true);
         let way_ns = self.ways_ns(&pending)[0];
         if way_ns > 0 && matches!(route, Route::Run | Route::Stuck(_)) {
@@ -109,6 +122,12 @@ impl Stage {
         {
             self.get_stuck(process, leader);
         }
+    }
+
+    /// Whether an engine takes up a call now. Changes of its membership wait for each other.
+    pub(super) fn reads(&self, node: NodeId, call: &Call) -> bool {
+        self.swarm.takes_lines(node)
+            && !(self.swarm.kernel.raft.is_stopping(node) && self.is_about_machines(node, call))
     }
 
     /// Schedules another check.
@@ -163,6 +182,9 @@ impl Stage {
             Some(own) if needs != Needs::Nothing => own,
             _ => return Route::Run,
         };
+        if raft.is_stopping(pending.node) {
+            return Route::Stopping;
+        }
         let Some(seat) = raft.seat_of(own) else {
             return Route::Run;
         };
@@ -208,8 +230,12 @@ impl Stage {
                 let outcome = self.outcome_of(process, execution);
                 self.end(process, &outcome);
             }
-            Route::NoLeader => {
-                let execution = pending.call.unavailable(ControlError::no_leader());
+            Route::NoLeader | Route::Stopping => {
+                let error = match route {
+                    Route::Stopping => ControlError::new(Code::Unavailable, STOPPING),
+                    _ => ControlError::no_leader(),
+                };
+                let execution = pending.call.unavailable(error);
                 let outcome = self.outcome_of(process, execution);
                 self.end(process, &outcome);
             }
@@ -266,7 +292,7 @@ impl Stage {
         let now = self.swarm.kernel.now;
         let takes_lines = self.swarm.takes_lines(pending.node);
         if pending.is_unread {
-            if takes_lines {
+            if self.reads(pending.node, &pending.call) {
                 self.pending_lines.remove(&process);
                 self.try_line(process, pending.node, &pending.line, &pending.call);
             }
@@ -274,6 +300,10 @@ impl Stage {
         }
         if now.since(pending.started_at) >= CALL_TIMEOUT_NS && takes_lines {
             return self.give_up(process, &pending, ControlError::timeout());
+        }
+        let is_silent = |leader| self.swarm.is_silent(pending.node, leader);
+        if pending.sent_to.is_some_and(is_silent) {
+            return;
         }
         let has_arrived = pending.arrives_at.is_some_and(|at| at <= now);
         if pending.arrives_at.is_some() && !has_arrived {

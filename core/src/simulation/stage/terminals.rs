@@ -41,17 +41,19 @@ pub(in crate::simulation) struct Ending {
     pub(in crate::simulation) at: SimTime,
     /// The result.
     pub(in crate::simulation) execution: Execution,
-    /// What happens to a machine that is trying to join.
+    /// What happens to a machine that is changing its membership.
     pub(in crate::simulation) then: Option<JoinEnd>,
 }
 
-/// How an attempt to join ends.
+/// How a change of membership ends that takes time.
 #[derive(Clone, Debug)]
 pub(in crate::simulation) enum JoinEnd {
     /// It gives up.
     GivesUp(Machine),
     /// It becomes a node. If that fails, the call returns the error instead.
     Joins(Machine, NodeRole, Option<Availability>, Call),
+    /// Its manager has stopped, and starts a new cluster as the call asks.
+    Forces(Machine, Call),
 }
 
 /// How a command continues after it has been entered.

@@ -1,0 +1,17 @@
+//! IPv6 is refused wherever it is asked for.
+//!
+//! Upstream's routing mesh has no IPv6 either (moby `libnetwork/service_linux.go`).
+
+/// Whether a text has the form of an IPv6 address, with or without brackets, a port or a prefix length.
+pub fn is_address(text: &str) -> bool {
+    let is_part = |it: char| it.is_ascii_hexdigit() || "[]:./".contains(it);
+    (text.contains("::") || text.matches(':').count() >= 7) && text.chars().all(is_part)
+}
+
+/// The error for a flag or an address that needs IPv6.
+pub fn refusal(what: &str) -> String {
+    format!(
+        "{what}: IPv6 is not simulated, because the routing mesh and virtual IPs of a swarm only \
+         balance IPv4. Use IPv4"
+    )
+}

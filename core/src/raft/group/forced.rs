@@ -1,0 +1,57 @@
+//! `--force-new-cluster`: a member stops, and starts again as the only one.
+//!
+//! Upstream: `manager/state/raft/storage.go` loadAndStart.
+
+use super::{Group, Process, RaftEvent, Surroundings};
+use crate::ids::NodeId;
+use crate::network::Network;
+use crate::raft::MemberId;
+
+impl Group {
+    /// Ends the process on a node in order to start a new cluster.
+    pub fn stop(&mut self, host: NodeId, around: &mut Surroundings<'_, impl From<RaftEvent>>) {
+        self.crash(host, around);
+        self.stopping.insert(host);
+    }
+
+    /// Whether the manager on a node was told to start a new cluster and has not done so yet.
+    pub fn is_stopping(&self, host: NodeId) -> bool {
+        self.stopping.contains(&host)
+    }
+
+    /// Restarts the process on a node as the only member (`--force-new-cluster`). The other members
+    /// are removed, and learn of it when they contact it.
+    pub fn force_new_cluster(
+        &mut self,
+        host: NodeId,
+        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        self.stopping.remove(&host);
+        let Some(id) = self.member_on(host) else {
+            return;
+        };
+        let Some(seat) = self.seats.get_mut(&id) else {
+            return;
+        };
+        seat.member.force_new_cluster();
+        let others = self.seats.keys().copied().filter(|&other| other != id);
+        self.removed.extend(others);
+        self.restart(host, around);
+    }
+
+    /// Whether the other members continue without this one: those that are running and cannot be
+    /// reached from it have a majority.
+    pub fn goes_on_without(&self, id: MemberId, network: &Network) -> bool {
+        let Some(seat) = self.seats.get(&id) else {
+            return false;
+        };
+        let is_out_of_reach = |other: &&MemberId| {
+            let other = self.seats.get(other);
+            other.is_some_and(|other| {
+                other.process != Process::Gone && !network.connects(seat.host, other.host)
+            })
+        };
+        let count = seat.member.voters.iter().filter(is_out_of_reach).count();
+        seat.member.is_majority(count)
+    }
+}
