@@ -77,6 +77,8 @@ pub(crate) enum Show {
     Raft,
     /// Running tasks of each service over time.
     Availability,
+    /// Every round of a restart loop, instead of a summary.
+    Repeats,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

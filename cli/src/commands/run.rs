@@ -133,6 +133,9 @@ fn play(
     };
     let mut seconds = traffic::Watch::default();
     let mut teller = Teller::new(&scenario);
+    if !arguments.show.contains(&Show::Repeats) {
+        teller = teller.folding();
+    }
     if live == Some(Live::Text) {
         if !is_first {
             writeln!(out)?;

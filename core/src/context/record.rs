@@ -8,7 +8,7 @@ use crate::ids::{NodeId, ObjectId};
 use crate::kernel::{self, Encode, Encoder};
 use crate::message::Message;
 use crate::model::{Certificate, Labels, NetworkAttachment, Node, Service, Task};
-use crate::store::{Change, Delta};
+use crate::store::{Change, Commit, Delta};
 use crate::tally::Interval;
 
 /// Incremented when the encoding changes; fingerprints of different versions are not comparable.
@@ -78,6 +78,13 @@ pub enum What {
         /// The observed values.
         seen: Message,
     },
+    /// An object changed in another swarm than the one that reports follow.
+    OtherSwarm {
+        /// The number of the swarm, from 1.
+        swarm: u32,
+        /// The change.
+        change: Change,
+    },
 }
 
 /// An event of the leader election.
@@ -90,6 +97,18 @@ pub enum RaftStep {
     Leads,
     /// It stops being the leader.
     StepsDown,
+}
+
+impl super::Context {
+    /// Records a commit of another swarm than the one that reports follow.
+    pub(crate) fn note_other_commit(&mut self, swarm: u32, commit: &Commit) {
+        for change in commit.changes.iter().cloned() {
+            self.trace
+                .record(commit.at, What::OtherSwarm { swarm, change });
+        }
+        self.recent.note(commit);
+        self.changed.note(commit);
+    }
 }
 
 impl From<Change> for What {
@@ -147,6 +166,11 @@ impl Encode for What {
                 encoder.u32(node.0);
                 encoder.u64(*term);
                 encoder.u8(*step as u8);
+            }
+            Self::OtherSwarm { swarm, change } => {
+                encoder.u8(8);
+                encoder.u32(*swarm);
+                change.encode(encoder);
             }
             Self::Traffic(interval) => {
                 encoder.u8(7);

@@ -3,6 +3,9 @@
 //! Events that have become obsolete are cancelled, so that they do not keep a run going.
 //! *Background* events are processed like others but never keep a run going: see
 //! [`EventQueue::is_quiet`].
+//!
+//! Independent parts of a model can share a queue: an event belongs to the *lane* that was selected when
+//! it was added.
 
 use std::collections::BTreeMap;
 
@@ -14,12 +17,14 @@ pub struct EventQueue<E> {
     entries: BTreeMap<(SimTime, u64), Entry<E>>,
     inserted: u64,
     background: u64,
+    lane: u32,
 }
 
 #[derive(Clone, Debug)]
 struct Entry<E> {
     event: E,
     is_background: bool,
+    lane: u32,
 }
 
 /// A handle to cancel an event.
@@ -49,6 +54,7 @@ impl<E> Default for EventQueue<E> {
             entries: BTreeMap::new(),
             inserted: 0,
             background: 0,
+            lane: 0,
         }
     }
 }
@@ -102,6 +108,7 @@ impl<E> EventQueue<E> {
         let entry = Entry {
             event,
             is_background,
+            lane: self.lane,
         };
         self.entries.insert((at, order), entry);
         Timer { at, order }
@@ -114,11 +121,27 @@ impl<E> EventQueue<E> {
         Some(entry.event)
     }
 
-    /// Cancels all events for which `is_wanted` returns false.
+    /// The lane that new events belong to.
+    pub fn lane(&self) -> u32 {
+        self.lane
+    }
+
+    /// Selects the lane that new events belong to.
+    pub fn select_lane(&mut self, lane: u32) {
+        self.lane = lane;
+    }
+
+    /// The next event with its lane.
+    pub fn peek(&self) -> Option<(u32, &E)> {
+        let (_, entry) = self.entries.first_key_value()?;
+        Some((entry.lane, &entry.event))
+    }
+
+    /// Cancels the events of the selected lane for which `is_wanted` returns false.
     pub fn retain(&mut self, mut is_wanted: impl FnMut(&E) -> bool) {
         let background = &mut self.background;
         self.entries.retain(|_, entry| {
-            let is_kept = is_wanted(&entry.event);
+            let is_kept = entry.lane != self.lane || is_wanted(&entry.event);
             *background -= u64::from(!is_kept && entry.is_background);
             is_kept
         });

@@ -261,6 +261,8 @@ fn send_requests(scenario: &mut Scenario, settled: &Simulation, duration_ns: u64
             until,
             check_every: Some(Duration(SECOND)),
             keep_alive: 0,
+            tcp_keepalive: None,
+            protocol: crate::model::PortProtocol::Tcp,
             timeout: Duration(10 * SECOND),
             retries: 0,
             retry_after: Duration(0),

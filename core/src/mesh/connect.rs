@@ -12,7 +12,7 @@ use std::sync::Arc;
 use super::{Cluster, DataPlane, Side, Table, news_at, published, refresh, target_port};
 use crate::agent::{Listening, image_of};
 use crate::ids::{NetworkId, NodeId, ServiceId, TaskId};
-use crate::model::{PublishMode, Task};
+use crate::model::{PortProtocol, PublishMode, Task};
 use crate::time::MICROSECOND;
 
 /// Round-trip time of a ping within a machine; an assumption, not a measurement.
@@ -110,16 +110,14 @@ impl DataPlane<'_> {
                 if let Some((task, port)) = host_port(self.cluster, node, port) {
                     return received(self.cluster, task, port);
                 }
-                match published(&self.cluster.context.store, port) {
+                match published(&self.cluster.context.store, (port, PortProtocol::Tcp)) {
                     Some((service, port)) => {
                         self.balanced(node, service, (Side::Ingress, port), silent)
                     }
-                    None => match self.cluster.bound_port(
-                        asker,
-                        node,
-                        port,
-                        crate::model::PortProtocol::Tcp,
-                    ) {
+                    None => match self
+                        .cluster
+                        .bound_port(asker, node, port, PortProtocol::Tcp)
+                    {
                         Some((task, port)) => received(self.cluster, task, port),
                         None => Answer::Refused,
                     },
@@ -171,7 +169,8 @@ impl DataPlane<'_> {
             }
             Owner::Task(task) => {
                 let node = self.cluster.task(task)?.node_id?;
-                let is_there = can_talk(self.cluster, asker.node, node) && runs(self.cluster, task);
+                let is_there =
+                    has_overlay(self.cluster, asker.node, node) && runs(self.cluster, task);
                 is_there.then(|| ECHO_NS + far_ns(node))
             }
             // The client's own node answers pings to a virtual IP, as long as it knows a backend.
@@ -235,7 +234,7 @@ fn owner(cluster: Cluster<'_>, asker: Asker, address: Ipv4Addr) -> Owner {
 /// The result of a connection to a task's address.
 fn reached(cluster: Cluster<'_>, from: NodeId, task: TaskId, port: u32) -> Answer {
     let node = cluster.task(task).and_then(|task| task.node_id);
-    if !node.is_some_and(|node| can_talk(cluster, from, node)) {
+    if !node.is_some_and(|node| has_overlay(cluster, from, node)) {
         Answer::TimedOut
     } else if runs(cluster, task) {
         received(cluster, task, port)
@@ -264,6 +263,11 @@ fn received(cluster: Cluster<'_>, task: TaskId, port: u32) -> Answer {
     }
 }
 
+/// Whether overlay networks carry packets between two nodes.
+fn has_overlay(cluster: Cluster<'_>, a: NodeId, b: NodeId) -> bool {
+    can_talk(cluster, a, b) && !cluster.context.network.blocks_data(a, b)
+}
+
 fn can_talk(cluster: Cluster<'_>, a: NodeId, b: NodeId) -> bool {
     let is_up = |node| cluster.agents.has_power(node);
     is_up(a) && is_up(b) && (a == b || cluster.context.network.connects(a, b))
@@ -278,7 +282,7 @@ fn runs(cluster: Cluster<'_>, task: TaskId) -> bool {
 fn host_port(cluster: Cluster<'_>, node: NodeId, port: u32) -> Option<(TaskId, u32)> {
     let target = |task: &Arc<Task>| {
         let ports: Vec<_> = task.host_ports().copied().collect();
-        let port = target_port(&ports, port, PublishMode::Host)?;
+        let port = target_port(&ports, (port, PortProtocol::Tcp), PublishMode::Host)?;
         Some((task.id, port))
     };
     let mut tasks = cluster.context.store.tasks_of_node(node).filter_map(target);

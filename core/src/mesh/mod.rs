@@ -11,6 +11,7 @@
 
 mod connect;
 mod names;
+mod source;
 mod standalone;
 mod table;
 
@@ -130,24 +131,29 @@ pub(crate) struct Fact {
     pub(crate) reception: Reception,
 }
 
-/// The target port of a published TCP port.
-pub(crate) fn target_port(ports: &[PortConfig], published: u32, mode: PublishMode) -> Option<u32> {
+/// A published port with its protocol.
+pub(crate) type Port = (u32, PortProtocol);
+
+/// The target port of a published port.
+pub(crate) fn target_port(
+    ports: &[PortConfig],
+    (published, protocol): Port,
+    mode: PublishMode,
+) -> Option<u32> {
     let mut ports = ports.iter();
     let found = ports.find(|own| {
-        own.publish_mode == mode
-            && own.protocol == PortProtocol::Tcp
-            && own.published_port == published
+        own.publish_mode == mode && own.protocol == protocol && own.published_port == published
     });
     found.map(|own| own.target_port)
 }
 
-/// The target port of a TCP port that a service publishes.
-pub(crate) fn published_by(service: &Service, port: u32, mode: PublishMode) -> Option<u32> {
+/// The target port of a port that a service publishes.
+pub(crate) fn published_by(service: &Service, port: Port, mode: PublishMode) -> Option<u32> {
     target_port(&service.endpoint.as_ref()?.ports, port, mode)
 }
 
 /// The service that publishes an ingress port, and the target port.
-pub(crate) fn published(store: &Store, port: u32) -> Option<(ServiceId, u32)> {
+pub(crate) fn published(store: &Store, port: Port) -> Option<(ServiceId, u32)> {
     let mut services = store.services();
     services.find_map(|service| {
         let target = published_by(service, port, PublishMode::Ingress)?;

@@ -5,6 +5,7 @@
 
 use super::{Message, messages};
 use crate::model::TaskState;
+use crate::units::Duration;
 
 messages! {
     in "event";
@@ -36,11 +37,28 @@ messages! {
     /// It ended as it should.
     state(state: TaskState) = "{state}";
 
+    /// The lines of a restart loop are left out.
+    folded(lines: u64, from_ns: Duration) = "{lines} lines since {from_ns} are folded:";
+    /// How often something happened in those lines.
+    repeated(what: Message, count: u64) = "  {count} × {what}";
+    /// A period of failing requests in those lines.
+    requests_failed(client: &str) = "{client}: a period of failed requests";
+    /// An event in another swarm than the one that reports follow.
+    in_swarm(swarm: u64, what: Message) = "swarm {swarm}: {what}";
+
     /// What the managers observe of nodes.
     nodes(nodes: &[String], state: &str) = "{nodes?node|nodes} {nodes} {nodes?is|are} {state}";
     /// The same with SwarmKit's reason.
     nodes_because(nodes: &[String], state: &str, reason: &str) =
         "{nodes?node|nodes} {nodes} {nodes?is|are} {state}: {reason}";
+    /// The port of the overlay networks is closed.
+    data_blocked(nodes: &str) = "overlay traffic from and to {nodes} is dropped";
+    /// A swarm is created while another one exists.
+    swarm_begins(node: &str, swarm: u64) = "{node} starts a separate swarm: swarm {swarm}";
+    /// A node that two swarms know connects to the other one.
+    swarm_changed(node: &str, swarm: u64) = "{node} turns to a manager of swarm {swarm}";
+    /// The swarm that reports were about has lost its managers.
+    swarm_followed(swarm: u64) = "reports and expectations follow swarm {swarm} from here on";
     /// A node joined the swarm.
     node_joined(node: &str) = "node {node} joined";
     /// A node was removed from the swarm.

@@ -36,7 +36,15 @@ messages! {
     busy(requests: u64) = "{requests} waited too long for a busy task";
     /// A node without power or network.
     unreachable(requests: u64) = "{requests} went to a node that was down or cut off";
+    /// A connection that IPVS has forgotten.
+    idle(requests: u64) = "{requests} used a connection that IPVS forgot after 900s without a packet";
+    /// A closed data path port.
+    data_path(requests: u64) = "{requests} were dropped on the overlay network between two nodes";
 
+    /// What helps against `idle`.
+    send_keepalives() = "TCP keepalive below 900s, or `--endpoint-mode dnsrr`";
+    /// What helps against `data_path`.
+    open_data_port() = "open the data path port (4789/udp) between all nodes";
     /// What helps against `wrong_port`.
     publish_other_port() = "`--publish PUBLISHED:TARGET` sets the port of the process";
     /// What helps against `not_ready`.

@@ -62,6 +62,8 @@ pub struct Network {
     /// Links with a different latency.
     slow: DiGraphMap<NodeId, u64, BuildHasherDefault<DefaultHasher>>,
     partitions: BTreeMap<String, Partition>,
+    /// Hosts whose data path port (4789/udp) is closed.
+    data_blocked: BTreeSet<NodeId>,
     /// The start of each partition.
     begun: BTreeMap<String, SimTime>,
     /// The number of changes so far.
@@ -81,6 +83,7 @@ impl Network {
             latency_ns,
             slow: DiGraphMap::default(),
             partitions: BTreeMap::new(),
+            data_blocked: BTreeSet::new(),
             begun: BTreeMap::new(),
             changes: 0,
         }
@@ -171,6 +174,17 @@ impl Network {
         self.partitions.insert(name, partition);
     }
 
+    /// Closes the data path port of hosts. Sessions, Raft and gossip use other ports.
+    pub fn block_data(&mut self, hosts: impl IntoIterator<Item = NodeId>) {
+        self.changes += 1;
+        self.data_blocked.extend(hosts);
+    }
+
+    /// Whether a closed data path port drops the overlay traffic between two hosts.
+    pub fn blocks_data(&self, a: NodeId, b: NodeId) -> bool {
+        a != b && (self.data_blocked.contains(&a) || self.data_blocked.contains(&b))
+    }
+
     /// Ends a partition. False if there is none with this name.
     pub fn heal(&mut self, name: &str) -> bool {
         self.changes += 1;
@@ -178,9 +192,12 @@ impl Network {
         self.partitions.remove(name).is_some()
     }
 
-    /// Ends all partitions and resets all latencies. False if there was nothing to do.
+    /// Ends all partitions, opens all ports and resets all latencies. False if there was nothing to do.
     pub fn heal_all(&mut self) -> bool {
-        let had_any = !self.partitions.is_empty() || self.slow.edge_count() > 0;
+        let had_any = !self.partitions.is_empty()
+            || self.slow.edge_count() > 0
+            || !self.data_blocked.is_empty();
+        self.data_blocked.clear();
         self.changes += 1;
         self.begun.clear();
         self.partitions.clear();
@@ -190,6 +207,9 @@ impl Network {
 
     /// Changes the ID of a host, keeping its partitions and latencies.
     pub fn renumber(&mut self, before: NodeId, now: NodeId) {
+        if self.data_blocked.remove(&before) {
+            self.data_blocked.insert(now);
+        }
         for partition in self.partitions.values_mut() {
             for side in std::iter::once(&mut partition.from).chain(&mut partition.to) {
                 if side.remove(&before) {

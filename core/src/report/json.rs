@@ -17,6 +17,11 @@ pub fn record(record: &Record, ids: &IdTexts) -> Value {
     object.insert("at_ns".to_owned(), record.at.as_nanos().into());
     let (kind, fields) = match &record.what {
         What::Change(change) => ("change", change_fields(change, ids)),
+        What::OtherSwarm { swarm, change } => {
+            let mut fields = change_fields(change, ids);
+            fields["swarm"] = (*swarm).into();
+            ("other_swarm", fields)
+        }
         What::Command {
             process,
             node,

@@ -3,9 +3,11 @@
 //! Equal events of several tasks or nodes at the same time share a line, and intermediate states of
 //! tasks are left out, so that a service with a thousand replicas reads like one with three.
 
+mod fold;
+mod names;
+
 use std::borrow::Cow;
 use std::fmt::Write as _;
-use std::sync::Arc;
 
 use serde::Serialize;
 
@@ -13,7 +15,7 @@ use super::traffic::Spell;
 use crate::collections::{BTreeMap, BTreeSet, Order as _};
 use crate::context::{RaftStep, Record, What};
 use crate::docker::print::natural;
-use crate::ids::{NodeId, ServiceId};
+use crate::ids::NodeId;
 use crate::message::{Message, event, expect};
 use crate::model::{
     Node, NodeState, Service, ServiceMode, Task, TaskState, UpdateState, UpdateStatus, Volume,
@@ -22,6 +24,8 @@ use crate::scenario::Scenario;
 use crate::store::{Change, Delta, Store};
 use crate::tally::Interval;
 use crate::time::SimTime;
+use fold::{Fold, Repeat};
+use names::Names;
 
 /// The middle of a command is left out if it has more lines than this.
 const TYPED_LINE_COUNT_MAX: usize = 8;
@@ -97,60 +101,6 @@ impl Kind {
     }
 }
 
-/// The names of services and nodes, including removed ones.
-#[derive(Clone, Debug, Default)]
-struct Names {
-    services: BTreeMap<ServiceId, Arc<Service>>,
-    nodes: BTreeMap<NodeId, Arc<Node>>,
-}
-
-impl Names {
-    /// The names of all current and removed services and nodes.
-    fn of(records: &[Record], store: &Store) -> Self {
-        let mut names = Self::default();
-        for service in store.services() {
-            names.services.insert(service.id, Arc::clone(service));
-        }
-        for node in store.nodes() {
-            names.nodes.insert(node.id, Arc::clone(node));
-        }
-        for record in records {
-            if let What::Change(
-                Change::Service(Delta::Deleted(_)) | Change::Node(Delta::Deleted(_)),
-            ) = &record.what
-            {
-                names.see(record);
-            }
-        }
-        names
-    }
-
-    /// Adds the names in a record.
-    fn see(&mut self, record: &Record) {
-        match &record.what {
-            What::Change(Change::Service(delta)) => {
-                let service = delta.object();
-                self.services.insert(service.id, Arc::clone(service));
-            }
-            What::Change(Change::Node(delta)) => {
-                let node = delta.object();
-                self.nodes.insert(node.id, Arc::clone(node));
-            }
-            _ => {}
-        }
-    }
-
-    fn node(&self, id: NodeId) -> &str {
-        self.nodes.get(&id).map_or("?", |node| node.hostname())
-    }
-
-    fn task(&self, task: &Task) -> String {
-        let service = task.service_id.and_then(|id| self.services.get(&id));
-        let node = task.node_id.and_then(|id| self.nodes.get(&id));
-        task.name_in(service.map(|own| &**own), node.map(|own| &**own))
-    }
-}
-
 /// The lines of a run. The texts of steps and expectations come from `scenario`.
 pub fn lines(records: &[Record], store: &Store, scenario: &Scenario) -> Vec<Line> {
     lines_since(records, 0, |_| true, store, scenario)
@@ -165,7 +115,7 @@ pub fn lines_since(
     scenario: &Scenario,
 ) -> Vec<Line> {
     let first = first.min(records.len());
-    let mut teller = Teller::new(scenario);
+    let mut teller = Teller::new(scenario).folding();
     teller.names = Names::of(records, store);
     if let Some(told_up_to) = records[..first].last().map(|record| record.at) {
         let steps = scenario.steps.iter();
@@ -259,6 +209,7 @@ fn join(all: &mut [Pending], one: Pending) -> Option<Pending> {
         .iter_mut()
         .find(|other| other.at == one.at && other.kind == one.kind && other.what == one.what);
     let Some(same) = same else { return Some(one) };
+    same.repeat = same.repeat.take().and(one.repeat);
     same.names.extend(one.names);
     None
 }
@@ -271,6 +222,8 @@ pub(crate) struct Pending {
     /// The event without the names.
     what: Shared,
     names: Vec<String>,
+    /// Its part in a restart loop, if all its tasks are in one.
+    repeat: Option<Repeat>,
 }
 
 /// An event that several tasks or nodes can have at the same time.
@@ -315,6 +268,10 @@ pub struct Teller<'s> {
     failing: BTreeMap<u32, Spell>,
     /// The time of the last record.
     now: SimTime,
+    /// Present if restart loops are folded.
+    fold: Option<Fold>,
+    /// The swarm of the last record, unless reports follow it.
+    swarm: Option<u32>,
 }
 
 impl<'s> Teller<'s> {
@@ -329,7 +286,16 @@ impl<'s> Teller<'s> {
             pending: Vec::new(),
             failing: BTreeMap::new(),
             now: SimTime::ZERO,
+            fold: None,
+            swarm: None,
         }
+    }
+
+    /// Replaces the lines of long restart loops by a summary.
+    #[must_use]
+    pub fn folding(mut self) -> Self {
+        self.fold = Some(Fold::default());
+        self
     }
 
     /// Adds the next record and returns the lines that are complete.
@@ -371,7 +337,8 @@ impl<'s> Teller<'s> {
 
     fn push_message(&mut self, at: SimTime, kind: Kind, message: Message) {
         self.flush();
-        self.lines.push(Line::of_message(at, kind, message));
+        self.lines
+            .push(Line::of_message(at, kind, in_swarm(self.swarm, message)));
     }
 
     /// Adds a line of a terminal.
@@ -382,16 +349,42 @@ impl<'s> Teller<'s> {
         }
     }
 
-    /// Adds the lines of the pending events.
+    /// Adds the lines of all events so far.
     fn flush(&mut self) {
-        let pending = self.pending.drain(..);
-        self.lines.extend(pending.map(Pending::into_line));
+        self.flush_pending();
+        if let Some(fold) = self.fold.as_mut().filter(|fold| fold.is_holding()) {
+            fold.release(&mut self.lines);
+        }
+    }
+
+    /// Adds the lines of the pending events, or holds them back if they belong to a loop.
+    fn flush_pending(&mut self) {
+        for mut pending in self.pending.drain(..) {
+            let message = in_swarm(self.swarm, pending.message());
+            let line = Line::of_message(pending.at, pending.kind, message);
+            match (&mut self.fold, pending.repeat) {
+                (Some(fold), Some(repeat)) => fold.hold((line, repeat, pending.names)),
+                (Some(fold), None) if fold.is_holding() => {
+                    fold.release(&mut self.lines);
+                    self.lines.push(line);
+                }
+                _ => self.lines.push(line),
+            }
+        }
     }
 
     fn tell(&mut self, record: &Record) {
         let at = record.at;
         self.now = at;
         let scenario = self.scenario;
+        let swarm = match record.what {
+            What::OtherSwarm { swarm, .. } => Some(swarm),
+            _ => None,
+        };
+        if swarm != self.swarm {
+            self.flush_pending();
+            self.swarm = swarm;
+        }
         if !matches!(record.what, What::Change(_)) {
             while let Some(step) = scenario.steps.get(self.steps_noted)
                 && step.at <= at
@@ -403,11 +396,14 @@ impl<'s> Teller<'s> {
             }
         }
         match &record.what {
-            What::Change(Change::Task(delta)) => self.tell_task(at, delta),
-            What::Change(Change::Node(delta)) => self.tell_node(at, delta),
-            What::Change(Change::Service(delta)) => self.tell_service(at, delta),
-            What::Change(Change::Volume(delta)) => self.tell_volume(at, delta),
-            What::Change(_) | What::Exit { code: 0, .. } => {}
+            What::Change(change) | What::OtherSwarm { change, .. } => match change {
+                Change::Task(delta) => self.tell_task(at, delta),
+                Change::Node(delta) => self.tell_node(at, delta),
+                Change::Service(delta) => self.tell_service(at, delta),
+                Change::Volume(delta) => self.tell_volume(at, delta),
+                _ => {}
+            },
+            What::Exit { code: 0, .. } => {}
             What::Traffic(interval) => self.tell_traffic(at, interval),
             What::Command {
                 process,
@@ -489,7 +485,16 @@ impl<'s> Teller<'s> {
     fn tell_spell(&mut self, client: u32, spell: &Spell, at: SimTime) {
         let client = self.scenario.traffic.get(client as usize);
         let name = client.map_or("?", |client| client.name.as_str());
-        self.push_message(at, Kind::Trouble, spell.message(name));
+        self.flush_pending();
+        let line = Line::of_message(at, Kind::Trouble, spell.message(name));
+        match self.fold.as_mut().filter(|fold| fold.is_holding()) {
+            Some(fold) => fold.hold((
+                line,
+                Repeat::Counted(event::requests_failed(name)),
+                Vec::new(),
+            )),
+            None => self.lines.push(line),
+        }
     }
 
     fn tell_service(&mut self, at: SimTime, delta: &Delta<Service>) {
@@ -514,6 +519,9 @@ impl<'s> Teller<'s> {
             Delta::Deleted(_) => Some(event::service_removed(name)),
         };
         if let Some(message) = message {
+            if let Some(fold) = &mut self.fold {
+                fold.reset(service.id);
+            }
             self.push_message(at, Kind::Change, message);
         }
         if let Delta::Updated { old, new } = delta
@@ -558,7 +566,13 @@ impl<'s> Teller<'s> {
                         NodeState::Ready => Kind::Change,
                         _ => Kind::Trouble,
                     };
-                    self.gather(at, kind, Shared::Nodes { state, reason }, name.to_owned());
+                    self.gather(
+                        at,
+                        kind,
+                        Shared::Nodes { state, reason },
+                        name.to_owned(),
+                        None,
+                    );
                 }
                 let labels = |node: &Node| node.spec.annotations.labels.clone();
                 if labels(old) != labels(new) {
@@ -599,20 +613,29 @@ impl<'s> Teller<'s> {
         };
         let Some((kind, what)) = told else { return };
         let name = self.names.task(task);
-        self.gather(at, kind, Shared::Tasks(what), name);
+        let repeat = self.fold.as_mut().and_then(|fold| fold.see(delta));
+        self.gather(at, kind, Shared::Tasks(what), name, repeat);
     }
 
     /// Adds an event that can be merged with others.
-    fn gather(&mut self, at: SimTime, kind: Kind, what: Shared, name: String) {
+    fn gather(
+        &mut self,
+        at: SimTime,
+        kind: Kind,
+        what: Shared,
+        name: String,
+        repeat: Option<Repeat>,
+    ) {
         let one = Pending {
             at,
             kind,
             what,
             names: vec![name],
+            repeat,
         };
         if let Some(one) = join(&mut self.pending, one) {
             if self.pending.first().is_some_and(|pending| pending.at != at) {
-                self.flush();
+                self.flush_pending();
             }
             self.pending.push(one);
         }
@@ -647,6 +670,14 @@ impl<'s> Teller<'s> {
             // The states in between are details of the agent.
             _ => None,
         }
+    }
+}
+
+/// Names the swarm of an event, unless reports follow it.
+fn in_swarm(swarm: Option<u32>, message: Message) -> Message {
+    match swarm {
+        Some(swarm) => event::in_swarm(swarm.into(), message),
+        None => message,
     }
 }
 

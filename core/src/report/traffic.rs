@@ -8,7 +8,7 @@ use crate::collections::Order as _;
 use crate::context::{Record, What};
 use crate::mesh::published;
 use crate::message::{Message, traffic as message};
-use crate::model::TaskState;
+use crate::model::{PortProtocol, TaskState};
 use crate::simulation::Simulation;
 use crate::swarm::Swarm;
 use crate::tally::{Cause, Counts, Ended, Histogram, INTERVAL_NS, Outcome};
@@ -67,6 +67,8 @@ impl Failure {
             Cause::Ended => message::process_ended,
             Cause::Busy => message::busy,
             Cause::Unreachable => message::unreachable,
+            Cause::Idle => message::idle,
+            Cause::DataPath => message::data_path,
         };
         say(self.count)
     }
@@ -79,6 +81,8 @@ impl Failure {
             Cause::NoTask if self.is_updated => Some(message::add_replicas_or_start_first()),
             Cause::NoTask => Some(message::spread_replicas()),
             Cause::Ended => Some(message::finish_requests()),
+            Cause::Idle => Some(message::send_keepalives()),
+            Cause::DataPath => Some(message::open_data_port()),
             Cause::Busy => Some(message::add_replicas()),
             Cause::NoNode | Cause::Stopping | Cause::Gone | Cause::Unreachable => None,
         }
@@ -248,7 +252,9 @@ pub fn sums(simulation: &Simulation) -> Vec<TrafficView> {
 pub(super) fn is_updated(swarm: &Swarm, target: &Target) -> bool {
     let store = &swarm.kernel.store;
     let service = match target {
-        Target::Port { port, .. } => published(store, *port).and_then(|(id, _)| store.service(id)),
+        Target::Port { port, .. } => published(store, (*port, PortProtocol::Tcp))
+            .or_else(|| published(store, (*port, PortProtocol::Udp)))
+            .and_then(|(id, _)| store.service(id)),
         Target::Name { service, .. } => store.services().find(|own| own.name() == service),
     };
     service.is_some_and(|service| {

@@ -93,6 +93,11 @@ pub enum Action {
         /// The node.
         node: String,
     },
+    /// The data path port of nodes is closed: overlay networks carry nothing from or to them.
+    BlockData {
+        /// The nodes, or node labels.
+        nodes: Vec<String>,
+    },
 }
 
 /// An action as written in a scenario file or typed in the shell.
@@ -295,6 +300,11 @@ actions! {
     mute(NodesOrLabels) = Partition { nodes; one_way: true },
         "no other node receives what these nodes send",
         undone by heal;
+    /// The nodes whose data path port (4789/udp) is closed, separated by commas. They stay Ready, but
+    /// overlay networks and the routing mesh carry nothing between them and any other node.
+    block_data(NodesOrLabels) = BlockData { nodes },
+        "overlay traffic of nodes is dropped; they stay Ready",
+        undone by heal;
     /// Two nodes and the one-way latency between them, separated by commas: `manager1, manager2,
     /// 300ms`; at most `1s`. `usual` instead of a duration resets the latency.
     slow(Link) = Slow { node, other, latency_ns },
@@ -310,7 +320,7 @@ actions! {
     /// The node whose frozen engine continues.
     thaw(Node) = Thaw { node },
         "a frozen engine continues";
-    /// `network`: all partitions end and all slow links are reset.
+    /// `network`: all partitions end, closed ports open, and slow links are reset.
     heal(Network) = Heal {},
         "all partitions and slow links end";
     /// The machine (one with `joined: false`) that joins the swarm.

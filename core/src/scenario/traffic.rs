@@ -5,6 +5,8 @@ use serde::{Deserialize, Serialize};
 use super::check::{Checker, Names};
 use super::time::Time;
 use crate::diagnostic::Code;
+use crate::model::PortProtocol;
+use crate::network::ipv6;
 use crate::time::{MILLISECOND, SECOND, SimTime};
 use crate::traffic::{Arrivals, ClientSetup, Target};
 use crate::units::{Duration, Rate};
@@ -32,7 +34,7 @@ pub(super) struct ClientFile {
     #[serde(skip_serializing_if = "Option::is_none")]
     name: Option<String>,
     /// The target: a published port (`8080`), a port of one node (`worker1:8080`), or, for a client
-    /// with `on`, a service name (`web`).
+    /// with `on`, a service name (`web`). With `/udp` at the end, a request is one datagram.
     #[serde(skip_serializing_if = "Option::is_none")]
     to: Option<String>,
     /// Requests per second: `50`, `0.5`.
@@ -67,6 +69,10 @@ pub(super) struct ClientFile {
     /// opens a new one.
     #[serde(skip_serializing_if = "Option::is_none")]
     keep_alive: Option<u32>,
+    /// Interval of TCP keepalive probes; none by default. The routing mesh and virtual IPs forget a
+    /// connection after 900s without a packet.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tcp_keepalive: Option<Duration>,
     /// Timeout of a request; 5s by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     timeout: Option<Duration>,
@@ -107,7 +113,8 @@ pub(super) fn lower(
         check_limits(file, tree, checker);
         let from = checker.time(file.from, tree, "from").unwrap_or_default();
         let end = moment_of(file, tree, from, until, checker);
-        let target = target_of(file, tree, names, checker);
+        let to = address_of(file, tree, checker);
+        let target = to.and_then(|(to, _)| target_of(to, file, tree, names, checker));
         let missing = match (&file.to, file.rate) {
             (None, _) => Some(("to", "to: 8080")),
             (_, None) => Some(("rate", "rate: 50")),
@@ -127,6 +134,8 @@ pub(super) fn lower(
         clients.push(ClientSetup {
             name,
             target,
+            protocol: to.map_or(PortProtocol::Tcp, |(_, protocol)| protocol),
+            tcp_keepalive: file.tcp_keepalive,
             rate,
             arrivals: file.arrivals.unwrap_or_default(),
             from,
@@ -154,7 +163,11 @@ fn check_limits(file: &ClientFile, tree: NodeRef<'_>, checker: &mut Checker<'_>)
             checker.error(Code::Limit, tree.value_span(key), message);
         }
     }
-    for (key, given) in [("timeout", file.timeout), ("check_every", file.check_every)] {
+    for (key, given) in [
+        ("timeout", file.timeout),
+        ("check_every", file.check_every),
+        ("tcp_keepalive", file.tcp_keepalive),
+    ] {
         if given == Some(Duration(0)) {
             let message = format!("`{key}` cannot be 0");
             checker.error(Code::InvalidValue, tree.value_span(key), message);
@@ -187,13 +200,33 @@ fn moment_of(
     Some(until)
 }
 
+/// Splits `to` into the address and the protocol.
+fn address_of<'f>(
+    file: &'f ClientFile,
+    tree: NodeRef<'_>,
+    checker: &mut Checker<'_>,
+) -> Option<(&'f str, PortProtocol)> {
+    let to = file.to.as_deref()?.trim();
+    let message = match to.rsplit_once('/').unwrap_or((to, "tcp")) {
+        (address, _) if ipv6::is_address(address) => ipv6::refusal(address),
+        (address, "tcp") => return Some((address, PortProtocol::Tcp)),
+        (address, "udp") if file.tcp_keepalive.is_none() => {
+            return Some((address, PortProtocol::Udp));
+        }
+        (_, "udp") => "a client with `tcp_keepalive` cannot use UDP".to_owned(),
+        (_, other) => format!("a client uses `/tcp` or `/udp`, not `/{other}`"),
+    };
+    checker.error(Code::InvalidValue, tree.value_span("to"), message);
+    None
+}
+
 fn target_of(
+    to: &str,
     file: &ClientFile,
     tree: NodeRef<'_>,
     names: &Names,
     checker: &mut Checker<'_>,
 ) -> Option<Target> {
-    let to = file.to.as_deref()?.trim();
     let refuse = |checker: &mut Checker<'_>, key: &str, why: &str| {
         let message = format!("`{key}` cannot be given: {why}");
         checker.error(Code::KeyConflict, tree.key_span(key), message);
@@ -270,6 +303,7 @@ pub(super) fn raise(client: &ClientSetup, until: Option<SimTime>) -> ClientFile 
         from: (client.from != SimTime::ZERO).then_some(client.from.into()),
         until: (until != Some(client.until)).then_some(client.until.into()),
         check_every: client.check_every,
+        tcp_keepalive: client.tcp_keepalive,
         keep_alive: Some(client.keep_alive).filter(|count| *count > 0),
         timeout: unless(client.timeout, TIMEOUT),
         retries: Some(client.retries).filter(|count| *count > 0),
@@ -291,6 +325,9 @@ pub(super) fn raise(client: &ClientSetup, until: Option<SimTime>) -> ClientFile 
             file.on = Some(on.clone());
             file.remembers_name = unless(*remembers, Duration(0));
         }
+    }
+    if let (Some(to), PortProtocol::Udp) = (&mut file.to, client.protocol) {
+        to.push_str("/udp");
     }
     file
 }

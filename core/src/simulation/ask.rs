@@ -17,6 +17,8 @@ impl Stage {
         let process = copy.process_count();
         copy.lines.ask(process);
         copy.type_line(on, &line.into());
+        let plane = copy.swarm.plane();
+        copy.swarm.enter_followed();
         // Without a leader, wait until one is elected or the command times out.
         let limit = self.swarm.kernel.now + PATIENCE_NS;
         while copy.is_pending(process) && copy.swarm.kernel.now <= limit {
@@ -28,6 +30,7 @@ impl Stage {
             let silence = || Outcome::refused("the engine does not answer");
             return Some(copy.lines.answer().unwrap_or_else(silence));
         };
+        copy.swarm.enter(plane);
         if let Some(ending) = terminal.ending {
             let ended = ending.then.and_then(|then| copy.end_join(then));
             return Some(copy.outcome_of(process, ended.unwrap_or(ending.execution)));

@@ -4,7 +4,7 @@
 //! `ca/certificates.go` (retries of a refused machine), `ca/server.go` (who may join). A new node
 //! is READY at once: the time between its certificate and its first session is not modelled.
 //!
-//! Not modelled: a second swarm next to the first, and addresses other than the machine's own.
+//! Not modelled: addresses other than the machine's own.
 
 use std::sync::Arc;
 
@@ -83,14 +83,25 @@ impl Stage {
 
     /// Expands the placeholders for secrets in a command: `{token:worker}`, `{token:manager}`,
     /// `{token:worker:initial}` for the first token before any rotation, and `{unlock-key}`. None if
-    /// it has no placeholder.
-    pub(super) fn with_tokens(&self, line: &str) -> Option<String> {
+    /// it has no placeholder. They are those of the swarm at the address that the command joins, or else
+    /// of the machine's own.
+    pub(super) fn with_tokens(&self, machine: Machine, line: &str) -> Option<String> {
         if !line.contains("{token:") && !line.contains("{unlock-key}") {
             return None;
         }
         let seed = self.swarm.kernel.settings.seed;
         let mut line = line.to_owned();
-        let current = self.swarm.kernel.store.cluster();
+        let words = line.split_whitespace().skip_while(|word| *word != "join");
+        let named =
+            words.filter_map(|word| self.machines.at_address(word.split([':', ';']).next()?));
+        let node = named
+            .filter(|&other| other != machine)
+            .chain([machine])
+            .find_map(|it| self.machines.node(it));
+        let current = match node {
+            Some(node) => self.swarm.cluster_of(node),
+            None => self.swarm.kernel.store.cluster(),
+        };
         for role in [NodeRole::Worker, NodeRole::Manager] {
             let first = ca::join_token(seed, &Cluster::default(), role);
             line = line.replace(&format!("{{token:{role}:initial}}"), &first);
@@ -147,10 +158,11 @@ impl Stage {
             ],
         )?;
         match self.machines.place(machine) {
-            Place::Outside if self.swarm.kernel.store.node_count() > 0 => {
-                return Err(not_yet("a second swarm beside the first"));
-            }
             Place::Outside => {
+                if self.swarm.kernel.store.node_count() > 0 {
+                    self.swarm
+                        .add_empty_plane(&self.machines.setup(machine).name);
+                }
                 if self.swarm.kernel.store.cluster().founding != founding {
                     self.swarm
                         .write(|tx| tx.update_cluster(|cluster| cluster.founding = founding));
@@ -207,19 +219,13 @@ impl Stage {
     fn force_new_cluster(&mut self, place: Place) -> Result<Begun, Refusal> {
         let raft = &self.swarm.kernel.raft;
         let known = match place {
-            Place::Member(node) => raft.member_on(node).map(|member| (node, member)),
+            Place::Member(node) => raft.member_on(node).map(|_| node),
             Place::Outside | Place::Joining { .. } => None,
         };
-        let known = known.filter(|&(node, _)| raft.awaited_key(node).is_none());
-        let Some((node, member)) = known else {
+        let known = known.filter(|&node| raft.awaited_key(node).is_none());
+        let Some(node) = known else {
             return Err(unavailable(terminal::NO_MANAGER));
         };
-        if raft.goes_on_without(member, &self.swarm.kernel.network) {
-            return Err(not_yet(
-                "a new cluster beside the managers that are cut off from here, and go on as a swarm \
-                 of their own,",
-            ));
-        }
         if !raft.is_stopping(node) {
             let stop_ns = self.swarm.stop_manager(node);
             if stop_ns > 0 {
@@ -254,6 +260,8 @@ impl Stage {
         let mut node = node;
         node.certificate.issuer = roots.signing().number;
         node.certificate.trusts = roots.root.number;
+        let id = self.swarm.kernel.store.next_node_id();
+        self.swarm.set_home(id);
         let node = self.swarm.write(|tx| {
             if is_first {
                 setup::create_networks(tx);
@@ -381,8 +389,8 @@ impl Stage {
         })
     }
 
-    /// What answers at the address that a machine wants to join.
-    fn manager_at(&self, from: Machine, remote: &str) -> Remote {
+    /// What answers at the address that a machine wants to join. Enters the swarm there.
+    fn manager_at(&mut self, from: Machine, remote: &str) -> Remote {
         let (host, port) = match remote.rsplit_once(':') {
             Some((host, port)) if !host.is_empty() => (host, port.to_owned()),
             _ => (remote, MANAGER_PORT.to_string()),
@@ -391,6 +399,7 @@ impl Stage {
             return Remote::Silent;
         };
         let node = self.machines.node(machine);
+        self.enter_at(machine);
         let hosts = [from, machine].map(|machine| self.machines.host(machine));
         if node.is_some_and(|node| !self.swarm.is_up(node) || self.swarm.is_frozen(node))
             || !self.swarm.kernel.network.connects(hosts[0], hosts[1])
@@ -466,7 +475,10 @@ impl Stage {
     pub(super) fn give_up_place(&mut self, machine: Machine) {
         self.machines.put(machine, Place::Outside);
         // Without any manager left, the swarm is gone.
-        let managers = self.machines.members();
+        let managers = self
+            .machines
+            .members()
+            .filter(|&node| self.swarm.is_home(node));
         let mut managers = managers.filter_map(|node| self.swarm.kernel.store.node(node));
         if !managers.any(|node| node.role == NodeRole::Manager) {
             self.swarm.erase();

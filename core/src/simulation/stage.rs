@@ -2,6 +2,7 @@
 
 mod faults;
 mod pending_lines;
+mod planes;
 mod scripts;
 mod terminals;
 
@@ -283,7 +284,7 @@ impl Stage {
     pub(super) fn type_line(&mut self, on: &str, line: &Line) {
         self.container_shell = None;
         if let Some((process, machine)) = self.open_terminal(on, line.text()) {
-            match self.with_tokens(line.text()) {
+            match self.with_tokens(machine, line.text()) {
                 Some(text) => self.run_line(process, machine, &Line::new(text)),
                 None => self.run_line(process, machine, line),
             }
@@ -336,6 +337,7 @@ impl Stage {
 
     /// Executes a docker command or API request on a machine.
     fn call(&mut self, process: u32, machine: Machine, line: &Arc<str>, call: &Call) {
+        self.enter_at(machine);
         // The machine may have left or rejoined since the command started.
         let node = self.machines.node(machine);
         match node {
@@ -457,6 +459,7 @@ impl Stage {
             }
             return;
         }
+        self.swarm.enter_home(terminal.node);
         terminal.seen = self.swarm.kernel.store.version();
         while let Some(wait) = terminal.waits.front_mut() {
             let step = wait.poll(&mut self.swarm);
@@ -562,6 +565,9 @@ impl Stage {
     }
 
     fn after_step(&mut self) {
+        if self.swarm.has_others() {
+            self.settle_planes();
+        }
         self.swarm.settle();
         self.poll_pending_lines();
         self.supervise();
@@ -610,6 +616,9 @@ impl World for Stage {
             self.swarm.kernel.now = self.swarm.kernel.now.max(at);
             self.judge(|expectations, stage| expectations.judge(stage, at));
             return true;
+        }
+        if self.swarm.has_others() {
+            self.swarm.enter_for_next_event();
         }
         let Some((at, event)) = self.swarm.kernel.queue.pop() else {
             return false;
@@ -669,7 +678,10 @@ impl World for Stage {
                 self.send(&on, &request);
                 self.after_step();
             }
-            Input::Interrupt { process } => self.interrupt(process),
+            Input::Interrupt { process } => {
+                self.interrupt(process);
+                self.swarm.enter_followed();
+            }
             Input::Add(steps) => self.add_steps(steps),
             Input::Finish => {
                 self.swarm.finish();

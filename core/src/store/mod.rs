@@ -148,6 +148,11 @@ impl Store {
         self.tasks.len()
     }
 
+    /// The ID of the next new node.
+    pub(crate) fn next_node_id(&self) -> NodeId {
+        NodeId::from_index(self.nodes.next_index())
+    }
+
     /// The number of nodes.
     pub fn node_count(&self) -> usize {
         self.nodes.len()
@@ -231,6 +236,18 @@ impl Store {
     /// Starts a batch: many small writes grouped into transactions of limited size.
     pub fn batch(&mut self, now: SimTime) -> Batch<'_> {
         Batch::new(self, now)
+    }
+
+    /// Skips the IDs and stamps that another store has used, so that they are unique among both.
+    pub(crate) fn continue_after(&mut self, other: &Self) {
+        self.nodes.continue_after(&other.nodes);
+        self.services.continue_after(&other.services);
+        self.tasks.continue_after(&other.tasks);
+        self.networks.continue_after(&other.networks);
+        self.secrets.continue_after(&other.secrets);
+        self.configs.continue_after(&other.configs);
+        self.volumes.continue_after(&other.volumes);
+        self.write_count = self.write_count.max(other.write_count);
     }
 
     /// Takes the oldest commit from the feed.

@@ -47,6 +47,13 @@ impl<T> Table<T> {
         old
     }
 
+    /// Skips the numbers that another table has used.
+    pub(super) fn continue_after(&mut self, other: &Self) {
+        if other.next_index() > self.next_index() {
+            self.set(other.next_index() - 1, None);
+        }
+    }
+
     /// Frees the last number when the creation of its object is rolled back.
     pub(super) fn forget_last(&mut self, index: usize) {
         if index + 1 == self.rows.len() && self.rows[index].is_none() {

@@ -61,6 +61,10 @@ impl Swarm {
 
     /// Reacts to a change of the network: partitions, links.
     pub(crate) fn on_network(&mut self) {
+        self.in_each_plane(Self::follow_network);
+    }
+
+    fn follow_network(&mut self) {
         self.crash_expired_managers();
         let (raft, mut around) = self.kernel.raft_mut();
         raft.on_network(&mut around);
@@ -69,6 +73,7 @@ impl Swarm {
 
     /// Suspends all processes on a node; their state is kept. False if they are not running.
     pub(crate) fn freeze(&mut self, node: NodeId) -> bool {
+        self.enter_home(node);
         if !self.is_up(node) || !self.frozen.insert(node) {
             return false;
         }
@@ -80,6 +85,7 @@ impl Swarm {
 
     /// Resumes them. False if the node was not frozen.
     pub(crate) fn thaw(&mut self, node: NodeId) -> bool {
+        self.enter_home(node);
         if !self.frozen.remove(&node) {
             return false;
         }

@@ -18,6 +18,7 @@ const STOP_TIMEOUT_NS: u64 = 8 * SECOND;
 impl Swarm {
     /// A machine leaves the swarm: its containers are removed and the node goes silent.
     pub(crate) fn leave(&mut self, node: NodeId) {
+        self.enter_home(node);
         let was_up = self.agents.get_mut(node).leave(&mut self.kernel);
         self.kernel.expired.remove(&node);
         self.frozen.remove(&node);
@@ -58,7 +59,14 @@ impl Swarm {
     /// The second half: the manager starts as the only member.
     pub(crate) fn force_new_cluster(&mut self, node: NodeId) {
         let known = self.kernel.raft.member_on(node);
-        if let Some(copy) = known.and_then(|member| self.copies.remove(&member)) {
+        let is_cut_off = |&member: &_| {
+            self.kernel
+                .raft
+                .goes_on_without(member, &self.kernel.network)
+        };
+        if let Some(member) = known.filter(is_cut_off) {
+            self.split_off(node, member);
+        } else if let Some(copy) = known.and_then(|member| self.copies.remove(&member)) {
             // Writes committed by other managers since then are lost.
             let now = self.kernel.now;
             let Ok(()) = self.kernel.store.update(now, |tx| {
@@ -75,8 +83,14 @@ impl Swarm {
 
     /// Resets the cluster after its last manager left. The remaining workers are not told.
     pub(crate) fn erase(&mut self) {
+        // They may still find a manager that has forced a cluster of its own.
+        let is_left = |host| !self.is_home(host) && self.twins().any(|it| it.id == self.home(host));
+        if self.kernel.raft.hosts().any(is_left) {
+            return;
+        }
         self.settle();
         self.leader.stop(&mut self.kernel);
+        let first_generation = self.plane().first_number();
         let now = self.kernel.now;
         let Ok(()) = self.kernel.store.update(now, |tx| {
             let store = tx.store();
@@ -105,12 +119,17 @@ impl Swarm {
                     created_at: now,
                     ..cluster.meta
                 };
+                cluster.generation = cluster.generation.max(first_generation);
                 *cluster = successor(cluster, meta);
             });
             Ok::<_, Infallible>(())
         });
         while let Some(commit) = self.kernel.store.next_commit() {
-            self.kernel.trace.record_each(commit.at, &commit.changes);
+            if self.is_followed() {
+                self.kernel.trace.record_each(commit.at, &commit.changes);
+            } else {
+                self.note_commit(&commit);
+            }
         }
         self.kernel.raft = Group::default();
         self.acting = None;
@@ -123,7 +142,7 @@ impl Swarm {
 }
 
 /// The initial state of the next swarm: default settings and new secrets.
-fn successor(before: &Cluster, meta: Meta) -> Cluster {
+pub(super) fn successor(before: &Cluster, meta: Meta) -> Cluster {
     let mut next = Cluster {
         meta,
         generation: before.generation + 1,

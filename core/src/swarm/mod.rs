@@ -17,9 +17,11 @@ mod invariants;
 mod leader;
 mod managers;
 mod membership;
+mod planes;
 mod remotes;
 mod roles;
 mod sessions;
+mod split;
 mod write_lock;
 
 pub(crate) use adoption::OldTask;
@@ -73,6 +75,8 @@ pub struct Swarm {
     signer: Signer,
     /// When nodes received certificates during a root rotation.
     signed_at: BTreeMap<NodeId, SimTime>,
+    /// The other swarms on the same machines.
+    planes: planes::Planes,
 }
 
 impl Swarm {
@@ -94,6 +98,7 @@ impl Swarm {
             certificate_check: None,
             signer: Signer::default(),
             signed_at: BTreeMap::new(),
+            planes: planes::Planes::default(),
         }
     }
 
@@ -146,7 +151,7 @@ impl Swarm {
         let mut changed = invariants::Changed::default();
         loop {
             while let Some(commit) = self.kernel.store.next_commit() {
-                self.kernel.note_commit(&commit);
+                self.note_commit(&commit);
                 if cfg!(debug_assertions) {
                     changed.note(&commit);
                 }
@@ -265,6 +270,7 @@ impl Swarm {
 
     /// Handles the sudden end of a node's agent and manager.
     fn lose_process(&mut self, node: NodeId, was_up: bool) {
+        self.enter_home(node);
         self.frozen.remove(&node);
         self.frozen_steps.remove(&node);
         if self.kernel.raft.is_empty() {
@@ -446,12 +452,16 @@ impl World for Swarm {
     }
 
     fn step(&mut self) -> bool {
+        self.enter_for_next_event();
         let Some((at, event)) = self.kernel.queue.pop() else {
             return false;
         };
         self.kernel.now = at;
         self.process(event);
         self.settle();
+        if self.has_others() {
+            self.reconcile_planes();
+        }
         true
     }
 

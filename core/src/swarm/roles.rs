@@ -192,6 +192,9 @@ impl Swarm {
     /// A node has the certificate for its new role: a promoted one joins the Raft group, a demoted
     /// one becomes a worker.
     pub(super) fn start_manager(&mut self, node: NodeId) {
+        if !self.is_home(node) {
+            return;
+        }
         let is_wanted = self.kernel.store.node(node);
         let hostname = is_wanted.map_or("", |node| node.hostname());
         let is_stuck = |followed: &Followed| followed.is_stuck(hostname);

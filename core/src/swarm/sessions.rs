@@ -128,7 +128,7 @@ impl Swarm {
     }
 
     /// The managers through which a node can reach the leader.
-    fn routes(&self, node: NodeId) -> Vec<MemberId> {
+    pub(super) fn routes(&self, node: NodeId) -> Vec<MemberId> {
         let raft = &self.kernel.raft;
         if raft.awaited_key(node).is_some()
             || raft.is_stopping(node)
@@ -365,7 +365,7 @@ impl Swarm {
     }
 
     /// Schedules the next successful connection attempt of an agent, if there can be one.
-    fn seek(&mut self, node: NodeId, since: SimTime) {
+    pub(super) fn seek(&mut self, node: NodeId, since: SimTime) {
         let now = self.kernel.now;
         let can = self.is_up(node) && !self.is_frozen(node) && !self.routes(node).is_empty();
         let session = self.sessions.of.get(&node);
@@ -414,7 +414,7 @@ impl Swarm {
             Some(Session::Seeks { next, .. }) => next.take().map(|(_, via)| via),
             _ => None,
         };
-        if self.kernel.store.node(node).is_none() {
+        if self.kernel.store.node(node).is_none() || !self.is_home(node) {
             return self.sessions.forget(node);
         }
         if self.has_session(node) {

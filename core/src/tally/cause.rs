@@ -25,4 +25,8 @@ pub enum Cause {
     Busy,
     /// A node on the way is powered off or partitioned.
     Unreachable,
+    /// IPVS has forgotten the connection, because it was idle for too long.
+    Idle,
+    /// The data path port is closed between the node that received the request and that of the task.
+    DataPath,
 }

@@ -58,6 +58,8 @@ struct Fetch {
     /// The addresses left to try, starting with the current one.
     addresses: VecDeque<(Ipv4Addr, Owner)>,
     state: State,
+    /// The address from which the server sees the connection come.
+    source: Option<Ipv4Addr>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -129,23 +131,35 @@ impl Fetch {
             began_at: swarm.kernel.now,
             addresses: VecDeque::new(),
             state: State::Begins,
+            source: None,
         }
     }
 
     /// The result of the request, or the time of the next poll.
     fn poll(&mut self, swarm: &mut Swarm) -> Result<Fetched, SimTime> {
+        let plane = swarm.plane();
+        let result = self.advance(swarm);
+        swarm.enter(plane);
+        result
+    }
+
+    fn advance(&mut self, swarm: &mut Swarm) -> Result<Fetched, SimTime> {
         let now = swarm.kernel.now;
         if matches!(self.state, State::Begins) {
-            self.addresses = swarm.data_plane().find(self.asker, &self.url.host).into();
+            self.addresses = swarm.find_host(self.asker, &self.url.host).into();
             if !self.tries_all {
                 self.addresses.truncate(1);
             }
             self.knock_at(now);
         }
         loop {
-            let Some(&(_, owner)) = self.addresses.front() else {
+            let Some(&(address, owner)) = self.addresses.front() else {
                 return Ok(Fetched::Nameless);
             };
+            // A machine publishes the ports of its own swarm.
+            if let Owner::Node(node) = owner {
+                swarm.enter_home(node);
+            }
             let (knocks, since, next_at, mut silent) = match self.state {
                 State::Works { task, done_at } => return self.works(swarm, task, done_at),
                 State::Connects {
@@ -176,6 +190,12 @@ impl Fetch {
                 .knock(self.asker, owner, self.url.port, &mut silent);
             match answer {
                 Answer::Served(task) => {
+                    self.source = swarm.data_plane().source(
+                        self.asker,
+                        (address, owner),
+                        self.url.port,
+                        task,
+                    );
                     let done_at = now + service_ns(swarm, task);
                     self.state = State::Works { task, done_at };
                 }
@@ -228,7 +248,14 @@ impl Fetch {
         let node = stored.and_then(|task| task.node_id);
         let is_up = node.is_some_and(|node| swarm.has_power(node));
         if now >= done_at && cuts_at >= done_at {
-            return Ok(Fetched::Page(served(swarm, task, &self.url.path)));
+            let mut page = served(swarm, task, &self.url.path);
+            if image.is_some_and(|image| image.serving.answer.is_some()) {
+                let source = self.source.map(|address| address.to_string());
+                page.body = page
+                    .body
+                    .replace("{client}", source.as_deref().unwrap_or("unknown"));
+            }
+            return Ok(Fetched::Page(page));
         }
         if cuts_at <= now && is_up {
             return Ok(Fetched::Dropped);

@@ -59,7 +59,11 @@ pub(super) fn create_one(
     let is_taken = |other: &Arc<Network>| other.name() == name && !other.is_predefined();
     let refuse = |code, message: String| Err(Refusal::new(code, message));
     let is_local = !is_predefined(name) && local::name_of(context, name).as_ref() == Some(name);
-    let is_known = context.store.networks_by_name(name).chain(lingering::removed(context, at)).any(is_taken);
+    let is_known = context
+        .store
+        .networks_by_name(name)
+        .chain(lingering::removed(context, at))
+        .any(is_taken);
     if is_local || is_manager && is_known {
         let message = format!("network with name {name} already exists");
         return refuse(Code::AlreadyExists, message);

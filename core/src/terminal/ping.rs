@@ -76,7 +76,7 @@ pub(super) fn run(swarm: &mut Swarm, asker: Asker, arguments: &[&str]) -> Execut
     let Some(host) = host else {
         return Outcome::refused("ping: no host is given; usage: ping [-c COUNT] HOST").into();
     };
-    let Some(&(address, owner)) = swarm.data_plane().find(asker, host).first() else {
+    let Some(&(address, owner)) = swarm.find_host(asker, host).first() else {
         return Outcome::refused(format!("ping: bad address '{host}'")).into();
     };
     let mut ping = Ping {

@@ -5,6 +5,7 @@ use super::{Execution, look_up, ping};
 use crate::docker::Outcome;
 use crate::ids::{NodeId, TaskId};
 use crate::mesh::Asker;
+use crate::network::ipv6;
 use crate::shell::{Call, Outside, not_found};
 use crate::swarm::Swarm;
 
@@ -22,6 +23,17 @@ pub fn ask_network(
     let words: Vec<&str> = program.words.iter().map(String::as_str).collect();
     let arguments = words.get(1..).unwrap_or_default();
     let name = words.first().copied().unwrap_or_default();
+    let needs_ipv6 = |word: &&&str| {
+        let place = word.trim_start_matches("http://").split('/').next();
+        matches!(**word, "-6" | "--ipv6") || place.is_some_and(ipv6::is_address)
+    };
+    if matches!(
+        program.program,
+        Some(Outside::Curl | Outside::Wget | Outside::Ping)
+    ) && let Some(word) = arguments.iter().find(needs_ipv6)
+    {
+        return Outcome::not_simulated(ipv6::refusal(&format!("{name} {word}"))).into();
+    }
     match program.program {
         Some(Outside::Curl) => curl::run(swarm, asker, arguments),
         Some(Outside::Wget) => wget::run(swarm, asker, arguments),

@@ -142,6 +142,8 @@ mod tests {
             until: SimTime(11 * SECOND),
             check_every: None,
             keep_alive: 0,
+            tcp_keepalive: None,
+            protocol: crate::model::PortProtocol::Tcp,
             timeout: Duration(SECOND),
             retries: 0,
             retry_after: Duration(0),

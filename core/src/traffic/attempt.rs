@@ -70,7 +70,8 @@ impl Traffic {
         let timeout_ns = self.clients[shot.client as usize].setup.timeout.0;
         let deadline_ns = shot.began_ns.saturating_add(timeout_ns);
         let next_ns = now_ns.saturating_add(syn_pause_ns(shot.knocks));
-        if shot.knocks >= SYN_RETRIES || next_ns >= deadline_ns {
+        let is_udp = self.clients[shot.client as usize].setup.is_udp();
+        if is_udp || shot.knocks >= SYN_RETRIES || next_ns >= deadline_ns {
             return self.expire_later(shot);
         }
         shot.knocks += 1;

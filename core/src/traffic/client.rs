@@ -58,6 +58,8 @@ pub(super) struct Connection {
     /// The index of the entry point in the client's list.
     pub(super) place: usize,
     pub(super) way: Way,
+    /// When it carries its last packet.
+    pub(super) used_ns: u64,
 }
 
 impl Client {

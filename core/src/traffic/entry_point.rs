@@ -6,7 +6,7 @@ use super::backend::Backend;
 use super::setup::Target;
 use crate::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::mesh::{self, Cluster, Delays, Fact, Mesh, News, Side, Table};
-use crate::model::{EndpointMode, PublishMode, Service};
+use crate::model::{EndpointMode, PortProtocol, PublishMode, Service};
 use crate::network::Network;
 use crate::time::SimTime;
 
@@ -14,6 +14,7 @@ use crate::time::SimTime;
 #[derive(Clone, Debug)]
 pub(super) struct Destination {
     pub(super) target: Target,
+    pub(super) protocol: PortProtocol,
     /// The service behind it.
     pub(super) service: Option<ServiceId>,
     /// The container port behind the published one; none if clients use a service name.
@@ -31,9 +32,10 @@ pub(super) struct Destination {
 }
 
 impl Destination {
-    pub(super) fn new(target: Target) -> Self {
+    pub(super) fn new(target: Target, protocol: PortProtocol) -> Self {
         Self {
             target,
+            protocol,
             service: None,
             port: None,
             network: NetworkId(0),
@@ -54,13 +56,14 @@ impl Destination {
                 let services = store.services();
                 let mut target = None;
                 for service in services {
-                    let own = mesh::published_by(service, *port, PublishMode::Host);
+                    let own =
+                        mesh::published_by(service, (*port, self.protocol), PublishMode::Host);
                     if own.is_some() {
                         target = own;
                         hosts.extend(mesh::facts_of(cluster, service.id));
                     }
                 }
-                let published = mesh::published(&cluster.context.store, *port);
+                let published = mesh::published(&cluster.context.store, (*port, self.protocol));
                 self.port = published.map(|(_, port)| port).or(target);
                 published.map(|(service, _)| service)
             }
@@ -283,8 +286,21 @@ impl EntryPoint {
         if let Some(backend) = around.host(destination, self.node, now_ns) {
             return around.backends[backend as usize].listens_at(now_ns);
         }
-        self.table
-            .is_some_and(|number| around.mesh.table(number).open().next().is_some())
+        let is_blocked = |task| {
+            let backend = around.numbers.get(&task);
+            backend.is_some_and(|&it| {
+                around
+                    .network
+                    .blocks_data(self.node, around.backends[it as usize].node)
+            })
+        };
+        self.table.is_some_and(|number| {
+            around
+                .mesh
+                .table(number)
+                .open()
+                .any(|task| !is_blocked(task))
+        })
     }
 
     /// The latency to a backend that was chosen earlier.
@@ -306,7 +322,7 @@ impl EntryPoint {
 
 /// The latency between two nodes; none if messages do not arrive.
 fn way_ns(network: &Network, from: NodeId, to: NodeId) -> Option<u64> {
-    let connects = from == to || network.connects(from, to);
+    let connects = from == to || (network.connects(from, to) && !network.blocks_data(from, to));
     connects.then(|| network.latency_ns(from, to))
 }
 

@@ -106,6 +106,7 @@ impl Traffic {
             let destination = &self.destinations[entry_point.destination as usize];
             let is_outside = matches!(destination.target, Target::Port { .. });
             entry_point.look(cluster, is_outside);
+            entry_point.is_reached &= !self.strangers.contains(&entry_point.node);
         }
     }
 }

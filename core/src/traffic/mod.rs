@@ -10,8 +10,9 @@
 //! If a connection is not answered, the kernel retries it every second at first, with another
 //! backend if the first one is known to be gone by then. The client gives up after its timeout. The
 //! handshake and the request each take a round trip; a persistent connection needs only one.
+//! So does a request over UDP, which the kernel never repeats.
 //!
-//! Not modelled: bandwidth, UDP, and answers that are in transit while a partition starts and ends.
+//! Not modelled: bandwidth, and answers that are in transit while a partition starts and ends.
 
 mod arrivals;
 mod attempt;
@@ -19,6 +20,7 @@ mod backend;
 mod client;
 mod entry_point;
 mod look;
+mod persistent;
 mod service_time;
 mod setup;
 
@@ -62,6 +64,8 @@ pub struct Traffic {
     is_stale: bool,
     network_changes: Option<u64>,
     node_count: usize,
+    /// Nodes that have gone over to another swarm. Requests do not get through them.
+    strangers: Vec<NodeId>,
     seed: u64,
 }
 
@@ -92,11 +96,15 @@ impl Traffic {
                 },
             };
             let known = traffic.destinations.iter();
-            let place = known.zip(0..).find(|(known, _)| known.target == target);
+            let place = known
+                .zip(0..)
+                .find(|(known, _)| known.target == target && known.protocol == setup.protocol);
             let number = match place {
                 Some((_, number)) => number,
                 None => {
-                    traffic.destinations.push(Destination::new(target));
+                    traffic
+                        .destinations
+                        .push(Destination::new(target, setup.protocol));
                     u32::try_from(traffic.destinations.len() - 1).unwrap_or(0)
                 }
             };
@@ -108,6 +116,12 @@ impl Traffic {
     /// Notes that the cluster may have changed.
     pub(crate) fn note_change(&mut self) {
         self.is_stale = true;
+    }
+
+    /// Sets the nodes that have gone over to another swarm.
+    pub(crate) fn set_strangers(&mut self, nodes: Vec<NodeId>) {
+        self.is_stale |= nodes != self.strangers;
+        self.strangers = nodes;
     }
 
     /// The end of the current interval, if there is any traffic.
@@ -267,20 +281,24 @@ impl Traffic {
     /// Makes an attempt to send a request.
     fn attempt(&mut self, mut shot: Shot, now_ns: u64, plant: &mut Plant<'_>) {
         let mut slot = None;
+        let mut entrance = 0;
         let client = &mut self.clients[shot.client as usize];
+        let is_udp = client.setup.is_udp();
         if !client.connections.is_empty() && shot.knocks == 0 {
             let place = client.next_connection as usize;
             client.next_connection =
                 u32::try_from((place + 1) % client.connections.len()).unwrap_or(0);
             slot = Some(place);
-            if let Some(kept) = client.connections[place]
-                && self.reuse(&shot, kept, place, now_ns, plant)
-            {
-                return;
+            if let Some(kept) = client.connections[place] {
+                if is_udp {
+                    entrance = kept.place;
+                    self.reuse_socket(&mut shot, kept, place, now_ns);
+                } else if self.reuse(&shot, kept, place, now_ns, plant) {
+                    return;
+                }
             }
         }
         let client = &mut self.clients[shot.client as usize];
-        let mut entrance = 0;
         let number = match shot.entry_point {
             Some(number) => number,
             None => {
@@ -304,7 +322,8 @@ impl Traffic {
             Leads::To(way) => {
                 shot.backend = Some(way.backend);
                 let Some(far_ns) = way.far_ns else {
-                    return self.knock_later(shot.because(Cause::Unreachable), now_ns);
+                    let cause = self.obstacle(number, way.backend, plant.network);
+                    return self.knock_later(shot.because(cause), now_ns);
                 };
                 settle(
                     &mut self.backends[way.backend as usize],
@@ -332,15 +351,16 @@ impl Traffic {
                                 entry_point: number,
                                 place: entrance,
                                 way,
+                                used_ns: done_ns,
                             };
-                            self.clients[shot.client as usize].connections[slot] = Some(kept);
+                            self.keep(shot.client, slot, kept, now_ns);
                         }
                         self.accept(
                             &shot,
                             way.backend,
                             number,
                             done_ns,
-                            far_ns.saturating_mul(4),
+                            far_ns.saturating_mul(if is_udp { 2 } else { 4 }),
                         );
                     }
                 }
@@ -386,57 +406,6 @@ impl Traffic {
         leads
     }
 
-    /// Sends a request over a persistent connection. False if the connection is closed.
-    fn reuse(
-        &mut self,
-        shot: &Shot,
-        kept: Connection,
-        place: usize,
-        now_ns: u64,
-        plant: &Plant<'_>,
-    ) -> bool {
-        let Connection {
-            entry_point, way, ..
-        } = kept;
-        settle(
-            &mut self.backends[way.backend as usize],
-            &mut self.clients,
-            now_ns,
-        );
-        let backend = &mut self.backends[way.backend as usize];
-        let ways = Ways {
-            entry_points: &self.entry_points,
-            network: plant.network,
-        };
-        let is_whole = backend.is_up && ways.is_whole(entry_point, backend.node);
-        let connection = &mut self.clients[shot.client as usize].connections[place];
-        if !is_whole {
-            // The client does not notice the broken connection: the request times out.
-            *connection = None;
-            self.expire_later(shot.because(Cause::Unreachable));
-            return true;
-        }
-        if !backend.keeps_at(now_ns) {
-            *connection = None;
-            return false;
-        }
-        let taken = backend.queue(now_ns);
-        self.clients[shot.client as usize].reenter(kept);
-        match (taken, way.far_ns) {
-            (Taken::DoneAt(done_ns), Some(far_ns)) => {
-                self.accept(
-                    shot,
-                    way.backend,
-                    entry_point,
-                    done_ns,
-                    far_ns.saturating_mul(2),
-                );
-            }
-            _ => self.expire_later(shot.because(Cause::Busy)),
-        }
-        true
-    }
-
     /// Queues a request at a backend.
     fn accept(
         &mut self,
@@ -448,7 +417,8 @@ impl Traffic {
     ) {
         let timeout_ns = self.clients[shot.client as usize].setup.timeout.0;
         let answered_ns = done_ns.saturating_add(network_ns);
-        let is_abandoned = answered_ns - shot.began_ns > timeout_ns;
+        let is_late = answered_ns - shot.began_ns > timeout_ns;
+        let is_abandoned = is_late || self.forgets(shot.client, backend, done_ns - shot.began_ns);
         self.backends[backend as usize].accept(Request {
             done_ns,
             first_ns: shot.first_ns,
@@ -460,7 +430,7 @@ impl Traffic {
             is_abandoned,
         });
         if is_abandoned {
-            self.expire_later(shot.because(Cause::Busy));
+            self.expire_later(shot.because(if is_late { Cause::Busy } else { Cause::Idle }));
         }
     }
 
@@ -493,7 +463,9 @@ impl Traffic {
                 };
                 let is_told = backend.is_up && ways.is_whole(request.entry_point, backend.node);
                 let shot = Shot::of(&request, self.live[index]);
-                if is_told {
+                if is_told && self.clients[shot.client as usize].setup.is_udp() {
+                    self.expire_later(shot.because(Cause::Ended));
+                } else if is_told {
                     self.fail(&shot.because(Cause::Ended), Outcome::Reset, self.now_ns);
                 } else {
                     self.expire_later(shot.because(Cause::Unreachable));
@@ -513,11 +485,12 @@ impl Traffic {
             };
             for request in backend.lost(&ways) {
                 request.is_abandoned = true;
-                lost.push(Shot::of(request, number));
+                lost.push((*request, number));
             }
         }
-        for shot in lost {
-            self.expire_later(shot.because(Cause::Unreachable));
+        for (request, backend) in lost {
+            let cause = self.obstacle(request.entry_point, backend, network);
+            self.expire_later(Shot::of(&request, backend).because(cause));
         }
     }
 

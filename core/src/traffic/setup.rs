@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::diagnostic::Span;
+use crate::model::PortProtocol;
 use crate::time::SimTime;
 use crate::units::{Duration, Rate};
 
@@ -13,6 +14,8 @@ pub struct ClientSetup {
     pub name: String,
     /// Its target.
     pub target: Target,
+    /// TCP or UDP.
+    pub protocol: PortProtocol,
     /// Requests per second.
     pub rate: Rate,
     /// The distribution of requests over time.
@@ -25,6 +28,8 @@ pub struct ClientSetup {
     pub check_every: Option<Duration>,
     /// The number of persistent connections; 0 to open one per request.
     pub keep_alive: u32,
+    /// The interval of TCP keepalive probes on an idle connection.
+    pub tcp_keepalive: Option<Duration>,
     /// The request timeout.
     pub timeout: Duration,
     /// The maximum number of retries.
@@ -35,6 +40,12 @@ pub struct ClientSetup {
     pub log: bool,
     /// Its position in the file.
     pub span: Span,
+}
+
+impl ClientSetup {
+    pub(super) fn is_udp(&self) -> bool {
+        self.protocol == PortProtocol::Udp
+    }
 }
 
 /// The target of a client's requests.

@@ -21,6 +21,7 @@ mod managers;
 mod mesh;
 mod moments;
 mod names;
+mod network_cases;
 mod networks;
 mod pages;
 mod pipes;

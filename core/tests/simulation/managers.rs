@@ -287,13 +287,12 @@ steps:
 }
 
 #[test]
-fn a_new_cluster_does_not_begin_beside_a_majority_that_goes_on() {
+fn cut_off_managers_without_a_majority_join_the_new_cluster() {
     check(
         "\
 cluster: {managers: 3}
 steps:
 - {at: 5s, partition: manager3}
-- {at: 30s, on: manager3, run: docker swarm init --force-new-cluster}
 - {at: 40s, crash: manager1}
 - {at: 60s, on: manager3, run: docker swarm init --force-new-cluster --autolock=false}
 - {at: 70s, heal: network}

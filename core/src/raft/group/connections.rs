@@ -6,6 +6,7 @@
 //! it resumes.
 
 use super::{Group, Process, RaftEvent, Surroundings};
+use crate::ids::NodeId;
 use crate::kernel::Timer;
 use crate::raft::MemberId;
 use crate::time::{SECOND, SimTime};

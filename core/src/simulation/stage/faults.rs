@@ -31,6 +31,7 @@ impl Stage {
             } => self.slow_down(node, other, *latency_ns),
             Action::Wipe { node } => self.wipe(node),
             Action::Push { image } => self.push(image),
+            Action::BlockData { nodes } => self.block_data(nodes),
             Action::Heal => self.heal(),
             Action::Interrupt { node } => self.interrupt_at(node),
         }
@@ -73,7 +74,10 @@ impl Stage {
                 let task = task.and_then(|(_, task)| self.swarm.kernel.store.task(task));
                 Some(task.and_then(|task| task.service_id).into_iter().collect())
             }
-            Action::Partition { .. } | Action::Slow { .. } | Action::Heal => Some(Vec::new()),
+            Action::Partition { .. }
+            | Action::Slow { .. }
+            | Action::BlockData { .. }
+            | Action::Heal => Some(Vec::new()),
             Action::Run { .. }
             | Action::Join { .. }
             | Action::Push { .. }
@@ -210,6 +214,15 @@ impl Stage {
             fault::cut_off(&side)
         });
         self.swarm.on_network();
+    }
+
+    fn block_data(&mut self, names: &[String]) {
+        let hosts: Vec<NodeId> = names.iter().flat_map(|name| self.hosts_of(name)).collect();
+        if hosts.is_empty() {
+            return self.note_idle_fault(fault::unknown_node(&names.join(", ")));
+        }
+        self.swarm.kernel.network.block_data(hosts);
+        self.note_fault(crate::message::event::data_blocked(&names.join(", ")));
     }
 
     fn slow_down(&mut self, name: &str, other: &str, latency_ns: Option<u64>) {

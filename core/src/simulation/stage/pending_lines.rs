@@ -89,7 +89,10 @@ impl Stage {
         on: &str,
         request: &Request,
     ) -> Option<NodeId> {
-        let node = self.machines.node_by_name(on)?;
+        let node = self
+            .machines
+            .node_by_name(on)
+            .filter(|&node| self.swarm.is_home(node))?;
         let call = Call::Request(Arc::new(request.clone()));
         let pending = PendingLine::new(node, &"".into(), &call, self.swarm.kernel.now);
         let is_up = self.swarm.is_up(node) && self.swarm.takes_lines(node);
@@ -232,7 +235,10 @@ impl Stage {
             }
             Route::NoLeader | Route::Stopping => {
                 let error = match route {
-                    Route::Stopping => ControlError::new(Code::Unavailable, STOPPING),
+                    Route::Stopping => ControlError {
+                        code: Code::Unavailable,
+                        message: STOPPING.to_owned(),
+                    },
                     _ => ControlError::no_leader(),
                 };
                 let execution = pending.call.unavailable(error);
@@ -268,7 +274,10 @@ impl Stage {
 
     /// Checks all commands that wait for a manager.
     pub(super) fn poll_pending_lines(&mut self) {
+        // A command that goes on can enter another swarm.
+        let plane = self.swarm.plane();
         for number in self.swarm.take_written() {
+            self.swarm.enter(plane);
             // A write is applied even if its command has already timed out.
             let process = u32::try_from(number).unwrap_or(u32::MAX);
             if let Some(pending) = self.pending_lines.remove(&process) {
@@ -283,6 +292,7 @@ impl Stage {
         for process in waiting {
             self.poll_line(process);
         }
+        self.swarm.enter(plane);
     }
 
     fn poll_line(&mut self, process: u32) {
@@ -290,6 +300,7 @@ impl Stage {
             return;
         };
         let now = self.swarm.kernel.now;
+        self.swarm.enter_home(pending.node);
         let takes_lines = self.swarm.takes_lines(pending.node);
         if pending.is_unread {
             if self.reads(pending.node, &pending.call) {

@@ -162,6 +162,10 @@ impl Stage {
                 return;
             };
             line.is_busy = true;
+            match self.machines.node(line.machine) {
+                Some(node) => self.swarm.enter_home(node),
+                None => self.swarm.enter_followed(),
+            }
             let now = self.swarm.kernel.now;
             let hostname = &self.machines.setup(line.machine).name;
             let before = match shell.container {

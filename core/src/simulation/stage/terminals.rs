@@ -124,11 +124,10 @@ impl Stage {
     /// Schedules the next poll of waiting programs if something that concerns them has changed: one of
     /// these services, or something that concerns all.
     pub(super) fn wake_terminals(&mut self, services: BTreeSet<ServiceId>, concerns_all: bool) {
-        let context = &mut self.swarm.kernel;
         if self.terminals.is_empty() {
             return self.watchers.clear();
         }
-        let version = context.store.version();
+        let version = self.swarm.kernel.store.version();
         let mut woken: BTreeSet<u32> = BTreeSet::new();
         if concerns_all {
             woken.extend(self.terminals.keys());
@@ -144,10 +143,14 @@ impl Stage {
             let Some(terminal) = self.terminals.get_mut(&process) else {
                 continue;
             };
-            if terminal.seen == version || terminal.ending.is_some() {
+            if terminal.seen == version
+                || terminal.ending.is_some()
+                || !self.swarm.is_home(terminal.node)
+            {
                 continue;
             }
             terminal.seen = version;
+            let context = &mut self.swarm.kernel;
             let at = next_poll(terminal.started_at, context.now + 1);
             if terminal.alarm.is_none_or(|(alarm_at, _)| at < alarm_at) {
                 terminal.look_again(context, process, Some(at), false);

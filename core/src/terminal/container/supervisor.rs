@@ -42,7 +42,9 @@ impl Supervisor {
             self.watched.entry(it.task.id).or_default();
         }
         self.watched.retain(|&id, watched| {
+            let plane = swarm.plane();
             let next = watched.step(swarm, id, node_of);
+            swarm.enter(plane);
             if next
                 != watched
                     .timer
@@ -76,6 +78,7 @@ impl Watched {
     ) -> Option<(SimTime, bool)> {
         let now = swarm.kernel.now;
         let node = node_of(&swarm.standalones().get(id)?.host).unwrap_or(NO_NODE);
+        swarm.enter_home(node);
         self.follow_engine(swarm, id, node);
         loop {
             let it = swarm.standalones().get(id)?;

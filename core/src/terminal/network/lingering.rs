@@ -12,7 +12,11 @@ use crate::model::{Network, TaskState};
 
 /// The networks of the swarm, followed by the removed ones that containers of a node still use.
 pub(in crate::terminal) fn of_swarm(context: &Context, at: NodeId) -> Vec<&Arc<Network>> {
-    context.store.networks().chain(removed(context, at)).collect()
+    context
+        .store
+        .networks()
+        .chain(removed(context, at))
+        .collect()
 }
 
 /// The removed networks that containers of a node still use.

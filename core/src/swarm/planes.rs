@@ -1,0 +1,290 @@
+//! Several swarms on the machines of one run.
+//!
+//! Swarms share the clock, the event queue, the network and the engines. Each has its own *control
+//! plane*: store, Raft group, leader and sessions. One plane is *entered*, which means that it is in the
+//! fields of [`Swarm`], so no component knows of the others. An event is processed in the plane that
+//! queued it, a command in the *home* of its node. IDs are unique among all planes.
+//!
+//! Between events the *followed* plane is entered: reports, expectations and clients are about it.
+
+use std::convert::Infallible;
+use std::mem::swap;
+use std::net::Ipv4Addr;
+
+use super::membership::successor;
+use super::{Leader, Sessions, Swarm, WriteLock};
+use crate::ca::Signer;
+use crate::collections::{BTreeMap, BTreeSet};
+use crate::context::{Changed, Event, RecentChanges, Timer, What};
+use crate::ids::NodeId;
+use crate::mesh::{Asker, Owner};
+use crate::message::{Message, event};
+use crate::model::{Cluster, Meta};
+use crate::raft::{Group, MemberId};
+use crate::store::{Commit, Store};
+
+/// How many cluster IDs, secrets and root certificates each plane can have of its own.
+const NUMBERS_PER_PLANE: u32 = 1 << 16;
+
+/// A control plane, in order of creation.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct PlaneId(u32);
+
+impl PlaneId {
+    /// The number of the swarm that users see.
+    pub(super) fn number(self) -> u32 {
+        self.0 + 1
+    }
+
+    /// Where its own cluster IDs, secrets and root certificates begin.
+    pub(super) fn first_number(self) -> u32 {
+        self.0.wrapping_mul(NUMBERS_PER_PLANE)
+    }
+}
+
+/// The control planes that are not entered, and the homes of nodes.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Planes {
+    pub(super) others: Vec<Plane>,
+    /// Nodes that are not listed belong to the first plane.
+    homes: BTreeMap<NodeId, PlaneId>,
+    followed: PlaneId,
+}
+
+/// The fields of [`Swarm`] and its context that each swarm has for itself.
+#[derive(Clone, Debug)]
+pub(super) struct Plane {
+    pub(super) id: PlaneId,
+    pub(super) store: Store,
+    pub(super) raft: Group,
+    recent: RecentChanges,
+    changed: Changed,
+    leader: Leader,
+    acting: Option<MemberId>,
+    write_lock: WriteLock,
+    copies: BTreeMap<MemberId, Store>,
+    sessions: Sessions,
+    written: Vec<u64>,
+    joining: BTreeSet<NodeId>,
+    certificate_check: Option<Timer>,
+    signer: Signer,
+}
+
+impl Swarm {
+    /// Whether there is more than one control plane.
+    pub(crate) fn has_others(&self) -> bool {
+        !self.planes.others.is_empty()
+    }
+
+    /// The entered plane.
+    pub(crate) fn plane(&self) -> PlaneId {
+        PlaneId(self.kernel.queue.lane())
+    }
+
+    /// All planes.
+    pub(crate) fn plane_ids(&self) -> impl Iterator<Item = PlaneId> + use<> {
+        (0..).map(PlaneId).take(self.planes.others.len() + 1)
+    }
+
+    pub(super) fn home(&self, node: NodeId) -> PlaneId {
+        self.planes.homes.get(&node).copied().unwrap_or_default()
+    }
+
+    /// Whether a node belongs to the entered plane.
+    pub(crate) fn is_home(&self, node: NodeId) -> bool {
+        !self.has_others() || self.home(node) == self.plane()
+    }
+
+    /// Makes a node belong to the entered plane.
+    pub(crate) fn set_home(&mut self, node: NodeId) {
+        if self.has_others() {
+            self.planes.homes.insert(node, self.plane());
+        }
+    }
+
+    /// The cluster object of the swarm that a node belongs to.
+    pub(crate) fn cluster_of(&self, node: NodeId) -> &Cluster {
+        let other = self
+            .planes
+            .others
+            .iter()
+            .find(|it| it.id == self.home(node));
+        other.map_or(&self.kernel.store, |it| &it.store).cluster()
+    }
+
+    /// Enters the plane that a node belongs to.
+    pub(crate) fn enter_home(&mut self, node: NodeId) {
+        if self.has_others() {
+            self.enter(self.home(node));
+        }
+    }
+
+    /// Enters the plane that reports follow.
+    pub(crate) fn enter_followed(&mut self) {
+        self.enter(self.planes.followed);
+    }
+
+    /// Enters the plane in which the next event has to be processed.
+    pub(crate) fn enter_for_next_event(&mut self) {
+        match self.kernel.queue.peek() {
+            None | Some((_, Event::ScenarioStep { .. })) => {}
+            // The node may have changed sides since the event was queued.
+            Some((_, &(Event::AgentStep { node, .. } | Event::NodeBooted { node }))) => {
+                self.enter_home(node)
+            }
+            Some((lane, _)) => self.enter(PlaneId(lane)),
+        }
+    }
+
+    /// Enters a plane.
+    pub(crate) fn enter(&mut self, id: PlaneId) {
+        if let Some(index) = self.planes.others.iter().position(|it| it.id == id) {
+            self.exchange(index);
+        }
+    }
+
+    #[inline(never)]
+    fn exchange(&mut self, index: usize) {
+        let left = self.plane();
+        let (context, plane) = (&mut self.kernel, &mut self.planes.others[index]);
+        context
+            .queue
+            .select_lane(std::mem::replace(&mut plane.id, left).0);
+        plane.store.continue_after(&context.store);
+        swap(&mut context.store, &mut plane.store);
+        swap(&mut context.raft, &mut plane.raft);
+        swap(&mut context.recent, &mut plane.recent);
+        swap(&mut context.changed, &mut plane.changed);
+        swap(&mut self.leader, &mut plane.leader);
+        swap(&mut self.acting, &mut plane.acting);
+        swap(&mut self.write_lock, &mut plane.write_lock);
+        swap(&mut self.copies, &mut plane.copies);
+        swap(&mut self.sessions, &mut plane.sessions);
+        swap(&mut self.written, &mut plane.written);
+        swap(&mut self.joining, &mut plane.joining);
+        swap(&mut self.certificate_check, &mut plane.certificate_check);
+        swap(&mut self.signer, &mut plane.signer);
+    }
+
+    /// Does something in every plane, then returns to the entered one.
+    pub(super) fn in_each_plane(&mut self, act: fn(&mut Self)) {
+        let entered = self.plane();
+        for id in self.plane_ids() {
+            self.enter(id);
+            act(self);
+        }
+        self.enter(entered);
+    }
+
+    /// Adds a plane without a leader for the manager on a machine, and enters it.
+    pub(super) fn add_plane(&mut self, hostname: &str, store: Store, raft: Group, signer: Signer) {
+        let id = PlaneId(self.plane_ids().last().map_or(0, PlaneId::number));
+        self.planes.others.push(Plane {
+            id,
+            store,
+            raft,
+            recent: RecentChanges::default(),
+            changed: Changed::default(),
+            leader: Leader::none(),
+            acting: None,
+            write_lock: WriteLock::default(),
+            copies: BTreeMap::new(),
+            sessions: Sessions::default(),
+            written: Vec::new(),
+            joining: BTreeSet::new(),
+            certificate_check: None,
+            signer,
+        });
+        self.enter(id);
+        self.announce(event::swarm_begins(hostname, id.number().into()));
+        self.edit_cluster(|cluster| {
+            // Tokens and roots made from now on differ from those of every other swarm.
+            let first = id.first_number();
+            (cluster.secrets.0, cluster.root_ca.root_count) = (first, first);
+        });
+    }
+
+    /// Enters a new plane with an empty store, for `docker swarm init` beside another swarm.
+    pub(crate) fn add_empty_plane(&mut self, hostname: &str) {
+        self.add_plane(hostname, Store::new(), Group::default(), Signer::default());
+        let created_at = self.kernel.now;
+        self.edit_cluster(|cluster| {
+            cluster.generation = cluster.secrets.0;
+            *cluster = successor(
+                cluster,
+                Meta {
+                    created_at,
+                    ..cluster.meta
+                },
+            );
+        });
+        self.leader = Leader::start(&mut self.kernel);
+    }
+
+    /// Changes the cluster object of a plane whose components have not started.
+    fn edit_cluster(&mut self, edit: impl FnOnce(&mut Cluster)) {
+        let Ok(()) = self.kernel.store.update(self.kernel.now, |tx| {
+            tx.update_cluster(edit);
+            Ok::<_, Infallible>(())
+        });
+        while self.kernel.store.next_commit().is_some() {}
+    }
+
+    /// Whether reports follow the entered plane.
+    pub(super) fn is_followed(&self) -> bool {
+        self.plane() == self.planes.followed
+    }
+
+    /// Records a commit of the entered plane.
+    pub(super) fn note_commit(&mut self, commit: &Commit) {
+        if self.is_followed() {
+            self.kernel.note_commit(commit);
+        } else {
+            self.kernel.note_other_commit(self.plane().number(), commit);
+        }
+    }
+
+    /// Lets reports follow another plane than the entered one. The trace gets the differences between
+    /// the stores, so that its changes still add up to the state.
+    pub(super) fn follow(&mut self, id: PlaneId) {
+        let mut seen = self.kernel.store.clone();
+        self.planes.followed = id;
+        self.enter(id);
+        self.announce(event::swarm_followed(id.number().into()));
+        let Ok(()) = seen.update(self.kernel.now, |tx| {
+            tx.go_back_to(&self.kernel.store);
+            Ok::<_, Infallible>(())
+        });
+        while let Some(commit) = seen.next_commit() {
+            self.kernel.trace.record_each(commit.at, &commit.changes);
+        }
+        self.traffic.note_change();
+    }
+
+    pub(super) fn announce(&mut self, what: Message) {
+        let record = What::Fault { what, lost: None };
+        self.kernel.trace.record(self.kernel.now, record);
+    }
+
+    /// Resolves a name or address for a program. Unlike the data plane, it knows the machines of all
+    /// swarms.
+    pub(crate) fn find_host(&mut self, asker: Asker, host: &str) -> Vec<(Ipv4Addr, Owner)> {
+        let found = self.data_plane().find(asker, host);
+        if !matches!(found[..], [] | [(_, Owner::Node(_) | Owner::Elsewhere)]) {
+            return found;
+        }
+        let others = self.planes.others.iter().flat_map(|it| it.store.nodes());
+        let nodes = others.chain(self.kernel.store.nodes());
+        // A machine that has joined several times is its newest node.
+        let named = nodes.filter(|node| node.hostname() == host || node.status.addr == host);
+        let newest = named.max_by_key(|node| node.id);
+        let newest =
+            newest.and_then(|node| Some((node.status.addr.parse().ok()?, Owner::Node(node.id))));
+        match (newest, found.first()) {
+            (Some(machine), known) if known.is_none_or(|known| known.0 == machine.0) => {
+                vec![machine]
+            }
+            _ => found,
+        }
+    }
+}
