@@ -36,6 +36,7 @@ mod stack_config;
 mod stack_files;
 mod stacks;
 mod stalls;
+mod standalone;
 mod swarm;
 mod traffic;
 mod volumes;
