@@ -301,3 +301,39 @@ fn the_terminal_belongs_to_the_shell() {
         "{output}"
     );
 }
+
+#[test]
+fn a_client_runs_a_container_with_its_streams_and_exit_code() {
+    let served = Served::new();
+    served.ask(1, "POST /images/create?fromImage=alpine&tag=latest", "");
+    let settings = r#"{"image":"alpine","OpenStdin":true,"StdinOnce":true}"#;
+    served.json(1, "POST /containers/create?name=box", settings);
+    let mut stream = TcpStream::connect(&served.addresses[1]).expect("a connection");
+    let request = "POST /containers/box/attach?stream=1&stdin=1&stdout=1&stderr=1 HTTP/1.1\r\n\
+                   Host: here\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n";
+    stream.write_all(request.as_bytes()).expect("it is sent");
+    let mut reader = BufReader::new(&stream);
+    let head = reader.by_ref().lines().map_while(Result::ok);
+    let head: Vec<String> = head.take_while(|line| !line.is_empty()).collect();
+    assert_eq!(head[0], "HTTP/1.1 101 Switching Protocols");
+    for status in ["204", "304"] {
+        let (head, _) = served.ask(1, "POST /containers/box/start", "");
+        assert_eq!(head.split(' ').nth(1), Some(status));
+    }
+    (&stream)
+        .write_all(b"echo a; echo b >&2; false\n")
+        .expect("it is sent");
+    stream.shutdown(Shutdown::Write).expect("the input ends");
+    let mut frames = Vec::new();
+    reader.read_to_end(&mut frames).expect("the output");
+    assert_eq!(frames, b"\x01\0\0\0\0\0\0\x02a\n\x02\0\0\0\0\0\0\x02b\n");
+    // HTTP/1.0 has no chunks.
+    let waited = served.json(1, "POST /containers/box/wait HTTP/1.0\r\nAccept: */*", "");
+    assert_eq!(waited["StatusCode"], 1);
+    let (_, errors) = served.ask(
+        1,
+        "GET /containers/box/logs?stderr=1 HTTP/1.0\r\nAccept: */*",
+        "",
+    );
+    assert_eq!(errors, frames[10..]);
+}

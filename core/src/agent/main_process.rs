@@ -16,7 +16,7 @@ const HELLO: &str = "\nHello from Docker!\nThis message shows that your installa
 /// Whether an image has only a shell and basic tools. In other images, an unknown program is taken for the
 /// image's server.
 pub(crate) fn is_base_image(spec: &TaskSpec) -> bool {
-    matches!(well_known(&spec.container.image), Some((_, [program])) if program.ends_with("sh"))
+    matches!(well_known(spec.container.origin()), Some((_, [program])) if program.ends_with("sh"))
 }
 
 /// The words of the command line, if the simulated shell runs it. What the scenario says about the image's
@@ -29,7 +29,7 @@ pub(crate) fn script_of(settings: &Settings, spec: &TaskSpec) -> Option<Vec<Stri
     }
     let mut words = [&spec.container.command[..], &spec.container.args[..]].concat();
     if words.is_empty() {
-        match well_known(&spec.container.image)?.1 {
+        match well_known(spec.container.origin())?.1 {
             ["/hello"] => words = vec!["echo".to_owned(), HELLO.to_owned()],
             [program] => words.push((*program).to_owned()),
             _ => return None,

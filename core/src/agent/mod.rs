@@ -39,7 +39,7 @@ pub(crate) use process::Process;
 pub(crate) use pull::{PullError, origin_of, pull, resolve, use_image};
 pub use registry::familiar;
 pub(crate) use registry::{
-    declared as declared_image, is_missing, key_of as image_key, local_name, of as image_of,
+    declared as declared_image, key_of as image_key, local_name, of as image_of,
 };
 pub use signal::{KILL, TERM, signal_number};
 pub use standalone::LogLine;

@@ -239,6 +239,7 @@ impl Standalone {
         let (settings, spec) = (&context.settings, &self.task.spec);
         self.container = Container {
             created_at: self.container.created_at,
+            image: self.container.image.take(),
             ..Container::default()
         };
         if is_script {

@@ -88,7 +88,7 @@ pub struct Pruned {
 #[serde(rename_all = "PascalCase")]
 pub struct DiskUsage {
     pub layers_size: u64,
-    pub images: Vec<super::Nothing>,
+    pub images: Vec<super::ImageSummary>,
     pub containers: Vec<ContainerUsage>,
     pub volumes: Vec<VolumeUsage>,
     pub build_cache: [(); 0],

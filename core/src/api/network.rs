@@ -79,6 +79,20 @@ pub struct IpamRange {
 }
 
 impl Network {
+    /// Decodes the body of `POST /networks/create`. Unlike a scenario file, it may have any scope.
+    pub fn from_body(body: &str) -> Result<Self, super::BodyError> {
+        let mut fields: serde_json::Map<_, _> = super::from_body(body)?;
+        let key = fields
+            .keys()
+            .find(|key| key.eq_ignore_ascii_case("scope"))
+            .cloned();
+        let scope = key.and_then(|key| fields.remove(&key)).unwrap_or_default();
+        Ok(Self {
+            scope: scope.as_str().unwrap_or_default().to_owned(),
+            ..super::from_body(&serde_json::Value::Object(fields).to_string())?
+        })
+    }
+
     /// Converts the request to a network spec.
     pub fn to_model(&self) -> NetworkSpec {
         let ranges = self.ipam.config.iter().map(|range| IpamConfig {

@@ -593,6 +593,9 @@ impl Cluster {
 #[serde(untagged)]
 pub enum AnyObject {
     Container(Box<super::Container>),
+    Image(Box<super::ImageInspect>),
+    Network(Box<super::NetworkInspect>),
+    Volume(Box<super::Volume>),
     Service(Box<Service>),
     Task(Box<Task>),
     Node(Box<Node>),

@@ -60,7 +60,7 @@ pub struct Context {
     pub expired: BTreeMap<NodeId, SimTime>,
     /// Local volumes by hostname.
     pub volumes: LocalVolumes,
-    /// Bridge networks, and the addresses and ports of standalone containers.
+    /// Bridge networks, and the addresses of standalone containers.
     pub hosts: Hosts,
     /// The images of machines and registries.
     pub images: Images,

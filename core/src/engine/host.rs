@@ -4,12 +4,11 @@
 //! Upstream: moby `libnetwork/{controller,network,endpoint}.go`. Machines are identified by hostname, because
 //! a machine has no node id outside of a swarm and gets a new one each time it joins.
 
-use std::net::IpAddr;
 use std::sync::Arc;
 
 use crate::collections::BTreeMap;
 use crate::ids::{NodeId, TaskId};
-use crate::model::{Cidr, NetworkSpec, NodeDescription, PortConfig};
+use crate::model::{Cidr, NetworkSpec, NodeDescription};
 use crate::time::SimTime;
 
 /// The local state of all engines.
@@ -21,8 +20,6 @@ pub struct Hosts {
     pub networks: BTreeMap<String, Vec<LocalNetwork>>,
     /// The endpoints of all running standalone containers.
     pub endpoints: Vec<LocalEndpoint>,
-    /// The host ports that they hold.
-    pub ports: Vec<HostPort>,
     /// The node of each machine when it got its first standalone container, which fixes the ids of its
     /// predefined networks.
     pub first_nodes: BTreeMap<String, NodeId>,
@@ -88,29 +85,4 @@ pub struct LocalEndpoint {
 /// Whether a name is reserved for a predefined network. These have no name resolution.
 pub fn is_predefined_network(name: &str) -> bool {
     matches!(name, "bridge" | "host" | "none" | "default")
-}
-
-/// A port of a machine that leads to a container.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct HostPort {
-    /// The hostname of the machine.
-    pub host: String,
-    /// The container.
-    pub container: TaskId,
-    /// The ports on both sides.
-    pub port: PortConfig,
-    /// The address that it is bound to; none for all.
-    pub address: Option<IpAddr>,
-}
-
-impl HostPort {
-    /// Whether both cannot be bound on one machine.
-    pub fn collides(&self, other: &Self) -> bool {
-        let overlap = |(a, b): (IpAddr, IpAddr)| {
-            a == b || a.is_ipv4() == b.is_ipv4() && (a.is_unspecified() || b.is_unspecified())
-        };
-        self.port.published_port == other.port.published_port
-            && self.port.protocol == other.port.protocol
-            && self.address.zip(other.address).is_none_or(overlap)
-    }
 }

@@ -13,7 +13,7 @@ pub(crate) mod signal;
 mod timing;
 
 pub use checks::{check_create, check_networks, check_start, check_task};
-pub use host::{HostPort, Hosts, LocalEndpoint, LocalNetwork, is_predefined_network};
+pub use host::{Hosts, LocalEndpoint, LocalNetwork, is_predefined_network};
 pub use image::{Behaviour, Health, Image, OnSigterm, Output, SERVICE_TIME, Serving};
 pub use image_store::{
     ALL_OTHER_IMAGES, Content, ImageStore, Images, LocalImage, image_id, split_name,

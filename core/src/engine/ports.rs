@@ -77,7 +77,12 @@ impl HostPorts {
         for BoundPort { port, address } in &mut bound {
             let is_free = |number: &u32| {
                 let mut others = taken.get(&(port.protocol, *number)).into_iter().flatten();
-                others.all(|other| other.zip(*address).is_some_and(|(a, b)| a != b))
+                others.all(|other| {
+                    other.zip(*address).is_some_and(|(a, b)| {
+                        a.is_ipv4() != b.is_ipv4()
+                            || a != b && !a.is_unspecified() && !b.is_unspecified()
+                    })
+                })
             };
             let mut number = port.published_port;
             if number == 0 {
@@ -109,6 +114,16 @@ impl HostPorts {
                 machine.last.insert(port.protocol, port.published_port);
             }
         }
+    }
+
+    /// The ports of the standalone containers of a machine.
+    pub fn held(&self, host: &str) -> impl Iterator<Item = (TaskId, &BoundPort)> {
+        let held = self
+            .0
+            .get(host)
+            .into_iter()
+            .flat_map(|machine| &machine.held);
+        held.filter_map(|(owner, port)| Some(((*owner)?, port)))
     }
 
     /// Replaces the ports of a standalone container.

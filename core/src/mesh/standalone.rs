@@ -183,33 +183,25 @@ impl<'s> Cluster<'s> {
     ) -> Option<(TaskId, u32)> {
         let is_local = asker.node == node && asker.container.is_none_or(|id| self.is_on_host(id));
         let host = &self.context.machine(node).hostname;
-        let mut bound = self
-            .context
-            .hosts
-            .ports
-            .iter()
-            .filter(|it| it.host == *host);
-        let found = bound.find(|it| {
+        let found = self.context.ports.held(host).find(|(_, it)| {
             (it.port.published_port, it.port.protocol) == (port, protocol)
                 && (is_local || it.address.is_none_or(|address| !address.is_loopback()))
         });
-        found
-            .map(|it| (it.container, it.port.target_port))
-            .or_else(|| {
-                let mut tasks = self
-                    .agents
-                    .standalones
-                    .iter()
-                    .filter(|it| it.host == *host)
-                    .map(|it| &it.task);
-                let listens = |task: &Task| {
-                    crate::agent::Listening::of(&self.context.settings, &task.spec, task.id)
-                };
-                let found = tasks.find(|task| {
-                    self.is_on_host(task.id) && listens(task) == crate::agent::Listening::On(port)
-                });
-                found.map(|task| (task.id, port))
-            })
+        found.map(|(id, it)| (id, it.port.target_port)).or_else(|| {
+            let mut tasks = self
+                .agents
+                .standalones
+                .iter()
+                .filter(|it| it.host == *host)
+                .map(|it| &it.task);
+            let listens = |task: &Task| {
+                crate::agent::Listening::of(&self.context.settings, &task.spec, task.id)
+            };
+            let found = tasks.find(|task| {
+                self.is_on_host(task.id) && listens(task) == crate::agent::Listening::On(port)
+            });
+            found.map(|task| (task.id, port))
+        })
     }
 }
 

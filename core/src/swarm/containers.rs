@@ -79,11 +79,11 @@ impl Swarm {
         let own = self.standalones().iter().filter(|it| it.host == host);
         for id in own.map(|it| it.task.id).collect::<Vec<_>>() {
             self.agents.standalones.remove(id, self.kernel.now);
+            self.kernel.ports.hold(host, id, Vec::new());
         }
         let context = &mut self.kernel;
         context.hosts.networks.remove(host);
         context.hosts.endpoints.retain(|it| it.host != host);
-        context.hosts.ports.retain(|it| it.host != host);
         context.volumes.remove(host);
         context.client.files_at_mut(host).remove("/var/lib/docker");
     }

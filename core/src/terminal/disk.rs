@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use super::container::{self, lifecycle, ps};
 use super::container_layers::{volume_bytes, written_bytes};
 use super::find::has_label;
-use super::{network, volume};
+use super::{image, network, volume};
 use crate::api::{self, Pruned};
 use crate::control::Refusal;
 use crate::docker::Outcome;
@@ -21,7 +21,7 @@ use crate::time::SimTime;
 
 pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &DiskCommand) -> Outcome {
     let done = match command {
-        DiskCommand::Prune(command) => prune(swarm, at, command).map_err(Outcome::from),
+        DiskCommand::Prune(command) => prune(swarm, at, command),
         DiskCommand::Usage(format) => print::list(&rows(&usage(swarm, at)), format, false),
     };
     done.map_or_else(|error| error, Outcome::printed)
@@ -42,9 +42,15 @@ pub(super) fn usage(swarm: &Swarm, at: NodeId) -> api::DiskUsage {
             size: volume_bytes(swarm, host, name),
         },
     });
+    let mut images = image::listed(&swarm.kernel, host, &[]).unwrap_or_default();
+    for summary in &mut images {
+        let users = image::find(&swarm.kernel, host, &summary.id)
+            .map_or(0, |it| image::users(swarm, at, &it).len());
+        (summary.containers, summary.shared_size) = (i64::try_from(users).unwrap_or(i64::MAX), 0);
+    }
     api::DiskUsage {
-        layers_size: 0,
-        images: Vec::new(),
+        layers_size: images.iter().map(|it| it.size).fold(0, u64::saturating_add),
+        images,
         containers: containers.collect(),
         volumes: volumes.collect(),
         build_cache: [],
@@ -63,7 +69,14 @@ fn rows(usage: &api::DiskUsage) -> [DiskRow; 4] {
         .iter()
         .map(|it| (it.usage_data.size, it.usage_data.ref_count > 0));
     [
-        ("Images", Vec::new()),
+        (
+            "Images",
+            usage
+                .images
+                .iter()
+                .map(|it| (it.size, it.containers > 0))
+                .collect(),
+        ),
         ("Containers", containers.collect()),
         ("Local Volumes", volumes.collect()),
         ("Build Cache", Vec::new()),
@@ -96,7 +109,7 @@ fn question(command: &Prune) -> String {
     format!("WARNING! This will remove{what}\nAre you sure you want to continue? [y/N] ")
 }
 
-fn prune(swarm: &mut Swarm, at: NodeId, command: &Prune) -> Result<String, Refusal> {
+fn prune(swarm: &mut Swarm, at: NodeId, command: &Prune) -> Result<String, Outcome> {
     let mut text = String::new();
     if !command.force {
         text = question(command);
@@ -107,7 +120,11 @@ fn prune(swarm: &mut Swarm, at: NodeId, command: &Prune) -> Result<String, Refus
             .input()
             .is_some_and(|it| it.trim().eq_ignore_ascii_case("y"))
         {
-            return Ok(text + "\n");
+            let hint = "the simulated client cannot wait for an answer: add --force".to_owned();
+            return Err(Outcome {
+                stdout: text + "\n",
+                ..Outcome::refused("prune has been cancelled").with_hint(Some(hint))
+            });
         }
     }
     let (kind, filters, mut bytes) = (command.kind, &command.filters, 0);
@@ -140,6 +157,11 @@ fn prune(swarm: &mut Swarm, at: NodeId, command: &Prune) -> Result<String, Refus
                 command.all && kind == PruneKind::Volumes,
             )?,
         );
+    }
+    if matches!(kind, PruneKind::System { .. }) {
+        let pruned = image::prune(swarm, at, command.all, filters)?;
+        text += &image::prune_text(&pruned);
+        bytes = pruned.space_reclaimed.saturating_add(bytes);
     }
     if kind != PruneKind::Networks {
         let _ = writeln!(text, "Total reclaimed space: {}", print::disk_size(bytes));

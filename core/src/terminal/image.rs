@@ -24,6 +24,7 @@ use crate::engine::{LocalImage, image_id, split_name};
 use crate::ids::NodeId;
 use crate::shell::matches_pattern;
 use crate::swarm::Swarm;
+use crate::time::SimTime;
 
 /// The hostname of the machine at which a command or request runs.
 pub(super) fn host(context: &Context, at: NodeId) -> String {
@@ -31,7 +32,7 @@ pub(super) fn host(context: &Context, at: NodeId) -> String {
 }
 
 /// The containers of a machine that were created from an image.
-fn users<'s>(swarm: &'s Swarm, at: NodeId, image: &LocalImage) -> Vec<ContainerOf<'s>> {
+pub(super) fn users<'s>(swarm: &'s Swarm, at: NodeId, image: &LocalImage) -> Vec<ContainerOf<'s>> {
     let all = swarm.containers(at);
     all.filter(|of| of.container.image.as_ref() == Some(&image.content.digest))
         .collect()
@@ -147,8 +148,18 @@ pub(super) fn parse_name(reference: &str) -> Result<String, Refusal> {
 
 /// Finds an image of a machine by name, id or id prefix.
 pub(super) fn find(context: &Context, host: &str, text: &str) -> Result<LocalImage, Refusal> {
+    find_at(context, host, text, context.now)
+}
+
+/// The same among the images whose pull is complete at a time.
+pub(super) fn find_at(
+    context: &Context,
+    host: &str,
+    text: &str,
+    at: SimTime,
+) -> Result<LocalImage, Refusal> {
     let name = parse_name(text).map_err(|it| Refusal::invalid(it.message))?;
-    let store = context.images.of(host, context.now);
+    let store = context.images.of(host, at);
     let by_id = || {
         let prefix = format!("sha256:{}", text.trim_start_matches("sha256:"));
         let mut found = store

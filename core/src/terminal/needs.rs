@@ -6,6 +6,7 @@ use crate::docker::network::NetworkCommand;
 use crate::docker::node::NodeCommand;
 use crate::docker::service::ServiceCommand;
 use crate::docker::stack::StackCommand;
+use crate::docker::volume::VolumeCommand;
 use crate::docker::{Command, Outcome};
 
 /// What a command needs from the managers.
@@ -48,6 +49,9 @@ pub(super) fn of_command(command: &Command) -> Needs {
         Command::Network(NetworkCommand::Create(create))
             if super::network::local::is_meant(&create.spec, &create.scope) =>
         {
+            Needs::Nothing
+        }
+        Command::Volume(VolumeCommand::Create(create)) if create.cluster.is_none() => {
             Needs::Nothing
         }
         _ => Needs::Write,

@@ -18,7 +18,11 @@ fn check(transcript: &ExpectFile) {
     let (scenario, _) = Scenario::parse(SWARM).expect("a scenario");
     let mut console = Console::new(scenario).expect("a swarm");
     let mut text = String::new();
-    for line in transcript.data().lines().filter_map(|it| it.strip_prefix("$ ")) {
+    for line in transcript
+        .data()
+        .lines()
+        .filter_map(|it| it.strip_prefix("$ "))
+    {
         let answer = console.type_line(line);
         let _ = write!(text, "$ {line}\n{}", answer.text);
         if answer.exit_code != 0 {

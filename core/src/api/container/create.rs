@@ -313,7 +313,7 @@ impl ContainerSettings {
             env: spec.env.clone(),
             cmd: spec.args.clone(),
             healthcheck: spec.healthcheck.as_ref().map(Healthcheck::from),
-            image: spec.image.clone(),
+            image: spec.reference(),
             working_dir: runtime.dir.clone(),
             entrypoint: spec.command.clone(),
             labels: spec.labels.clone(),

@@ -20,6 +20,9 @@ pub struct Inspect {
 #[expect(missing_docs, reason = "the variants are the kinds")]
 pub enum ObjectType {
     Container,
+    Image,
+    Network,
+    Volume,
     Service,
     Task,
     Node,
@@ -27,12 +30,23 @@ pub enum ObjectType {
 
 impl ObjectType {
     /// All kinds, in the order in which they are tried.
-    pub const ALL: [Self; 4] = [Self::Container, Self::Service, Self::Task, Self::Node];
+    pub const ALL: [Self; 7] = [
+        Self::Container,
+        Self::Image,
+        Self::Network,
+        Self::Volume,
+        Self::Service,
+        Self::Task,
+        Self::Node,
+    ];
 
     /// Its name in the command line.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Container => "container",
+            Self::Image => "image",
+            Self::Network => "network",
+            Self::Volume => "volume",
             Self::Service => "service",
             Self::Task => "task",
             Self::Node => "node",
@@ -53,7 +67,7 @@ impl Inspect {
                 )));
             }
             "" => None,
-            word @ ("config" | "image" | "network" | "plugin" | "secret" | "volume") => {
+            word @ ("config" | "plugin" | "secret") => {
                 return Err(Outcome::not_simulated(format!(
                     "docker inspect --type {word} is not simulated yet"
                 )));

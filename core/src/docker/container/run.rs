@@ -61,6 +61,11 @@ pub struct ContainerCreate {
 impl ContainerCreate {
     pub(super) fn read(command: &str, matches: &Matches) -> Result<Self, Outcome> {
         refuse_unsupported(command, matches)?;
+        if matches.flag("detach") && matches.changed("attach") {
+            return Err(Outcome::refused(
+                "conflicting options: cannot specify both --attach and --detach",
+            ));
+        }
         Self::parse(matches).map_err(|error| with_help(command, error))
     }
 
@@ -117,11 +122,6 @@ fn config(matches: &Matches) -> Result<ContainerConfig, Outcome> {
     let mut check = None;
     health(matches, &mut check)?;
     let (streams, is_attached) = (matches.texts("attach"), !matches.flag("detach"));
-    if !is_attached && !streams.is_empty() {
-        return Err(Outcome::refused(
-            "conflicting options: cannot specify both --attach and --detach",
-        ));
-    }
     let names = |stream: &str| streams.iter().any(|it| it.eq_ignore_ascii_case(stream));
     let open_stdin = matches.flag("interactive");
     let attach_stdin = is_attached && (open_stdin || names("stdin"));

@@ -38,7 +38,7 @@ pub(super) fn cd(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn ls(io: &mut Io<'_>) -> u8 {
-    let options = match io.options("1aAd") {
+    let options = match io.options("1aAdp") {
         Ok(options) => options,
         Err(code) => return code,
     };
@@ -75,7 +75,9 @@ pub(super) fn ls(io: &mut Io<'_>) -> u8 {
         }
         for own in io.files.list(path) {
             if options.has('a') || options.has('A') || !own.starts_with('.') {
-                let _ = writeln!(io.out, "{own}");
+                let is_marked =
+                    options.has('p') && io.files.is_directory(&crate::shell::absolute(path, &own));
+                let _ = writeln!(io.out, "{own}{}", if is_marked { "/" } else { "" });
             }
         }
     }

@@ -228,7 +228,7 @@ pub static PROGRAMS: &[Program] = &[
         text::head,
     ),
     inside("hostname", "", "the name of this machine", shell::hostname),
-    inside("ls", "[-1aAd] [FILE...]", "list files", directories::ls),
+    inside("ls", "[-1aAdp] [FILE...]", "list files", directories::ls),
     inside(
         "mkdir",
         "[-p] DIRECTORY...",

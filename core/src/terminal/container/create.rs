@@ -4,14 +4,16 @@
 
 use std::sync::Arc;
 
-use super::{endpoints, find, id_of, image, mounts, name_of, ports};
-use crate::agent::{Happening, Standalone};
+use super::{endpoints, find, id_of, mounts, name_of, ports};
+use crate::agent::{Happening, Standalone, check_create, origin_of};
 use crate::api::{ContainerSettings, HostConfig};
 use crate::control::{Code, Refusal};
 use crate::ids::{NodeId, TaskId};
 use crate::model::{Task, TaskSpec};
 use crate::swarm::Swarm;
+use crate::terminal::image;
 use crate::terminal::service::invent_name;
+use crate::time::SimTime;
 
 /// The log drivers that every engine has.
 const LOG_DRIVERS: [&str; 10] = [
@@ -27,12 +29,13 @@ const LOG_DRIVERS: [&str; 10] = [
     "syslog",
 ];
 
-/// Creates a standalone container from an image that the engine has.
+/// Creates a standalone container from an image that the engine has by `pulled_at`.
 pub(in crate::terminal) fn create(
     swarm: &mut Swarm,
     at: NodeId,
     name: &str,
     mut settings: ContainerSettings,
+    pulled_at: SimTime,
 ) -> Result<TaskId, Refusal> {
     if settings.config.image.is_empty() {
         return Err(Refusal::invalid(
@@ -42,7 +45,9 @@ pub(in crate::terminal) fn create(
     settings.host.fill_in_defaults();
     endpoints::normalize(swarm, at, &mut settings)?;
     let mut spec = checked(swarm, at, &settings)?;
-    image::require(swarm, at, &settings.config.image)?;
+    let host = swarm.kernel.machine(at).hostname.clone();
+    let image = image::find_at(&swarm.kernel, &host, &settings.config.image, pulled_at)?.content;
+    spec.container.pull.origin = origin_of(&swarm.kernel, &settings.config.image, &image);
     let name = match name {
         "" => {
             let first = swarm.kernel.hosts.next_serial() as usize;
@@ -56,15 +61,15 @@ pub(in crate::terminal) fn create(
         node_id: Some(at),
         ..Task::new(id, Arc::new(spec))
     };
-    let host = swarm.kernel.machine(at).hostname.clone();
     swarm
         .kernel
         .hosts
         .first_nodes
         .entry(host.clone())
         .or_insert(at);
-    let container = Standalone::new(task, host, name, settings, swarm.kernel.now);
-    swarm.standalones_mut().insert(container);
+    let mut it = Standalone::new(task, host, name, settings, swarm.kernel.now);
+    it.container.image = Some(Arc::clone(&image.digest));
+    swarm.standalones_mut().insert(it);
     Ok(id)
 }
 
@@ -79,7 +84,7 @@ fn checked(swarm: &Swarm, at: NodeId, settings: &ContainerSettings) -> Result<Ta
         return Err(Refusal::invalid(message));
     }
     let spec = settings.to_model();
-    let _ = (swarm, at);
+    check_create(&spec, swarm.kernel.machine(at)).map_err(Refusal::invalid)?;
     Ok(spec)
 }
 

@@ -1,31 +1,37 @@
 //! The image of a new standalone container (docker/cli `cli/command/container/create.go`).
 
-use crate::agent::{familiar, is_missing};
+use crate::agent::familiar;
 use crate::control::Refusal;
 use crate::docker::Outcome;
-use crate::docker::container::ContainerCreate;
+use crate::docker::container::{ContainerCreate, Pull};
 use crate::ids::NodeId;
 use crate::swarm::Swarm;
+use crate::terminal::image;
 use crate::time::SimTime;
 
-/// Refuses an image that the engine does not have.
-pub(super) fn require(swarm: &Swarm, _: NodeId, image: &str) -> Result<(), Refusal> {
-    if is_missing(&swarm.kernel.settings, image) {
-        return Err(Refusal::not_found(format!(
-            "No such image: {}",
-            familiar(image)
-        )));
-    }
-    Ok(())
-}
-
-/// Returns when the engine has the image.
+/// Pulls the image as `--pull` says. Returns when it is complete.
 pub(super) fn pull(
     swarm: &mut Swarm,
     at: NodeId,
     command: &ContainerCreate,
-    _: &mut Outcome,
-) -> Result<SimTime, Outcome> {
-    require(swarm, at, &command.settings.config.image)?;
-    Ok(swarm.kernel.now)
+    printed: &mut Outcome,
+) -> Result<SimTime, Refusal> {
+    let (context, name) = (&mut swarm.kernel, &command.settings.config.image);
+    let host = context.machine(at).hostname.clone();
+    let mut say = |text: &str| printed.push(true, if command.quiet { "" } else { text });
+    match (command.pull, image::find(context, &host, name)) {
+        // The client parses the reference itself.
+        (_, Err(refusal)) if !refusal.is_not_found() => {
+            return Err(Refusal::by_client(refusal.message));
+        }
+        (Pull::Always, _) => {}
+        (Pull::Missing, Err(_)) => say(&format!(
+            "Unable to find image '{}' locally\n",
+            familiar(name)
+        )),
+        _ => return Ok(context.now),
+    }
+    let (text, ready_at) = image::pull(context, &host, name, None)?;
+    say(&text);
+    Ok(ready_at)
 }

@@ -11,18 +11,18 @@ use crate::docker::Outcome;
 use crate::docker::container::{Inspect, ObjectType};
 use crate::docker::print;
 use crate::engine::is_predefined_network;
-use crate::ids::{NodeId, engine_id};
+use crate::ids::NodeId;
 use crate::model::{Mount, MountType, NodeRole};
 use crate::swarm::Swarm;
 use crate::terminal::inspect::{api_node, api_task, finish};
 use crate::terminal::network::endpoint_id;
-use crate::terminal::{find as store, join};
+use crate::terminal::{find as store, image, join, network, volume};
 use crate::time::SimTime;
 
 /// `docker inspect`: tries the types in order and prints the first object with the name.
 pub(super) fn inspect(swarm: &Swarm, at: NodeId, command: &Inspect) -> Outcome {
     let context = &swarm.kernel;
-    // A worker knows only its containers.
+    // A worker knows only what its engine has.
     let is_manager = context
         .store
         .node(at)
@@ -33,7 +33,13 @@ pub(super) fn inspect(swarm: &Swarm, at: NodeId, command: &Inspect) -> Outcome {
         let kinds = ObjectType::ALL
             .into_iter()
             .filter(|kind| command.kind.is_none_or(|wanted| wanted == *kind))
-            .filter(|kind| is_manager || *kind == ObjectType::Container);
+            .filter(|kind| {
+                is_manager
+                    || !matches!(
+                        kind,
+                        ObjectType::Service | ObjectType::Task | ObjectType::Node
+                    )
+            });
         let mut object = None;
         for kind in kinds {
             object = match kind {
@@ -41,6 +47,15 @@ pub(super) fn inspect(swarm: &Swarm, at: NodeId, command: &Inspect) -> Outcome {
                     let found = find(swarm, at, name).ok();
                     found.map(|of| AnyObject::Container(Box::new(api_container(swarm, at, &of))))
                 }
+                ObjectType::Image => image::inspected(context, &context.machine(at).hostname, name)
+                    .ok()
+                    .map(|it| AnyObject::Image(Box::new(it))),
+                ObjectType::Network => network::shown(context, at, name)
+                    .ok()
+                    .map(|it| AnyObject::Network(Box::new(it))),
+                ObjectType::Volume => volume::any(context, at, name)
+                    .ok()
+                    .map(|it| AnyObject::Volume(Box::new(volume::api_volume(context, &it)))),
                 ObjectType::Service => {
                     let service = store::service(context, name).ok();
                     let service = service.map(|it| api::Service::of(&it, &context.ids, true));
@@ -64,6 +79,13 @@ pub(super) fn inspect(swarm: &Swarm, at: NodeId, command: &Inspect) -> Outcome {
                 None => Outcome::refused(format!("Error: No such object: {name}")),
                 Some(ObjectType::Container) => {
                     Outcome::refused_by_daemon(format!("No such container: {name}"))
+                }
+                Some(ObjectType::Image) => Outcome::refused_by_daemon(format!(
+                    "No such image: {}",
+                    crate::agent::familiar(name)
+                )),
+                Some(ObjectType::Volume) => {
+                    Outcome::refused_by_daemon(format!("get {name}: no such volume"))
                 }
                 Some(kind) => {
                     let kind = kind.as_str();
@@ -109,7 +131,6 @@ pub(in crate::terminal) fn api_container(
         }),
         ..api::ContainerState::default()
     };
-    let spec = &of.spec.container;
     let line = CommandLine::of(&swarm.kernel.settings, of.spec);
     let mut words = line.clone().words().into_iter();
     let networks = networks(swarm, of);
@@ -133,7 +154,7 @@ pub(in crate::terminal) fn api_container(
         path: words.next().unwrap_or_default(),
         args: words.collect(),
         state,
-        image: image_id(swarm, &spec.image),
+        image: image_id(of),
         name: format!("/{}", name_of(swarm, at, of)),
         restart_count: of.standalone.map_or(0, |it| it.restart_count),
         platform: "linux",
@@ -171,10 +192,14 @@ pub(super) fn settings_of(
     settings
 }
 
-/// The id of an image: on a real engine the digest of its configuration, here derived from its name.
-pub(super) fn image_id(swarm: &Swarm, image: &str) -> String {
-    let purpose = format!("image {image}");
-    format!("sha256:{}", engine_id(swarm.kernel.settings.seed, &purpose))
+/// The id of a container's image.
+pub(super) fn image_id(of: &ContainerOf<'_>) -> String {
+    crate::engine::image_id(
+        of.container
+            .image
+            .as_deref()
+            .unwrap_or(&of.spec.container.image),
+    )
 }
 
 /// The network mode of a container. Networks of the swarm are attached in addition to it.

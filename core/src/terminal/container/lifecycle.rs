@@ -9,11 +9,11 @@ use std::sync::Arc;
 use super::endpoints::{self, Planned};
 use super::{attach, find, id_of, inspect, name_of, ports, ps};
 use crate::agent::{
-    ContainerOf, KILL, KILLED, Phase, Standalone, is_endless, script_of, signal_number,
+    ContainerOf, KILL, KILLED, Phase, Standalone, check_start, is_endless, script_of, signal_number,
 };
 use crate::context::Context;
 use crate::control::{Code, Refusal};
-use crate::engine::HostPort;
+use crate::engine::BoundPort;
 use crate::ids::{NodeId, TaskId};
 use crate::model::{MountType, Task};
 use crate::swarm::Swarm;
@@ -119,21 +119,21 @@ fn as_standalone(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> Result<Stan
 }
 
 /// The addresses and ports that a container gets if it starts now.
-fn plan(swarm: &Swarm, it: &Standalone) -> Result<(Vec<Planned>, Vec<HostPort>), Refusal> {
+fn plan(swarm: &Swarm, it: &Standalone) -> Result<(Vec<Planned>, Vec<BoundPort>), Refusal> {
+    check_start(&it.task.spec, it.settings.networks.contains_key("host"))
+        .map_err(Refusal::invalid)?;
     let networks = it.settings.networks.iter();
     let planned: Result<Vec<Planned>, _> = networks
         .map(|(name, wish)| endpoints::plan(swarm, it, name, wish))
         .collect();
-    let planned = planned.and_then(|planned| {
-        let outward = planned
-            .iter()
-            .find(|(it, _)| it.address.is_some() && !it.is_internal);
-        let ports = outward
-            .map(|(endpoint, _)| ports::plan(swarm, it, &endpoint.id))
-            .transpose()?;
-        Ok((planned, ports.unwrap_or_default()))
-    });
-    planned.map_err(|why| after("failed to set up container networking", why))
+    let planned = planned.map_err(|why| after("failed to set up container networking", why))?;
+    let outward = planned
+        .iter()
+        .find(|(it, _)| it.address.is_some() && !it.is_internal);
+    let ports = outward
+        .map(|(endpoint, _)| ports::plan(swarm, it, &endpoint.id))
+        .transpose()?;
+    Ok((planned, ports.unwrap_or_default()))
 }
 
 /// Starts the process of a standalone container. Returns when it runs: after the time that a start takes,
@@ -164,7 +164,7 @@ pub(super) fn launch(
         for endpoint in endpoints {
             endpoints::join(context, it, endpoint);
         }
-        ports::bind(context, it, ports);
+        context.ports.hold(&it.host, it.task.id, ports);
         let script = script_of(&context.settings, &it.task.spec);
         let at = context.now + delay_ns.unwrap_or_else(|| it.start_ns(context));
         it.start(context, at, script.is_some());
@@ -184,7 +184,7 @@ pub(super) fn launch(
 /// Releases the addresses and ports of a container.
 pub(super) fn release(context: &mut Context, it: &mut Standalone) {
     endpoints::leave(context, it, None);
-    ports::bind(context, it, Vec::new());
+    context.ports.hold(&it.host, it.task.id, Vec::new());
 }
 
 /// Sends a signal, and SIGKILL after the grace period if there is one. Returns when the process exits.

@@ -9,14 +9,13 @@ use crate::api::{ContainerSettings, PortSummary, parse_port_key};
 use crate::collections::Order as _;
 use crate::context::Context;
 use crate::control::{Code, Refusal};
-use crate::engine::HostPort;
-use crate::ids::TaskId;
+use crate::engine::{BoundPort, endpoint_error};
 use crate::model::{PortConfig, PortProtocol, PublishMode, TaskSpec};
 use crate::swarm::Swarm;
 use crate::terminal::NO_NODE;
 
-/// The ports that the engine chooses from (`net.ipv4.ip_local_port_range`).
-const EPHEMERAL: (u32, u32) = (32_768, 60_999);
+/// The range that leaves the choice to the engine.
+const EPHEMERAL: (u32, u32) = (0, 0);
 
 /// A port to publish.
 pub(super) struct Wanted {
@@ -69,7 +68,7 @@ pub(super) fn plan(
     swarm: &Swarm,
     it: &Standalone,
     endpoint: &str,
-) -> Result<Vec<HostPort>, Refusal> {
+) -> Result<Vec<BoundPort>, Refusal> {
     let mut wanted = wanted(&it.settings).map_err(Refusal::invalid)?;
     for target in exposed(&swarm.kernel, it) {
         if it.settings.host.publish_all_ports && wanted.iter().all(|it| it.target != target) {
@@ -80,66 +79,39 @@ pub(super) fn plan(
             });
         }
     }
-    let bound = |container: TaskId, port: PortConfig, address| HostPort {
-        host: it.host.clone(),
-        container,
-        port,
-        address,
-    };
-    let mut taken = swarm.kernel.hosts.ports.clone();
-    let tasks = swarm.containers(it.task.node_id.unwrap_or(NO_NODE));
-    for of in tasks.filter(|of| of.container.runs_at(swarm.kernel.now)) {
-        let ports = of
-            .ports
-            .iter()
-            .filter(|port| port.publish_mode == PublishMode::Host);
-        taken.extend(ports.map(|port| bound(of.task, *port, None)));
-    }
-    taken.retain(|other| other.host == it.host && other.container != it.task.id);
-    let others = taken.len();
+    // A container that is restarted gives up its own ports first.
+    let mut table = swarm.kernel.ports.clone();
+    table.hold(&it.host, it.task.id, Vec::new());
+    let others = swarm
+        .containers(it.task.node_id.unwrap_or(NO_NODE))
+        .filter(|of| of.task != it.task.id && of.container.runs_at(swarm.kernel.now));
+    let ports = others
+        .flat_map(|of| of.ports)
+        .filter(|port| port.publish_mode == PublishMode::Host);
+    let busy: Vec<BoundPort> = ports.copied().map(BoundPort::from).collect();
+    let allocate = |ports: &[BoundPort]| table.allocate(&it.host, ports, &busy);
+    let mut chosen = Vec::new();
     for Wanted {
         target: (target_port, protocol),
         address,
         range: (first, last),
     } in wanted
     {
-        let mut candidates = (first..=last).map(|published_port| {
-            let port = PortConfig {
+        let candidate = |published_port| BoundPort {
+            port: PortConfig {
                 protocol,
                 target_port,
                 published_port,
                 publish_mode: PublishMode::Host,
-            };
-            bound(it.task.id, port, address)
-        });
-        let Some(free) = candidates.find(|own| !taken.iter().any(|other| own.collides(other)))
-        else {
-            let why = if first == last {
-                format!(
-                    "Bind for {}:{first} failed: port is already allocated",
-                    address.unwrap_or([0; 4].into())
-                )
-            } else {
-                "all ports are allocated".to_owned()
-            };
-            let message = format!(
-                "driver failed programming external connectivity on endpoint {} ({endpoint}): {why}",
-                it.name
-            );
-            return Err(Refusal::new(Code::Unknown, message));
+            },
+            address,
         };
-        taken.push(free);
+        let free = (first..last)
+            .find(|&port| allocate(&[&chosen[..], &[candidate(port)]].concat()).is_ok());
+        chosen.push(candidate(free.unwrap_or(last)));
     }
-    Ok(taken.split_off(others))
-}
-
-/// Replaces the host ports that a container holds.
-pub(super) fn bind(context: &mut Context, it: &Standalone, ports: Vec<HostPort>) {
-    context
-        .hosts
-        .ports
-        .retain(|port| port.container != it.task.id);
-    context.hosts.ports.extend(ports);
+    allocate(&chosen)
+        .map_err(|why| Refusal::new(Code::Unknown, endpoint_error(&it.name, endpoint, &why)))
 }
 
 /// The ports of a running container, in the order of `docker ps`.
@@ -148,13 +120,13 @@ pub(super) fn shown(swarm: &Swarm, of: &ContainerOf<'_>) -> Vec<PortSummary> {
     if !of.container.runs_at(context.now) {
         return Vec::new();
     }
-    let bound = context
-        .hosts
-        .ports
-        .iter()
-        .filter(|it| it.container == of.task);
+    let bound = of
+        .standalone
+        .into_iter()
+        .flat_map(|it| context.ports.held(&it.host))
+        .filter(|(id, _)| *id == of.task);
     let published = bound
-        .map(|it| (&it.port, it.address))
+        .map(|(_, it)| (&it.port, it.address))
         .chain(of.ports.iter().map(|port| (port, None)));
     let mut shown = Vec::new();
     let mut exposed = of

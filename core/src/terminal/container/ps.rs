@@ -66,7 +66,7 @@ pub(in crate::terminal) fn api_summary(
     api::ContainerSummary {
         id: row.id.clone(),
         names: vec![format!("/{}", row.name)],
-        image_id: inspect::image_id(swarm, &row.image),
+        image_id: inspect::image_id(of),
         image: row.image.clone(),
         command: row.command.clone(),
         created: of.container.created_at.to_unix_s(),
@@ -152,7 +152,7 @@ fn row(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>, no_trunc: bool) -> Conta
     ContainerRow {
         id: id_of(swarm, of),
         name: name_of(swarm, at, of),
-        image: of.spec.container.image.clone(),
+        image: of.spec.container.reference(),
         command: words.join(" "),
         created_at: format!("{} {} +0000 UTC", &created[..10], &created[11..19]),
         age_ns: age_ns(of.container.created_at),

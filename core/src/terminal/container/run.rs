@@ -11,7 +11,7 @@ use crate::control::Refusal;
 use crate::docker::Outcome;
 use crate::docker::container::{ContainerCreate, with_help};
 use crate::ids::{NodeId, TaskId};
-use crate::shell::Process;
+use crate::shell::{Files, Process};
 use crate::swarm::Swarm;
 use crate::terminal::service::complete_environment;
 use crate::terminal::{ContainerProcess, Execution, Wait, container_shell, is_shell};
@@ -33,6 +33,12 @@ pub(super) fn run(
     });
     match done {
         Ok(Execution::Waits(_, waits)) => Execution::Waits(printed, waits),
+        Ok(Execution::Process(mut shell)) => {
+            shell
+                .process
+                .resume(&mut Files::default(), "", &printed.stderr, 0);
+            Execution::Process(shell)
+        }
         Ok(other) => other,
         Err(error) => {
             printed.append(&if starts {
@@ -91,7 +97,7 @@ fn make(
     for warning in create::warnings(&settings) {
         printed.push(true, &format!("WARNING: {warning}\n"));
     }
-    let id = create::create(swarm, at, &command.name, settings)?;
+    let id = create::create(swarm, at, &command.name, settings, ready_at)?;
     if let Some(name) = &command.cid_file {
         swarm
             .kernel

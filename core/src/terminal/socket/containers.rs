@@ -83,7 +83,7 @@ pub(super) fn write(
         ("POST", ["containers", "create"]) => {
             let settings = ContainerSettings::from_body(asked.body)?;
             let warnings = create::warnings(&settings);
-            let id = create::create(swarm, at, target.value("name"), settings)?;
+            let id = create::create(swarm, at, target.value("name"), settings, swarm.kernel.now)?;
             let id = container_id(swarm.kernel.settings.seed, id);
             Response::json(201, &api::ContainerCreated { id, warnings })
         }
@@ -118,6 +118,11 @@ pub(super) fn write(
             )?;
             empty(200)
         }
+        // `docker system prune` asks for this. Nothing is built here, so the cache is empty.
+        ("POST", ["build", "prune"]) => found(&api::Pruned {
+            space_reclaimed: Some(0),
+            ..api::Pruned::default()
+        }),
         ("POST", ["volumes", "create"]) => create_volume(swarm, asked)?,
         ("DELETE", ["volumes", name]) => {
             volume::remove(swarm, at, name, target.flag("force"))?;

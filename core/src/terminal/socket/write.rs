@@ -212,7 +212,7 @@ fn remove_data<T: DataObject>(context: &mut Context, name: &str) -> Result<Respo
 }
 
 fn create_network(context: &mut Context, asked: &Asked<'_>) -> Result<Response, Refusal> {
-    let sent: api::Network = asked.decode()?;
+    let sent = api::Network::from_body(asked.body)?;
     let id = network::create_one(context, asked.at, &sent.to_model(), &sent.scope)?;
     let warning = String::new();
     Ok(Response::json(201, &api::NetworkCreated { id, warning }))
