@@ -82,8 +82,8 @@ fn containers_are_listed_on_their_node() {
 
         $ docker ps -a --no-trunc
         exit 0
-        1|CONTAINER ID                                                       IMAGE     COMMAND                  CREATED         STATUS         PORTS                                       NAMES
-        1|66b4624ba43ec4a9de65b1540cdcdcbde1dfa073b75e31e16614b2cc94377834   app:1     "sh -c 'sleep \"9d\"'"   8 seconds ago   Up 8 seconds   0.0.0.0:99->9/tcp, [::]:99->9/tcp, 80/tcp   web.2.<ID>
+        1|CONTAINER ID                                                       IMAGE                                                                           COMMAND                  CREATED         STATUS         PORTS                                       NAMES
+        1|66b4624ba43ec4a9de65b1540cdcdcbde1dfa073b75e31e16614b2cc94377834   app:1@sha256:5e087c6f64e47769b9f2fa4bfec602091fd355dc03d7ee2e9e6454afd69faac2   "sh -c 'sleep \"9d\"'"   8 seconds ago   Up 8 seconds   0.0.0.0:99->9/tcp, [::]:99->9/tcp, 80/tcp   web.2.<ID>
 
         $ docker ps -q
         exit 0
@@ -131,8 +131,9 @@ fn containers_are_listed_on_their_node() {
         2|Error response from daemon: No such container: nope
 
         $ docker ps --filter network=ingress
-        exit 1
-        2|docker ps --filter network is not simulated yet
+        exit 0
+        1|CONTAINER ID   IMAGE     COMMAND                  CREATED         STATUS         PORTS                                       NAMES
+        1|66b4624ba43e   app:1     "sh -c 'sleep \"9d\"'"   8 seconds ago   Up 8 seconds   0.0.0.0:99->9/tcp, [::]:99->9/tcp, 80/tcp   web.2.<ID>
 
         $ docker ps -s
         exit 1
@@ -214,7 +215,7 @@ fn a_removed_container_is_gone_and_its_task_failed() {
     text += &typed_at(&mut run, "worker2", "docker ps -a --format '{{.Status}}'");
     expect![[r#"
         exit 1
-        2|Error response from daemon: cannot remove container "/web.3.<ID>": container is running: stop the container before removing or force remove
+        2|Error response from daemon: cannot remove container "d76454c23dea": container is running: stop the container before removing or force remove
 
         exit 0
         1|d76454c23dea
@@ -305,7 +306,7 @@ fn inspecting_a_container() {
     let _ = writeln!(text, "{service}");
     expect![[r#"
         exit 0
-        1|/sick.1.<ID> running healthy sick:1
+        1|/sick.1.<ID> running healthy sick:1@sha256:ea3f7d8684f57276ea819bddcea0f1edf455b2d79c7a9a0cf5168ac2788e9392
 
         exit 1
         1|[]
@@ -363,20 +364,21 @@ fn inspecting_a_container_prints_all_fields() {
         1|            "StartedAt": "2026-01-01T00:00:02Z",
         1|            "FinishedAt": "0001-01-01T00:00:00Z"
         1|        },
-        1|        "Image": "sha256:860ca89cc3f227733b3d4b0c39f39a46d14397c36d8fa05d5d5dae12f0209f51",
+        1|        "Image": "sha256:0a5a318c00f089a6496befe9032eae06ba50163bf8f700156628fc12068fe011",
         1|        "Name": "/web.2.<ID>",
         1|        "RestartCount": 0,
         1|        "Platform": "linux",
         1|        "HostConfig": {
+        1|            "Binds": null,
+        1|            "LogConfig": {
+        1|                "Type": "json-file",
+        1|                "Config": {}
+        1|            },
         1|            "NetworkMode": "bridge",
         1|            "PortBindings": {
         1|                "9/tcp": [
         1|                    {
-        1|                        "HostIp": "0.0.0.0",
-        1|                        "HostPort": "99"
-        1|                    },
-        1|                    {
-        1|                        "HostIp": "::",
+        1|                        "HostIp": "",
         1|                        "HostPort": "99"
         1|                    }
         1|                ]
@@ -386,10 +388,55 @@ fn inspecting_a_container_prints_all_fields() {
         1|                "MaximumRetryCount": 0
         1|            },
         1|            "AutoRemove": false,
+        1|            "VolumeDriver": "",
+        1|            "VolumesFrom": null,
+        1|            "CapAdd": null,
+        1|            "CapDrop": null,
+        1|            "Dns": [],
+        1|            "DnsOptions": [],
+        1|            "DnsSearch": [],
+        1|            "ExtraHosts": null,
+        1|            "GroupAdd": null,
+        1|            "Links": null,
+        1|            "OomScoreAdj": 0,
+        1|            "PublishAllPorts": false,
         1|            "ReadonlyRootfs": false,
+        1|            "Isolation": "",
         1|            "Memory": 0,
         1|            "NanoCpus": 0,
-        1|            "MemoryReservation": 0
+        1|            "MemoryReservation": 0,
+        1|            "PidsLimit": null,
+        1|            "Ulimits": [],
+        1|            "Init": false,
+        1|            "BlkioDeviceReadBps": null,
+        1|            "BlkioDeviceReadIOps": null,
+        1|            "BlkioDeviceWriteBps": null,
+        1|            "BlkioDeviceWriteIOps": null,
+        1|            "BlkioWeight": 0,
+        1|            "BlkioWeightDevice": null,
+        1|            "CgroupParent": "",
+        1|            "CgroupnsMode": "private",
+        1|            "CpuPeriod": 0,
+        1|            "CpuQuota": 0,
+        1|            "CpuRealtimePeriod": 0,
+        1|            "CpuRealtimeRuntime": 0,
+        1|            "CpuShares": 0,
+        1|            "CpusetCpus": "",
+        1|            "CpusetMems": "",
+        1|            "DeviceCgroupRules": null,
+        1|            "DeviceRequests": null,
+        1|            "Devices": null,
+        1|            "IpcMode": "private",
+        1|            "MemorySwap": 0,
+        1|            "MemorySwappiness": null,
+        1|            "OomKillDisable": false,
+        1|            "PidMode": "",
+        1|            "Privileged": false,
+        1|            "Runtime": "runc",
+        1|            "SecurityOpt": null,
+        1|            "ShmSize": 67108864,
+        1|            "UTSMode": "",
+        1|            "UsernsMode": ""
         1|        },
         1|        "Mounts": [],
         1|        "Config": {
@@ -408,7 +455,7 @@ fn inspecting_a_container_prints_all_fields() {
         1|                "-c",
         1|                "sleep \"9d\""
         1|            ],
-        1|            "Image": "app:1",
+        1|            "Image": "app:1@sha256:5e087c6f64e47769b9f2fa4bfec602091fd355dc03d7ee2e9e6454afd69faac2",
         1|            "Volumes": null,
         1|            "WorkingDir": "",
         1|            "Entrypoint": null,
@@ -437,6 +484,10 @@ fn inspecting_a_container_prints_all_fields() {
         1|                    }
         1|                ]
         1|            },
+        1|            "Gateway": "",
+        1|            "IPAddress": "",
+        1|            "IPPrefixLen": 0,
+        1|            "MacAddress": "",
         1|            "Networks": {
         1|                "ingress": {
         1|                    "IPAMConfig": {

@@ -378,7 +378,7 @@ fn statuses_are_those_of_the_real_engine() {
         ("POST /swarm/unlock", r#"{"UnlockKey":""}"#, 409),
         // These objects exist on other nodes only; the last one does not exist.
         ("GET /images/library/nginx/history", "", 501),
-        ("POST /containers/create", "{}", 501),
+        ("POST /containers/create", "{}", 400),
         ("GET /system/df", "", 501),
         ("GET /nothing", "", 404),
     ] {
