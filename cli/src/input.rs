@@ -101,7 +101,7 @@ pub(crate) fn bring_files(scenario: &mut Scenario, path: &Path) {
     let folder = path.parent().unwrap_or(Path::new(""));
     terminal::bring_files(scenario, |name| {
         let text = std::fs::read(folder.join(name)).ok()?;
-        Some(String::from_utf8_lossy(&text).into_owned())
+        Some(swarmlab_core::shell::file_text(&text))
     });
 }
 

@@ -45,7 +45,7 @@ pub(crate) fn bring_files(
     for name in stack::further_files(&client, names) {
         // Skip missing files: the simulated docker reports them.
         if let Ok(bytes) = std::fs::read(Path::new(&name)) {
-            let text = String::from_utf8_lossy(&bytes).into_owned();
+            let text = swarmlab_core::shell::file_text(&bytes);
             client.give(&name, text.as_str());
             scenario.files.insert(name, text);
         }

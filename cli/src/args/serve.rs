@@ -25,6 +25,9 @@ pub(crate) struct Serve {
     /// Simulated seconds per real second
     #[arg(long, value_name = "FACTOR", default_value_t = 1.0, value_parser = speed)]
     pub(crate) speed: f64,
+    /// Do not bind published ports on this machine
+    #[arg(long)]
+    pub(crate) no_publish: bool,
 }
 
 fn speed(text: &str) -> Result<f64, String> {

@@ -4,15 +4,17 @@
 //! printed as they happen. Lines typed at the terminal act on the same swarm, as in `swarmlab
 //! shell`.
 //!
-//! Upstream: moby `daemon/server`. Not supported: `attach`, copying files from and to containers,
-//! Unix sockets.
+//! Upstream: moby `daemon/server`. Not supported: Unix sockets.
 //! `http` answers requests, `stream` those that are followed, `exec` those about `docker exec`.
+//! `archive` answers `docker cp`, and `ports` the requests to published ports.
 
+mod archive;
 mod attach;
 mod clock;
 mod exec;
 mod http;
 mod output;
+mod ports;
 mod stream;
 mod tty;
 mod typing;
@@ -24,7 +26,7 @@ use std::time::Duration;
 
 use swarmlab_core::console::Console;
 use tokio::net::TcpListener;
-use tokio::sync::mpsc;
+use tokio::sync::{Notify, mpsc};
 
 use crate::args::{Color, Serve};
 use crate::exit_code::ExitCode;
@@ -40,6 +42,8 @@ const TELL_INTERVAL: Duration = Duration::from_millis(250);
 struct Served {
     state: Mutex<State>,
     output: Output,
+    /// Signals that something happened in the swarm.
+    changed: Notify,
 }
 
 struct State {
@@ -63,6 +67,9 @@ impl Served {
         // Advance from the current simulated time: a command may have waited, or gone back.
         let passed_ns = state.clock.passed_ns();
         let told = state.console.wait(passed_ns);
+        if !told.is_empty() {
+            self.changed.notify_one();
+        }
         self.output.say(told);
         state
     }
@@ -81,20 +88,21 @@ pub(crate) fn run(arguments: &Serve, color: Color) -> io::Result<ExitCode> {
             clock: Clock::starting(arguments.speed, now),
         }),
         output: Output::new(),
+        changed: Notify::new(),
     });
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
-    runtime.block_on(serve(&served, nodes, arguments.port))?;
+    runtime.block_on(serve(&served, nodes, arguments))?;
     Ok(ExitCode::Ok)
 }
 
-async fn serve(served: &Arc<Served>, nodes: Vec<String>, first_port: u16) -> io::Result<()> {
+async fn serve(served: &Arc<Served>, nodes: Vec<String>, arguments: &Serve) -> io::Result<()> {
     let width = nodes.iter().map(String::len).max().unwrap_or(0);
     let mut out = crate::output::stdout(Color::Auto);
     for (index, node) in nodes.into_iter().enumerate() {
         // With port 0, the system chooses a free one.
-        let port = match first_port {
+        let port = match arguments.port {
             0 => Some(0),
             first => u16::try_from(index)
                 .ok()
@@ -122,10 +130,17 @@ async fn serve(served: &Arc<Served>, nodes: Vec<String>, first_port: u16) -> io:
         std::thread::spawn(move || typing::type_lines(&typed, &exit));
     }
     let mut ticks = tokio::time::interval(TELL_INTERVAL);
+    let mut ports = ports::Ports::default();
+    // One future for the whole loop, or a signal between two of them would be lost.
+    let mut interrupt = std::pin::pin!(tokio::signal::ctrl_c());
     loop {
+        if !arguments.no_publish {
+            ports.update(served).await;
+        }
         tokio::select! {
             _ = ticks.tick() => drop(served.now()),
-            ended = tokio::signal::ctrl_c() => return ended,
+            () = served.changed.notified() => {}
+            ended = &mut interrupt => return ended,
             _ = exits.recv() => return Ok(()),
         }
     }

@@ -141,7 +141,7 @@ fn bring_files(console: &mut Console, line: &str) {
     // A stack file can name further files, so look again after each one.
     while let Some(name) = input::first_new(console.files_of(line), &mut asked) {
         if let Ok(text) = std::fs::read(&name) {
-            console.bring(line, &name, &String::from_utf8_lossy(&text));
+            console.bring(line, &name, &shell::file_text(&text));
         }
     }
 }

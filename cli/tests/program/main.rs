@@ -17,6 +17,7 @@ mod problems;
 mod run;
 mod schemas;
 mod serve;
+mod stacks;
 mod sweep;
 
 use std::io::Write as _;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
-use super::task::TaskSpec;
+use super::task::{Networking, TaskSpec};
 use super::{drop_default, is_default};
 use crate::ids::IdTexts;
 use crate::model;
@@ -36,6 +36,9 @@ pub struct ServiceSpec {
     /// Its endpoint mode and published ports.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint_spec: Option<EndpointSpec>,
+    /// The deprecated place of the task's networks, which docker-py and Ansible still use.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub networks: Vec<Networking>,
 }
 
 /// The mode of a service: one of these fields. Without any, the service is replicated with one task.
@@ -175,6 +178,10 @@ impl<'de> Deserialize<'de> for Ratio {
                 self.visit_str(&number.to_string())
             }
 
+            fn visit_f64<E: de::Error>(self, number: f64) -> Result<Ratio, E> {
+                self.visit_str(&number.to_string())
+            }
+
             fn visit_str<E: de::Error>(self, text: &str) -> Result<Ratio, E> {
                 match text.parse::<f32>() {
                     Ok(ratio) if ratio.is_finite() => Ok(Ratio(ratio)),
@@ -303,6 +310,7 @@ impl ServiceSpec {
             update_config: spec.update.or(default).map(UpdateConfig::from),
             rollback_config: spec.rollback.or(default).map(UpdateConfig::from),
             endpoint_spec: endpoint.or(insert_defaults.then(EndpointSpec::default)),
+            networks: Vec::new(),
         }
     }
 
@@ -328,12 +336,16 @@ impl ServiceSpec {
                 ports: ports.collect(),
             }
         };
+        let mut task = self.task_template.clone();
+        if task.networks.is_empty() {
+            task.networks.clone_from(&self.networks);
+        }
         model::ServiceSpec {
             annotations: Annotations {
                 name: self.name.clone(),
                 labels: self.labels.clone().unwrap_or_default(),
             },
-            task: Arc::new(self.task_template.to_model()),
+            task: Arc::new(task.to_model()),
             mode: self.mode.to_model(),
             update: self.update_config.as_ref().map(UpdateConfig::to_model),
             rollback: self.rollback_config.as_ref().map(UpdateConfig::to_model),

@@ -164,7 +164,7 @@ pub struct InitRequest {
     pub spec: SwarmSpec,
     pub auto_lock_managers: bool,
     pub availability: Option<Availability>,
-    pub default_addr_pool: Vec<String>,
+    pub default_addr_pool: Option<Vec<String>>,
     pub subnet_size: u32,
 }
 

@@ -158,10 +158,26 @@ pub struct Mount {
 /// Options of a bind mount.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default, deny_unknown_fields)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "these are the fields of the API"
+)]
 pub struct BindOptions {
     /// The mount propagation, such as `rprivate`.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub propagation: String,
+    /// Whether mounts below the source are left out.
+    #[serde(skip_serializing_if = "is_default")]
+    pub non_recursive: bool,
+    /// Whether a missing source is created.
+    #[serde(skip_serializing_if = "is_default")]
+    pub create_mountpoint: bool,
+    /// Whether mounts below the source stay writable.
+    #[serde(skip_serializing_if = "is_default")]
+    pub read_only_non_recursive: bool,
+    /// Whether the mount fails unless those below it can be read-only.
+    #[serde(skip_serializing_if = "is_default")]
+    pub read_only_force_recursive: bool,
 }
 
 /// Options of a volume mount.
@@ -189,6 +205,12 @@ pub struct TmpfsOptions {
     /// Its size in bytes.
     #[serde(skip_serializing_if = "is_default")]
     pub size_bytes: i64,
+    /// Its permissions.
+    #[serde(skip_serializing_if = "is_default")]
+    pub mode: i64,
+    /// Mount options: each a flag, or a name and a value.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub options: Vec<Vec<String>>,
 }
 
 /// A driver and its options.

@@ -10,6 +10,7 @@
 //! An [`Interrupter`] stops a line that takes long. A command that would never return is interrupted once
 //! nothing more can happen.
 
+mod archive;
 mod beginning;
 mod complete;
 mod container;
@@ -17,6 +18,7 @@ mod engine;
 mod files;
 mod overview;
 mod play;
+mod ports;
 pub(crate) mod present;
 #[cfg(test)]
 mod tests;
@@ -26,6 +28,7 @@ pub use beginning::beginning;
 pub use complete::Completions;
 pub use engine::{Printed, is_shell, reads_input};
 pub use play::Ahead;
+pub use ports::PublishedPort;
 pub use present::Interrupter;
 
 use crate::context::Fingerprint;

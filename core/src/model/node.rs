@@ -32,6 +32,9 @@ pub struct Node {
     /// The state of its certificate, as it reports it.
     #[serde(default, skip_serializing_if = "is_first")]
     pub certificate: Certificate,
+    /// The port on which it listens as a manager, unless that is the default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub listen_port: Option<u16>,
 }
 
 /// The state of a node's certificate; root certificates are referred to by number.
@@ -66,6 +69,7 @@ impl Node {
             role,
             attachments: Vec::new(),
             certificate: Certificate::default(),
+            listen_port: None,
         }
     }
 

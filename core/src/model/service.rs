@@ -273,6 +273,10 @@ pub struct Mount {
 /// Less common options of a mount.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "these are the fields of the API"
+)]
 pub struct MountOptions {
     /// Labels for creating the volume.
     #[serde(skip_serializing_if = "Labels::is_empty")]
@@ -292,6 +296,24 @@ pub struct MountOptions {
     /// The size of a tmpfs; 0 for no limit.
     #[serde(skip_serializing_if = "is_zero")]
     pub tmpfs_size_bytes: i64,
+    /// The permissions of a tmpfs; 0 for the default.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub tmpfs_mode: i64,
+    /// The mount options of a tmpfs.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub tmpfs_options: Vec<Vec<String>>,
+    /// Whether mounts below the source are left out.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub non_recursive: bool,
+    /// Whether a missing source is created.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub create_mountpoint: bool,
+    /// Whether mounts below the source stay writable.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub read_only_non_recursive: bool,
+    /// Whether the mount fails unless those below it can be read-only.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub read_only_force_recursive: bool,
 }
 
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "required by serde")]

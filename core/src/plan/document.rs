@@ -123,7 +123,7 @@ fn title(plan: &Plan) -> String {
         changes.filter(|change| change.action == action).count()
     };
     let changes = if plan.refusal.is_some() && !plan.has_changes() {
-        return format!("Stack {}: refused", plan.stack);
+        return format!("Stack {}: cannot be deployed", plan.stack);
     } else if plan.has_changes() {
         format!(
             "{} to create, {} to change, {} to remove",

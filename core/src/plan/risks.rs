@@ -273,7 +273,7 @@ fn storage(risks: &mut Vec<Risk>, service: &Service, possible: u64) {
                 format!("{source} at {target}"),
                 say(source, target, possible),
             ));
-        } else if mount.kind == MountType::Bind && !is_everywhere(source) {
+        } else if let Some(source) = host_path(mount).filter(|path| !is_everywhere(path)) {
             risks.push(Risk::new(
                 RiskKind::BindMount,
                 name,
@@ -294,32 +294,34 @@ fn is_local_volume(mount: &Mount) -> bool {
         && !mount.source.contains("{{")
 }
 
+/// The path on the host that a mount needs: that of a bind mount, or of a volume with `o: bind`.
+fn host_path(mount: &Mount) -> Option<&String> {
+    if mount.kind == MountType::Bind {
+        return Some(&mount.source);
+    }
+    let options = &mount.options.volume_driver_opts;
+    let binds = options
+        .get("o")?
+        .split(',')
+        .any(|flag| matches!(flag, "bind" | "rbind"));
+    options.get("device").filter(|_| binds)
+}
+
 /// Whether a path exists on every Linux host with Docker.
 fn is_everywhere(path: &str) -> bool {
-    const BELOW: [&str; 9] = [
-        "/dev",
-        "/lib/modules",
-        "/proc",
-        "/run/docker",
-        "/sys",
-        "/var/lib/docker",
-        "/var/log",
-        "/var/run/docker",
-        "/usr/share/zoneinfo",
-    ];
-    const FILES: [&str; 9] = [
-        "/etc/group",
-        "/etc/hostname",
-        "/etc/hosts",
-        "/etc/localtime",
-        "/etc/machine-id",
-        "/etc/os-release",
-        "/etc/passwd",
-        "/etc/resolv.conf",
-        "/etc/timezone",
-    ];
-    let is_at_the_root = path.rfind('/') == Some(0);
-    is_at_the_root || FILES.contains(&path) || BELOW.iter().any(|known| path.starts_with(known))
+    const TREES: &str = "/proc/ /sys/ /usr/share/zoneinfo/";
+    /// These exist, and so do the directories above them.
+    const PATHS: &str = "/bin /boot /dev/disk /dev/fuse /dev/kmsg /dev/log /dev/net/tun /dev/null \
+        /dev/random /dev/shm /dev/urandom /dev/zero /etc/group /etc/hostname /etc/hosts \
+        /etc/localtime /etc/machine-id /etc/os-release /etc/passwd /etc/resolv.conf /etc/ssl/certs \
+        /etc/timezone /home /lib/modules /media /mnt /opt /root /run/docker/netns /run/docker.sock \
+        /sbin /srv /tmp /usr/bin/docker /usr/lib /usr/share /var/lib/docker/containers \
+        /var/lib/docker/volumes /var/log /var/run/docker/netns /var/run/docker.sock /var/tmp";
+    let path = format!("{}/", path.trim_end_matches('/'));
+    TREES.split(' ').any(|tree| path.starts_with(tree))
+        || PATHS
+            .split(' ')
+            .any(|known| format!("{known}/").starts_with(&path))
 }
 
 /// A service with one task has a risk of its own.

@@ -56,6 +56,27 @@ impl Files {
         self.0.keys().map(String::as_str)
     }
 
+    /// A file, or a directory with its contents: each path relative to `name`, with a leading slash. The path
+    /// of the file itself is empty, that of a directory ends with a slash.
+    pub fn tree(&self, name: &str) -> Vec<(String, Arc<str>)> {
+        let mut tree = BTreeMap::new();
+        if self.is_directory(name) {
+            tree.insert("/", Arc::from(""));
+        }
+        for (path, content) in self.0.iter() {
+            let rest = path.strip_prefix(name.trim_end_matches('/'));
+            if let Some(rest) = rest.filter(|rest| rest.is_empty() || rest.starts_with('/')) {
+                for (slash, _) in rest.match_indices('/') {
+                    tree.insert(&rest[..=slash], Arc::from(""));
+                }
+                tree.insert(rest, Arc::clone(content));
+            }
+        }
+        tree.into_iter()
+            .map(|(path, content)| (path.to_owned(), content))
+            .collect()
+    }
+
     /// The names in a directory, in order.
     pub fn list(&self, directory: &str) -> Vec<String> {
         let inside = format!("{}/", directory.trim_end_matches('/'));
@@ -86,4 +107,39 @@ pub fn absolute(directory: &str, name: &str) -> String {
         }
     }
     format!("/{}", parts.join("/"))
+}
+
+/// The first of 256 private-use characters that stand for single bytes.
+const RAW_BYTES: u32 = 0x10_fe00;
+
+fn raw_byte(letter: char) -> Option<u8> {
+    u32::from(letter).checked_sub(RAW_BYTES)?.try_into().ok()
+}
+
+/// The content of a file with these bytes. UTF-8 stays as it is; [`file_bytes`] restores all other bytes.
+pub fn file_text(bytes: &[u8]) -> String {
+    let raw = |byte: u8| char::from_u32(RAW_BYTES + u32::from(byte));
+    let mut text = String::with_capacity(bytes.len());
+    for chunk in bytes.utf8_chunks() {
+        for letter in chunk.valid().chars() {
+            match raw_byte(letter) {
+                Some(_) => text.extend(letter.to_string().bytes().filter_map(raw)),
+                None => text.push(letter),
+            }
+        }
+        text.extend(chunk.invalid().iter().copied().filter_map(raw));
+    }
+    text
+}
+
+/// The bytes of a file: the inverse of [`file_text`].
+pub fn file_bytes(text: &str) -> Vec<u8> {
+    let mut bytes = Vec::with_capacity(text.len());
+    for letter in text.chars() {
+        match raw_byte(letter) {
+            Some(byte) => bytes.push(byte),
+            None => bytes.extend_from_slice(letter.encode_utf8(&mut [0; 4]).as_bytes()),
+        }
+    }
+    bytes
 }

@@ -17,7 +17,7 @@ mod state;
 pub mod syntax;
 mod words;
 
-pub use files::{Files, absolute};
+pub use files::{Files, absolute, file_bytes, file_text};
 pub use line::Line;
 pub use parse::{SyntaxError, parse};
 pub use paste::{Paste, paste};

@@ -149,7 +149,7 @@ impl Stage {
             return Err(unavailable(ALREADY));
         }
         let founding = founding(command)?;
-        check_addresses(
+        let port = check_addresses(
             &self.machines.setup(machine).address,
             [
                 &command.listen_addr,
@@ -167,9 +167,12 @@ impl Stage {
                     self.swarm
                         .write(|tx| tx.update_cluster(|cluster| cluster.founding = founding));
                 }
-                let node = self.become_node(machine, NodeRole::Manager, command.availability);
+                let node = self.become_node(machine, NodeRole::Manager, command.availability, port);
                 self.swarm.found_managers(&[node]);
                 Ok(Begun::As(node))
+            }
+            Place::Member(node) if port.is_some_and(|port| port != self.listen_port(node)) => {
+                return Err(not_yet("another port for a new cluster"));
             }
             place => self.force_new_cluster(place),
         }
@@ -195,6 +198,12 @@ impl Stage {
         Ok(())
     }
 
+    fn listen_port(&self, node: NodeId) -> u16 {
+        let node = self.swarm.kernel.store.node(node);
+        node.and_then(|node| node.listen_port)
+            .unwrap_or(MANAGER_PORT)
+    }
+
     /// The output of `docker swarm init`.
     fn initialized(&self, machine: Machine, node: NodeId) -> Outcome {
         let address = &self.machines.setup(machine).address;
@@ -204,7 +213,7 @@ impl Stage {
         let join = print::join_command(
             NodeRole::Worker,
             &token,
-            &format!("{address}:{MANAGER_PORT}"),
+            &format!("{address}:{}", self.listen_port(node)),
         );
         let key = cluster.unlock_key.map(|key| ca::unlock_key(seed, key));
         Outcome::printed(print::swarm_initialized(
@@ -242,6 +251,7 @@ impl Stage {
         machine: Machine,
         role: NodeRole,
         availability: Option<Availability>,
+        listen_port: Option<u16>,
     ) -> NodeId {
         // Labels can only be set by managers, so a node that joins has none.
         let setup = NodeSetup {
@@ -250,7 +260,13 @@ impl Stage {
             availability: availability.unwrap_or_default(),
             ..self.machines.setup(machine).clone()
         };
-        self.add_node(machine, setup::node(&setup))
+        self.add_node(
+            machine,
+            Node {
+                listen_port,
+                ..setup::node(&setup)
+            },
+        )
     }
 
     /// Creates the node object of a machine and connects the machine with it.
@@ -288,9 +304,10 @@ impl Stage {
                 &command.data_path_addr,
             ],
         );
-        if let Err(refusal) = addresses {
-            return refused(refusal);
-        }
+        let port = match addresses {
+            Ok(port) => port,
+            Err(refusal) => return refused(refusal),
+        };
         if ipv6::is_address(&command.remote) {
             return refused(Refusal::not_simulated(ipv6::refusal(&command.remote)));
         }
@@ -335,7 +352,7 @@ impl Stage {
             Some(role) => {
                 let joined = format!("This node joined a swarm as a {role}.\n");
                 let execution = ended(call, Ok(&joined));
-                let then = JoinEnd::Joins(machine, role, command.availability, call.clone());
+                let then = JoinEnd::Joins(machine, role, command.availability, port, call.clone());
                 match self.swarm.join_ns(self.machines.host(machine), remote) {
                     0 => Typed::Runs(self.end_join(then).unwrap_or(execution)),
                     way_ns => self.end_later(machine, way_ns, execution, then),
@@ -364,8 +381,8 @@ impl Stage {
             JoinEnd::Joins(.., call) if !self.swarm.can_act() => {
                 Some(ended(&call, Err(ControlError::no_leader().into())))
             }
-            JoinEnd::Joins(_, role, availability, _) => {
-                self.become_node(machine, role, availability);
+            JoinEnd::Joins(_, role, availability, port, _) => {
+                self.become_node(machine, role, availability, port);
                 None
             }
         }
@@ -408,7 +425,7 @@ impl Stage {
         }
         let node = node.and_then(|node| self.swarm.kernel.store.node(node));
         let manager = node.filter(|node| node.role == NodeRole::Manager);
-        match manager.filter(|_| port == MANAGER_PORT.to_string()) {
+        match manager.filter(|node| port == self.listen_port(node.id).to_string()) {
             Some(manager) => Remote::Manager(manager.id),
             None => {
                 let address = &self.machines.setup(machine).address;
@@ -589,13 +606,16 @@ fn ended(call: &Call, done: Result<&str, Refusal>) -> Execution {
 
 /// Rejects addresses other than the machine's own. A machine has one interface besides loopback,
 /// and a swarm that is created on loopback can still be reached at the machine's address.
-fn check_addresses(own: &str, addresses: [&Option<String>; 3]) -> Result<(), Refusal> {
+/// Returns the port to listen on, unless it is the default.
+fn check_addresses(own: &str, addresses: [&Option<String>; 3]) -> Result<Option<u16>, Refusal> {
     let [listen, advertise, data_path] = addresses.map(Option::as_deref);
     let mut given = [listen, advertise, data_path].into_iter().flatten();
     if let Some(address) = given.find(|text| ipv6::is_address(text)) {
         return Err(Refusal::not_simulated(ipv6::refusal(address)));
     }
-    let port = format!(":{MANAGER_PORT}");
+    let number = listen.and_then(|text| text.rsplit_once(':')?.1.parse().ok());
+    let number = number.filter(|number| ![0, MANAGER_PORT].contains(number));
+    let port = format!(":{}", number.unwrap_or(MANAGER_PORT));
     let host = |text: &str| text.strip_suffix(&port).unwrap_or(text).to_owned();
     let is_own = |text: &str| {
         let host = host(text);
@@ -609,7 +629,7 @@ fn check_addresses(own: &str, addresses: [&Option<String>; 3]) -> Result<(), Ref
     }
     let listens = |text: &&str| !is_own(text) && host(text) != "0.0.0.0";
     match listen.filter(listens) {
-        None => Ok(()),
+        None => Ok(number),
         Some(listen) => Err(not_yet(&format!(
             "listening elsewhere than at the address of the machine ({own}), such as {listen},"
         ))),

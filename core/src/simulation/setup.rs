@@ -234,6 +234,7 @@ pub(super) fn description(setup: &NodeSetup) -> NodeDescription {
 /// The node object of a machine.
 pub(super) fn node(setup: &NodeSetup) -> Node {
     Node {
+        listen_port: None,
         id: NodeId(0),
         meta: Meta::default(),
         spec: NodeSpec {

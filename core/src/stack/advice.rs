@@ -128,9 +128,40 @@ pub(super) fn of_type(data: &Data, expected: &[Type]) -> Option<String> {
             let keys: Vec<&str> = entries.iter().map(|entry| entry.key.as_str()).collect();
             return Some(format!("write a list: [{}]", keys.join(", ")));
         }
-        Data::List(_) if wants(Type::Map) => "write `key: value`, without a dash before it",
+        Data::Map(entries) if expected == [Type::Text] && entries.len() == 1 => {
+            let (key, value) = (&entries[0].key, entries[0].value.printed()?);
+            return Some(format!(
+                "`: ` makes it a mapping; write `{key}={value}`, or put it in quotes"
+            ));
+        }
+        Data::List(items) if wants(Type::Map) => {
+            let entry = items.iter().find_map(|item| item.entries().first());
+            if let Some((key, value)) = entry.and_then(|one| Some((&one.key, one.value.printed()?)))
+            {
+                return Some(format!(
+                    "write `{key}: {value}` without a dash; labels and variables can also be `- {key}={value}`"
+                ));
+            }
+            "write `key: value`, without a dash before it"
+        }
         Data::Null => "nothing is written there",
         _ => return None,
+    };
+    Some(help.to_owned())
+}
+
+/// The hint for a syntax error. `rest` is the text from the error on.
+pub(super) fn of_syntax(problem: &str, rest: &str) -> Option<String> {
+    let help = if rest.starts_with('\t') {
+        "indent with spaces; YAML does not accept tabs"
+    } else if problem.starts_with("mapping values") {
+        "check the indentation, and put a value that contains `: ` in quotes"
+    } else if problem.contains("','") {
+        "close the bracket, and put values that contain `?`, `${` or brackets in quotes"
+    } else if problem.ends_with("expected key") {
+        "check the indentation of this line"
+    } else {
+        return None;
     };
     Some(help.to_owned())
 }

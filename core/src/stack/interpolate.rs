@@ -16,7 +16,7 @@ enum Cast {
     Bool,
 }
 
-/// The paths of the values that are converted. `*` is any key, `[]` an item of a list.
+/// The paths of the values that are converted. `*` is any key without a dot, `[]` an item of a list.
 const CASTS: &[(&str, Cast)] = &[
     ("services.*.configs.[].mode", Cast::Int),
     ("services.*.secrets.[].mode", Cast::Int),
@@ -110,7 +110,7 @@ fn walk<'v>(
                 path.pop();
             }
         }
-        Data::Null | Data::Bool(_) | Data::Int(_) | Data::Float(_) => {}
+        Data::Null | Data::Bool(_) | Data::Int(_) | Data::Float(_) | Data::Time(_) => {}
     }
     Ok(())
 }
@@ -122,7 +122,7 @@ fn cast(path: &[String], text: String) -> Result<Data, String> {
             && parts
                 .iter()
                 .zip(path)
-                .all(|(part, own)| *part == "*" || part == own)
+                .all(|(part, own)| *part == "*" && !own.contains('.') || part == own)
     };
     let Some((_, cast)) = CASTS.iter().find(|(pattern, _)| is_here(pattern)) else {
         return Ok(Data::Text(text));

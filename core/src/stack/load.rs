@@ -2,36 +2,28 @@
 //!
 //! Upstream: docker/cli `cli/command/stack/loader/loader.go`, `cli/compose/loader/loader.go`. The steps run
 //! in docker's order, because only the first error is reported.
-//!
-//! Left out: some messages of docker's YAML library for texts that are not YAML; our own are printed
-//! instead.
 
+use std::cell::RefCell;
 use std::fmt::Write as _;
 
 use super::error::StackError;
 use super::interpolate::interpolate;
 use super::merge::merge;
 use super::normal::{named, normal, pairs, texts};
+use super::parse::{Parsed, parse};
 use super::schema::{Effect, Map, validate};
 use super::tables::{self, EXTENSIONS, FILE, SERVICE};
+use super::template::substitute;
 use super::types::{ServiceConfig, StackConfig, is_external};
-use super::value::{Data, Entry, Node, WrongKey};
+use super::value::{Data, Entry, Node};
 use super::volume;
 use crate::client::{Client, WORKING_DIRECTORY, absolute, directory};
 use crate::collections::{BTreeMap, BTreeSet, Order as _};
 use crate::control::is_image_reference;
-use crate::diagnostic::{Code, Diagnostics};
-use crate::yaml::{Document, Limits};
+use crate::diagnostic::Span;
 
 /// The newest version of the format, which is also the default.
 const NEWEST: &str = "3.13";
-
-/// The limits for one stack file.
-const LIMITS: Limits = Limits {
-    bytes: 1 << 20,
-    depth: 64,
-    nodes: 100_000,
-};
 
 const USE_DEPLOY: &str = "Set resource limits using deploy.resources";
 
@@ -96,22 +88,23 @@ pub fn load(
     }
     let mut notices = String::new();
     let mut whole: Option<StackConfig> = None;
-    for (name, root) in &mut files {
-        let loaded = one(client, name, root, working_directory, purpose, &mut notices);
+    for (name, file) in &mut files {
+        let version = version(&file.root);
+        let loaded = match &whole {
+            Some(base) if base.version != version => Err(StackError::new(format!(
+                "version mismatched between two composefiles : {} and {version}",
+                base.version
+            ))),
+            _ => one(client, name, file, working_directory, purpose, &mut notices),
+        };
         let loaded = loaded.map_err(|error| error.in_file(name).after(&notices))?;
         match &mut whole {
             None => whole = Some(loaded),
-            Some(base) if base.version == loaded.version => merge(base, loaded),
-            Some(base) => {
-                return Err(StackError::new(format!(
-                    "version mismatched between two composefiles : {} and {}",
-                    base.version, loaded.version
-                )));
-            }
+            Some(base) => merge(base, loaded).map_err(|error| error.after(&notices))?,
         }
     }
     let mut whole = whole.unwrap_or_default();
-    let roots: Vec<&Node> = files.iter().map(|(_, root)| root).collect();
+    let roots: Vec<&Node> = files.iter().map(|(_, file)| &file.root).collect();
     whole.warnings = warnings(&roots);
     whole.notices = notices;
     Ok(whole)
@@ -130,7 +123,13 @@ pub fn check_images(config: &StackConfig) -> Result<(), StackError> {
         };
         let name = &service.name;
         let message = format!("invalid image reference for service {name}: {why}");
-        return Err(StackError::at(service.span, message).in_file(&service.file));
+        let error = match &service.unset_in_image {
+            Some((names, span)) => StackError::at(*span, message).with_help(Some(format!(
+                "the image is {image:?}: export a value for {names} (docker stack does not read .env)"
+            ))),
+            None => StackError::at(service.span, message),
+        };
+        return Err(error.in_file(&service.file));
     }
     Ok(())
 }
@@ -146,7 +145,7 @@ pub fn further_files(client: &Client, names: &[String]) -> Vec<String> {
     let mut add = |name: &str| found.insert(absolute(directory(&first), name));
     for name in names {
         let root = client.read(name).ok().and_then(|text| parse(text).ok());
-        let Some(mut root) = root else {
+        let Some(Parsed { mut root, .. }) = root else {
             continue;
         };
         // Loading the files reports invalid variables.
@@ -167,81 +166,33 @@ pub fn further_files(client: &Client, names: &[String]) -> Vec<String> {
     found.into_iter().collect()
 }
 
-/// Parses a file.
-fn parse(text: &str) -> Result<Node, StackError> {
-    let not_a_mapping = || StackError::new("top-level object must be a mapping");
-    let document = match Document::parse_within(text, LIMITS) {
-        Ok(document) => document,
-        Err(problems) if problems.iter().any(|one| one.code == Code::Empty) => {
-            return Err(not_a_mapping());
+/// The variables in a string that are unset or empty, and its location.
+fn unset_variables(node: &Node, client: &Client) -> Option<(String, Span)> {
+    let names = RefCell::new(Vec::new());
+    let note = |name: &str| {
+        let value = client.variable(name);
+        if value.is_none_or(str::is_empty) {
+            names.borrow_mut().push(name.to_owned());
         }
-        Err(problems) => return Err(wrong_yaml(&problems)),
+        value
     };
-    let root = Node::read(document.root()).map_err(|WrongKey(span)| {
-        StackError::at(
-            span,
-            "json: unsupported type: map[interface {}]interface {}",
-        )
-    })?;
-    if matches!(root.data, Data::Map(_)) {
-        Ok(root)
-    } else {
-        Err(not_a_mapping())
-    }
-}
-
-/// Converts YAML errors to the messages of docker's library.
-fn wrong_yaml(problems: &Diagnostics) -> StackError {
-    let duplicates: Vec<String> = problems
-        .iter()
-        .filter(|one| one.code == Code::DuplicateKey)
-        .map(|one| {
-            let key = one.message.split('`').nth(1).unwrap_or_default();
-            let first = one.notes.iter().find_map(|note| note.span);
-            let first = first.map_or(one.span.line, |span| span.line);
-            format!(
-                "  line {}: mapping key {key:?} already defined at line {first}",
-                one.span.line
-            )
-        })
-        .collect();
-    let first = problems.first();
-    let span = first.map(|one| one.span).unwrap_or_default();
-    if duplicates.is_empty() {
-        let message = first.map_or("", |one| one.message.as_str());
-        let message = go_yaml(message);
-        StackError::at(span, format!("yaml: line {}: {message}", span.line))
-    } else {
-        let message = format!("yaml: unmarshal errors:\n{}", duplicates.join("\n"));
-        StackError::at(span, message)
-    }
-}
-
-/// The prefix of our parser's messages.
-const NOT_YAML: &str = "this is not YAML: ";
-
-/// Translates a message of our parser to that of go-yaml.
-fn go_yaml(message: &str) -> &str {
-    let message = message.strip_prefix(NOT_YAML).unwrap_or(message);
-    if message.starts_with("tabs disallowed") {
-        return "found character that cannot start any token";
-    }
-    // Our parser adds the context in front.
-    match message.split_once(", ") {
-        Some((context, problem)) if context.starts_with("while ") => problem,
-        _ => message,
-    }
+    substitute(node.text()?, &note).ok()?;
+    let names = names.into_inner();
+    (!names.is_empty()).then(|| (names.join(", "), node.span))
 }
 
 fn one(
     client: &Client,
     name: &str,
-    root: &mut Node,
+    Parsed { root, not_json }: &mut Parsed,
     working_directory: &str,
     purpose: Purpose,
     notices: &mut String,
 ) -> Result<StackConfig, StackError> {
-    let (version, minor) = version(root)?;
+    let version = version(root);
+    let unset_in_images: Vec<_> = (section(root, "services").iter())
+        .map(|service| unset_variables(service.value.at("image"), client))
+        .collect();
     forbidden(root, purpose)?;
     let interpolates = purpose
         != Purpose::Print {
@@ -249,6 +200,10 @@ fn one(
         };
     if interpolates {
         interpolate(root, &|variable: &str| client.variable(variable))?;
+    }
+    let minor = minor_version(&version, root.at("version").span)?;
+    if let Some(error) = not_json.take() {
+        return Err(error);
     }
     validate(root, minor, FILE)?;
     let context = Context {
@@ -260,12 +215,13 @@ fn one(
         version,
         ..StackConfig::default()
     };
-    for entry in section(root, "services") {
+    for (entry, unset_in_image) in section(root, "services").iter().zip(unset_in_images) {
         config.services.push(ServiceConfig {
             name: entry.key.clone(),
             file: name.to_owned(),
             span: entry.value.span,
             body: service(&entry.value, &context, notices)?,
+            unset_in_image,
         });
     }
     config.services.order_by(|a, b| a.name.cmp(&b.name));
@@ -376,29 +332,23 @@ fn section<'n>(root: &'n Node, name: &str) -> &'n [Entry] {
     root.at(name).entries()
 }
 
-/// The version of the format, and its minor version.
-fn version(root: &Node) -> Result<(String, u8), StackError> {
-    let Some(node) = root.get("version") else {
-        return Ok((NEWEST.to_owned(), 13));
-    };
-    let Some(text) = node.text() else {
-        let help = Some("write it in quotes, or leave it out".to_owned());
-        return Err(StackError::at(node.span, "version must be a string").with_help(help));
-    };
-    let text = if matches!(text, "" | "3") {
-        NEWEST
-    } else {
-        text
-    };
+/// The version of the format.
+fn version(root: &Node) -> String {
+    let text = root.get("version").map(Node::go_value);
+    text.filter(|text| !matches!(text.as_str(), "" | "3"))
+        .unwrap_or_else(|| NEWEST.to_owned())
+}
+
+fn minor_version(text: &str, span: Span) -> Result<u8, StackError> {
     let minor = text
         .strip_prefix("3.")
         .filter(|minor| !minor.starts_with('0') || *minor == "0");
     match minor.and_then(|minor| minor.parse().ok()) {
-        Some(minor @ 0..=13) => Ok((text.to_owned(), minor)),
+        Some(minor @ 0..=13) => Ok(minor),
         _ => {
             let message = format!("unsupported Compose file version: {text}");
             let help = format!("3.0 to {NEWEST} are known; without `version` it is {NEWEST}");
-            Err(StackError::at(node.span, message).with_help(Some(help)))
+            Err(StackError::at(span, message).with_help(Some(help)))
         }
     }
 }

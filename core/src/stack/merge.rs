@@ -3,18 +3,38 @@
 //! Upstream: docker/cli `cli/compose/loader/merge.go` and `dario.cat/mergo`. Values that are empty, zero or
 //! false in a later file do not override; lists are concatenated.
 
+use super::error::StackError;
 use super::normal::{Form, order};
 use super::schema::{Map, Others, Schema};
 use super::types::StackConfig;
 use super::value::{Data, Entry, Node};
+use super::yaml::order_names;
 use crate::collections::{BTreeMap, Order as _};
 
 /// Merges a file over those before it.
-pub(super) fn merge(base: &mut StackConfig, over: StackConfig) {
+pub(super) fn merge(base: &mut StackConfig, over: StackConfig) -> Result<(), StackError> {
     for service in over.services {
         let mut services = base.services.iter_mut();
         match services.find(|known| known.name == service.name) {
             Some(known) => {
+                let mut extensions = service
+                    .body
+                    .entries()
+                    .iter()
+                    .filter(|one| one.key.starts_with("x-"));
+                if let Some(other) =
+                    extensions.find_map(|one| conflict(known.body.at(&one.key), &one.value))
+                {
+                    let (file, name) = (&service.file, &service.name);
+                    let message = format!(
+                        "cannot merge services from {file}: cannot merge service {name}: cannot append \
+                         two slices with different type ([]interface {{}}, {other})"
+                    );
+                    return Err(StackError::at(service.span, message).in_file(file));
+                }
+                if service.body.get("image").is_some() {
+                    known.unset_in_image = service.unset_in_image;
+                }
                 map(&mut known.body, service.body, &super::tables::SERVICE);
                 known.file = service.file;
                 known.span = service.span;
@@ -28,6 +48,7 @@ pub(super) fn merge(base: &mut StackConfig, over: StackConfig) {
     base.volumes.extend(over.volumes);
     base.secrets.extend(over.secrets);
     base.configs.extend(over.configs);
+    Ok(())
 }
 
 fn map(base: &mut Node, over: Node, schema: &Map) {
@@ -55,13 +76,14 @@ fn map(base: &mut Node, over: Node, schema: &Map) {
         };
         match entries.iter_mut().find(|known| known.key == entry.key) {
             Some(known) => value(&mut known.value, entry.value, value_schema),
+            None if key.is_some() && entry.value.data == Data::List(Vec::new()) => {}
             None => entries.push(entry),
         }
     }
     order(entries, schema);
 }
 
-fn value(base: &mut Node, over: Node, schema: &Schema) {
+fn value(base: &mut Node, mut over: Node, schema: &Schema) {
     match schema {
         Schema::Map(schema) => map(base, over, schema),
         Schema::Any => any(base, over),
@@ -78,6 +100,12 @@ fn value(base: &mut Node, over: Node, schema: &Schema) {
             Form::Logging => {
                 let (own, other) = (base.text_of("driver"), over.text_of("driver"));
                 if own == other || own.is_empty() || other.is_empty() {
+                    // Docker loses later options if there are no earlier ones.
+                    if base.get("options").is_none()
+                        && let Data::Map(entries) = &mut over.data
+                    {
+                        entries.retain(|entry| entry.key != "options");
+                    }
                     value(base, over, schema);
                 } else {
                     *base = over;
@@ -110,7 +138,19 @@ fn replace(base: &mut Node, over: Node, overrides: impl Fn(&Node) -> bool) {
             None => entries.push(entry),
         }
     }
-    entries.order_by(|a, b| a.key.cmp(&b.key));
+    order_names(entries);
+}
+
+/// The type of an earlier value of an extension to which a list cannot be appended.
+fn conflict(base: &Node, over: &Node) -> Option<&'static str> {
+    match (&base.data, &over.data) {
+        (Data::Null | Data::List(_), _) => None,
+        (_, Data::List(_)) => Some(base.go_type()),
+        _ => over
+            .entries()
+            .iter()
+            .find_map(|one| conflict(base.at(&one.key), &one.value)),
+    }
 }
 
 /// Merges the values of unknown keys.
@@ -124,8 +164,9 @@ fn any(base: &mut Node, over: Node) {
                     None => entries.push(entry),
                 }
             }
-            entries.order_by(|a, b| a.key.cmp(&b.key));
+            order_names(entries);
         }
+        (Data::List(items), data) if !items.is_empty() && data != Data::Null => {}
         (base, data) => *base = data,
     }
 }
@@ -164,5 +205,5 @@ fn networks(base: &mut Node, over: Node, schema: &Map) {
             }
         }
     }
-    entries.order_by(|a, b| a.key.cmp(&b.key));
+    order_names(entries);
 }

@@ -4,7 +4,8 @@
 //! [`Client`](crate::client::Client) into a [`StackConfig`]; [`networks`], [`secrets`], [`configs`] and
 //! [`service`] convert that to specs. [`crate::terminal`] deploys them.
 //!
-//! A file stays a tree of values with their locations (`value`) until specs are made. Variables are replaced
+//! A file is decoded (`input`) and parsed (`parse`), and stays a tree of values with their locations
+//! (`value`) until specs are made. Variables are replaced
 //! (`interpolate`, `template`), the tree is validated (`schema`) and brought into its normal form (`normal`,
 //! `volume`), and files are merged (`merge`). The table of keys (`tables`) drives these steps. `advice` has
 //! hints where docker only refuses.
@@ -12,13 +13,16 @@
 mod advice;
 mod convert;
 mod error;
+mod input;
 mod interpolate;
 mod load;
 mod merge;
 mod normal;
+mod parse;
 mod schema;
 mod tables;
 mod template;
+mod timestamp;
 mod types;
 mod value;
 mod volume;

@@ -5,11 +5,13 @@
 //! not fit here is treated as absent.
 
 use std::fmt::Write as _;
+use std::net::IpAddr;
 
 use super::error::StackError;
 use super::schema::{Map, Others, Printed, Schema};
 use super::value::{Data, Entry, Node, resolve};
 use super::volume;
+use super::yaml::order_names;
 use crate::collections::Order as _;
 use crate::diagnostic::Span;
 use crate::docker::values;
@@ -18,6 +20,8 @@ use crate::time::format_duration;
 /// The normal form of a value, where it is not the value itself.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Form {
+    /// A string. Docker does not convert other scalars.
+    Text,
     /// A list of strings, or a single string.
     Texts,
     /// A command line, split into words. A later file replaces it.
@@ -185,6 +189,7 @@ impl Normalizer<'_> {
     fn form(&mut self, form: Form, node: &Node, schema: &Schema) -> Data {
         match form {
             Form::Unread => Data::Null,
+            Form::Text => self.text(node),
             Form::Texts => strings(texts(node)),
             Form::Command => match node.text().map(values::split_command_line) {
                 Some(Ok(words)) => strings(words),
@@ -272,6 +277,18 @@ impl Normalizer<'_> {
         }
     }
 
+    fn text(&mut self, node: &Node) -> Data {
+        if !matches!(node.data, Data::Text(_) | Data::Null) {
+            let value = node.go_value();
+            let (path, found) = (&self.path, node.go_type());
+            let why = format!(
+                "'{path}' expected type 'string', got unconvertible type '{found}', value: '{value}'"
+            );
+            self.errors.push((node.span, why));
+        }
+        node.data.clone()
+    }
+
     fn ports(&mut self, node: &Node, schema: &Schema) -> Data {
         let Schema::List(item, _) = schema else {
             return Data::Null;
@@ -282,6 +299,10 @@ impl Normalizer<'_> {
                 ports.push(self.within(&format!("[{index}]"), port, item));
                 continue;
             };
+            if let Data::Float(_) = port.data {
+                self.error(port.span, "invalid type float64 for port");
+                break;
+            }
             match self.short_port(&text) {
                 Ok(more) => ports.extend(more),
                 Err(why) => self.error(port.span, &why),
@@ -291,20 +312,28 @@ impl Normalizer<'_> {
     }
 
     fn short_port(&mut self, text: &str) -> Result<Vec<Node>, String> {
-        let (mut found, has_address) = values::port_spec(text)?;
-        if has_address {
-            for port in &found {
-                let address = text.rsplitn(3, ':').nth(2).unwrap_or_default();
+        let (mut found, _) = values::port_spec(text)?;
+        // The client sorts target ports as text.
+        found.order_by_key(|port| format!("{}/{}", port.target_port, port.protocol));
+        if let [_, written, address] = text.rsplitn(3, ':').collect::<Vec<_>>()[..]
+            && address
+                .trim_matches(['[', ']'])
+                .parse()
+                .is_ok_and(|ip: IpAddr| !ip.is_unspecified())
+        {
+            for ports in found.chunk_by(|a, b| a.target_port == b.target_port) {
+                let published = match ports {
+                    [port] if !written.is_empty() => port.published_port.to_string(),
+                    _ => written.to_owned(),
+                };
                 let _ = writeln!(
                     self.notices,
-                    "WARN[0000] ignoring IP-address ({address}:{}:{}/{}) service will listen on \
-                     '0.0.0.0'",
-                    port.published_port, port.target_port, port.protocol
+                    "WARN[0000] ignoring IP-address ({address}:{published}:{}/{}) service will \
+                     listen on '0.0.0.0'",
+                    ports[0].target_port, ports[0].protocol
                 );
             }
         }
-        // The client sorts target ports as text.
-        found.order_by_key(|port| format!("{}/{}", port.target_port, port.protocol));
         let ports = found.iter().map(|port| {
             mapping([
                 ("mode", Data::Text(port.publish_mode.as_str().to_owned())),
@@ -339,9 +368,10 @@ fn field(key: &str) -> String {
 
 /// Puts the keys of a mapping in docker's order; unknown keys come last, sorted.
 pub(super) fn order(entries: &mut [Entry], map: &Map) {
+    order_names(entries);
     entries.order_by_key(|entry| {
         let place = map.keys.iter().position(|key| key.name == entry.key);
-        (place.unwrap_or(usize::MAX), entry.key.clone())
+        place.unwrap_or(usize::MAX)
     });
 }
 
@@ -371,11 +401,11 @@ pub(super) fn mapping<const N: usize>(entries: [(&str, Data); N]) -> Data {
 pub(super) fn named(entries: impl IntoIterator<Item = (String, Data)>) -> Data {
     let entries: crate::collections::BTreeMap<String, Data> = entries.into_iter().collect();
     let entries = entries.into_iter();
-    Data::Map(
-        entries
-            .map(|(name, data)| Entry::new(&name, Node::new(data)))
-            .collect(),
-    )
+    let mut entries: Vec<Entry> = entries
+        .map(|(name, data)| Entry::new(&name, Node::new(data)))
+        .collect();
+    order_names(&mut entries);
+    Data::Map(entries)
 }
 
 fn strings(texts: Vec<String>) -> Data {
@@ -405,24 +435,27 @@ pub(super) fn pairs(node: &Node) -> Vec<(String, Option<String>)> {
 
 /// `host:address` lines; those of a mapping are sorted.
 fn hosts(node: &Node) -> Vec<String> {
-    if let Data::Map(entries) = &node.data {
-        let lines = entries.iter();
-        let lines = lines.filter_map(|entry| Some((&entry.key, entry.value.printed()?)));
-        let mut lines: Vec<String> = lines.map(|(host, at)| format!("{host}:{at}")).collect();
-        lines.order();
-        return lines;
-    }
-    let lines = texts(node).into_iter();
-    lines
-        .map(
-            |line| match line.split_once('=').or_else(|| line.split_once(':')) {
-                Some((host, address)) => {
-                    let bare = address.strip_prefix('[');
-                    let bare = bare.and_then(|rest| rest.strip_suffix(']'));
-                    format!("{host}:{}", bare.unwrap_or(address))
+    let mapped = node
+        .entries()
+        .iter()
+        .filter_map(|Entry { key, value, .. }| {
+            let address = value.printed()?;
+            Some(match value.data {
+                Data::Int(_) | Data::Float(_) => {
+                    format!("{key}:%!s({}={address})", value.go_type())
                 }
-                None => line,
-            },
-        )
-        .collect()
+                _ => format!("{key}:{address}"),
+            })
+        });
+    let mut lines: Vec<String> = mapped.collect();
+    lines.order();
+    lines.extend(texts(node).iter().map(|line| line.replacen('=', ":", 1)));
+    let lines = lines.iter().filter_map(|line| {
+        let (host, address) = line.split_once(':')?;
+        let bare = address
+            .strip_prefix('[')
+            .and_then(|rest| rest.strip_suffix(']'));
+        Some(format!("{host}:{}", bare.unwrap_or(address)))
+    });
+    lines.collect()
 }

@@ -38,7 +38,7 @@ pub(super) enum Schema {
     List(&'static Schema, Repeats),
     /// A mapping.
     Map(&'static Map),
-    /// The first of these whose type fits.
+    /// One of these.
     Either(&'static [Schema]),
 }
 
@@ -141,7 +141,7 @@ impl Type {
 
     fn fits(self, data: &Data) -> bool {
         match (self, data) {
-            (Self::Text, Data::Text(_))
+            (Self::Text, Data::Text(_) | Data::Time(_))
             | (Self::Number, Data::Int(_) | Data::Float(_))
             | (Self::Integer, Data::Int(_))
             | (Self::Bool, Data::Bool(_))
@@ -169,6 +169,7 @@ pub(super) fn validate(root: &Node, minor: u8, schema: Schema) -> Result<(), Sta
         minor,
         path: Vec::new(),
         mistakes: Vec::new(),
+        score: 0,
     };
     check.value(root, root.span, schema);
     let mut worst: Option<Mistake> = None;
@@ -207,10 +208,13 @@ struct Check {
     minor: u8,
     path: Vec<String>,
     mistakes: Vec<Mistake>,
+    /// How well the values fit, in the points of gojsonschema.
+    score: i64,
 }
 
 impl Check {
     fn mistake(&mut self, span: Span, message: impl Into<String>, help: Option<String>) {
+        self.score -= 2;
         self.mistakes.push(Mistake {
             path: self.path.clone(),
             message: message.into(),
@@ -226,6 +230,7 @@ impl Check {
             [rest @ .., last] if !rest.is_empty() => format!("{} or {last}", rest.join(", ")),
             words => words.concat(),
         };
+        self.score -= 2;
         self.mistakes.push(Mistake {
             path: self.path.clone(),
             message: format!("must be a {words}"),
@@ -236,6 +241,18 @@ impl Check {
     }
 
     fn value(&mut self, node: &Node, span: Span, schema: Schema) {
+        let is_checked = match schema {
+            Schema::Any | Schema::Unchecked(_) | Schema::As(..) => false,
+            Schema::Either(_) => true,
+            _ => schema.takes(&node.data),
+        };
+        if is_checked {
+            self.score += if matches!(node.data, Data::Null | Data::Bool(_)) {
+                3
+            } else {
+                4
+            };
+        }
         match schema {
             Schema::Any | Schema::Unchecked(_) => {}
             Schema::As(_, schema) => self.value(node, span, *schema),
@@ -279,19 +296,40 @@ impl Check {
             Schema::Port(kind) => {
                 if !kind.fits(&node.data) {
                     self.wrong_type(node, span, &[kind]);
-                } else if !node.printed().is_some_and(|text| is_port_spec(&text)) {
+                } else if !matches!(node.data, Data::Float(_))
+                    && !node.printed().is_some_and(|text| is_port_spec(&text))
+                {
                     let help = Some(advice::PORT.to_owned());
                     self.mistake(span, "Does not match format 'ports'", help);
                 }
             }
             Schema::List(item, repeats) => self.list(node, span, item, repeats),
             Schema::Map(map) => self.map(node, span, map),
-            Schema::Either(schemas) => {
-                let fitting = schemas.iter().find(|one| one.takes(&node.data));
-                if let Some(&schema) = fitting.or(schemas.first()) {
-                    self.value(node, span, schema);
-                }
+            Schema::Either(schemas) => self.either(node, span, schemas),
+        }
+    }
+
+    /// If no alternative is valid, reports the errors of the first one with the best score.
+    fn either(&mut self, node: &Node, span: Span, schemas: &[Schema]) {
+        let mut best: Option<Self> = None;
+        for &schema in schemas {
+            let mut check = Self {
+                minor: self.minor,
+                path: self.path.clone(),
+                mistakes: Vec::new(),
+                score: 0,
+            };
+            check.value(node, span, schema);
+            if check.mistakes.is_empty() {
+                return;
             }
+            if best.as_ref().is_none_or(|best| check.score > best.score) {
+                best = Some(check);
+            }
+        }
+        if let Some(best) = best {
+            self.score += best.score - 2;
+            self.mistakes.extend(best.mistakes);
         }
     }
 
@@ -333,6 +371,8 @@ impl Check {
         for key in map.required {
             if node.get(key).is_none() {
                 self.mistake(span, format!("{key} is required"), None);
+            } else {
+                self.score += 1;
             }
         }
         let mut known: Vec<(&super::value::Entry, Schema)> = Vec::new();
@@ -347,6 +387,7 @@ impl Check {
             }
         }
         for (entry, schema) in known {
+            self.score += i64::from(map.keys.is_empty());
             self.path.push(entry.key.clone());
             let span = if matches!(entry.value.data, Data::Map(_) | Data::List(_)) {
                 entry.key_span

@@ -12,7 +12,7 @@ use super::schema::Schema::{
 };
 use super::schema::{Effect, Key, Map, Others, Printed, Type};
 
-const TEXT: Schema = Is(&[Type::Text]);
+const TEXT: Schema = As(Form::Text, &Is(&[Type::Text]));
 const NUMBER: Schema = Is(&[Type::Number]);
 const INTEGER: Schema = Is(&[Type::Integer]);
 const BOOL: Schema = Is(&[Type::Bool]);
@@ -40,7 +40,8 @@ const fn key(since: u8, name: &'static str, value: Schema) -> Key {
     }
 }
 
-/// A key for which docker distinguishes an empty value from none: a pointer in its types.
+/// A key for which docker distinguishes an empty value from none: a pointer in its types, or a collection
+/// that is merged by a key.
 const fn optional(since: u8, name: &'static str, value: Schema) -> Key {
     Key {
         printed: Printed::Given,
@@ -130,7 +131,7 @@ pub(super) const SERVICE: Map = Map {
         unsupported(9, "cgroupns_mode", TEXT),
         unsupported(0, "cgroup_parent", TEXT),
         key(0, "command", COMMAND),
-        key(3, "configs", REFERENCES),
+        optional(3, "configs", REFERENCES),
         Key {
             effect: Effect::Deprecated("Setting the container name is not supported."),
             ..key(0, "container_name", TEXT)
@@ -182,7 +183,7 @@ pub(super) const SERVICE: Map = Map {
         ),
         key(13, "oom_score_adj", As(Form::Unread, &INTEGER)),
         unsupported(0, "pid", Is(&[Type::Text, Type::Null])),
-        key(2, "ports", As(Form::Ports, &List(&PORT, Refused))),
+        optional(2, "ports", As(Form::Ports, &List(&PORT, Refused))),
         key(
             0,
             "ports",
@@ -194,9 +195,13 @@ pub(super) const SERVICE: Map = Map {
         unsupported(0, "privileged", BOOL),
         key(0, "read_only", BOOL),
         unsupported(0, "restart", TEXT),
-        key(1, "secrets", REFERENCES),
+        optional(1, "secrets", REFERENCES),
         unsupported(0, "security_opt", SET),
-        unsupported(0, "shm_size", Is(&[Type::Number, Type::Text])),
+        unsupported(
+            0,
+            "shm_size",
+            As(Form::Text, &Is(&[Type::Number, Type::Text])),
+        ),
         key(0, "stdin_open", BOOL),
         optional(0, "stop_grace_period", Duration),
         key(0, "stop_signal", TEXT),
@@ -206,7 +211,7 @@ pub(super) const SERVICE: Map = Map {
         key(0, "ulimits", As(Form::Ulimits, &Schema::Map(&ULIMITS))),
         key(0, "user", TEXT),
         unsupported(0, "userns_mode", TEXT),
-        key(
+        optional(
             2,
             "volumes",
             As(
@@ -290,13 +295,13 @@ const HEALTHCHECK: Map = Map {
 const LOGGING: Map = Map {
     keys: &[
         key(0, "driver", TEXT),
-        key(0, "options", As(Form::Labels, &SCALARS)),
+        optional(0, "options", As(Form::Labels, &SCALARS)),
     ],
     ..CLOSED
 };
 
 const SERVICE_NETWORKS: Map = Map {
-    others: Others::Names(&Schema::Map(&SERVICE_NETWORK)),
+    others: Others::Names(&Either(&[Schema::Map(&SERVICE_NETWORK), Is(&[Type::Null])])),
     ..CLOSED
 };
 
@@ -307,7 +312,6 @@ const SERVICE_NETWORK: Map = Map {
         key(0, "ipv4_address", TEXT),
         key(0, "ipv6_address", TEXT),
     ],
-    or: &[Type::Null],
     ..CLOSED
 };
 
@@ -473,12 +477,17 @@ const PLACEMENT: Map = Map {
 };
 
 /// `true`, or a mapping with a name.
-const EXTERNAL: Schema = As(
+const EXTERNAL_NAME: Map = Map {
+    keys: &[key(0, "name", TEXT)],
+    or: &[Type::Bool],
+    ..CLOSED
+};
+const EXTERNAL: Schema = As(Form::External, &Schema::Map(&EXTERNAL_NAME));
+const EXTERNAL_FILE: Schema = As(
     Form::External,
     &Schema::Map(&Map {
-        keys: &[key(0, "name", TEXT)],
-        or: &[Type::Bool],
-        ..CLOSED
+        others: Others::Tolerated,
+        ..EXTERNAL_NAME
     }),
 );
 
@@ -525,7 +534,7 @@ pub(super) const VOLUME: Map = Map {
         key(0, "driver_opts", OPTIONS),
         key(0, "external", EXTERNAL),
         key(0, "labels", LABELS),
-        optional(10, "x-cluster-spec", Unchecked(&Schema::Map(&CLUSTER_SPEC))),
+        optional(10, "x-cluster-spec", Schema::Map(&CLUSTER_SPEC)),
     ],
     extensions_since: Some(7),
     or: &[Type::Null],
@@ -538,26 +547,22 @@ pub(super) const EXTENSIONS: Map = Map {
     ..CLOSED
 };
 
-const fn closed(keys: &'static [Key]) -> Map {
-    Map { keys, ..CLOSED }
-}
-
 /// The cluster volume options of a volume.
-const CLUSTER_SPEC: Map = closed(&[
+const CLUSTER_SPEC: Map = tolerant(&[
     key(0, "group", TEXT),
     optional(0, "access_mode", Schema::Map(&ACCESS_MODE)),
     optional(
         0,
         "accessibility_requirements",
-        Schema::Map(&closed(&[
-            key(0, "requisite", Any),
-            key(0, "preferred", Any),
+        Schema::Map(&tolerant(&[
+            key(0, "requisite", TOPOLOGIES),
+            key(0, "preferred", TOPOLOGIES),
         ])),
     ),
     optional(
         0,
         "capacity_range",
-        Schema::Map(&closed(&[
+        Schema::Map(&tolerant(&[
             key(0, "required_bytes", BYTES),
             key(0, "limit_bytes", BYTES),
         ])),
@@ -566,25 +571,30 @@ const CLUSTER_SPEC: Map = closed(&[
     key(0, "availability", TEXT),
 ]);
 
-const ACCESS_MODE: Map = closed(&[
+const TOPOLOGIES: Schema = List(
+    &Schema::Map(&tolerant(&[key(0, "segments", LABELS)])),
+    Allowed,
+);
+
+const ACCESS_MODE: Map = tolerant(&[
     key(0, "scope", TEXT),
     key(0, "sharing", TEXT),
     optional(
         0,
         "mount_volume",
-        Schema::Map(&closed(&[
+        Schema::Map(&tolerant(&[
             key(0, "fs_type", TEXT),
             key(0, "mount_flags", TEXTS),
         ])),
     ),
-    optional(0, "block_volume", Schema::Map(&CLOSED)),
+    optional(0, "block_volume", Schema::Map(&tolerant(&[]))),
 ]);
 
 pub(super) const SECRET: Map = Map {
     keys: &[
         key(5, "name", TEXT),
         key(0, "file", TEXT),
-        key(0, "external", EXTERNAL),
+        key(0, "external", EXTERNAL_FILE),
         key(0, "labels", LABELS),
         key(8, "driver", TEXT),
         key(8, "driver_opts", OPTIONS),
@@ -598,7 +608,7 @@ pub(super) const CONFIG: Map = Map {
     keys: &[
         key(5, "name", TEXT),
         key(0, "file", TEXT),
-        key(0, "external", EXTERNAL),
+        key(0, "external", EXTERNAL_FILE),
         key(0, "labels", LABELS),
         key(8, "template_driver", TEXT),
     ],

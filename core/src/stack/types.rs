@@ -36,6 +36,8 @@ pub struct ServiceConfig {
     /// Its location in that file.
     pub span: Span,
     pub(super) body: Node,
+    /// The variables in its image that have no value, and the location of the image.
+    pub(super) unset_in_image: Option<(String, Span)>,
 }
 
 impl ServiceConfig {

@@ -4,14 +4,15 @@
 //! Plain scalars are resolved as by docker's YAML library (`go-yaml/yaml` v3 `resolve.go`): `0400` is octal,
 //! `1_000` a number, `yes` a string, `2026-01-02` a timestamp.
 //!
-//! Left out: timestamps with a time of day, numbers beyond 64 bits, sexagesimal numbers.
+//! Left out: integers from 2^63 to 2^64, which are floats here.
 
 use super::normal::order;
 use super::schema::Map;
+use super::timestamp::Timestamp;
+use crate::collections::Order as _;
 use crate::diagnostic::Span;
 use crate::model::Labels;
 use crate::time::parse_duration;
-use crate::yaml::NodeRef;
 
 /// A value with its location in the file.
 #[derive(Clone, Debug, PartialEq)]
@@ -27,6 +28,7 @@ pub(super) enum Data {
     Int(i64),
     Float(f64),
     Text(String),
+    Time(Box<Timestamp>),
     List(Vec<Node>),
     Map(Vec<Entry>),
 }
@@ -50,9 +52,6 @@ impl Entry {
     }
 }
 
-/// A key that is not a string, which JSON does not allow.
-pub(super) struct WrongKey(pub(super) Span);
-
 const NOWHERE: Span = Span {
     start: 0,
     end: 0,
@@ -70,36 +69,6 @@ impl Node {
             data,
             span: NOWHERE,
         }
-    }
-
-    /// Converts a part of a YAML document.
-    pub(super) fn read(tree: NodeRef<'_>) -> Result<Self, WrongKey> {
-        let span = tree.span();
-        let data = if let Some(text) = tree.text() {
-            if tree.is_plain_scalar() {
-                resolve(text)
-            } else {
-                Data::Text(text.to_owned())
-            }
-        } else if tree.is_mapping() {
-            let mut entries = Vec::new();
-            for (key, value) in tree.entries() {
-                let name = key.text().unwrap_or_default();
-                if key.is_plain_scalar() && !matches!(resolve(name), Data::Text(_)) {
-                    return Err(WrongKey(key.span()));
-                }
-                entries.push(Entry {
-                    key: name.to_owned(),
-                    key_span: key.span(),
-                    value: Self::read(value)?,
-                });
-            }
-            Data::Map(entries)
-        } else {
-            let items: Result<Vec<Self>, WrongKey> = tree.elements().map(Self::read).collect();
-            Data::List(items?)
-        };
-        Ok(Self { data, span })
     }
 
     /// The entries of a mapping; empty for other types.
@@ -151,6 +120,7 @@ impl Node {
     pub(super) fn is_empty(&self) -> bool {
         match &self.data {
             Data::Null => true,
+            Data::Time(_) => false,
             Data::Bool(value) => !value,
             Data::Int(number) => *number == 0,
             Data::Float(number) => *number == 0.0,
@@ -228,6 +198,36 @@ impl Node {
         }
     }
 
+    /// The name of its type in Go.
+    pub(super) fn go_type(&self) -> &'static str {
+        match self.data {
+            Data::Null => "<nil>",
+            Data::Bool(_) => "bool",
+            Data::Int(_) => "int",
+            Data::Float(_) => "float64",
+            Data::Text(_) => "string",
+            Data::Time(_) => "time.Time",
+            Data::List(_) => "[]interface {}",
+            Data::Map(_) => "map[string]interface {}",
+        }
+    }
+
+    /// Any value as Go's `%v` prints it.
+    pub(super) fn go_value(&self) -> String {
+        let mut parts: Vec<String> = self
+            .entries()
+            .iter()
+            .map(|one| format!("{}:{}", one.key, one.value.go_value()))
+            .collect();
+        parts.order();
+        parts.extend(self.items().iter().map(Self::go_value));
+        match self.data {
+            Data::List(_) => format!("[{}]", parts.join(" ")),
+            Data::Map(_) => format!("map[{}]", parts.join(" ")),
+            _ => self.printed().unwrap_or_else(|| "<nil>".to_owned()),
+        }
+    }
+
     /// A scalar as Go prints it; `None` for null, lists and mappings.
     pub(super) fn printed(&self) -> Option<String> {
         match &self.data {
@@ -236,6 +236,7 @@ impl Node {
             Data::Int(number) => Some(number.to_string()),
             Data::Float(number) => Some(go_float(*number)),
             Data::Text(text) => Some(text.clone()),
+            Data::Time(time) => Some(time.printed()),
         }
     }
 }
@@ -265,31 +266,20 @@ pub(super) fn resolve(text: &str) -> Data {
     if !text.starts_with(|c: char| c.is_ascii_digit() || matches!(c, '+' | '-' | '.')) {
         return Data::Text(text.to_owned());
     }
-    if is_date(text) {
-        return Data::Text(format!("{text} 00:00:00 +0000 UTC"));
+    if let Some(time) = Timestamp::parse(text) {
+        return Data::Time(Box::new(time));
     }
     let plain = text.replace('_', "");
     if let Some(number) = parse_int(&plain) {
         return Data::Int(number);
     }
     if is_float(&plain)
-        && let Ok(number) = plain.parse()
+        && let Ok(number) = plain.parse::<f64>()
+        && number.is_finite()
     {
         return Data::Float(number);
     }
     Data::Text(text.to_owned())
-}
-
-/// `2026-01-02`
-fn is_date(text: &str) -> bool {
-    let bytes = text.as_bytes();
-    bytes.len() == 10
-        && bytes.iter().enumerate().all(|(at, byte)| match at {
-            4 | 7 => *byte == b'-',
-            _ => byte.is_ascii_digit(),
-        })
-        && (1..=12).contains(&text[5..7].parse().unwrap_or(0))
-        && (1..=31).contains(&text[8..].parse().unwrap_or(0))
 }
 
 /// `strconv.ParseInt(text, 0, 64)`
@@ -345,7 +335,7 @@ pub(super) fn go_float(number: f64) -> String {
         return if number > 0.0 { "+Inf" } else { "-Inf" }.to_owned();
     }
     let size = number.abs();
-    if size == 0.0 || (1e-4..1e21).contains(&size) {
+    if size == 0.0 || (1e-4..1e6).contains(&size) {
         return number.to_string();
     }
     let text = format!("{number:e}");
@@ -376,10 +366,7 @@ mod tests {
             ("22:22", Data::Text("22:22".to_owned())),
             ("1.2.3", Data::Text("1.2.3".to_owned())),
             ("-", Data::Text("-".to_owned())),
-            (
-                "2026-01-02",
-                Data::Text("2026-01-02 00:00:00 +0000 UTC".to_owned()),
-            ),
+            ("2026-02-30", Data::Text("2026-02-30".to_owned())),
             ("~", Data::Null),
             ("TRUE", Data::Bool(true)),
         ] {

@@ -43,6 +43,7 @@ pub fn node() -> impl Strategy<Value = Node> {
                 Arc::new(description)
             });
             Node {
+                listen_port: None,
                 id: NodeId(0),
                 meta: Meta::default(),
                 spec: NodeSpec {

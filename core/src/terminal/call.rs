@@ -81,7 +81,7 @@ impl Call {
             client.call(hostname, program);
         }
         let mut names = self.files(&client);
-        names.retain(|name| name != "-" && client.read(name).is_err());
+        names.retain(|name| name != "-" && !client.files().exists(&client.path(name)));
         names
     }
 

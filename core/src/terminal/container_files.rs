@@ -1,4 +1,4 @@
-//! The files of containers, and `docker cp`.
+//! The files of containers.
 //!
 //! Upstream: moby `daemon/archive.go`. A container has the files that it was given and the well-known files
 //! of its image: nginx has `/usr/share/nginx/html`.
@@ -6,12 +6,10 @@
 use std::sync::Arc;
 
 use super::pages::image_of;
-use super::{container, container_files, set_container_files};
+use super::{container_files, set_container_files};
 use crate::agent::{hostname_of, spec_on_node};
 use crate::client::absolute;
-use crate::docker::Outcome;
-use crate::docker::flags::Matches;
-use crate::ids::{NodeId, ObjectId, TaskId};
+use crate::ids::{ObjectId, TaskId};
 use crate::model::TaskSpec;
 use crate::shell::Files;
 use crate::swarm::Swarm;
@@ -75,63 +73,5 @@ pub(super) fn hostname(swarm: &Swarm, task: TaskId) -> String {
     match swarm.task_of(task) {
         Some(stored) => hostname_of(&spec_on_node(&swarm.kernel, stored), seed, task),
         None => hostname_of(&TaskSpec::default(), seed, task),
-    }
-}
-
-/// `docker cp`
-pub(super) fn cp(swarm: &mut Swarm, at: NodeId, matches: &Matches) -> Outcome {
-    let [source, target] = matches.args.as_slice() else {
-        return Outcome::refused("docker cp needs a source and a destination");
-    };
-    let in_container = |text: &str| -> Option<(String, String)> {
-        let (name, path) = text.split_once(':')?;
-        let is_name = !name.is_empty() && !name.starts_with(['/', '.']);
-        is_name.then(|| (name.to_owned(), absolute("/", path)))
-    };
-    match (in_container(source), in_container(target)) {
-        (None, Some((name, path))) => {
-            let task = match container::find(swarm, at, &name) {
-                Ok(found) => found.task,
-                Err(missing) => return Outcome::refused_by_daemon(missing),
-            };
-            let content = match swarm.kernel.client.read(source) {
-                Ok(content) => Arc::clone(content),
-                Err(_) => {
-                    let name = absolute(crate::client::WORKING_DIRECTORY, source);
-                    return Outcome::refused(format!("lstat {name}: no such file or directory"));
-                }
-            };
-            // A destination that is a directory keeps the name of the file.
-            let is_directory = target.ends_with('/') || path == "/" || path == NGINX_ROOT;
-            let path = if is_directory {
-                let name = source.rsplit('/').next().unwrap_or(source);
-                absolute(&path, name)
-            } else {
-                path
-            };
-            write(swarm, task, &path, content)
-                .map_or_else(Outcome::refused_by_daemon, |()| Outcome::default())
-        }
-        (Some((name, path)), None) => {
-            let task = match container::find(swarm, at, &name) {
-                Ok(found) => found.task,
-                Err(missing) => return Outcome::refused_by_daemon(missing),
-            };
-            let Some(content) = read(swarm, task, &path) else {
-                return Outcome::refused_by_daemon(format!(
-                    "Could not find the file {path} in container {name}"
-                ));
-            };
-            let own = path.rsplit('/').next().unwrap_or(&path);
-            let target = if target.ends_with('/') || matches!(target.as_str(), "." | "..") {
-                absolute(&absolute(crate::client::WORKING_DIRECTORY, target), own)
-            } else {
-                target.clone()
-            };
-            swarm.kernel.client.write(&target, content);
-            Outcome::default()
-        }
-        (Some(_), Some(_)) => Outcome::refused("copying between containers is not supported"),
-        (None, None) => Outcome::refused("must specify at least one container source"),
     }
 }

@@ -80,7 +80,7 @@ fn create_one<T: DataObject>(context: &mut Context, create: &DataCreate) -> Outc
     };
     let object = T::new(
         annotations,
-        data.as_bytes().into(),
+        crate::shell::file_bytes(&data).into(),
         create.template_driver.clone(),
     );
     match control::create_data(context, object) {

@@ -183,5 +183,9 @@ pub(super) fn manager(context: &Context, node: &Node) -> Option<ManagerPretty> {
 
 /// The address at which other nodes reach a manager.
 pub(super) fn manager_address(node: &Node) -> String {
-    format!("{}:{MANAGER_PORT}", node.status.addr)
+    format!(
+        "{}:{}",
+        node.status.addr,
+        node.listen_port.unwrap_or(MANAGER_PORT)
+    )
 }

@@ -8,6 +8,7 @@ mod call;
 mod container;
 mod container_files;
 mod container_layers;
+mod cp;
 mod data_object;
 mod disk;
 mod engine;
@@ -195,7 +196,7 @@ pub fn run(swarm: &mut Swarm, at: NodeId, command: &Command) -> Execution {
         Command::Container(command) => container::run(swarm, at, command),
         Command::Service(ServiceCommand::Logs(logs)) => logs::service_logs(swarm, logs),
         Command::Other(invocation) if invocation.path == ["cp"] => {
-            container_files::cp(swarm, at, &invocation.matches).into()
+            cp::cp(swarm, at, &invocation.matches).into()
         }
         Command::Other(invocation) if invocation.path == ["exec"] => {
             exec::exec(swarm, at, &invocation.matches)

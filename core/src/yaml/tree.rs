@@ -95,23 +95,6 @@ impl<'a> NodeRef<'a> {
         }
     }
 
-    /// Whether it is a scalar without quotes or tags, whose type depends on its text.
-    pub fn is_plain_scalar(self) -> bool {
-        matches!(
-            self.node().kind,
-            Kind::Scalar {
-                style: ScalarStyle::Plain,
-                is_text: false,
-                ..
-            }
-        )
-    }
-
-    /// Whether it is a mapping.
-    pub fn is_mapping(self) -> bool {
-        self.is_map()
-    }
-
     /// The position and style of a scalar, to locate a part of it.
     pub fn scalar_place(self) -> Option<ScalarPlace> {
         match &self.node().kind {

@@ -39,6 +39,9 @@ async fn answer(Shared(engine): Shared<Engine>, request: Request) -> Response<Bo
     let address = request.uri().to_string();
     let target = Target::read(&address);
     match (method.as_str(), target.path().as_slice()) {
+        ("GET" | "HEAD" | "PUT", ["containers", name, "archive"]) => {
+            return super::archive::answer(engine, name, &target, request).await;
+        }
         ("GET", ["events"]) => return stream::events(engine, address),
         ("GET", ["containers", name, action @ ("logs" | "stats")])
         | ("POST", ["containers", name, action @ ("attach" | "wait")]) => {

@@ -117,9 +117,15 @@ impl From<&model::Mount> for Mount {
         };
         let bind = BindOptions {
             propagation: options.propagation.clone(),
+            non_recursive: options.non_recursive,
+            create_mountpoint: options.create_mountpoint,
+            read_only_non_recursive: options.read_only_non_recursive,
+            read_only_force_recursive: options.read_only_force_recursive,
         };
         let tmpfs = TmpfsOptions {
             size_bytes: options.tmpfs_size_bytes,
+            mode: options.tmpfs_mode,
+            options: options.tmpfs_options.clone(),
         };
         Self {
             kind: mount.kind,
@@ -480,6 +486,12 @@ impl Mount {
                 subpath: volume.subpath,
                 propagation: bind.propagation,
                 tmpfs_size_bytes: tmpfs.size_bytes,
+                tmpfs_mode: tmpfs.mode,
+                tmpfs_options: tmpfs.options,
+                non_recursive: bind.non_recursive,
+                create_mountpoint: bind.create_mountpoint,
+                read_only_non_recursive: bind.read_only_non_recursive,
+                read_only_force_recursive: bind.read_only_force_recursive,
             },
         }
     }

@@ -208,8 +208,8 @@ fn lists_and_structures() {
             "type=x,dst=/y",
         ],
         &expect![[r#"
-            type=bind,src=/a,dst=/b,ro: Mount(Ok(Mount { kind: Bind, source: "/a", target: "/b", read_only: true, volume_driver: "", options: MountOptions { volume_labels: {}, volume_driver_opts: {}, no_copy: false, subpath: "", propagation: "", tmpfs_size_bytes: 0 } }))
-            source=v,target=/x,volume-driver=d: Mount(Ok(Mount { kind: Volume, source: "v", target: "/x", read_only: false, volume_driver: "d", options: MountOptions { volume_labels: {}, volume_driver_opts: {}, no_copy: false, subpath: "", propagation: "", tmpfs_size_bytes: 0 } }))
+            type=bind,src=/a,dst=/b,ro: Mount(Ok(Mount { kind: Bind, source: "/a", target: "/b", read_only: true, volume_driver: "", options: MountOptions { volume_labels: {}, volume_driver_opts: {}, no_copy: false, subpath: "", propagation: "", tmpfs_size_bytes: 0, tmpfs_mode: 0, tmpfs_options: [], non_recursive: false, create_mountpoint: false, read_only_non_recursive: false, read_only_force_recursive: false } }))
+            source=v,target=/x,volume-driver=d: Mount(Ok(Mount { kind: Volume, source: "v", target: "/x", read_only: false, volume_driver: "d", options: MountOptions { volume_labels: {}, volume_driver_opts: {}, no_copy: false, subpath: "", propagation: "", tmpfs_size_bytes: 0, tmpfs_mode: 0, tmpfs_options: [], non_recursive: false, create_mountpoint: false, read_only_non_recursive: false, read_only_force_recursive: false } }))
             type=x,dst=/y: Mount(Err("invalid MountType: \"x\""))
         "#]],
     );

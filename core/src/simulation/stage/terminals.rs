@@ -51,7 +51,7 @@ pub(in crate::simulation) enum JoinEnd {
     /// It gives up.
     GivesUp(Machine),
     /// It becomes a node. If that fails, the call returns the error instead.
-    Joins(Machine, NodeRole, Option<Availability>, Call),
+    Joins(Machine, NodeRole, Option<Availability>, Option<u16>, Call),
     /// Its manager has stopped, and starts a new cluster as the call asks.
     Forces(Machine, Call),
 }

@@ -43,6 +43,11 @@ fn given(text: String) -> Option<String> {
 }
 
 fn init(sent: InitRequest) -> Membership {
+    // Without a list the engine shows the built-in pool. With an empty one, as docker sends it, it shows none.
+    let (address_pools, mask_length) = match sent.default_addr_pool {
+        Some(pools) => (pools, Some(sent.subnet_size.into())),
+        None => (vec!["10.0.0.0/8".to_owned()], None),
+    };
     let command = SwarmInit {
         availability: sent.availability,
         listen_addr: given(sent.listen_addr),
@@ -50,8 +55,8 @@ fn init(sent: InitRequest) -> Membership {
         data_path_addr: given(sent.data_path_addr),
         data_path_port: sent.data_path_port.into(),
         force_new_cluster: sent.force_new_cluster,
-        address_pools: sent.default_addr_pool,
-        mask_length: Some(sent.subnet_size.into()),
+        address_pools,
+        mask_length,
         ..SwarmInit::default()
     };
     let mut spec = sent.spec;

@@ -117,6 +117,18 @@ fn service_spec(context: &Context, asked: &Asked<'_>) -> Result<ServiceSpec, Ref
         return Err(Refusal::invalid("mismatched Runtime and *Spec fields"));
     }
     let mut spec = sent.to_model();
+    if spec
+        .task
+        .resources
+        .reservations
+        .generic
+        .iter()
+        .any(|one| one.kind.is_empty())
+    {
+        return Err(Refusal::not_simulated(
+            "only a DiscreteResourceSpec is simulated as a generic resource of a service",
+        ));
+    }
     if sent.endpoint_spec.is_none() {
         spec.endpoint = None;
     }

@@ -209,7 +209,7 @@ impl Deployment<'_> {
                 .client
                 .read(&file.file)
                 .map_err(Outcome::refused)?;
-            let data = Arc::from(content.as_bytes());
+            let data = Arc::from(crate::shell::file_bytes(content));
             objects.push(T::new(
                 file.annotations.clone(),
                 data,

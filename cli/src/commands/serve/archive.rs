@@ -1,0 +1,144 @@
+//! `docker cp` over HTTP: the files of a container as tar archives.
+//!
+//! Upstream: moby `api/server/router/container/copy.go`. Simulated files have no owner, mode or date, and
+//! there are no links.
+
+use std::io::{self, Read as _};
+use std::sync::Arc;
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use axum::body::Body;
+use axum::extract::Request;
+use axum::http::{HeaderValue, Method, Response, StatusCode};
+use swarmlab_core::api::to_base64;
+use swarmlab_core::shell::{file_bytes, file_text};
+use swarmlab_core::terminal::{Request as Asked, Target};
+use tar::{Archive, Builder, EntryType, Header};
+
+use super::http::{Engine, refuse, respond, with_head};
+
+/// Files become part of the session's history, which stays in memory.
+const ARCHIVE_BYTES_MAX: usize = 4 << 20;
+const FILE_MODE: u32 = 0o644;
+const DIRECTORY_MODE: u32 = 0o755;
+/// Go's `os.ModeDir`.
+const IS_DIRECTORY: u32 = 1 << 31;
+
+/// `HEAD`, `GET` and `PUT /containers/X/archive`
+pub(super) async fn answer(
+    engine: Engine,
+    container: &str,
+    target: &Target,
+    request: Request,
+) -> Response<Body> {
+    let (method, path) = (request.method().clone(), target.value("path"));
+    let Ok(body) = axum::body::to_bytes(request.into_body(), ARCHIVE_BYTES_MAX).await else {
+        let why = format!(
+            "archives of more than {} MiB are not simulated",
+            ARCHIVE_BYTES_MAX >> 20
+        );
+        return refuse(StatusCode::PAYLOAD_TOO_LARGE, &why);
+    };
+    if path.is_empty() {
+        return refuse(
+            StatusCode::BAD_REQUEST,
+            "bad parameter: path cannot be empty",
+        );
+    }
+    let console = &mut engine.served.now().console;
+    let look = Asked::new("GET", &format!("/containers/{container}/json"), "");
+    match console.ask(&engine.node, &look) {
+        Ok((found, _)) if found.status == 200 => {}
+        Ok((refusal, _)) => return respond(&refusal, None),
+        Err(why) => return refuse(StatusCode::SERVICE_UNAVAILABLE, why.trim_end()),
+    }
+    let done = if method == Method::PUT {
+        unpack(&body)
+            .and_then(|files| {
+                console
+                    .copy_into(&engine.node, container, path, &files)
+                    .map_err(io::Error::other)
+            })
+            .map(|()| with_head(StatusCode::OK, "text/plain; charset=utf-8", Body::empty()))
+    } else {
+        match console.copy_from(&engine.node, container, path) {
+            Ok(tree) => pack(path, &tree),
+            // The directories of images are unknown: a destination that is named as one is assumed to exist.
+            Err(_) if method == Method::HEAD && path.ends_with('/') => pack(path, &[]),
+            Err(why) => return refuse(StatusCode::NOT_FOUND, &why),
+        }
+    };
+    done.unwrap_or_else(|error| match error.kind() {
+        io::ErrorKind::Unsupported => refuse(StatusCode::NOT_IMPLEMENTED, &error.to_string()),
+        _ => refuse(StatusCode::BAD_REQUEST, &error.to_string()),
+    })
+}
+
+/// The paths in an archive, with the contents of those that are files.
+fn unpack(bytes: &[u8]) -> io::Result<Vec<(String, Option<String>)>> {
+    let unsupported = |why: String| Err(io::Error::new(io::ErrorKind::Unsupported, why));
+    if [&b"\x1f\x8b"[..], b"BZh9", b"\xfd7zXZ"]
+        .iter()
+        .any(|magic| bytes.starts_with(magic))
+    {
+        return unsupported("compressed archives are not simulated: send a plain tar".to_owned());
+    }
+    let mut files = Vec::new();
+    for entry in Archive::new(bytes).entries()? {
+        let mut entry = entry?;
+        let name = file_text(&entry.path_bytes());
+        match entry.header().entry_type() {
+            EntryType::Directory => files.push((name, None)),
+            EntryType::Regular => {
+                let mut content = Vec::new();
+                entry.read_to_end(&mut content)?;
+                files.push((name, Some(file_text(&content))));
+            }
+            EntryType::XGlobalHeader => {}
+            _ => return unsupported(format!("{name}: links and special files are not simulated")),
+        }
+    }
+    Ok(files)
+}
+
+/// The response with the archive of a path, and the header that describes the path.
+fn pack(path: &str, tree: &[(String, Arc<str>)]) -> io::Result<Response<Body>> {
+    let name = path.trim_end_matches('/').rsplit('/').next();
+    let name = name
+        .filter(|name| !matches!(*name, "" | ".."))
+        .unwrap_or(".");
+    let now = SystemTime::now();
+    let (mut size, mut mode) = (4_096, IS_DIRECTORY | DIRECTORY_MODE);
+    let mut archive = Builder::new(Vec::new());
+    for (below, content) in tree {
+        let content = file_bytes(content);
+        let mut header = Header::new_gnu();
+        header.set_entry_type(EntryType::Regular);
+        header.set_mode(FILE_MODE);
+        header.set_size(content.len() as u64);
+        header.set_mtime(now.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs());
+        if below.is_empty() {
+            (size, mode) = (content.len(), FILE_MODE);
+        } else if below.ends_with('/') {
+            header.set_entry_type(EntryType::Directory);
+            header.set_mode(DIRECTORY_MODE);
+        }
+        // Clients rename entries by their first component. The library would drop it from the header if it
+        // is a dot.
+        archive.append_pax_extensions([("path", &file_bytes(&format!("{name}{below}"))[..])])?;
+        archive.append_data(&mut header, "entry", &content[..])?;
+    }
+    let mtime = humantime::format_rfc3339_seconds(now).to_string();
+    let stat = serde_json::json!({"name": name, "size": size, "mode": mode, "mtime": mtime, "linkTarget": ""});
+    let stat =
+        HeaderValue::try_from(to_base64(stat.to_string().as_bytes())).map_err(io::Error::other)?;
+    let mut response = with_head(
+        StatusCode::OK,
+        "application/x-tar",
+        archive.into_inner()?.into(),
+    );
+    response
+        .headers_mut()
+        .insert("x-docker-container-path-stat", stat);
+    Ok(response)
+}
