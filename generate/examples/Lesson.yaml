@@ -6,6 +6,7 @@ lesson:
   title: {ko: 더 많은 레플리카}
   idea: {en: You say how many replicas you want., ko: 필요한 레플리카 수만 정합니다.}
   task: {en: Let three replicas of `web` run., ko: "`web`의 레플리카를 세 개 실행하세요."}
+  countdown: {to: begins+30s, text: {en: The sale begins, ko: 세일 시작}}
   hints:
   - {en: "`docker service scale` changes the number.", ko: "`docker service scale`로 개수를 바꿉니다."}
   solution: docker service scale web=3
