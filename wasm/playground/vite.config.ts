@@ -22,17 +22,24 @@ function titles(): Plugin {
   };
 }
 
-/** What is needed of the core is the largest file: it is fetched while the first script is being read. */
+/** The core is fetched and its worker started while the scripts of the page are still being read. */
 function early(): Plugin {
   return {
     name: "early",
     apply: "build",
     transformIndexHtml: {
       order: "post",
-      handler(_, { bundle }) {
+      handler(html, { bundle }) {
         const core = Object.keys(bundle ?? {}).find((name) => /\bfirst-.*\.wasm$/.test(name));
         const attrs = { rel: "preload", as: "fetch", type: "application/wasm", crossorigin: "", href: `./${core}` };
-        return core ? [{ tag: "link", attrs, injectTo: "head" }] : [];
+        const start = Object.values(bundle ?? {}).find((file) => file.type === "chunk" && file.name === "start");
+        if (!core || !start) throw new Error("the bundle lacks first.wasm or src/start.ts");
+        // Before the other scripts, but after the content security policy.
+        const script = `<script type="module" async crossorigin src="./${start.fileName}"></script>`;
+        return {
+          html: html.replace("<script", `${script}\n    <script`),
+          tags: [{ tag: "link", attrs, injectTo: "head" }],
+        };
       },
     },
   };
@@ -72,6 +79,7 @@ export default defineConfig({
         // What the first picture shares with parts that come later is one file, not one for each module.
         codeSplitting: {
           groups: [
+            { name: "start", test: /src\/start\.ts$/, priority: 1 },
             {
               name: "shared",
               test: /node_modules\/(svelte|esm-env|clsx)\/|src\/(?:messages|messages\/en|format|tasks|palette|actions|files|glyph|terminal|scenarios|menu|sim|places)\.ts$|parts\/(?:Glyph|Prose)\.svelte|playground\.yaml|virtual:titles/,

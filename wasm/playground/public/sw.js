@@ -1,48 +1,49 @@
 // Keeps the files of the page, so that it works without a network once it was loaded.
 const NAME = "swarmlab";
+/** Files in this folder have a name that tells their content. */
+const ASSETS = new URL("assets/", self.registration.scope).href;
 
-self.addEventListener("install", (event) => {
-  const keep = async () => {
-    const list = await (await fetch("./files.json", { cache: "no-store" })).json();
-    const cache = await caches.open(NAME);
-    await cache.addAll(list.files);
-    await self.skipWaiting();
-  };
-  event.waitUntil(keep());
-});
+// Firefox logs an error if a page is left while it reads an answer of a service worker. So while a page that has
+// just come from the network is loading, the browser fetches its files itself.
+const LOADING_MS = 10_000;
+let onlineUntil = 0;
 
-self.addEventListener("activate", (event) => {
-  const clean = async () => {
-    const cache = await caches.open(NAME);
-    const list = await (await fetch("./files.json", { cache: "no-store" })).json();
-    const wanted = new Set(list.files.map((file) => new URL(file, self.registration.scope).href));
-    for (const request of await cache.keys()) {
-      if (!wanted.has(request.url)) await cache.delete(request);
-    }
-    await self.clients.claim();
-  };
-  event.waitUntil(clean());
-});
+/** Makes the cache hold the version that the server has now. `addAll` stores all files or none. */
+async function keep() {
+  const list = await (await fetch("./files.json", { cache: "no-store" })).json();
+  const wanted = list.files.map((file) => new URL(file, self.registration.scope).href);
+  const cache = await caches.open(NAME);
+  const kept = (await cache.keys()).map((request) => request.url);
+  const missing = wanted.filter((url) => url.startsWith(ASSETS) && !kept.includes(url));
+  const changing = wanted.filter((url) => !url.startsWith(ASSETS));
+  await cache.addAll([...missing, ...changing.map((url) => new Request(url, { cache: "no-cache" }))]);
+  await Promise.all(kept.filter((url) => !wanted.includes(url)).map((url) => cache.delete(url)));
+}
 
-// The page itself from the network if there is one; all else has a name that tells its content.
+const find = (request) => caches.match(request, { cacheName: NAME, ignoreVary: true });
+
+/** The page itself comes from the network if there is one. */
+async function navigate(event) {
+  try {
+    const fresh = await fetch(event.request, { cache: "no-cache" });
+    onlineUntil = Date.now() + LOADING_MS;
+    // With a full disk, the version that is kept stays.
+    event.waitUntil(keep().catch(() => {}));
+    return fresh;
+  } catch {
+    onlineUntil = 0;
+    return (await find(self.registration.scope)) ?? Response.error();
+  }
+}
+
+self.addEventListener("install", (event) => event.waitUntil(keep().then(() => self.skipWaiting())));
+self.addEventListener("activate", (event) => event.waitUntil(self.clients.claim()));
+
 self.addEventListener("fetch", (event) => {
   const { request } = event;
   if (request.method !== "GET" || !request.url.startsWith(self.registration.scope)) return;
-  const answer = async () => {
-    const cache = await caches.open(NAME);
-    if (request.mode !== "navigate") {
-      const kept = await cache.match(request, { ignoreVary: true });
-      if (kept) return kept;
-    }
-    try {
-      const fresh = await fetch(request);
-      // The page need not wait until all of it is stored; a page that is left, or a full disk, stores nothing.
-      if (fresh.ok) event.waitUntil(cache.put(request, fresh.clone()).catch(() => {}));
-      return fresh;
-    } catch {
-      const kept = await cache.match(request, { ignoreSearch: true, ignoreVary: true });
-      return kept ?? Response.error();
-    }
-  };
-  event.respondWith(answer());
+  if (request.mode === "navigate") event.respondWith(navigate(event));
+  else if (!navigator.onLine || Date.now() >= onlineUntil) {
+    event.respondWith(find(request).then((kept) => kept ?? fetch(request)));
+  }
 });

@@ -130,7 +130,7 @@
         </div>
       {/each}
     </section>
-    <section class="time" aria-label={t.timeline}>
+    <section class="time" aria-label={t.timeline} inert={opened.course?.race === "running"}>
       <Timeline player={active} other={pair.passive} part={other ? pair.part : ""} />
     </section>
     <div class="right">

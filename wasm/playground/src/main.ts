@@ -4,11 +4,12 @@ import App from "./App.svelte";
 import { language } from "./messages";
 import { Opened } from "./opened.svelte";
 import { Pair } from "./pair.svelte";
-import { begun, settled } from "./sim";
+import { settled } from "./sim";
+import { begun } from "./start";
 import { restoreTheme } from "./theme";
 
 /** How long the page is not built, for the worker to begin. */
-const HEAD_START_MS = 100;
+const HEAD_START_MS = 250;
 
 // The worker computes the first picture while this thread builds the page for it.
 const pair = new Pair();

@@ -53,6 +53,13 @@ export class Player {
   );
   frame = $state.raw<Frame | null>(null);
   ahead = $state.raw<Ahead | null>(null);
+  /** By their numbers, with services that were removed: their tasks take a while to stop. */
+  serviceNames = $derived(
+    new Map([
+      ...this.series.map((one) => [one.id, one.service] as const),
+      ...(this.view?.services ?? []).map((one) => [one.id, one.name] as const),
+    ]),
+  );
   /** The moment that is wanted; the frame follows it. */
   now = $state(0);
   isPlaying = $state(false);
@@ -199,6 +206,12 @@ export class Player {
     this.#isClosed = true;
     clearTimeout(this.#filesTimer);
     this.#sim.close();
+  }
+
+  /** Stops the clock, and forgets where it would have stopped by itself. */
+  pause() {
+    this.isPlaying = false;
+    this.stopAt = Infinity;
   }
 
   toggle() {

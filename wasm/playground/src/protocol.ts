@@ -156,4 +156,4 @@ export interface Request {
 }
 
 export type Reply =
-  { id: number; result: unknown } | { id: number; error: string } | { ahead: Ahead } | { ready: string };
+  { id: number; result: unknown } | { id: number; error: string } | { ahead: Ahead } | { ready: true };

@@ -43,6 +43,16 @@ export const count = (rows: Uint32Array) => rows.length / TASK_ROW_LENGTH;
 
 export const all = (rows: Uint32Array): Task[] => Array.from({ length: count(rows) }, (_, index) => read(rows, index));
 
+/** The tasks of a new frame. One that has not changed stays the same object, and so is not drawn again. */
+export function renewed(tasks: Task[], before: Task[]): Task[] {
+  const known = new Map(before.map((task) => [task.id, task]));
+  const isSame = (a: Task, b: Task) => (Object.keys(a) as (keyof Task)[]).every((key) => a[key] === b[key]);
+  return tasks.map((task) => {
+    const old = known.get(task.id);
+    return old && isSame(old, task) ? old : task;
+  });
+}
+
 /** The name of a task, `web.3`; a task of a global service is named like the service. */
 export function taskName(task: Task, services: Map<number, string>): string {
   const service = services.get(task.service ?? -1) ?? "?";

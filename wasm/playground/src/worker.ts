@@ -316,7 +316,10 @@ let begin: (first: WebAssembly.Module) => void;
 const ready = new Promise<WebAssembly.Module>((resolve) => (begin = resolve)).then((first) => start(first, fetchRest));
 
 self.onmessage = async (event: MessageEvent<Request | Core>) => {
-  if ("first" in event.data) return begin(event.data.first);
+  if ("first" in event.data) {
+    post({ ready: true });
+    return begin(event.data.first);
+  }
   if ("rest" in event.data) return (await ready).add(event.data.rest);
   const { id, method, args } = event.data;
   try {

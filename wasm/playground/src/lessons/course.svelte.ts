@@ -43,6 +43,10 @@ export class Course {
   goals = $state.raw<Goal[] | null>(null);
   isSolved = $state(false);
   hintCount = $state(0);
+  /** A game against the clock, which runs while the learner types; `over` once it is won or lost. */
+  race = $state<"off" | "running" | "over">("off");
+  /** When the line that solved the lesson was typed. */
+  solvedAt = $state(0);
 
   #player: () => Player;
   /** The last moment at which the goals could still be reached. */
@@ -115,6 +119,7 @@ export class Course {
     this.goals = null;
     this.isSolved = false;
     this.hintCount = 0;
+    this.race = "off";
     this.#hopeAt = this.#judgedAt = lesson.begins_ns;
     this.#judgement += 1;
     return true;
@@ -131,6 +136,7 @@ export class Course {
   leave() {
     this.#player().isLesson = false;
     this.current = null;
+    this.race = "off";
     this.isAsking = false;
   }
 
@@ -138,6 +144,31 @@ export class Course {
   restart() {
     const lesson = this.current;
     if (lesson) void this.#player().change(() => this.#begin(lesson).then(() => this.save()));
+  }
+
+  /** From the beginning, against the clock. */
+  startRace() {
+    const lesson = this.current;
+    if (!lesson) return;
+    void this.#player().change(async () => {
+      if (await this.#begin(lesson)) this.race = "running";
+    });
+  }
+
+  /** The lesson goes on from here with a clock that waits. */
+  stopRace() {
+    this.race = "off";
+    this.#player().pause();
+  }
+
+  /** Called when the clock stands and no line is on its way. In a race it may only stand when the time is up. */
+  async keepRacing() {
+    const [player, deadline] = [this.#player(), this.current?.countdown_ns ?? 0];
+    if (this.race !== "running") return;
+    if (player.now < deadline) return player.playUntil(deadline, Infinity);
+    this.race = "over";
+    player.playUntil(deadline + WATCH_NS, Infinity);
+    await this.#judge(this.moment);
   }
 
   /** Plays what the question is about. */
@@ -163,8 +194,8 @@ export class Course {
     const [last, before] = player.log.toReversed();
     if (!this.current || !last || this.isAsking) return;
     const hasChanged = last.undoCount !== (before?.undoCount ?? 0);
-    if (player.isPlaying) {
-      player.returnsAt = this.moment;
+    if (player.isPlaying) player.returnsAt = this.moment;
+    if (player.isPlaying && this.race !== "running") {
       player.playUntil(Math.max(this.moment + REST_NS, hasChanged ? last.at + WATCH_NS : 0), SHOW_SECONDS);
     }
     await this.#judge(this.moment);
@@ -173,7 +204,8 @@ export class Course {
   /** Called when the clock stands: if the learner let it run, something may have been decided. */
   async judgeMoment() {
     const { now } = this.#player();
-    if (this.current && !this.isAsking && now > this.#judgedAt + WATCH_NS) await this.#judge(now);
+    if (this.current && !this.isAsking && this.race !== "running" && now > this.#judgedAt + WATCH_NS)
+      await this.#judge(now);
   }
 
   async #judge(at: number) {
@@ -190,6 +222,8 @@ export class Course {
   #solve(at: number) {
     const { name, ends_ns } = this.current as Lesson;
     this.isSolved = true;
+    this.solvedAt = this.#player().log.at(-1)?.at ?? at;
+    this.race = this.race === "running" ? "over" : "off";
     if (name && !this.progress.solved.includes(name)) {
       this.progress = { ...this.progress, solved: [...this.progress.solved, name] };
     }
@@ -200,6 +234,7 @@ export class Course {
 
   /** Back to where the goals can still be reached: takes back a line, or else turns back the clock. */
   async undo() {
+    if (this.race === "over") this.race = "off";
     const player = this.#player();
     const last = player.log.at(-1);
     if (last && last.line !== "undo" && last.at >= this.#hopeAt && last.undoCount > 0) {

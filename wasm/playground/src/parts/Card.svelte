@@ -37,9 +37,10 @@
     down: "M3.8 3.8l8.4 8.4M12.2 3.8l-8.4 8.4",
   } as const;
 
+  let isLost = $derived(!node.is_up);
   /** Of a lost node only the last reported state is known. */
   const how = (task: Task) =>
-    !node.is_up ? t.lastSeen(stateName(task)) : look(task) === "leaving" ? t.stopping : stateName(task);
+    isLost ? t.lastSeen(stateName(task)) : look(task) === "leaving" ? t.stopping : stateName(task);
 
   let isTight = $derived(tasks.length > ROW_COUNT_MAX);
   let card: HTMLElement | undefined = $state();
@@ -141,20 +142,21 @@
   <ul class:tight={isTight}>
     {#each tasks as task (task.id)}
       {@const it = look(task)}
+      {@const name = nameOf(task)}
       <li>
         <button
           class="task {it}"
           class:over={isOver(task)}
-          class:lost={!node.is_up}
+          class:lost={isLost}
           data-task={task.id}
           aria-pressed={player.selected === task.id}
           onclick={() => (player.selected = player.selected === task.id ? null : task.id)}
-          title="{nameOf(task)} {t.looks[it]}"
-          aria-label={isTight || nameOf(task).length > LENGTH_MAX ? `${nameOf(task)} ${how(task)}` : undefined}
+          title="{name} {t.looks[it]}"
+          aria-label={isTight || name.length > LENGTH_MAX ? `${name} ${how(task)}` : undefined}
         >
           <Glyph look={it} colour={colour(task.service)} />
           {#if !isTight}
-            <span class="name"><Name text={nameOf(task)} /></span>
+            <span class="name"><Name text={name} /></span>
             {#if rates.has(task.id) && task.state === RUNNING}
               <span class="rate" aria-hidden="true">{t.perSecond(rates.get(task.id) ?? 0)}</span>
             {/if}
@@ -240,6 +242,12 @@
     overflow: hidden;
     text-overflow: ellipsis;
     white-space: nowrap;
+  }
+  @media (min-width: 640.1px) {
+    :global([data-small="true"]) .badge span {
+      width: 0;
+      margin-left: -0.25em;
+    }
   }
   .badge svg {
     flex: none;

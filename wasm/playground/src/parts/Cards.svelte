@@ -7,7 +7,7 @@
   import { box, places, signs, type Places } from "../places";
   import { settled } from "../sim";
   import { Sizes } from "../sizes";
-  import { isShown, isWanted, taskName, type Task } from "../tasks";
+  import { isShown, isWanted, renewed, taskName, type Task } from "../tasks";
   import Card from "./Card.svelte";
   import Clients from "./Clients.svelte";
   import Waiting from "./Waiting.svelte";
@@ -22,6 +22,8 @@
   const LINK_COUNT_MAX = 10;
   /** Cards grow when nothing on them has changed for so long. */
   const CALM_MS = 1_500;
+  /** With more tasks, trying other sizes would drop frames: cards grow when the clock stands. */
+  const GROW_COUNT_MAX = 60;
   /** More moving tasks than these are not animated. */
   const FLIGHT_COUNT_MAX = 24;
 
@@ -46,10 +48,12 @@
   /** Where the links come from: the manager that leads, or the first while none does. */
   let hubNode = $derived(managers.find((node) => node.manager === "leader") ?? managers[0]);
   let workers = $derived(nodes.filter((node) => node.role !== "manager"));
-  let services = $derived(new Map((player.view?.services ?? []).map((one) => [one.id, one.name])));
+  let services = $derived(player.serviceNames);
+  let drawn: Task[] = [];
+  let tasks = $derived((drawn = renewed(player.tasks, drawn)));
   let byNode = $derived.by(() => {
     const found = new Map<number, Task[]>();
-    for (const task of player.tasks) {
+    for (const task of tasks) {
       if (task.node === null || !isShown(task, now)) continue;
       const list = found.get(task.node);
       if (list) list.push(task);
@@ -142,12 +146,25 @@
     void clientCount;
     const sizes = new Sizes(stage, all, inner);
     let calm: ReturnType<typeof setTimeout> | undefined;
-    const observer = new ResizeObserver((entries) => {
-      if (entries.some((entry) => entry.target === stage)) sizes.fit(nodes.length, spareRows());
-      else sizes.shrink(nodes.length);
+    let turn = 0;
+    const shrink = () => {
+      if (sizes.shrink()) turn = requestAnimationFrame(shrink);
+    };
+    /** The room for which the size was chosen. Its height alone also changes with the list of services. */
+    let room = "";
+    const observer = new ResizeObserver(() => {
+      const present = `${stage.offsetWidth} ${innerHeight}`;
+      if (room !== present) sizes.fit(nodes.length, spareRows());
+      room = present;
+      cancelAnimationFrame(turn);
+      turn = requestAnimationFrame(shrink);
       stand = places(all);
       clearTimeout(calm);
-      calm = setTimeout(() => {
+      calm = setTimeout(function grow() {
+        if (player.isPlaying && tasks.length > GROW_COUNT_MAX) {
+          calm = setTimeout(grow, CALM_MS);
+          return;
+        }
         sizes.grow(nodes.length, spareRows());
         stand = places(all);
       }, CALM_MS);
@@ -155,6 +172,7 @@
     for (const one of [stage, inner, ...all.querySelectorAll("[data-node], [data-client]")]) observer.observe(one);
     return () => {
       clearTimeout(calm);
+      cancelAnimationFrame(turn);
       observer.disconnect();
     };
   });

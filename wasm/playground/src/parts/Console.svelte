@@ -218,6 +218,7 @@
     {t.typeAt}
     <select value={node} onchange={(event) => player.type(`on ${event.currentTarget.value}`)}>
       {#each player.view?.nodes ?? [] as one (one.id)}<option value={one.name}>{one.name}</option>{/each}
+      {#each player.view?.machines ?? [] as name (name)}<option value={name}>{name}</option>{/each}
     </select>
   </label>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
@@ -360,6 +361,8 @@
   textarea {
     flex: 1;
     resize: none;
+    field-sizing: content;
+    max-height: 6.3lh;
     color: inherit;
     line-height: 1.4;
     min-width: 0;
@@ -370,6 +373,10 @@
     border-radius: 0;
     font-family: var(--mono);
     font-size: 13px;
+  }
+  textarea:placeholder-shown {
+    white-space: nowrap;
+    overflow: hidden;
   }
   textarea:focus {
     outline: none;
@@ -403,5 +410,13 @@
   [role="option"][aria-selected="true"] {
     background: var(--accent);
     color: var(--accent-ink);
+  }
+  /* The tabs need the whole width. */
+  @media (max-width: 1000px) {
+    .tools {
+      position: static;
+      align-self: end;
+      padding-right: 0.9rem;
+    }
   }
 </style>

@@ -3,6 +3,7 @@
   import { menu } from "../menu";
   import { language, speak, t } from "../messages";
   import { menu as scenarios, OWN, shownTitle } from "../scenarios";
+  import { painted } from "../sim";
   import type { Work } from "../works";
   import { keepTheme } from "../theme";
 
@@ -35,6 +36,15 @@
 
   /** Some programs cut longer links off. */
   const LINK_LENGTH_MAX = 8_000;
+
+  /** A closed menu shows one entry, but the browser lays out all: the others come after the first picture. */
+  let isWhole = $state(false);
+  void painted.then(() => (isWhole = true));
+  let topics = $derived(
+    scenarios
+      .map((one) => ({ ...one, entries: one.entries.filter(({ name }) => isWhole || name === scenario) }))
+      .filter((one) => one.entries.length > 0),
+  );
 
   let said = $state("");
   let isSaving = $state(false);
@@ -90,7 +100,7 @@
             </option>{/each}
         </optgroup>
       {/if}
-      {#each scenarios as { topic, entries } (topic)}
+      {#each topics as { topic, entries } (topic)}
         <optgroup label={t.topics[topic]}>
           {#each entries as entry (entry.name)}<option value={entry.name}>{entry.title}</option>{/each}
         </optgroup>
@@ -168,6 +178,7 @@
   }
   select {
     color: var(--muted);
+    width: 21rem;
     max-width: 21rem;
     text-overflow: ellipsis;
   }

@@ -6,6 +6,8 @@
   import { t } from "../messages";
   import type { Player } from "../player.svelte";
   import Commands from "./Commands.svelte";
+  import Countdown from "./Countdown.svelte";
+  import Goals from "./Goals.svelte";
 
   interface Props {
     course: Course;
@@ -19,7 +21,6 @@
 
   let lesson = $derived(course.current);
   let missed = $derived(course.isSolved ? null : course.missed);
-  let reached = $derived(course.goals?.filter((one) => one.state === "reached").length ?? 0);
   /** When the question is answered; nothing may happen for a while before that. */
   let answeredAt = $derived(
     Math.min(course.guess?.ends_ns ?? Infinity, player.ahead?.complete && player.ahead.quiet ? player.end : Infinity),
@@ -39,9 +40,10 @@
     void lesson;
     hasSolution = false;
   });
-  // On a phone it is below the console.
+  // On a phone it is below the console, and after a long task below the edge.
   $effect(() => {
-    if (course.goals) said?.scrollIntoView({ block: "nearest" });
+    void [course.hintCount, hasSolution];
+    if (course.goals || course.hintCount > 0) said?.scrollIntoView({ block: "nearest" });
   });
 
   async function handIn() {
@@ -95,6 +97,8 @@
         {/if}
       {:else}
         <p><Commands text={lesson.task} {prefill} /></p>
+        <Goals names={lesson.goals} goals={course.goals} />
+        {#if lesson.countdown_ns}<Countdown {course} {player} {lesson} onstart={() => prefill("")} />{/if}
       {/if}
     </div>
     {#if !course.isAsking}
@@ -115,10 +119,8 @@
             {#if missed.state === "lost"}
               <p class="muted">{texts.lostAbout}</p>
               <button class="primary" onclick={() => course.undo()}>{texts.undo}</button>
-            {:else if (course.goals?.length ?? 0) > 1}
-              <p class="muted">{texts.goals(reached, course.goals?.length ?? 0)}</p>
             {/if}
-          {:else}
+          {:else if course.race === "off"}
             <p class="muted">{texts.clock}</p>
           {/if}
         </div>

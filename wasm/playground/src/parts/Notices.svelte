@@ -21,7 +21,7 @@
     ...(player.view?.notices ?? []).map((notice) => ({ ...told(notice), isWanted: notice.is_wanted })),
     ...failures,
   ]);
-  let services = $derived(new Map((player.view?.services ?? []).map((one) => [one.id, one.name])));
+  let services = $derived(player.serviceNames);
 
   /** A line in backticks does what it says; that about a task shows the task. */
   function run(line: string) {

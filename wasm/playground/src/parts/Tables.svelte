@@ -14,7 +14,7 @@
 
   let now = $derived(player.fadeMs);
   let tasks = $derived(player.tasks.filter((task) => isShown(task, now)));
-  let services = $derived(new Map((player.view?.services ?? []).map((one) => [one.id, one.name])));
+  let services = $derived(player.serviceNames);
   let nodes = $derived(new Map((player.view?.nodes ?? []).map((one) => [one.id, one.name])));
   let counts = $derived.by(() => {
     const found = new Map<number | null, number>();

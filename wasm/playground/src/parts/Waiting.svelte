@@ -8,7 +8,7 @@
   let { player, count = 24 }: { player: Player; count?: number } = $props();
 
   let waiting = $derived(player.tasks.filter((task) => task.node === null && task.state <= PENDING && isWanted(task)));
-  let services = $derived(new Map((player.view?.services ?? []).map((one) => [one.id, one.name])));
+  let services = $derived(player.serviceNames);
 </script>
 
 {#if waiting.length > 0}

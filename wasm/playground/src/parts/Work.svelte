@@ -145,7 +145,7 @@
     }
     /* What is said about a line stands below it. */
     .short {
-      height: 15rem;
+      height: 16.5rem;
     }
     .tabs {
       max-width: none;

@@ -97,3 +97,20 @@ test("a teacher makes a lesson from a swarm", async ({ page }) => {
   await type(page, "docker service scale web-alb=6");
   await expect(verdict(page)).toContainText("Solved");
 });
+
+test("against the clock, a lesson is lost when the time is up and won before", async ({ page }) => {
+  await begin(page, "a-token-leaks");
+  const goals = page.getByRole("list", { name: "Goals" });
+  await expect(goals).toContainText("stranger stays out");
+  const race = page.getByRole("button", { name: "Play against the clock (50 s)" });
+  await race.click();
+  await expect(page.getByRole("timer")).toContainText(/stranger tries to join in [1-4]\d s/);
+  await type(page, "run until 59s");
+  await expect(page.getByText("The time is up.")).toBeVisible();
+  await expect(goals.getByRole("img", { name: "reached", exact: true })).toHaveCount(2);
+  await race.click();
+  await expect(page.getByRole("timer")).toBeVisible();
+  await type(page, "docker swarm join-token --rotate worker");
+  await expect(page.getByText(/You had \d+ s to spare/)).toBeVisible();
+  await expect(goals.getByRole("img", { name: "reached", exact: true })).toHaveCount(3);
+});

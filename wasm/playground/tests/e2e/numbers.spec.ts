@@ -53,6 +53,13 @@ test("a service that is removed and created again is counted again", async ({ pa
   await compare(page);
 });
 
+test("the tasks of a removed service keep their names while they stop", async ({ page }) => {
+  await open(page, "#playground@10");
+  await type(page, "docker service rm web-alb");
+  await seek(page, 11);
+  await expect(page.locator(".task.leaving .name")).toHaveText(Array(4).fill(/^web-alb\.\d$/));
+});
+
 /** Numbers that are the same in every run. */
 function dice(seed: number) {
   let state = seed;
