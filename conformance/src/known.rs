@@ -75,14 +75,15 @@ pub const CERTIFICATES: Rule = Rule {
 
 /// Errors that Engine 28.2.2 words differently.
 pub const ENGINE_WORDING: Rule = Rule {
-    title: "errors that a later engine words differently",
+    title: "texts that a later engine words differently",
     reason: "The model has the texts of moby 28.2.2. `Range of CPUs is from` is now `range of CPUs is \
         from` (`daemon/daemon_unix.go:508`). `container cannot be disconnected from host network or \
         connected to host network` is now `cannot connect container to host network - container must \
         be created in host network mode` (`runconfig/errors.go:9`). `starting container failed: \
         driver failed` is now `starting container failed: failed to set up container networking: \
-        driver failed` (`daemon/container_operations.go:41`). The rest of each error, the states and \
-        the times must agree.",
+        driver failed` (`daemon/container_operations.go:41`). The network mode `default` is now \
+        `bridge` (`daemon/cluster/executor/container/adapter.go:302`). The rest of each text, the \
+        states and the times must agree.",
 };
 
 /// Client 28 resolves sources of mounts that start with a dot.

@@ -14,6 +14,7 @@ mod playground;
 #[cfg(unix)]
 mod plugin;
 mod problems;
+mod reliability;
 mod run;
 mod schemas;
 mod serve;

@@ -9,6 +9,9 @@ use crate::known::{CERTIFICATES, Rule};
 /// clients take a while to start.
 const LATE_S: [f64; 8] = [0.0, 0.05, 0.1, 0.15, 0.2, 0.3, 0.4, -0.1];
 
+/// The first port that an engine chooses by itself.
+const EPHEMERAL_FIRST: u32 = 32_768;
+
 /// Compares the output of a command. It is not known exactly when a read-only command read the
 /// state, so several times are tried.
 pub(super) fn compare(
@@ -41,7 +44,7 @@ pub(super) fn compare(
         let code = Difference::between(&*what, &Some(*exit_code), &answer.exit_code);
         found.unexplained.extend(code);
         for (expected, actual) in [(stdout, &answer.stdout), (stderr, &answer.stderr)] {
-            let (expected, actual) = (texts::mask(expected), texts::mask(actual));
+            let (expected, actual) = (mask(recording, expected), mask(recording, actual));
             let (mut expected, mut actual) = (in_order(line, &expected), in_order(line, &actual));
             if line == "docker node ls" && losses::has_manager_returned(recording, *t) {
                 for text in [&mut expected, &mut actual] {
@@ -72,8 +75,43 @@ pub(super) fn compare(
         });
         found = again.unwrap_or(found);
     }
+    if line.starts_with("docker service ps") && !found.unexplained.is_empty() {
+        let list = |text: &str| in_order(line, &mask(recording, text));
+        let lists = LATE_S.map(|late| list(&played.look(recording, step, t + late).stdout));
+        if has_each_slot(&list(stdout), &lists) {
+            found = judge(&Answer {
+                stdout: stdout.clone(),
+                ..answer.clone()
+            });
+        }
+    }
     findings.unexplained.append(&mut found.unexplained);
     findings.explained.append(&mut found.explained);
+}
+
+/// Masks a printed text. Containers that start together get the first ephemeral ports in any order.
+pub(super) fn mask(recording: &Recording, text: &str) -> String {
+    let asks = |step: &&Step| matches!(step, Step::Command { line, .. } if line.contains(" mode=host,target=") && !line.contains("published="));
+    let ports = (EPHEMERAL_FIRST..).take(recording.steps.iter().filter(asks).count());
+    ports.fold(texts::mask(text), |text, port| {
+        text.replace(&port.to_string(), "<port>")
+    })
+}
+
+/// Whether each slot of a task list is as the model shows it at one of several times. Slots that change at
+/// the same moment in the model change one after the other in a real swarm.
+fn has_each_slot(expected: &str, lists: &[String]) -> bool {
+    let expected = slots(expected);
+    let lists: Vec<_> = lists
+        .iter()
+        .map(|list| slots(list))
+        .filter(|it| it.len() == expected.len())
+        .collect();
+    !lists.is_empty()
+        && expected
+            .iter()
+            .enumerate()
+            .all(|(at, slot)| lists.iter().any(|list| list[at] == *slot))
 }
 
 /// The rule for a command that is not simulated at all.
@@ -96,7 +134,7 @@ pub(super) fn in_order(line: &str, text: &str) -> String {
     }
     // Nodes with the same hostname are listed in the order of their ids, and containers that were
     // created at the same time in any order.
-    if line == "docker node ls" || is_line("docker ps") {
+    if line == "docker node ls" || is_line("docker ps") || is_line("docker inspect --format") {
         let mut rows: Vec<&str> = text.lines().collect();
         let has_heading = !line.contains("--format");
         let first = usize::from(has_heading && !rows.is_empty());
@@ -108,6 +146,15 @@ pub(super) fn in_order(line: &str, text: &str) -> String {
     if !lists_tasks.iter().any(|words| is_line(words)) || !is_by_id {
         return text.to_owned();
     }
+    let mut blocks = slots(text);
+    if let Some((_, rows)) = blocks.split_first_mut() {
+        rows.sort();
+    }
+    blocks.join("\n")
+}
+
+/// The rows of a task list, each with the earlier tasks of its slot.
+fn slots(text: &str) -> Vec<String> {
     let mut blocks: Vec<String> = Vec::new();
     for row in text.lines() {
         match blocks.last_mut() {
@@ -118,8 +165,5 @@ pub(super) fn in_order(line: &str, text: &str) -> String {
             _ => blocks.push(row.to_owned()),
         }
     }
-    if let Some((_, rows)) = blocks.split_first_mut() {
-        rows.sort();
-    }
-    blocks.join("\n")
+    blocks
 }

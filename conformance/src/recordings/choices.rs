@@ -16,12 +16,16 @@ use swarmlab_core::units::Duration;
 use super::assignments::Assignments;
 use super::programs::Programs;
 use super::recording::{NewLeader, RecordedTask, Recording, TaskChange};
-use super::{losses, stories};
+use super::{by_hand, losses, stories};
 
 /// Reports are collected for this long before they are written (`FOLLOWED_REPORT_NS`).
 const GATHERING_S: f64 = 0.02;
 /// An agent that is interrupted during an operation pauses this long before it continues.
 const PAUSE_S: f64 = 1.0;
+/// The scheduler collects changes for this long.
+const SCHEDULING_S: f64 = 0.05;
+/// No more than this counts as the time of the writes for one task.
+const WRITES_MAX_S: f64 = 0.1;
 /// The recording notes a new leader at most this long after it took over.
 const SEEN_LEADING_S: f64 = 2.0;
 /// How long a container with a health check takes to start (`Timing`).
@@ -47,18 +51,36 @@ pub fn of(recording: &Recording) -> Choices {
     let mut choices = Choices::default();
     for task in &recording.tasks {
         let place = (task.service.clone(), task.place());
-        choices.push(place, context.choice(task));
+        let mut choice = context.choice(task);
+        let running = task
+            .changes
+            .iter()
+            .find(|it| it.state == TaskState::Running);
+        if by_hand::is_signalled(recording, task) {
+            choice.end = None;
+        } else if let Some(((at, code), running)) = by_hand::exit(recording, task).zip(running) {
+            choice.end = nanoseconds(at - running.t).map(|ns| (ns, code));
+        }
+        choice.create_ns = choice
+            .create_ns
+            .map(|ns| ns + writes_ns(recording, task).unwrap_or(0));
+        choices.push(place, choice);
     }
     // The previous state of each node. All are ready at the beginning.
     let mut states: BTreeMap<(&str, Option<&str>), &str> = BTreeMap::new();
     for change in &recording.node_changes {
         let node = (change.node.as_str(), change.nid.as_deref());
         let before = states.insert(node, &change.state).unwrap_or("ready");
+        let is_back = || {
+            losses::away(recording, &change.node)
+                .iter()
+                .any(|(_, back)| moment(*back) == moment(change.t))
+        };
         match change.state.as_str() {
             "down" if before != "down" => {
                 choices.push_down(change.node.clone(), moment(change.t));
             }
-            "ready" if before != "ready" => {
+            "ready" if before != "ready" || is_back() => {
                 choices.push_session(change.node.clone(), moment(change.t));
             }
             _ => {}
@@ -71,6 +93,27 @@ pub fn of(recording: &Recording) -> Choices {
         choices.push_stuck(hostname.to_owned());
     }
     choices
+}
+
+/// How long the managers spent on writes from the end of a task until its successor was assigned. Writes
+/// take no time in the model, which adds up if each task follows the last without a delay.
+fn writes_ns(recording: &Recording, task: &RecordedTask) -> Option<u64> {
+    let created = task
+        .changes
+        .first()
+        .filter(|it| it.desired > TaskState::Ready)?;
+    let assigned = task
+        .changes
+        .iter()
+        .find(|it| it.state == TaskState::Assigned)?;
+    let mut ends = recording.tasks.iter().filter_map(|other| {
+        other
+            .changes
+            .iter()
+            .find(|it| it.state == TaskState::Failed)
+    });
+    let cause = ends.find(|end| (created.t - WRITES_MAX_S..=created.t).contains(&end.t))?;
+    nanoseconds((assigned.t - cause.t - SCHEDULING_S).min(WRITES_MAX_S))
 }
 
 /// When a leader took over. The recording only notes when it was seen to lead, but the first thing

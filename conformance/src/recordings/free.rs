@@ -167,7 +167,10 @@ fn compare_answers(recording: &Recording, step: &Step, answer: &Answer, findings
     let code = Difference::between(&*what, &Some(*exit_code), &answer.exit_code);
     findings.unexplained.extend(code);
     for (expected, actual) in [(stdout, &answer.stdout), (stderr, &answer.stderr)] {
-        let (expected, actual) = (masked(line, expected), masked(line, actual));
+        let (expected, actual) = (
+            masked(recording, line, expected),
+            masked(recording, line, actual),
+        );
         let printed = texts::Printed {
             recording,
             t: *t,
@@ -179,8 +182,15 @@ fn compare_answers(recording: &Recording, step: &Step, answer: &Answer, findings
 
 /// Masks a printed text. Task lists are reduced to live tasks, without node names and slots, and
 /// sorted.
-fn masked(line: &str, text: &str) -> String {
-    let text = answers::in_order(line, &texts::mask(text));
+fn masked(recording: &Recording, line: &str, text: &str) -> String {
+    let text = answers::in_order(line, &answers::mask(recording, text));
+    if line.starts_with("docker ps") {
+        let rows: Vec<String> = text
+            .lines()
+            .map(|row| masked_row(row.trim_end_matches(".<id>")))
+            .collect();
+        return answers::in_order(line, &rows.join("\n"));
+    }
     if !line.starts_with("docker service ps") && !line.starts_with("docker stack ps") {
         return text;
     }

@@ -9,6 +9,7 @@
 
 mod answers;
 mod assignments;
+mod by_hand;
 pub mod choices;
 pub mod folder;
 pub mod free;

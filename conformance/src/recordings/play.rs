@@ -20,7 +20,7 @@ use super::programs::images;
 use super::recording::{
     NodeChange, RecordedTask, Recording, ServiceChange, Step, TaskChange, UpdateStatus,
 };
-use super::{join, losses, probes, shell};
+use super::{by_hand, join, losses, probes, shell};
 
 /// The model may take this much longer than the recording to settle.
 const PATIENCE_S: f64 = 6.0;
@@ -298,6 +298,9 @@ fn effect_at(recording: &Recording, step: &Step) -> f64 {
     }
     let has_word = |word: &str| line.split([' ', '=']).any(|there| there == word);
     let is_near = |at: f64| (*t..*t + CLIENT_S).contains(&at);
+    if let Some(at) = by_hand::signalled_at(recording, step).filter(|at| is_near(*at)) {
+        return at;
+    }
     // Not every change of the service is made by the command: the updater writes its status, while
     // a command that changes the spec clears the status. Only a rollback command sets one.
     let is_of_line = |change: &&ServiceChange| {

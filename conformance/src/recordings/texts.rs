@@ -34,7 +34,7 @@ pub fn mask(text: &str) -> String {
                 None
             }
         });
-        narrow(&mask_times(&line))
+        narrow(&mask_times(&mask_uptime(&line)))
     });
     lines.collect::<Vec<_>>().join("\n")
 }
@@ -130,12 +130,13 @@ fn without_tasks_of(removed: &BTreeMap<&str, f64>, text: &str) -> String {
 type Change = fn(&str) -> String;
 
 /// The rules, with the function that removes each difference.
-const RULES: [(&Rule, Change); 9] = [
+const RULES: [(&Rule, Change); 10] = [
     (&PROGRESS, without_progress),
     (&LOG_DRIVERS, |text| text.replace("logentries, ", "")),
     (&CERTIFICATES, without_certificates),
     (&HOST_PORTS_TWICE, with_ports_once),
     (&NEWER_CLIENT, of_any_client),
+    (&NEWER_CLIENT, with_ports_of_any_client),
     (&NEWER_CLIENT, of_any_engine),
     (&NEWER_CLIENT, in_any_words),
     (&HINTS, without_hints),
@@ -155,6 +156,22 @@ fn of_any_client(text: &str) -> String {
         _ => line,
     });
     lines.collect::<Vec<_>>().join("\n")
+}
+
+/// Gives the ports in `docker ps` one form and order: client 20.10 writes `:::80` for `[::]:80`.
+fn with_ports_of_any_client(text: &str) -> String {
+    let cell = |cell: &str| {
+        if !cell.starts_with("0.0.0.0:") {
+            return cell.to_owned();
+        }
+        let mut ports: Vec<String> = cell
+            .split(", ")
+            .map(|it| it.replace(":::", "[::]:"))
+            .collect();
+        ports.sort();
+        ports.join(", ")
+    };
+    text.split("  ").map(cell).collect::<Vec<_>>().join("  ")
 }
 
 /// Gives "not found" errors of all engine and client versions the same form.
@@ -371,6 +388,15 @@ fn mask_words(text: &str, replacement: impl Fn(&str, usize) -> Option<&'static s
         rest = &rest[length..];
     }
     masked
+}
+
+/// Masks the age in the status of a container: `Up 3 seconds`.
+fn mask_uptime(line: &str) -> String {
+    let Some((before, rest)) = line.split_once(" Up ") else {
+        return line.to_owned();
+    };
+    let end = ["  ", " ("].iter().filter_map(|next| rest.find(next)).min();
+    format!("{before} Up <age>{}", &rest[end.unwrap_or(rest.len())..])
 }
 
 /// Masks ages such as `3 seconds ago`, and timestamps.

@@ -116,6 +116,14 @@ impl RemovedContainers {
         self.0.push_back((at, controller));
     }
 
+    /// Those whose removal is not complete.
+    pub(super) fn lingering(&self, now: SimTime) -> impl Iterator<Item = ContainerOf<'_>> {
+        self.0
+            .iter()
+            .filter(move |(_, it)| it.lingers_until > now)
+            .filter_map(|(_, it)| it.container_of())
+    }
+
     pub(super) fn iter(&self) -> impl Iterator<Item = (SimTime, ContainerOf<'_>)> {
         let removed = self.0.iter();
         removed.filter_map(|(at, controller)| Some((*at, controller.container_of()?)))

@@ -41,6 +41,10 @@ pub(super) struct Controller {
     /// Its ports after the start, if some are in host mode.
     ports: Option<Arc<Vec<PortConfig>>>,
     pub(super) container: Option<Container>,
+    /// Whether `docker restart` has started the container again, which resets its exit code.
+    pub(super) is_restarted: bool,
+    /// Until when the container is listed after its task was deleted.
+    pub(super) lingers_until: SimTime,
 }
 
 /// The service and endpoint of the task, as they were when it was assigned.
@@ -98,6 +102,8 @@ impl Controller {
             machine,
             ports: None,
             container: None,
+            is_restarted: false,
+            lingers_until: SimTime::ZERO,
         }
     }
 
@@ -163,12 +169,13 @@ impl Controller {
             return Err(format!("No such image: {}{digest}", familiar(&reference)));
         }
         volume::mount(context, self.node, self.task, &self.spec)?;
-        self.is_host_network?;
         self.container = Some(Container {
             created_at: context.now,
             image,
             ..Container::default()
         });
+        // The container exists when it is connected to its networks, and stays.
+        self.is_host_network?;
         Ok(())
     }
 
@@ -312,6 +319,17 @@ impl Controller {
             }
         }
         container.end.map_or(stop_at, |(at, _)| at.max(stop_at))
+    }
+
+    /// Removes the container. That begins with another shutdown, including its delay (`Remove`).
+    pub(super) fn remove(&mut self, now: SimTime) {
+        let has_exited = self
+            .container
+            .as_ref()
+            .is_some_and(|it| it.started_at.is_none() || it.exit_code_at(now).is_some());
+        if self.is_on_network && has_exited {
+            self.lingers_until = now + NETWORK_PAUSE_NS;
+        }
     }
 
     /// Sends a stop signal to the process. Returns when it will exit, if known.

@@ -62,7 +62,7 @@ use crate::collections::{BTreeMap, BTreeSet};
 use crate::context::{Context, Event, Timer};
 use crate::engine::signal;
 use crate::ids::{NodeId, ServiceId, TaskId};
-use crate::model::{ContainerStatus, PortConfig, Task, TaskSpec, TaskState};
+use crate::model::{ContainerStatus, NodeState, PortConfig, Task, TaskSpec, TaskState};
 use crate::time::SimTime;
 
 /// The agent of a node, with the engine and machine that it runs on.
@@ -276,6 +276,18 @@ impl Agent {
         tasks.filter_map(|manager| manager.controller.container_of())
     }
 
+    /// The containers of deleted tasks that are still being removed.
+    pub(crate) fn lingering(&self, now: SimTime) -> impl Iterator<Item = ContainerOf<'_>> {
+        self.removed.lingering(now)
+    }
+
+    /// Notes that a command restarts the container of a task.
+    pub(crate) fn note_restart(&mut self, task: TaskId) {
+        if let Some(manager) = self.tasks.get_mut(&task) {
+            manager.controller.is_restarted = true;
+        }
+    }
+
     /// The most recently removed containers, with the time.
     pub fn removed_containers(&self) -> impl Iterator<Item = (SimTime, ContainerOf<'_>)> {
         self.removed.iter()
@@ -366,6 +378,25 @@ impl Agent {
         }
     }
 
+    /// The first task that ended while the node was cut off. Reports are sent one at a time, and the one
+    /// that was sent outlives the engine: it arrives with the network, unless the session has expired.
+    fn take_report_in_flight(&mut self, context: &Context) -> Option<(TaskId, TaskManager)> {
+        let store = &context.store;
+        let unheard = self.tasks.iter().filter(|(id, it)| {
+            it.status.state > TaskState::Running
+                && store
+                    .task(**id)
+                    .is_some_and(|task| task.status.state <= TaskState::Running)
+                && store
+                    .node(it.controller.node)
+                    .is_some_and(|node| node.status.state == NodeState::Ready)
+        });
+        let (&id, _) = unheard.min_by_key(|(_, it)| it.status.timestamp)?;
+        let mut manager = self.tasks.remove(&id)?;
+        manager.controller.container = None;
+        Some((id, manager))
+    }
+
     /// Drops all tasks and removes their containers.
     pub(crate) fn drop_all(&mut self, context: &mut Context) {
         for manager in std::mem::take(&mut self.tasks).into_values() {
@@ -395,7 +426,11 @@ impl Agent {
     pub(crate) fn on_booted(&mut self, context: &mut Context) {
         self.power_on();
         match self.engine_end.take() {
-            Some(EngineEnd::Stopped) => return self.forget_all(context),
+            Some(EngineEnd::Stopped) => {
+                let sent = self.take_report_in_flight(context);
+                self.forget_all(context);
+                return self.tasks.extend(sent);
+            }
             // The engine no longer controls the containers that survived it, and ends them.
             Some(EngineEnd::Killed) => {
                 for manager in self.tasks.values_mut() {

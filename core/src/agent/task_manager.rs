@@ -85,6 +85,14 @@ impl TaskManager {
         // The desired state never moves backwards.
         let has_changed = desired_state > self.desired_state;
         self.desired_state = self.desired_state.max(desired_state);
+        // Each change makes the agent inspect the container, even if the task has ended.
+        if has_changed
+            && self.controller.is_restarted
+            && let Some(status) = &mut self.status.container
+        {
+            status.exit_code = 0;
+            self.report(reports);
+        }
         match self.operation {
             // Stopping and starting a container are never interrupted.
             Some(Operation::Shutdown | Operation::Start | Operation::StartAgain) => {}
@@ -131,6 +139,7 @@ impl TaskManager {
     /// Drops the task and removes its container.
     pub(super) fn remove(mut self, context: &mut Context) -> Controller {
         self.abandon(&mut context.queue);
+        self.controller.remove(context.now);
         self.controller
     }
 

@@ -91,6 +91,14 @@ pub struct Progress {
     pub id: String,
 }
 
+/// The last line of a push that has failed.
+#[derive(Debug, Serialize)]
+pub struct ProgressError<'m> {
+    #[serde(rename = "errorDetail")]
+    pub detail: super::ErrorResponse<'m>,
+    pub error: &'m str,
+}
+
 /// The response to a login.
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "PascalCase")]
@@ -100,7 +108,7 @@ pub struct LoggedIn {
 }
 
 /// Credentials for a registry. Only their presence matters.
-#[derive(Default, Deserialize)]
+#[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 pub struct AuthConfig {
     password: String,

@@ -34,7 +34,7 @@ pub use data::{ConfigSpec, DataSpec, SecretSpec};
 pub use go_json::{BodyError, from_body};
 pub use image::{
     AuthConfig, ImageConfig, ImageDeleted, ImageInspect, ImageSummary, ImagesPruned, LoggedIn,
-    Progress, RootFs,
+    Progress, ProgressError, RootFs,
 };
 pub use local::{
     Connect, ContainerCreated, ContainerUsage, DiskUsage, FileChange, Input, Pruned, Stats, Top,

@@ -93,7 +93,7 @@ fn or_empty<S: Serializer>(spec: &Option<EndpointSpec>, serializer: S) -> Result
 pub struct VirtualIp {
     #[serde(rename = "NetworkID")]
     pub network_id: String,
-    #[serde(rename = "Addr")]
+    #[serde(rename = "Addr", skip_serializing_if = "String::is_empty")]
     pub address: String,
 }
 

@@ -155,7 +155,12 @@ impl Dispatcher {
         let grace_ns = grace_ns + round_trip_ns / 2;
         let recorded_ns = Self::recorded_grace_ns(context, node);
         let recorded_ns = recorded_ns.filter(|&grace_ns| self.heartbeat.is_possible(grace_ns));
-        let grace_ns = recorded_ns.unwrap_or(grace_ns);
+        // In the recording, the node may have been back before its time was up.
+        let came_ns = context
+            .recorded_session(node)
+            .map(|at| at.since(context.now) + SECOND);
+        let came_ns = came_ns.filter(|&grace_ns| self.heartbeat.is_possible(grace_ns));
+        let grace_ns = recorded_ns.unwrap_or(grace_ns.max(came_ns.unwrap_or(0)));
         self.stop_waiting(context, node);
         let timer = context.after(grace_ns, Event::NodeSilent { node });
         self.silent.insert(node, timer);

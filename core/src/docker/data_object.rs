@@ -66,7 +66,7 @@ impl DataCommand {
             }),
             "inspect" => Self::Inspect {
                 names,
-                format: InspectFormat::read(matches)?,
+                format: InspectFormat::read_with_pretty(matches)?,
             },
             "ls" => Self::Ls {
                 filters: matches.filters(),

@@ -88,11 +88,14 @@ pub enum EngineFormat {
 }
 
 impl EngineFormat {
-    fn read(matches: &Matches) -> Result<Self, Outcome> {
+    fn read(name: &'static str, matches: &Matches) -> Result<Self, Outcome> {
         Ok(match matches.text_or_empty("format").as_str() {
             "" => Self::Text,
             "json" => Self::Json,
-            text => Self::Template(print::Template::parse(text).map_err(Outcome::refused)?),
+            text => Self::Template(
+                print::Template::parse_named(name, text)
+                    .map_err(|why| Outcome::refused(why).with_exit_code(print::BAD_TEMPLATE))?,
+            ),
         })
     }
 }
@@ -158,8 +161,8 @@ fn typed(invocation: Invocation) -> Result<Command, Outcome> {
         ["stack", name] => Command::Stack(stack::StackCommand::read(name, matches)?),
         ["secret", name] => Command::Secret(data_object::DataCommand::read(name, matches)?),
         ["events"] | ["system", "events"] => Command::Events(events::Events::read(matches)?),
-        ["info"] | ["system", "info"] => Command::Info(EngineFormat::read(matches)?),
-        ["version"] => Command::Version(EngineFormat::read(matches)?),
+        ["info"] | ["system", "info"] => Command::Info(EngineFormat::read("", matches)?),
+        ["version"] => Command::Version(EngineFormat::read("version", matches)?),
         ["container", name] | [name] => {
             match container::ContainerCommand::read(name, matches, invocation.path.len() > 1) {
                 Some(command) => Command::Container(command?),

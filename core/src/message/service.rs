@@ -19,6 +19,8 @@ messages! {
     /// An update is paused before its end.
     update_paused(update: UpdateKind, left: u64, total: u64) =
         "its {update} is paused, and {left} of {total} tasks {left?is|are} not replaced yet";
+    /// A deployment that its `failure_action` takes back.
+    deployment_rolled_back() = "the new version fails, so the update is rolled back";
     /// An update is paused, though every task is replaced.
     update_paused_at_end(update: UpdateKind) = "its {update} is paused, and every task is replaced";
     /// The status of an update without tasks to replace.

@@ -68,7 +68,10 @@ fn noncompliant(context: &Context, node: &Node) -> Vec<Arc<Task>> {
         .unwrap_or_default();
     let mut rejected = Vec::new();
     for task in store.tasks_of_node(node.id) {
-        if task.desired_state < TaskState::Assigned
+        // A task that was created after this change of the node did not exist when upstream handled it.
+        let is_later = task.status.state == TaskState::New && task.meta.version > node.meta.version;
+        if is_later
+            || task.desired_state < TaskState::Assigned
             || !task.is_wanted()
             || task.status.state >= TaskState::Complete
         {

@@ -11,6 +11,7 @@ mod assume_nodes;
 mod changes;
 mod document;
 mod external;
+mod failures;
 mod losses;
 mod networks;
 mod rehearsal;
@@ -355,7 +356,7 @@ pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Question) -
         interruptions: interruptions(&fork, first),
         unplaced: with_remedies(&fork, waiting, guessed_placement),
         guessed_placement,
-        short: short(fork.swarm(), Some(stack)),
+        short: failures::with_rollbacks(short(fork.swarm(), Some(stack)), store, stack, begun_at),
         risks,
         picture: picture::svg(&fork, scenario),
         reserves: reserves(store),
@@ -550,13 +551,14 @@ pub(crate) fn short(swarm: &Swarm, stack: Option<&str>) -> Vec<Short> {
         };
         // Tasks without a node are reported separately, with their remedies.
         let unplaced = stalls::unplaced(swarm, service).len() as u64;
-        let tasks = swarm.kernel.store.tasks_of_service(service.id);
-        let failed = tasks.filter(|task| task.status.state > TaskState::Complete);
-        let last = failed.max_by_key(|task| task.status.timestamp);
-        let last = last.filter(|_| running + unplaced < wanted);
-        let error = last.map(|task| task.status.err.as_str());
-        let error = error.filter(|error| !error.is_empty());
-        let error = error.map(placement::no_node);
+        let is_paused = service
+            .update_status
+            .as_ref()
+            .is_some_and(|it| it.state == crate::model::UpdateState::Paused);
+        // A global service wants no task where its restart policy has given up.
+        let lacks_tasks = running + unplaced < wanted.max(1);
+        let error =
+            failures::last_error(&swarm.kernel.store, service).filter(|_| lacks_tasks || is_paused);
         let mut stalls = stalls::of_service(swarm, service);
         stalls.retain(|stall| !matches!(stall.kind, StallKind::Unplaced | StallKind::Status));
         if stalls.is_empty() && running + unplaced < wanted {

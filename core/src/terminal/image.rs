@@ -63,7 +63,14 @@ pub(super) fn run(
             join([Outcome::printed(print::inspect(&found, format)?), errors])
         }
         ImageCommand::Pull { image, quiet } => {
-            let (text, ready_at) = pull(context, host, image, None)?;
+            let (text, ready_at) = pull(context, host, image, None).map_err(|refusal| {
+                let notice =
+                    (refusal.is_not_found() && !quiet).then(|| registry::default_tag(image));
+                Outcome {
+                    stdout: notice.unwrap_or_default(),
+                    ..refusal.into()
+                }
+            })?;
             let text = if *quiet {
                 String::new()
             } else {

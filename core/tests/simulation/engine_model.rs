@@ -5,6 +5,7 @@ use std::path::Path;
 
 use expect_test::expect_file;
 use swarmlab_core::simulation::{ExpectationOutcome, Options};
+use swarmlab_core::terminal::Request;
 
 use crate::simulation;
 use crate::stacks::play;
@@ -176,6 +177,8 @@ fn errors_are_worded_as_upstream() {
         docker service inspect -f '{{.Spec.Nope}}' s
         docker node inspect -f '{{range .Description.Engine.Plugins}}{{.Nope}}{{end}}' self
         docker network inspect -f '{{.Nope}}' ingress
+        docker network inspect -f '{{.Nope' ingress
+        docker version -f '{{.Server.Nope}}'
         docker service update -d --restart-window -1s s
         docker service update -d --rollback-delay -1s s
         docker service update -d --endpoint-mode VIP s
@@ -186,4 +189,42 @@ fn errors_are_worded_as_upstream() {
         ",
     );
     expect_file!["../data/engine-texts.expected"].assert_eq(&text);
+}
+
+#[test]
+fn the_api_has_the_same_images() {
+    let login = "-H 'X-Registry-Auth: eyJwYXNzd29yZCI6Ii0ifQ'";
+    let requests = [
+        ("", "distribution/reg.example/app:1/json"),
+        (login, "distribution/reg.example/app:1/json"),
+        ("-X POST", "images/create?fromImage=reg.example/app&tag=1"),
+        (
+            &format!("-X POST {login}"),
+            "images/create?fromImage=reg.example/app&tag=1",
+        ),
+        ("-X POST", "images/reg.example/app:1/tag?repo=a/b&tag=2"),
+        ("", "images/a/b:2/json"),
+        ("-X POST", "images/a/b/push?tag=3"),
+        ("-X DELETE", "images/a/b:2"),
+        ("-X POST", r#"images/prune?filters={"dangling":["false"]}"#),
+        ("", "images/json"),
+    ];
+    let lines = requests.map(|(flags, path)| {
+        format!("curl -s --unix-socket /var/run/docker.sock {flags} 'http://localhost/{path}'\n")
+    });
+    let text = play(
+        IMAGES,
+        &format!("docker swarm leave --force # wait\n{}", lines.concat()),
+    );
+    expect_file!["../data/image-routes.expected"].assert_eq(&text.replace('\r', ""));
+}
+
+#[test]
+fn saved_requests_have_no_credentials() {
+    let mut request = Request::new("POST", "/v1.50/auth", r#"{"password":"secret"}"#);
+    let header = "eyJwYXNzd29yZCI6InNlY3JldCJ9";
+    request.set_registry_auth(header);
+    assert_eq!(request.login, Some(true));
+    let line = request.to_line();
+    assert!(!line.contains("secret") && !line.contains(header), "{line}");
 }

@@ -17,7 +17,7 @@ impl NodeInspect {
     pub(super) fn read(matches: &Matches) -> Result<Self, Outcome> {
         Ok(Self {
             nodes: matches.args.clone(),
-            format: InspectFormat::read(matches)?,
+            format: InspectFormat::read_with_pretty(matches)?,
         })
     }
 }

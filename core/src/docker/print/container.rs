@@ -45,6 +45,7 @@ pub struct ContainerRow {
 
 impl Row for ContainerRow {
     const TYPE_NAME: &'static str = "*formatter.ContainerContext";
+    const TEMPLATE_ERROR: &'static str = "failed to execute template: ";
     const HEADINGS: &'static [(&'static str, &'static str)] = &[
         ("ID", "CONTAINER ID"),
         ("Image", "IMAGE"),

@@ -4,9 +4,12 @@ use std::fmt::Write;
 
 use serde_json::{Map, Value};
 
-use super::{Table, Template};
+use super::{TEMPLATE_ERROR, Table, Template};
 use crate::docker::Outcome;
 use crate::docker::flags::Matches;
+
+/// The exit code of some commands for a template that cannot be parsed.
+pub const BAD_TEMPLATE: u8 = 64;
 
 /// The output format of a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,8 +54,13 @@ pub enum InspectFormat {
 }
 
 impl InspectFormat {
-    /// Parses `--format` and `--pretty`.
+    /// Parses `--format`.
     pub fn read(matches: &Matches) -> Result<Self, Outcome> {
+        Self::read_with_pretty(matches).map_err(|error| error.with_exit_code(BAD_TEMPLATE))
+    }
+
+    /// The same for commands that have `--pretty`, where an invalid template is an ordinary error.
+    pub fn read_with_pretty(matches: &Matches) -> Result<Self, Outcome> {
         if matches.flag("pretty") {
             return Ok(Self::Pretty);
         }
@@ -69,6 +77,8 @@ impl InspectFormat {
 pub trait Row {
     /// The name of its Go type, for errors about unknown fields.
     const TYPE_NAME: &'static str;
+    /// What the command says before the error of a template.
+    const TEMPLATE_ERROR: &'static str = TEMPLATE_ERROR;
     /// Its fields and their headings.
     const HEADINGS: &'static [(&'static str, &'static str)];
     /// The columns of the default table.
@@ -92,7 +102,7 @@ pub fn list<R: Row>(rows: &[R], format: &Format, quiet: bool) -> Result<String, 
     let fill = |template: &Template, value: &Value| {
         template
             .execute(value, R::TYPE_NAME)
-            .map_err(Outcome::refused)
+            .map_err(|why| Outcome::refused(why.replacen(TEMPLATE_ERROR, R::TEMPLATE_ERROR, 1)))
     };
     let mut text = String::new();
     match format {

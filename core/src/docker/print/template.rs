@@ -12,6 +12,9 @@ use serde_json::value::RawValue;
 use super::template_fields::{RAW, SPEC_CONTEXT, field, nil};
 use crate::collections::BTreeMap;
 
+/// What most commands say before the error of a template.
+pub const TEMPLATE_ERROR: &str = "template parsing error: ";
+
 /// A parsed template.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Template {
@@ -24,6 +27,8 @@ pub struct Template {
 enum Place {
     /// After `--format`, for the client.
     Format,
+    /// After `--format` of `docker info` or `docker version`, with the name of the template.
+    Engine(&'static str),
     /// In the spec of a service, for SwarmKit.
     Spec,
 }
@@ -32,7 +37,8 @@ impl Place {
     /// The prefix of parse errors.
     fn misread(self, what: &str) -> String {
         match self {
-            Self::Format => format!("template parsing error: template: :1: {what}"),
+            Self::Format => format!("{TEMPLATE_ERROR}template: :1: {what}"),
+            Self::Engine(name) => format!("{TEMPLATE_ERROR}template: {name}:1: {what}"),
             Self::Spec => format!("template: expansion:1: {what}"),
         }
     }
@@ -40,10 +46,11 @@ impl Place {
     /// The prefix of execution errors.
     fn stopped(self, at: usize, text: &str, what: &str) -> String {
         let (start, name) = match self {
-            Self::Format => ("template parsing error: template: ", ""),
-            Self::Spec => ("template: ", "expansion"),
+            Self::Format => (TEMPLATE_ERROR, ""),
+            Self::Engine(name) => ("", name),
+            Self::Spec => ("", "expansion"),
         };
-        format!("{start}{name}:1:{at}: executing \"{name}\" at <{text}>: {what}")
+        format!("{start}template: {name}:1:{at}: executing \"{name}\" at <{text}>: {what}")
     }
 }
 
@@ -134,6 +141,12 @@ impl Template {
         Self::read(Place::Format, &text)
     }
 
+    /// The same for `docker info` and `docker version`.
+    pub(crate) fn parse_named(name: &'static str, text: &str) -> Result<Self, String> {
+        let text = text.replace("\\t", "\t").replace("\\n", "\n");
+        Self::read(Place::Engine(name), &text)
+    }
+
     /// Parses a template in the spec of a service. The error is SwarmKit's.
     pub(crate) fn parse_in_spec(text: &str) -> Result<Self, String> {
         Self::read(Place::Spec, text)
@@ -156,7 +169,7 @@ impl Template {
             rest = &inside[close + 2..];
             let word = action.split_whitespace().next().unwrap_or_default();
             let after = action.trim_start().len() - word.len();
-            let kind = BlockKind::named(word).filter(|_| place == Place::Format);
+            let kind = BlockKind::named(word).filter(|_| place != Place::Spec);
             match (kind, word, open_blocks.last_mut()) {
                 (Some(kind), ..) => open_blocks.push(Open {
                     block: Block {
@@ -187,7 +200,7 @@ impl Template {
                     }
                     parts.push(Part::Block(open.block));
                 }
-                (None, "else" | "end", None) if place == Place::Format => {
+                (None, "else" | "end", None) if place != Place::Spec => {
                     return Err(place.misread(&format!("unexpected {{{{{word}}}}}")));
                 }
                 _ => parts.push(Part::Action(place.parse_pipe(action, at)?)),
@@ -424,13 +437,13 @@ impl Place {
             ("index", _) => Function::Index,
             ("slice", _) => Function::Slice,
             ("join", _) => Function::Join,
-            ("json", Self::Format) => Function::Json,
-            ("lower", Self::Format) => Function::Lower,
-            ("upper", Self::Format) => Function::Upper,
-            ("title", Self::Format) => Function::Title,
-            ("println", Self::Format) => Function::Println,
-            ("eq", Self::Format) => Function::Eq,
-            ("ne", Self::Format) => Function::Ne,
+            ("json", Self::Format | Self::Engine(_)) => Function::Json,
+            ("lower", Self::Format | Self::Engine(_)) => Function::Lower,
+            ("upper", Self::Format | Self::Engine(_)) => Function::Upper,
+            ("title", Self::Format | Self::Engine(_)) => Function::Title,
+            ("println", Self::Format | Self::Engine(_)) => Function::Println,
+            ("eq", Self::Format | Self::Engine(_)) => Function::Eq,
+            ("ne", Self::Format | Self::Engine(_)) => Function::Ne,
             (word, _) if word.starts_with('$') => {
                 return Err(self.misread(&format!(
                     "the variable {} is not understood here",

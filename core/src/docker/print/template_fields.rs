@@ -72,6 +72,11 @@ pub(super) fn field<'t>(
 ) -> Result<(Value, &'t str), String> {
     let (mut value, mut is_omitted) = (root, false);
     for name in path {
+        // The fields of an embedded struct are those of its owner.
+        let embeds = |embedded: &str, field| name == embedded && declared(owner, field).is_some();
+        if embeds("Annotations", "Labels") || embeds("Meta", "Version") {
+            continue;
+        }
         let is_map = owner.starts_with("map[");
         let found = value.get(name);
         owner = match (declared(owner, name), found) {

@@ -22,7 +22,7 @@ impl ServiceInspect {
         }
         Ok(Self {
             services: matches.args.clone(),
-            format: InspectFormat::read(matches)?,
+            format: InspectFormat::read_with_pretty(matches)?,
         })
     }
 }

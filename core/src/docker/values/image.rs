@@ -1,8 +1,13 @@
 //! Image references as the client completes them (`distribution/reference`).
 
-/// Adds `:latest` to a reference without a tag or digest. An invalid reference stays as it is: the manager
-/// rejects it.
+/// The familiar form of a reference, with `:latest` if it has no tag or digest. An invalid reference gets no
+/// tag: the manager rejects it.
 pub fn with_default_tag(image: &str) -> String {
+    let image = image.strip_prefix("docker.io/").unwrap_or(image);
+    let image = image
+        .strip_prefix("library/")
+        .filter(|rest| !rest.contains('/'))
+        .unwrap_or(image);
     let name = image.rsplit('/').next().unwrap_or(image);
     let has_capitals = image
         .rsplit_once('/')
@@ -24,6 +29,7 @@ mod tests {
         for (image, want) in [
             ("nginx", "nginx:latest"),
             ("nginx:1", "nginx:1"),
+            ("docker.io/library/nginx", "nginx:latest"),
             ("registry:5000/nginx", "registry:5000/nginx:latest"),
             ("nginx@sha256:00", "nginx@sha256:00"),
             ("UPPER", "UPPER"),

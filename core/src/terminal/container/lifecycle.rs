@@ -300,6 +300,9 @@ pub(in crate::terminal) fn restart(
     let mut it = as_standalone(swarm, at, &found)?;
     plan(swarm, &it).map_err(wrong)?;
     (it.phase, it.restart_count) = (Phase::Replacing, 0);
+    if found.standalone.is_none() {
+        swarm.with_agent(at, |_, agent| agent.note_restart(it.task.id));
+    }
     let start_ns = it.start_ns(&swarm.kernel);
     swarm.standalones_mut().insert(it);
     Ok(match stopped {

@@ -51,12 +51,16 @@ pub(super) fn write(swarm: &mut Swarm, asked: &Asked<'_>, method: &str) -> Resul
         ("POST", ["images", "prune"]) => {
             found(&image::prune(swarm, asked.at, false, &asked.filters()?)?)
         }
-        ("POST", ["images", name @ .., "push"]) => stream(&image::push(
-            context,
-            host,
-            &tagged(&name.join("/")),
-            login,
-        )?),
+        ("POST", ["images", name @ .., "push"]) => {
+            match image::push(context, host, &tagged(&name.join("/")), login) {
+                Ok(progress) => stream(&progress),
+                // The engine has begun its response before it looks for the image.
+                Err(Refusal { message, .. }) => found(&api::ProgressError {
+                    detail: api::ErrorResponse { message: &message },
+                    error: &message,
+                }),
+            }
+        }
         ("POST", ["images", name @ .., "tag"]) => {
             image::tag(
                 context,

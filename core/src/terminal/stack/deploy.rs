@@ -279,7 +279,8 @@ impl Deployment<'_> {
         let mut resolves = self.resolve != "never";
         if let Some(service) = &known {
             let (old, new) = (&service.spec.task.container, &mut task.container);
-            let is_same = service.spec.annotations.labels.get(LABEL_IMAGE) == Some(&new.image);
+            let is_same = service.spec.annotations.labels.get(LABEL_IMAGE)
+                == spec.annotations.labels.get(LABEL_IMAGE);
             if is_same && self.resolve != "always" {
                 resolves = false;
                 new.set_reference(&old.reference());
