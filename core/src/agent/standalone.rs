@@ -341,9 +341,11 @@ impl ContainerOf<'_> {
                 .partition(|(at, what)| {
                     *what == Happening::Restarted && Some(*at) == self.container.started_at
                 });
-        let after_creation = past.len().min(1);
-        past.splice(after_creation..after_creation, first);
-        past.extend(last);
+        // The current run begins with its creation and its start.
+        for (index, events) in [(2, last), (1, first)] {
+            let index = past.len().min(index);
+            past.splice(index..index, events);
+        }
         past
     }
 }

@@ -467,6 +467,17 @@ impl Stage {
             watchers.insert(process);
             let context = &mut self.swarm.kernel;
             terminal.printed.stdout.push_str(&wait.take_printed());
+            match wait.take_errors() {
+                text if is_seen && !text.is_empty() => {
+                    let output = What::Output {
+                        process,
+                        is_error: true,
+                        text,
+                    };
+                    context.trace.record(context.now, output);
+                }
+                text => terminal.printed.stderr += &text,
+            }
             match step {
                 WaitStep::Again(at) => {
                     let at = at.map(|at| next_poll(terminal.started_at, at));
@@ -535,7 +546,7 @@ impl Stage {
         }
         if let Some(wait) = terminal.waits.front_mut() {
             terminal.printed.exit_code = wait.interrupt();
-            terminal.printed.stderr += &wait.forward_interrupt(&mut self.swarm);
+            wait.forward_interrupt(&mut self.swarm);
         }
         self.interrupt_line(process, &terminal.into_shown());
     }

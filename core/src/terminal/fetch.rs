@@ -326,13 +326,14 @@ fn seconds(text: &str) -> Option<u64> {
 }
 
 /// Writes a file where the program runs: in its container or on its machine.
-fn write_file(swarm: &mut Swarm, asker: Asker, name: &str, content: &str) {
+fn write_file(swarm: &mut Swarm, asker: Asker, name: &str, content: &str) -> Result<(), String> {
     match asker.container {
         _ if name == "/dev/null" => {}
         Some(task) => {
             let name = absolute("/", name);
-            container_files::write(swarm, task, &name, content.into());
+            container_files::write(swarm, task, &name, content.into())?;
         }
         None => swarm.kernel.client.write(name, content),
     }
+    Ok(())
 }

@@ -65,6 +65,8 @@ struct Pause {
     /// Whether a run may end before it.
     in_background: bool,
     outcome: Outcome,
+    /// Standard error that is printed at once.
+    notice: String,
 }
 
 /// A service that has to converge.
@@ -143,11 +145,10 @@ impl Wait {
         matches!(self.0, Kind::Attached(_) | Kind::Events(_))
     }
 
-    /// Passes Ctrl-C on to the container that it is attached to. Returns the standard error so far.
-    pub fn forward_interrupt(&mut self, swarm: &mut Swarm) -> String {
-        match &mut self.0 {
-            Kind::Attached(attached) => attached.interrupt(swarm),
-            _ => String::new(),
+    /// Passes Ctrl-C on to the container that it is attached to.
+    pub fn forward_interrupt(&self, swarm: &mut Swarm) {
+        if let Kind::Attached(attached) = &self.0 {
+            attached.interrupt(swarm);
         }
     }
 
@@ -171,8 +172,28 @@ impl Wait {
         Self(Kind::Pause(Box::new(Pause {
             until,
             in_background: false,
+            notice: String::new(),
             outcome,
         })))
+    }
+
+    /// Prints on standard error, ahead of the output of the waits that follow.
+    pub(super) fn notice(notice: String) -> Self {
+        Self(Kind::Pause(Box::new(Pause {
+            until: Some(SimTime::ZERO),
+            in_background: false,
+            outcome: Outcome::default(),
+            notice,
+        })))
+    }
+
+    /// The standard error since the last call.
+    pub fn take_errors(&mut self) -> String {
+        match &mut self.0 {
+            Kind::Pause(pause) => std::mem::take(&mut pause.notice),
+            Kind::Attached(attached) => attached.take_errors(),
+            _ => String::new(),
+        }
     }
 
     /// Lets a shell sleep until a time, or forever.
@@ -185,6 +206,7 @@ impl Wait {
         Self(Kind::Pause(Box::new(Pause {
             until: Some(until),
             in_background: true,
+            notice: String::new(),
             outcome: Outcome::default(),
         })))
     }

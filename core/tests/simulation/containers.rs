@@ -77,13 +77,13 @@ fn containers_are_listed_on_their_node() {
     expect![[r#"
         $ docker ps
         exit 0
-        1|CONTAINER ID   IMAGE     COMMAND                  CREATED         STATUS         PORTS                                       NAMES
-        1|66b4624ba43e   app:1     "sh -c 'sleep \"9d\"'"   8 seconds ago   Up 8 seconds   0.0.0.0:99->9/tcp, [::]:99->9/tcp, 80/tcp   web.2.<ID>
+        1|CONTAINER ID   IMAGE     COMMAND                  CREATED         STATUS         PORTS                               NAMES
+        1|66b4624ba43e   app:1     "sh -c 'sleep \"9d\"'"   8 seconds ago   Up 8 seconds   0.0.0.0:99->9/tcp, [::]:99->9/tcp   web.2.<ID>
 
         $ docker ps -a --no-trunc
         exit 0
-        1|CONTAINER ID                                                       IMAGE                                                                           COMMAND                  CREATED         STATUS         PORTS                                       NAMES
-        1|66b4624ba43ec4a9de65b1540cdcdcbde1dfa073b75e31e16614b2cc94377834   app:1@sha256:5e087c6f64e47769b9f2fa4bfec602091fd355dc03d7ee2e9e6454afd69faac2   "sh -c 'sleep \"9d\"'"   8 seconds ago   Up 8 seconds   0.0.0.0:99->9/tcp, [::]:99->9/tcp, 80/tcp   web.2.<ID>
+        1|CONTAINER ID                                                       IMAGE                                                                           COMMAND                  CREATED         STATUS         PORTS                               NAMES
+        1|66b4624ba43ec4a9de65b1540cdcdcbde1dfa073b75e31e16614b2cc94377834   app:1@sha256:5e087c6f64e47769b9f2fa4bfec602091fd355dc03d7ee2e9e6454afd69faac2   "sh -c 'sleep \"9d\"'"   8 seconds ago   Up 8 seconds   0.0.0.0:99->9/tcp, [::]:99->9/tcp   web.2.<ID>
 
         $ docker ps -q
         exit 0
@@ -132,8 +132,8 @@ fn containers_are_listed_on_their_node() {
 
         $ docker ps --filter network=ingress
         exit 0
-        1|CONTAINER ID   IMAGE     COMMAND                  CREATED         STATUS         PORTS                                       NAMES
-        1|66b4624ba43e   app:1     "sh -c 'sleep \"9d\"'"   8 seconds ago   Up 8 seconds   0.0.0.0:99->9/tcp, [::]:99->9/tcp, 80/tcp   web.2.<ID>
+        1|CONTAINER ID   IMAGE     COMMAND                  CREATED         STATUS         PORTS                               NAMES
+        1|66b4624ba43e   app:1     "sh -c 'sleep \"9d\"'"   8 seconds ago   Up 8 seconds   0.0.0.0:99->9/tcp, [::]:99->9/tcp   web.2.<ID>
 
         $ docker ps -s
         exit 1
@@ -472,7 +472,6 @@ fn inspecting_a_container_prints_all_fields() {
         1|        },
         1|        "NetworkSettings": {
         1|            "Ports": {
-        1|                "80/tcp": null,
         1|                "9/tcp": [
         1|                    {
         1|                        "HostIp": "0.0.0.0",

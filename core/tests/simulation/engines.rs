@@ -362,6 +362,17 @@ fn statuses_are_those_of_the_real_engine() {
         ),
         ("DELETE /networks/new", "", 204),
         ("POST /configs/create", config, 201),
+        ("POST /containers/create", "{}", 400),
+        ("POST /containers/create", r#"{"Image":"unpulled"}"#, 404),
+        (
+            "POST /networks/create",
+            r#"{"Name":"own","Scope":"local"}"#,
+            201,
+        ),
+        ("POST /networks/prune?filters={\"no\":[\"x\"]}", "", 400),
+        ("POST /volumes/create", r#"{"Name":"data"}"#, 201),
+        ("DELETE /volumes/data", "", 204),
+        ("GET /system/df", "", 200),
         ("POST /services/create", r#"{"Name":"x"}"#, 400),
         (
             "POST /services/web/update?version=1",
@@ -378,8 +389,7 @@ fn statuses_are_those_of_the_real_engine() {
         ("POST /swarm/unlock", r#"{"UnlockKey":""}"#, 409),
         // These objects exist on other nodes only; the last one does not exist.
         ("GET /images/library/nginx/history", "", 501),
-        ("POST /containers/create", "{}", 400),
-        ("GET /system/df", "", 501),
+        ("POST /commit", "{}", 501),
         ("GET /nothing", "", 404),
     ] {
         let (given, answer) = send(&mut console, "manager1", ask, body);

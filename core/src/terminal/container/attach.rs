@@ -291,8 +291,8 @@ impl Attached {
         )
     }
 
-    /// Ctrl-C is passed on to the process. Returns the standard error so far.
-    pub(in crate::terminal) fn interrupt(&mut self, swarm: &mut Swarm) -> String {
+    /// Ctrl-C is passed on to the process.
+    pub(in crate::terminal) fn interrupt(&self, swarm: &mut Swarm) {
         let is_there = matches!(self.attachment.container(swarm), Some((_, false)));
         if is_there
             && matches!(
@@ -311,6 +311,10 @@ impl Attached {
                 None,
             );
         }
+    }
+
+    /// Returns the standard error since the last call.
+    pub(in crate::terminal) fn take_errors(&mut self) -> String {
         std::mem::take(&mut self.printed.stderr)
     }
 }

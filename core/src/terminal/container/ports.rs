@@ -6,7 +6,7 @@ use std::net::IpAddr;
 
 use crate::agent::{ContainerOf, Listening, Standalone};
 use crate::api::{ContainerSettings, PortSummary, parse_port_key};
-use crate::collections::Order as _;
+use crate::collections::{BTreeSet, Order as _};
 use crate::context::Context;
 use crate::control::{Code, Refusal};
 use crate::engine::{BoundPort, endpoint_error};
@@ -47,18 +47,19 @@ pub(super) fn wanted(settings: &ContainerSettings) -> Result<Vec<Wanted>, String
 }
 
 /// The ports that a container exposes: by its settings, and by its image.
-fn exposed(context: &Context, it: &Standalone) -> Vec<(u32, PortProtocol)> {
-    let mut ports: Vec<_> = it
-        .settings
-        .config
-        .exposed_ports
-        .keys()
-        .filter_map(|key| parse_port_key(key))
-        .collect();
+fn exposed(context: &Context, of: &ContainerOf<'_>) -> BTreeSet<(u32, PortProtocol)> {
+    let keys = of
+        .standalone
+        .iter()
+        .flat_map(|it| it.settings.config.exposed_ports.keys());
+    let mut ports: BTreeSet<_> = keys.filter_map(|key| parse_port_key(key)).collect();
     let mut image = TaskSpec::default();
-    image.container.image.clone_from(&it.settings.config.image);
-    if let Listening::On(port) = Listening::of(&context.settings, &image, it.task.id) {
-        ports.push((port, PortProtocol::Tcp));
+    of.spec
+        .container
+        .origin()
+        .clone_into(&mut image.container.image);
+    if let Listening::On(port) = Listening::of(&context.settings, &image, of.task) {
+        ports.insert((port, PortProtocol::Tcp));
     }
     ports
 }
@@ -70,7 +71,7 @@ pub(super) fn plan(
     endpoint: &str,
 ) -> Result<Vec<BoundPort>, Refusal> {
     let mut wanted = wanted(&it.settings).map_err(Refusal::invalid)?;
-    for target in exposed(&swarm.kernel, it) {
+    for target in exposed(&swarm.kernel, &it.view()) {
         if it.settings.host.publish_all_ports && wanted.iter().all(|it| it.target != target) {
             wanted.push(Wanted {
                 target,
@@ -129,16 +130,13 @@ pub(super) fn shown(swarm: &Swarm, of: &ContainerOf<'_>) -> Vec<PortSummary> {
         .map(|(_, it)| (&it.port, it.address))
         .chain(of.ports.iter().map(|port| (port, None)));
     let mut shown = Vec::new();
-    let mut exposed = of
-        .standalone
-        .map(|it| exposed(context, it))
-        .unwrap_or_default();
+    let mut exposed = exposed(context, of);
     for (port, address) in published {
         // The routing mesh publishes ports on the load balancer, not on the container.
         if port.publish_mode == PublishMode::Ingress {
-            exposed.push((port.target_port, port.protocol));
             continue;
         }
+        exposed.remove(&(port.target_port, port.protocol));
         let addresses = address.map_or_else(
             || vec!["0.0.0.0".to_owned(), "::".to_owned()],
             |it| vec![it.to_string()],
@@ -150,19 +148,16 @@ pub(super) fn shown(swarm: &Swarm, of: &ContainerOf<'_>) -> Vec<PortSummary> {
             protocol: port.protocol,
         }));
     }
-    for (private_port, protocol) in exposed {
-        if shown
-            .iter()
-            .all(|it| (it.private_port, it.protocol) != (private_port, protocol))
-        {
-            shown.push(PortSummary {
+    shown.extend(
+        exposed
+            .into_iter()
+            .map(|(private_port, protocol)| PortSummary {
                 ip: None,
                 private_port,
                 public_port: 0,
                 protocol,
-            });
-        }
-    }
+            }),
+    );
     shown.order_by_key(|port| (port.private_port, port.protocol.as_str()));
     shown
 }

@@ -1,7 +1,7 @@
 //! `docker ps`: the containers of a node (moby `daemon/list.go`).
 
 use super::{find, id_of, inspect, labels_of, name_of, ports};
-use crate::agent::{CommandLine, ContainerOf, HealthState, Phase};
+use crate::agent::{CommandLine, ContainerOf, Happening, HealthState, Phase};
 use crate::api;
 use crate::collections::Order as _;
 use crate::control::Refusal;
@@ -90,14 +90,25 @@ pub(in crate::terminal) fn state(of: &ContainerOf<'_>, now: SimTime) -> &'static
         "running"
     } else if of
         .standalone
-        .is_some_and(|it| it.phase != Phase::Idle && it.exits.0 > 0)
+        .is_some_and(|it| it.phase != Phase::Idle && it.restart_count > 0)
     {
         "restarting"
-    } else if of.container.exit_code_at(now).is_some() {
+    } else if last_exit(of, now).is_some() {
         "exited"
     } else {
         "created"
     }
+}
+
+/// When and how the process of a container last exited. A start that has failed does not count.
+fn last_exit(of: &ContainerOf<'_>, now: SimTime) -> Option<(SimTime, i32)> {
+    of.past(now)
+        .into_iter()
+        .rev()
+        .find_map(|(at, what)| match what {
+            Happening::Died { code, .. } => Some((at, code)),
+            _ => None,
+        })
 }
 
 /// The health of a container as docker prints it.
@@ -114,7 +125,7 @@ fn row(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>, no_trunc: bool) -> Conta
     let now = swarm.kernel.now;
     let state = state(of, now);
     let age_ns = |since: SimTime| now.since(since);
-    let status = match (of.container.started_at, of.container.end) {
+    let status = match (of.container.started_at, last_exit(of, now)) {
         (Some(started_at), _) if state == "running" => {
             let up = format!("Up {}", human_age(age_ns(started_at)));
             match health(of, now) {
@@ -126,9 +137,7 @@ fn row(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>, no_trunc: bool) -> Conta
         (Some(started_at), _) if state == "paused" => {
             format!("Up {} (Paused)", human_age(age_ns(started_at)))
         }
-        (_, end) if state == "restarting" => {
-            let code = of.standalone.map_or(0, |it| it.exits.1);
-            let ended_at = end.map_or(now, |(at, _)| at.min(now));
+        (_, Some((ended_at, code))) if state == "restarting" => {
             format!("Restarting ({code}) {} ago", human_age(age_ns(ended_at)))
         }
         (_, Some((ended_at, code))) if state == "exited" => {

@@ -32,7 +32,10 @@ pub(super) fn run(
         Ok(print_id(swarm, id, ready_at))
     });
     match done {
-        Ok(Execution::Waits(_, waits)) => Execution::Waits(printed, waits),
+        Ok(Execution::Waits(outcome, mut waits)) => {
+            waits.insert(0, Wait::notice(printed.stderr));
+            Execution::Waits(outcome, waits)
+        }
         Ok(Execution::Process(mut shell)) => {
             shell
                 .process

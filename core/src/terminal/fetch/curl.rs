@@ -201,12 +201,17 @@ impl Curl {
                     let text = format!("The requested URL returned error: {status}");
                     self.fail(22, &text)
                 } else {
-                    match &self.options.output {
-                        Some(name) => write_file(swarm, self.asker, name, &page.body),
-                        None => self.printed.stdout += &page.body,
-                    }
                     self.printed.stderr += &page.note;
-                    0
+                    match &self.options.output {
+                        Some(name) => write_file(swarm, self.asker, name, &page.body).map_or_else(
+                            |_| self.fail(23, "Failure writing output to destination"),
+                            |()| 0,
+                        ),
+                        None => {
+                            self.printed.stdout += &page.body;
+                            0
+                        }
+                    }
                 }
             }
             Fetched::Nameless => self.fail(6, &format!("Could not resolve host: {host}")),

@@ -160,7 +160,11 @@ impl Wget {
             self.printed.stdout.push_str(page);
         } else {
             self.say(&format!("saving to '{name}'"));
-            write_file(swarm, self.fetch.asker, &name, page);
+            if let Err(why) = write_file(swarm, self.fetch.asker, &name, page) {
+                return self
+                    .printed
+                    .append(&Outcome::refused(format!("wget: can't open {why}")));
+            }
         }
         let (bar, count) = ("*".repeat(32), page.len());
         self.say(&format!("{name:<20} 100% |{bar}| {count:>5}  0:00:00 ETA"));
