@@ -42,15 +42,13 @@ impl Console {
                 found.insert(PublishedPort { port, node }, store.task_name(task));
             }
         }
-        for bound in &swarm.kernel.hosts.ports {
-            if let (Some(port), Some(task)) =
-                (tcp_port(&bound.port), swarm.task_of(bound.container))
-            {
-                let node = Some(bound.host.clone());
-                found.insert(
-                    PublishedPort { port, node },
-                    task.spec.container.image.clone(),
-                );
+        for container in swarm.standalones().iter() {
+            let held = swarm.kernel.ports.held(&container.host);
+            let own = held.filter(|(id, _)| *id == container.task.id);
+            for port in own.filter_map(|(_, bound)| tcp_port(&bound.port)) {
+                let node = Some(container.host.clone());
+                let image = container.task.spec.container.image.clone();
+                found.insert(PublishedPort { port, node }, image);
             }
         }
         found.into_iter().collect()
