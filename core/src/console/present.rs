@@ -19,6 +19,8 @@ use crate::time::{HOUR, MILLISECOND, SECOND, SimTime, format_duration};
 
 /// The maximum number of events for one line.
 const EVENTS_PER_LINE_MAX: u64 = 1_000_000;
+/// A line that lets time pass sheds the records once it has this many.
+const UNTOLD_RECORDS_MAX: usize = 20_000;
 /// The maximum simulated time for one line.
 const RUN_NS_MAX: u64 = HOUR;
 /// How long a command waits for a service whose tasks keep ending: about three attempts.
@@ -89,7 +91,7 @@ pub(crate) struct Present {
 impl Present {
     pub(super) fn new(scenario: Scenario, interrupter: Interrupter) -> Result<Self, Diagnostics> {
         let simulation = Simulation::new(&scenario, Options::default())?;
-        let told = simulation.records().len();
+        let told = simulation.record_count();
         Ok(Self {
             node: scenario.first_manager().to_owned(),
             scenario: Arc::new(scenario),
@@ -108,6 +110,40 @@ impl Present {
 
     /// Runs until a moment, within the limits of one line.
     fn advance(&mut self, moment: SimTime) -> Course {
+        self.advance_with(moment, &mut |_| {})
+    }
+
+    /// The same, and returns the events. The records of a long stretch are told as they come and shed, so
+    /// that a restart loop over days needs little memory.
+    fn advance_and_tell(&mut self, moment: SimTime) -> (Course, String) {
+        let scenario = Arc::clone(&self.scenario);
+        let (mut teller, mut lines) = (None, Vec::new());
+        let mut catch_up = |present: &mut Self| {
+            let (records, first) = present.simulation.records_from(present.told);
+            let (first, store) = (
+                first.min(records.len()),
+                &present.simulation.swarm().kernel.store,
+            );
+            let teller = teller.get_or_insert_with(|| {
+                timeline::Teller::resuming(records, first, store, &scenario)
+            });
+            for record in records[first..].iter().filter(|it| present.is_told(it)) {
+                lines.extend(teller.see(record));
+            }
+            present.told = present.simulation.record_count();
+        };
+        let course = self.advance_with(moment, &mut |present| {
+            if present.simulation.record_count() > present.told + UNTOLD_RECORDS_MAX {
+                catch_up(present);
+                present.simulation.shed_records();
+            }
+        });
+        catch_up(self);
+        lines.extend(teller.into_iter().flat_map(timeline::Teller::finish));
+        (course, timeline::text(&lines))
+    }
+
+    fn advance_with(&mut self, moment: SimTime, after_step: &mut dyn FnMut(&mut Self)) -> Course {
         let limit = self.simulation.moment().events + EVENTS_PER_LINE_MAX;
         let inputs = self.simulation.inputs().count();
         let mut last = (moment <= self.now() && !self.is_free).then(|| self.now());
@@ -122,6 +158,7 @@ impl Present {
                 };
             }
             self.simulation.step();
+            after_step(self);
             last = Some(at);
         }
         self.simulation.run_until(moment);
@@ -167,7 +204,7 @@ impl Present {
     /// Runs a line until it returns.
     pub(crate) fn enter(&mut self, node: &str, line: Line) -> Typed {
         self.find_free_moment();
-        let first = self.simulation.records().len();
+        let first = self.simulation.record_count();
         let process = self.simulation.enter(node, line);
         self.await_end(node, process, first)
     }
@@ -175,7 +212,7 @@ impl Present {
     /// Sends a request to the engine of a machine. The error says why there is no response.
     pub(super) fn ask(&mut self, node: &str, request: &Request) -> Result<Response, String> {
         self.find_free_moment();
-        let first = self.simulation.records().len();
+        let first = self.simulation.record_count();
         let process = self.simulation.ask(node, request.clone());
         let typed = self.await_end(node, process, first);
         let response = self.simulation.answer(process).cloned();
@@ -232,7 +269,8 @@ impl Present {
             note: why,
             ..Typed::default()
         };
-        for record in &self.simulation.records()[first..] {
+        let (records, first) = self.simulation.records_from(first);
+        for record in &records[first..] {
             match &record.what {
                 What::Output {
                     process: of,
@@ -292,11 +330,12 @@ impl Present {
         if let Some(until) = self.scenario.until.filter(|&until| until > self.now()) {
             copy.run_until(until);
         }
-        let first = copy.records().len();
+        let first = copy.record_count();
         copy.finish();
+        let (records, first) = copy.records_from(first);
         let store = &copy.swarm().kernel.store;
         timeline::text(&timeline::lines_since(
-            copy.records(),
+            records,
             first,
             |_: &Record| true,
             store,
@@ -387,15 +426,16 @@ impl Present {
         let mut course = Course::Arrived;
         let is_passed = |&until: &SimTime| self.now() < until && until <= moment;
         if let Some(until) = self.scenario.until.filter(is_passed) {
-            course = self.advance(until);
+            (course, text) = self.advance_and_tell(until);
             if course == Course::Arrived {
-                text = self.tell() + &self.ending();
+                text += &self.ending();
             }
         }
         if course == Course::Arrived {
-            course = self.advance(moment);
+            let (rest, told) = self.advance_and_tell(moment);
+            course = rest;
+            text += &told;
         }
-        text.push_str(&self.tell());
         match course {
             Course::Arrived => {}
             Course::Interrupted => text.push_str("^C\n"),
@@ -413,22 +453,27 @@ impl Present {
         }
         self.simulation.seek(at);
         self.is_free = false;
-        self.told = self.simulation.records().len();
+        self.told = self.simulation.record_count();
         Ok(String::new())
     }
 
-    /// The events since the last report, without the typed lines and their output.
-    pub(super) fn tell(&mut self) -> String {
-        let is_told = |record: &Record| match record.what {
+    /// Whether a record is an event to report, unlike the typed lines and their output.
+    fn is_told(&self, record: &Record) -> bool {
+        match record.what {
             What::Command { process, .. }
             | What::Output { process, .. }
             | What::Exit { process, .. } => !self.answered.contains(&process),
             _ => true,
-        };
-        let records = self.simulation.records();
+        }
+    }
+
+    /// The events since the last report.
+    pub(super) fn tell(&mut self) -> String {
+        let (records, first) = self.simulation.records_from(self.told);
         let store = &self.simulation.swarm().kernel.store;
-        let lines = timeline::lines_since(records, self.told, is_told, store, &self.scenario);
-        self.told = records.len();
+        let lines =
+            timeline::lines_since(records, first, |it| self.is_told(it), store, &self.scenario);
+        self.told = self.simulation.record_count();
         timeline::text(&lines)
     }
 

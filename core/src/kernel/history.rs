@@ -4,8 +4,10 @@
 //! snapshot before the target and replays from there; since a world is a pure function of its
 //! inputs, the result is exact. Undo, scrubbing and what-if questions all use this. Small steps
 //! back leave additional snapshots for the next one. Forks share snapshots.
+//!
+//! Records can be *shed* to save memory. They are computed again by a replay if they are asked for.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use crate::time::SimTime;
 
@@ -70,6 +72,10 @@ pub struct History<W: World> {
     records: Vec<W::Record>,
     /// The number of records that were taken.
     taken: usize,
+    /// If those were shed: the records from before the first event, which no replay gives.
+    shed: Option<Arc<[W::Record]>>,
+    /// All records, once shed ones were asked for. They replace `records` at the next change.
+    recalled: OnceLock<Vec<W::Record>>,
 }
 
 #[derive(Clone, Debug)]
@@ -100,6 +106,8 @@ impl<W: World> History<W> {
             interval_events: SNAPSHOT_INTERVAL_EVENTS,
             records,
             taken: 0,
+            shed: None,
+            recalled: OnceLock::new(),
         }
     }
 
@@ -132,16 +140,74 @@ impl<W: World> History<W> {
 
     /// The records up to the current moment that have not been taken.
     pub fn records(&self) -> &[W::Record] {
-        &self.records[..self.known_count().min(self.records.len())]
+        let records = self.known_records();
+        let count = if self.shed.is_some() {
+            self.record_count()
+        } else {
+            self.known_count()
+        };
+        &records[..count.min(records.len())]
+    }
+
+    /// The number of records up to the current moment, including taken and shed ones.
+    pub fn record_count(&self) -> usize {
+        usize::try_from(self.world.record_count()).unwrap_or(usize::MAX)
+    }
+
+    /// Records up to the current moment that include those from number `first` on, and the position of
+    /// that one among them. Shed records are only recalled if they are needed.
+    pub fn records_from(&self, first: usize) -> (&[W::Record], usize) {
+        match first.checked_sub(self.taken) {
+            Some(place) => (
+                &self.records[..self.known_count().min(self.records.len())],
+                place,
+            ),
+            None => (self.records(), first),
+        }
+    }
+
+    /// Frees the records up to the current moment, except the last.
+    pub fn shed_records(&mut self) {
+        self.keep_recalled();
+        if self.taken == 0 && self.shed.is_none() {
+            let count = usize::try_from(self.snapshots[0].world.record_count()).unwrap_or(0);
+            self.shed = Some(self.records[..count.min(self.records.len())].into());
+        }
+        let count = self.known_count().min(self.records.len()).saturating_sub(1);
+        self.records = self.records.split_off(count);
+        self.taken += count;
+    }
+
+    /// Replays the run for the records that were shed, and appends the kept ones.
+    #[inline(never)]
+    fn recall(&self, initial: &[W::Record]) -> Vec<W::Record> {
+        let mut replay = Self::straight(W::clone(&self.snapshots[0].world));
+        replay.records = initial.to_vec();
+        replay.inputs.clone_from(&self.inputs);
+        while replay.records.len() < self.taken && replay.step() {}
+        replay.records.truncate(self.taken);
+        replay.records.extend_from_slice(&self.records);
+        replay.records
+    }
+
+    fn keep_recalled(&mut self) {
+        if let Some(records) = self.recalled.take() {
+            (self.records, self.taken, self.shed) = (records, 0, None);
+        }
     }
 
     /// Like [`Self::records`], including later ones that are known after seeking back.
     pub fn known_records(&self) -> &[W::Record] {
-        &self.records
+        match &self.shed {
+            None => &self.records,
+            Some(initial) => self.recalled.get_or_init(|| self.recall(initial)),
+        }
     }
 
     /// Takes the records returned by [`Self::records`]; they are no longer kept.
     pub fn take_records(&mut self) -> Vec<W::Record> {
+        self.known_records();
+        self.keep_recalled();
         let ahead = self
             .records
             .split_off(self.known_count().min(self.records.len()));
@@ -152,8 +218,7 @@ impl<W: World> History<W> {
 
     /// How many of the kept records are up to the current moment.
     fn known_count(&self) -> usize {
-        let count = usize::try_from(self.world.record_count()).unwrap_or(usize::MAX);
-        count.saturating_sub(self.taken)
+        self.record_count().saturating_sub(self.taken)
     }
 
     /// Processes the next event. False if there is none.
@@ -290,6 +355,7 @@ impl<W: World> History<W> {
     }
 
     fn collect_records(&mut self) {
+        self.keep_recalled();
         let new = self.world.take_records();
         let total = usize::try_from(self.world.record_count()).unwrap_or(usize::MAX);
         let first = total - new.len();
@@ -325,6 +391,8 @@ impl<W: World> History<W> {
         self.snapshots
             .retain(|copy| (copy.world.now(), copy.events, copy.inputs) <= here);
         self.inputs.truncate(self.inputs_applied);
+        self.keep_recalled();
         self.records.truncate(self.known_count());
+        self.taken = self.taken.min(self.record_count());
     }
 }

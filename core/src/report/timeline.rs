@@ -115,12 +115,7 @@ pub fn lines_since(
     scenario: &Scenario,
 ) -> Vec<Line> {
     let first = first.min(records.len());
-    let mut teller = Teller::new(scenario).folding();
-    teller.names = Names::of(records, store);
-    if let Some(told_up_to) = records[..first].last().map(|record| record.at) {
-        let steps = scenario.steps.iter();
-        teller.steps_noted = steps.take_while(|step| step.at <= told_up_to).count();
-    }
+    let mut teller = Teller::resuming(records, first, store, scenario);
     for record in records[first..].iter().filter(|record| is_told(record)) {
         teller.tell(record);
     }
@@ -289,6 +284,22 @@ impl<'s> Teller<'s> {
             fold: None,
             swarm: None,
         }
+    }
+
+    /// Continues a folded timeline at record number `first`.
+    pub(crate) fn resuming(
+        records: &[Record],
+        first: usize,
+        store: &Store,
+        scenario: &'s Scenario,
+    ) -> Self {
+        let mut teller = Self::new(scenario).folding();
+        teller.names = Names::of(records, store);
+        if let Some(told_up_to) = records[..first].last().map(|record| record.at) {
+            let steps = scenario.steps.iter();
+            teller.steps_noted = steps.take_while(|step| step.at <= told_up_to).count();
+        }
+        teller
     }
 
     /// Replaces the lines of long restart loops by a summary.

@@ -138,6 +138,21 @@ impl Simulation {
         self.history.known_records()
     }
 
+    /// The number of records up to the current moment.
+    pub(crate) fn record_count(&self) -> usize {
+        self.history.record_count()
+    }
+
+    /// Recent records that include those from number `first` on, and the position of that one.
+    pub(crate) fn records_from(&self, first: usize) -> (&[Record], usize) {
+        self.history.records_from(first)
+    }
+
+    /// Frees the records so far. [`Self::records`] computes them again.
+    pub(crate) fn shed_records(&mut self) {
+        self.history.shed_records();
+    }
+
     /// Returns the records since the last call and drops them, so a long run can be followed with
     /// little memory.
     pub fn take_records(&mut self) -> Vec<Record> {
@@ -390,4 +405,28 @@ pub enum Input {
     Add(Vec<Step>),
     /// The end of the run: evaluates open expectations.
     Finish,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn shed_records_are_recalled() {
+        let (scenario, _) = Scenario::parse("cluster: {managers: 1}").expect("it is valid");
+        let play = |shed: fn(&mut Simulation)| {
+            let mut run = Simulation::new(&scenario, Options::default()).expect("it can be played");
+            let mut seen = Vec::new();
+            run.type_line("manager1", "docker service create -d alpine false");
+            for (until, back_to) in [(20, 20), (40, 10), (30, 25)] {
+                run.run_until(SimTime::from_secs(until));
+                shed(&mut run);
+                run.seek(SimTime::from_secs(back_to));
+                run.type_line("manager1", "docker service ls");
+                seen.push(format!("{:?}", run.records()));
+            }
+            seen
+        };
+        assert_eq!(play(Simulation::shed_records), play(|_| {}));
+    }
 }
