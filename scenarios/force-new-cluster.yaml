@@ -74,7 +74,7 @@ expect:
     service: web
     running: 4
     why: Tasks run on without managers.
-  - at: 150s
+  - at: 128s
     service: web
     running: 6
     why: One manager is a majority of one.

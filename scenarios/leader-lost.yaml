@@ -3,7 +3,7 @@ title: Three managers lose their leader
 description: |
   Three managers and two workers. The leader loses its power. Nobody is told: the other managers
   notice when they have not heard of it for ten seconds or more, and elect another one. Until then
-  lines wait. The tasks of the workers run on as if nothing had happened; those of the lost manager
+  commands hang. The tasks of the workers run on as if nothing had happened; those of the lost manager
   are replaced when the new leader has given it up.
 
 cluster:
@@ -20,7 +20,8 @@ steps:
   - at: 11s
     on: manager2
     run: docker node ls
-    note: There is no leader that could answer. The line waits until there is one.
+    fails: true
+    note: The call goes to the lost leader, which never answers. It times out after 20 s.
   - at: 30s
     on: manager2
     run: docker service ls

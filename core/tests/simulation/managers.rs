@@ -300,18 +300,19 @@ steps:
 ",
         &expect![[r#"
             5.000s # manager3 cut off from all others
-            30.000s $ docker swarm init --force-new-cluster
-            30.000s a new cluster beside the managers that are cut off from here, and go on as a swarm of their own, is not simulated yet
             40.000s # manager1 loses its power
             60.000s $ docker swarm init --force-new-cluster --autolock=false
-            60.000s Swarm initialized: current node (1wpdu02phoapte8fr0uif5ycl) is now a manager.
+            68.000s # manager3 starts a separate swarm: swarm 2
+            68.000s Swarm initialized: current node (1wpdu02phoapte8fr0uif5ycl) is now a manager.
 
             To add a worker to this swarm, run the following command:
 
                 docker swarm join --token SWMTKN-1-23inu7p3p0wfzdimh4r79u0gkgv0ujea3lcbf5atsx5e08l9a0-1kcl4pmtd54gs1527bjahojxn 192.168.56.13:2377
 
             To add a manager to this swarm, run 'docker swarm join-token manager' and follow the instructions.
+            68.000s # reports and expectations follow swarm 2 from here on
             70.000s # the network is whole again
+            70.000s # manager2 turns to a manager of swarm 2
             130.000s $ docker node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'
             130.000s manager1 Down 
             manager2 Ready Reachable

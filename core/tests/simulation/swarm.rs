@@ -336,7 +336,6 @@ fn a_node_that_was_removed_by_force_does_not_know() {
 fn what_is_not_simulated_says_so() {
     let (_, mut run) = simulation(WITH_A_SPARE, Options::default());
     for line in [
-        "docker swarm init",
         "docker swarm join --token {token:worker} --advertise-addr 1.2.3.4 manager1",
         "docker swarm join --token {token:worker} --data-path-addr 1.2.3.4 manager1",
     ] {
