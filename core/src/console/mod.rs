@@ -325,7 +325,7 @@ impl Console {
     fn undoable<T>(&mut self, act: impl FnOnce(&mut Present) -> T) -> T {
         let before = self.present.clone();
         let result = act(&mut self.present);
-        let version = |present: &Present| present.simulation.swarm().kernel.store.version();
+        let version = |present: &Present| present.simulation.swarm().commit_count();
         if version(&before) != version(&self.present) {
             self.remember(before);
         }

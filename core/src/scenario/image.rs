@@ -66,7 +66,7 @@ pub(super) struct ImageFile {
     #[serde(skip_serializing_if = "Option::is_none")]
     port: Option<u32>,
     /// The response body. `{task}`, `{node}` and `{hostname}` (of the container) are replaced by
-    /// those of the container that answers.
+    /// those of the container that answers, `{client}` by the client address that it sees.
     #[serde(skip_serializing_if = "Option::is_none")]
     answer: Option<String>,
     /// How many requests a process handles at once; the others wait. No limit by default.

@@ -76,6 +76,15 @@ impl Swarm {
         !self.planes.others.is_empty()
     }
 
+    /// The number of commits in all swarms.
+    pub(crate) fn commit_count(&self) -> u64 {
+        let stores = self.planes.others.iter().map(|it| &it.store);
+        stores
+            .chain([&self.kernel.store])
+            .map(|it| it.version().index)
+            .sum()
+    }
+
     /// The entered plane.
     pub(crate) fn plane(&self) -> PlaneId {
         PlaneId(self.kernel.queue.lane())

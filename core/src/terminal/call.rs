@@ -135,8 +135,17 @@ impl Call {
     }
 
     /// The result if the managers cannot answer.
-    pub fn unavailable(&self, error: ControlError) -> Execution {
+    pub fn unavailable(&self, swarm: &Swarm, at: NodeId, error: ControlError) -> Execution {
         match self {
+            Self::Docker(command, _) if let Command::Info(format) = &**command => {
+                super::engine::leaderless_info(swarm, at, format, &error).into()
+            }
+            Self::Request(request) | Self::Curl(request, _)
+                if socket::Target::read(&request.target).path() == ["info"] =>
+            {
+                let info = super::engine::leaderless_api_info(swarm, at, &error);
+                self.answer(socket::Response::json(200, &info))
+            }
             Self::Docker(command, _) => needs::unavailable_to(command, error).into(),
             Self::Request(_) | Self::Curl(..) => self.answer(Refusal::from(error)),
             Self::Refused(outcome) => Outcome::clone(outcome).into(),

@@ -10,6 +10,7 @@ use serde::Serialize;
 use super::inspect::{manager_address, tls};
 use crate::api;
 use crate::context::Context;
+use crate::control::ControlError;
 use crate::docker::print::{
     self, EngineInfo, LocalState, ServerVersion, SwarmInfo, SwarmManagerInfo,
 };
@@ -26,6 +27,44 @@ pub(super) fn info(swarm: &Swarm, at: NodeId, format: &EngineFormat) -> Outcome 
     formatted(&api_info(swarm, at), format, "system.dockerInfo")
 }
 
+/// `docker info` at a manager that gets no answer from a leader (moby `daemon/cluster/swarm.go` Info).
+pub(super) fn leaderless_info(
+    swarm: &Swarm,
+    at: NodeId,
+    format: &EngineFormat,
+    error: &ControlError,
+) -> Outcome {
+    if *format != EngineFormat::Text {
+        return formatted(
+            &leaderless_api_info(swarm, at, error),
+            format,
+            "system.dockerInfo",
+        );
+    }
+    let mut engine = engine(swarm, at);
+    if let Some(swarm) = &mut engine.swarm {
+        swarm.error = error.to_string();
+        swarm.manager = Some(SwarmManagerInfo::default());
+    }
+    print::info(&engine)
+}
+
+/// The response to `GET /info` of such a manager.
+pub(super) fn leaderless_api_info(swarm: &Swarm, at: NodeId, error: &ControlError) -> api::Info {
+    let mut info = api_info(swarm, at);
+    info.swarm.error = error.to_string();
+    (info.swarm.nodes, info.swarm.managers) = (Some(0), Some(0));
+    info
+}
+
+/// Whether a node is a Raft member. A node can have the role of a manager without being one.
+fn is_member(context: &Context, node: &Node) -> bool {
+    if context.raft.is_empty() {
+        return node.role == NodeRole::Manager;
+    }
+    context.raft.hosts().any(|host| host == node.id)
+}
+
 /// The response to `GET /info`.
 pub(super) fn api_info(swarm: &Swarm, at: NodeId) -> api::Info {
     let (context, engine) = (&swarm.kernel, engine(swarm, at));
@@ -40,7 +79,7 @@ pub(super) fn api_info(swarm: &Swarm, at: NodeId) -> api::Info {
     let resources = description.and_then(|description| description.resources.as_ref());
     let generic = resources.map(|resources| resources.generic.clone());
     let managers = context.store.nodes();
-    let managers = managers.filter(|node| node.role == NodeRole::Manager);
+    let managers = managers.filter(|node| is_member(context, node));
     let managers: Vec<_> = managers
         .map(|node| api::RemoteManager {
             node_id: context.ids.text(node.id),
@@ -241,7 +280,7 @@ fn swarm_of(context: &Context, node: &Node) -> SwarmInfo {
     let managers = context
         .store
         .nodes()
-        .filter(|node| node.role == NodeRole::Manager);
+        .filter(|node| is_member(context, node));
     if context.raft.awaited_key(node.id).is_some() {
         return SwarmInfo {
             state: LocalState::Locked,
@@ -291,7 +330,7 @@ fn swarm_of(context: &Context, node: &Node) -> SwarmInfo {
         state: LocalState::Active,
         node_id: context.ids.text(node.id),
         error: String::new(),
-        manager: (node.role == NodeRole::Manager).then_some(manager),
+        manager: super::is_manager(context, node.id).then_some(manager),
         node_address: node.status.addr.clone(),
         manager_addresses,
     }

@@ -156,7 +156,7 @@ pub fn run(swarm: &mut Swarm, at: NodeId, command: &Command) -> Execution {
             | Command::Secret(_)
     ) && let Some(refusal) = refuse_without_manager(context, at)
     {
-        return refusal.into();
+        return needs::refused(command, refusal).into();
     }
     match command {
         Command::Service(ServiceCommand::Create(create)) => service::create(context, create),

@@ -1,11 +1,13 @@
 //! Whether a command needs a leader, and what it prints when there is none.
 
-use crate::control::ControlError;
+use crate::control::{ControlError, Refusal};
 use crate::docker::data_object::DataCommand;
 use crate::docker::network::NetworkCommand;
 use crate::docker::node::NodeCommand;
+use crate::docker::print::InspectFormat;
 use crate::docker::service::ServiceCommand;
 use crate::docker::stack::StackCommand;
+use crate::docker::swarm::SwarmCommand;
 use crate::docker::volume::VolumeCommand;
 use crate::docker::{Command, Outcome};
 
@@ -23,8 +25,7 @@ pub enum Needs {
 /// What a command needs from the managers.
 pub(super) fn of_command(command: &Command) -> Needs {
     match command {
-        Command::Info(_)
-        | Command::Events(_)
+        Command::Events(_)
         | Command::Image(_)
         | Command::Version(_)
         | Command::Container(_)
@@ -32,7 +33,8 @@ pub(super) fn of_command(command: &Command) -> Needs {
         | Command::Stack(StackCommand::Config(_))
         | Command::Network(NetworkCommand::Ls(_) | NetworkCommand::Inspect(_))
         | Command::Other(_) => Needs::Nothing,
-        Command::Service(
+        Command::Info(_)
+        | Command::Service(
             ServiceCommand::Ls(_)
             | ServiceCommand::Ps(_)
             | ServiceCommand::Inspect(_)
@@ -75,6 +77,28 @@ pub(super) fn unavailable_to(command: &Command, error: ControlError) -> Outcome 
             outcome.stdout.push_str("[]\n");
             outcome
         }
-        _ => error.into(),
+        _ => refused(command, error.into()),
     }
+}
+
+/// The output of a command whose first request is refused (docker/cli `cli/command/inspect/inspector.go`,
+/// `cli/command/swarm/unlock_key.go`).
+pub(super) fn refused(command: &Command, refusal: Refusal) -> Outcome {
+    let mut outcome = Outcome::from(refusal);
+    let format = match command {
+        Command::Swarm(SwarmCommand::UnlockKey(key)) if !key.rotate => {
+            return outcome.after("could not fetch unlock key: ");
+        }
+        Command::Node(NodeCommand::Inspect(inspect)) => &inspect.format,
+        Command::Service(ServiceCommand::Inspect(inspect)) => &inspect.format,
+        Command::Config(DataCommand::Inspect { format, .. })
+        | Command::Secret(DataCommand::Inspect { format, .. }) => format,
+        _ => return outcome,
+    };
+    outcome.stdout += match format {
+        InspectFormat::Json | InspectFormat::JsonLine => "[]\n",
+        InspectFormat::Template(_) => "\n",
+        InspectFormat::Pretty => "",
+    };
+    outcome
 }

@@ -241,7 +241,7 @@ impl Stage {
                     },
                     _ => ControlError::no_leader(),
                 };
-                let execution = pending.call.unavailable(error);
+                let execution = pending.call.unavailable(&self.swarm, pending.node, error);
                 let outcome = self.outcome_of(process, execution);
                 self.end(process, &outcome);
             }
@@ -360,7 +360,10 @@ impl Stage {
             let line = (pending.node, pending.call.clone());
             self.lost_lines.insert(process, line);
         }
-        let outcome = self.outcome_of(process, pending.call.unavailable(error));
+        let outcome = self.outcome_of(
+            process,
+            pending.call.unavailable(&self.swarm, pending.node, error),
+        );
         self.end(process, &outcome);
     }
 

@@ -87,7 +87,7 @@ impl Request {
             ) => Needs::Nothing,
             (
                 [
-                    "swarm" | "nodes" | "services" | "tasks" | "secrets" | "configs",
+                    "info" | "swarm" | "nodes" | "services" | "tasks" | "secrets" | "configs",
                     ..,
                 ],
                 true,

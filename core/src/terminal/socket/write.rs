@@ -224,7 +224,18 @@ fn remove_data<T: DataObject>(context: &mut Context, name: &str) -> Result<Respo
 }
 
 fn create_network(context: &mut Context, asked: &Asked<'_>) -> Result<Response, Refusal> {
+    #[derive(Default, serde::Deserialize)]
+    #[serde(default)]
+    struct Family {
+        #[serde(rename = "EnableIPv6")]
+        has_ipv6: bool,
+    }
     let sent = api::Network::from_body(asked.body)?;
+    if asked.decode::<Family>()?.has_ipv6 {
+        return Err(Refusal::not_simulated(crate::network::ipv6::refusal(
+            "EnableIPv6",
+        )));
+    }
     let id = network::create_one(context, asked.at, &sent.to_model(), &sent.scope)?;
     let warning = String::new();
     Ok(Response::json(201, &api::NetworkCreated { id, warning }))

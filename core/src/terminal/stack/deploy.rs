@@ -166,7 +166,7 @@ impl Deployment<'_> {
     /// Creates a network, unless the stack already has it.
     fn network(&mut self, network: &StackNetwork) -> Result<(), Outcome> {
         let name = &network.annotations.name;
-        let mut all = self.context.store.networks();
+        let mut all = network::of_swarm(self.context, self.at).into_iter();
         if all.any(|other| {
             other.name() == name && super::belongs(&other.spec.annotations.labels, self.stack)
         }) {

@@ -10,3 +10,8 @@ expect:
 - {at: 1s, output_of: "docker swarm init --force-new-cluster --advertise-addr fd00::1", contains: IPv6 is not simulated}
 - {at: 1s, output_of: "curl 'http://[::1]:8080/'", contains: IPv6 is not simulated}
 - {at: 1s, output_of: "ping -6 manager1", contains: IPv6 is not simulated}
+- at: 1s
+  output_of: >-
+    curl --unix-socket /var/run/docker.sock -H 'Content-Type: application/json'
+    -d '{"Name": "n", "EnableIPv6": true}' http://localhost/networks/create
+  contains: IPv6 is not simulated
