@@ -30,7 +30,7 @@ pub fn run_main_job(program: &Path) -> anyhow::Result<()> {
     let scenario = swarmlab(&["example", "first-cluster"], "steps:")?;
     std::fs::write(empty.path().join("first.yaml"), scenario)?;
     swarmlab(&["run", "first.yaml"], "fingerprint")?;
-    swarmlab(&["learn", "first-service"], "service")?;
+    swarmlab(&["learn"], "first-service")?;
     Ok(())
 }
 
