@@ -91,6 +91,57 @@ const KINDS: &[Kind] = &[
         },
     },
     Kind {
+        name: "services with a network each",
+        size: 100,
+        scenario: |size| {
+            let network = |number| format!("docker network create -d overlay n{number}");
+            let create = |number| format!("docker service create -d --network n{number} app");
+            file(
+                10,
+                "5m",
+                "",
+                &(row(size, network) + &row_at(60, size, create)),
+            )
+        },
+    },
+    Kind {
+        name: "services with a host port each",
+        size: 100,
+        scenario: |size| {
+            let create = |number| {
+                let port = format!("mode=host,target=80,published={}", 10_000 + number);
+                format!("docker service create -d --name s{number} -p {port} app")
+            };
+            file(10, "5m", "", &row(size, create))
+        },
+    },
+    Kind {
+        name: "removed services",
+        size: 100,
+        scenario: |size| {
+            let create = |number| format!("docker service create -d --name s{number} app");
+            let remove = |number| format!("docker service rm s{number}");
+            file(
+                10,
+                "5m",
+                "",
+                &(row(size, create) + &row_at(60, size, remove)),
+            )
+        },
+    },
+    Kind {
+        name: "nodes with a global service",
+        size: 100,
+        scenario: |size| {
+            file(
+                size,
+                "5m",
+                "",
+                &at(1, "docker service create -d --mode global app"),
+            )
+        },
+    },
+    Kind {
         name: "tasks waiting on a full network",
         size: 1_000,
         scenario: |size| {

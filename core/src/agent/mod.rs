@@ -68,7 +68,8 @@ use crate::time::SimTime;
 /// The agent of a node, with the engine and machine that it runs on.
 #[derive(Clone, Debug, Default)]
 pub struct Agent {
-    tasks: BTreeMap<TaskId, TaskManager>,
+    /// Boxed: the nodes of a tree that is filled in order are half empty.
+    tasks: BTreeMap<TaskId, Box<TaskManager>>,
     power: Power,
     /// The timer of a running boot.
     boot: Option<Timer>,
@@ -174,7 +175,7 @@ impl Agent {
         let manager = self
             .tasks
             .entry(task.id)
-            .or_insert_with(|| TaskManager::new(context, node, task));
+            .or_insert_with(|| Box::new(TaskManager::new(context, node, task)));
         manager.assign(context, task.desired_state, &mut reports);
         if task.desired_state >= TaskState::Shutdown && !context.settings.images.is_empty() {
             let name = familiar(task.spec.container.origin());
@@ -195,7 +196,7 @@ impl Agent {
     ) -> Option<ContainerStatus> {
         let manager = TaskManager::adopt(context, node, task);
         let status = manager.status.container.clone();
-        self.tasks.insert(task.id, manager);
+        self.tasks.insert(task.id, Box::new(manager));
         status
     }
 
@@ -233,7 +234,7 @@ impl Agent {
     /// Handles the end of an operation or a change of a container.
     pub fn on_step(&mut self, context: &mut Context, task: TaskId) -> Vec<Report> {
         let mut reports = Vec::new();
-        let binds = self.tasks.get(&task).is_some_and(TaskManager::binds_ports);
+        let binds = self.tasks.get(&task).is_some_and(|it| it.binds_ports());
         let busy = if binds {
             self.bound_ports(context.now)
         } else {
@@ -380,7 +381,7 @@ impl Agent {
 
     /// The first task that ended while the node was cut off. Reports are sent one at a time, and the one
     /// that was sent outlives the engine: it arrives with the network, unless the session has expired.
-    fn take_report_in_flight(&mut self, context: &Context) -> Option<(TaskId, TaskManager)> {
+    fn take_report_in_flight(&mut self, context: &Context) -> Option<(TaskId, Box<TaskManager>)> {
         let store = &context.store;
         let unheard = self.tasks.iter().filter(|(id, it)| {
             it.status.state > TaskState::Running

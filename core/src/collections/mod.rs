@@ -8,8 +8,9 @@
 //!
 //! Only what the core uses is implemented.
 //!
-//! [`SortedList`] is a set for the largest lists of tasks, on both.
+//! [`SortedList`] and [`DenseMap`] hold the largest sets of tasks, on both.
 
+mod dense_map;
 #[cfg(any(test, target_family = "wasm"))]
 mod map;
 #[cfg(any(test, target_family = "wasm"))]
@@ -19,6 +20,7 @@ mod sorted_list;
 #[cfg(test)]
 mod tests;
 
+pub use dense_map::DenseMap;
 #[cfg(target_family = "wasm")]
 pub use map::BTreeMap;
 #[cfg(target_family = "wasm")]

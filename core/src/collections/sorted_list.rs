@@ -11,18 +11,22 @@ const CHUNK_LENGTH_MAX: usize = 512;
 pub struct SortedList<T> {
     /// In order; none is empty.
     chunks: Vec<Vec<T>>,
+    length: usize,
 }
 
 impl<T> Default for SortedList<T> {
     fn default() -> Self {
-        Self { chunks: Vec::new() }
+        Self {
+            chunks: Vec::new(),
+            length: 0,
+        }
     }
 }
 
 impl<T: Ord> SortedList<T> {
     /// The number of elements.
     pub fn len(&self) -> usize {
-        self.chunks.iter().map(Vec::len).sum()
+        self.length
     }
 
     /// Whether there are no elements.
@@ -33,6 +37,11 @@ impl<T: Ord> SortedList<T> {
     /// The elements in order.
     pub fn iter(&self) -> impl Iterator<Item = &T> + Clone {
         self.chunks.iter().flatten()
+    }
+
+    /// The greatest element.
+    pub fn last(&self) -> Option<&T> {
+        self.chunks.last()?.last()
     }
 
     /// The elements that are not less than `first`, in order.
@@ -56,12 +65,14 @@ impl<T: Ord> SortedList<T> {
                 Some(last) if last.len() < CHUNK_LENGTH_MAX => last.push(element),
                 _ => self.chunks.push(vec![element]),
             }
+            self.length += 1;
             return true;
         };
         let Err(place) = own.binary_search(&element) else {
             return false;
         };
         own.insert(place, element);
+        self.length += 1;
         if own.len() > CHUNK_LENGTH_MAX {
             let half = own.split_off(CHUNK_LENGTH_MAX / 2);
             self.chunks.insert(chunk + 1, half);
@@ -79,6 +90,7 @@ impl<T: Ord> SortedList<T> {
             return false;
         };
         own.remove(place);
+        self.length -= 1;
         if own.is_empty() {
             self.chunks.remove(chunk);
         }
@@ -91,6 +103,7 @@ impl<T: Ord> SortedList<T> {
             chunk.retain(&mut is_kept);
         }
         self.chunks.retain(|chunk| !chunk.is_empty());
+        self.length = self.chunks.iter().map(Vec::len).sum();
     }
 
     /// The chunk to which an element belongs; their number if it is greater than all elements.

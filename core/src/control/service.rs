@@ -24,12 +24,7 @@ pub fn create_service(context: &mut Context, spec: ServiceSpec) -> Result<Servic
     let (now, is_job) = (context.now, spec.mode.is_job());
     context.store.update(now, |tx| {
         let name = &spec.annotations.name;
-        // Names are compared ignoring case.
-        if tx
-            .store()
-            .services()
-            .any(|other| other.name().eq_ignore_ascii_case(name))
-        {
+        if tx.store().has_service_named(name) {
             let message =
                 format!("name conflicts with an existing object: service {name} already exists");
             return Err(ControlError::new(Code::AlreadyExists, message));

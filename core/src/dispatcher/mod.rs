@@ -15,7 +15,7 @@ mod heartbeat;
 use heartbeat::Heartbeat;
 
 use crate::agent::{Assignments, Report};
-use crate::collections::{BTreeMap, BTreeSet};
+use crate::collections::{BTreeMap, BTreeSet, DenseMap, SortedList};
 use crate::context::{Context, Event, Timer};
 use crate::ids::{NodeId, TaskId};
 use crate::model::{NodeState, TaskState, TaskStatus, Text};
@@ -43,7 +43,8 @@ const ORPHAN_AFTER_NS: u64 = 24 * HOUR;
 pub struct Dispatcher {
     /// When the leader started; reports are written at multiples of the interval since then.
     started_at: SimTime,
-    reports: BTreeMap<TaskId, (NodeId, TaskStatus)>,
+    /// The latest report of each task.
+    reports: DenseMap<(NodeId, TaskStatus)>,
     is_armed: bool,
     outgoing: BTreeMap<NodeId, Outgoing>,
     /// The timers of silent nodes: first until the node is DOWN, then until its tasks are ORPHANED.
@@ -54,7 +55,7 @@ pub struct Dispatcher {
 /// Assignment changes that have not been sent to a node yet, and when they are due.
 #[derive(Clone, Debug, Default)]
 struct Outgoing {
-    changed: BTreeSet<TaskId>,
+    changed: SortedList<TaskId>,
     withdrawn: BTreeSet<TaskId>,
     due_at: SimTime,
 }
@@ -301,7 +302,7 @@ impl Dispatcher {
         }
         for report in reports {
             self.reports
-                .insert(report.task, (report.node, report.status));
+                .insert(report.task.0, (report.node, report.status));
         }
         if self.reports.len() >= REPORT_BATCH_MAX {
             self.apply_reports(context);
@@ -326,7 +327,8 @@ impl Dispatcher {
     fn apply_reports(&mut self, context: &mut Context) {
         let now = context.now;
         let mut batch = context.store.batch(now);
-        for (id, (node, status)) in std::mem::take(&mut self.reports) {
+        self.reports.drain(|id, (node, status)| {
+            let id = TaskId(id);
             batch.update(|tx| {
                 let Some(task) = tx.store().task(id) else {
                     return;
@@ -341,7 +343,7 @@ impl Dispatcher {
                     task.status.applied_at = Some(now);
                 });
             });
-        }
+        });
         batch.commit();
     }
 }

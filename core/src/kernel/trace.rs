@@ -10,8 +10,9 @@ use serde::Serialize;
 
 use crate::time::SimTime;
 
-/// Encoded records are hashed in chunks of about this size.
-const BUFFER_BYTES: usize = 64 * 1024;
+/// Encoded records are hashed in blocks of exactly this size. BLAKE3 uses all SIMD lanes only for
+/// input that is aligned to a power of two.
+const BUFFER_BYTES: usize = 16 * 1024;
 
 /// Something that happened.
 #[derive(Clone, Debug)]
@@ -163,8 +164,9 @@ impl<W: Encode> Trace<W> {
         encoder.u64(at.0);
         what.encode(&mut encoder);
         if self.buffer.len() >= BUFFER_BYTES {
-            self.hasher.update(&self.buffer);
-            self.buffer.clear();
+            let length = self.buffer.len() / BUFFER_BYTES * BUFFER_BYTES;
+            self.hasher.update(&self.buffer[..length]);
+            self.buffer.drain(..length);
         }
     }
 }

@@ -12,7 +12,7 @@ use super::slot::{self, Slot};
 use super::task::{is_invalid_node, is_on_invalid_node, new_task};
 use super::task_init::check_tasks;
 use super::update::{SlotOrder, UpdateSupervisor};
-use crate::collections::{BTreeMap, BTreeSet};
+use crate::collections::{BTreeMap, BTreeSet, Order as _};
 use crate::context::Context;
 use crate::ids::{NodeId, ServiceId, TaskId};
 use crate::model::{Service, ServiceMode, SlotKey, Task, TaskState};
@@ -202,20 +202,18 @@ impl ReplicatedOrchestrator {
         store: &Store,
         service: &Service,
     ) -> (Vec<Slot>, BTreeMap<SlotKey, Vec<Arc<Task>>>) {
-        let mut by_slot: BTreeMap<SlotKey, Vec<Arc<Task>>> = BTreeMap::new();
-        for task in store.tasks_of_service(service.id) {
-            // A replicated task keeps its slot number on any node.
-            by_slot
-                .entry(SlotKey::Slot(task.slot))
-                .or_default()
-                .push(Arc::clone(task));
+        let mut all: Vec<Arc<Task>> = store.tasks_of_service(service.id).cloned().collect();
+        // A replicated task keeps its slot number on any node.
+        if !all.is_sorted_by_key(|task| task.slot) {
+            all.order_by_key(|task| task.slot);
         }
         let mut live = Vec::new();
         let mut dead = BTreeMap::new();
-        for (key, tasks) in by_slot {
-            let updatable = slot::updatable_tasks(&self.restart, service, &tasks);
+        for tasks in all.chunk_by(|a, b| a.slot == b.slot) {
+            let key = SlotKey::Slot(tasks[0].slot);
+            let updatable = slot::updatable_tasks(&self.restart, service, tasks);
             if updatable.is_empty() {
-                dead.insert(key, tasks);
+                dead.insert(key, tasks.to_vec());
             } else {
                 live.push(Slot {
                     key,

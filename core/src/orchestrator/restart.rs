@@ -8,7 +8,7 @@
 use std::sync::Arc;
 
 use super::task::{new_task, restart_policy};
-use crate::collections::{BTreeMap, BTreeSet, Order as _, VecDeque};
+use crate::collections::{BTreeMap, BTreeSet, DenseMap, Order as _, VecDeque};
 use crate::context::{Context, Event, EventQueue, Timer};
 use crate::ids::{IdTexts, ServiceId, TaskId};
 use crate::model::{
@@ -24,14 +24,15 @@ pub const OLD_TASK_TIMEOUT_NS: u64 = MINUTE;
 /// Replaces the tasks of one orchestrator.
 #[derive(Clone, Debug, Default)]
 pub struct RestartSupervisor {
-    delays: BTreeMap<TaskId, DelayedStart>,
+    /// By task.
+    delays: DenseMap<DelayedStart>,
     /// Old tasks that have to stop first, each with the replacement that waits for it.
     awaited: BTreeSet<(TaskId, TaskId)>,
     history: BTreeMap<ServiceId, BTreeMap<SlotKey, History>>,
     generation: u32,
     ended_starts: u64,
     /// Delayed tasks that updates wait for, with their service.
-    watched: BTreeMap<TaskId, ServiceId>,
+    watched: DenseMap<ServiceId>,
     /// Those whose delayed start is over.
     ended: BTreeMap<ServiceId, Vec<TaskId>>,
 }
@@ -77,7 +78,7 @@ impl RestartSupervisor {
         service: &Service,
         task: &Task,
     ) {
-        if let Some(delay) = self.delays.get_mut(&task.id) {
+        if let Some(delay) = self.delays.get_mut(task.id.0) {
             delay.restart_when_over = true;
             return;
         }
@@ -173,14 +174,14 @@ impl RestartSupervisor {
             restart_when_over: false,
         };
         self.awaited.extend(waits_for.map(|old| (old, task)));
-        self.delays.insert(task, start);
+        self.delays.insert(task.0, start);
     }
 
     /// Removes a delayed start without cancelling its timers.
     fn remove(&mut self, task: TaskId) -> Option<DelayedStart> {
-        let delay = self.delays.remove(&task)?;
+        let delay = self.delays.remove(task.0)?;
         self.ended_starts += 1;
-        if let Some(service) = self.watched.remove(&task) {
+        if let Some(service) = self.watched.remove(task.0) {
             self.ended.entry(service).or_default().push(task);
         }
         if let Some(old) = delay.waits_for {
@@ -198,7 +199,7 @@ impl RestartSupervisor {
 
     /// Whether the start of a task is still delayed.
     pub fn is_delayed(&self, task: TaskId) -> bool {
-        self.delays.contains_key(&task)
+        self.delays.contains(task.0)
     }
 
     /// The number of delayed starts that are over. While it is unchanged, nothing that waits for
@@ -210,7 +211,7 @@ impl RestartSupervisor {
     /// Notes that an update of a service waits until the start of a task is no longer delayed.
     pub(super) fn watch(&mut self, task: TaskId, service: ServiceId) {
         if self.is_delayed(task) {
-            self.watched.insert(task, service);
+            self.watched.insert(task.0, service);
         }
     }
 
@@ -227,9 +228,7 @@ impl RestartSupervisor {
     /// Cancels all delayed starts. Called when the leader stops.
     pub fn stop(&mut self, queue: &mut EventQueue<Event>) {
         self.awaited.clear();
-        for delay in std::mem::take(&mut self.delays).into_values() {
-            delay.disarm(queue);
-        }
+        self.delays.drain(|_, delay| delay.disarm(queue));
     }
 
     /// Drops the restart history of a deleted service.
@@ -239,7 +238,7 @@ impl RestartSupervisor {
 
     /// Handles the end of a restart delay.
     pub fn on_delay_over(&mut self, context: &mut Context, task: TaskId, generation: u32) {
-        if let Some(delay) = self.delays.get_mut(&task)
+        if let Some(delay) = self.delays.get_mut(task.0)
             && delay.generation == generation
         {
             delay.delay_timer = None;
@@ -251,7 +250,7 @@ impl RestartSupervisor {
 
     /// Handles the timeout of waiting for an old task.
     pub fn on_old_task_timeout(&mut self, context: &mut Context, task: TaskId, generation: u32) {
-        if let Some(delay) = self.delays.get_mut(&task)
+        if let Some(delay) = self.delays.get_mut(task.0)
             && delay.generation == generation
         {
             let is_due = delay.delay_timer.is_none();
@@ -302,7 +301,7 @@ impl RestartSupervisor {
         for waiting in stopped {
             self.awaited.remove(&waiting);
             let (_, replacement) = waiting;
-            let Some(delay) = self.delays.get_mut(&replacement) else {
+            let Some(delay) = self.delays.get_mut(replacement.0) else {
                 continue;
             };
             delay.waits_for = None;

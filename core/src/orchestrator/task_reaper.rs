@@ -145,7 +145,7 @@ fn history_to_delete(store: &Store, service: ServiceId, slot: SlotKey) -> (Vec<T
         limit
     };
     // Fast path: nearly all slots are within the limit.
-    if store.tasks_of_slot(service, slot).nth(limit).is_none() {
+    if !store.slot_exceeds(service, slot, limit) {
         return (Vec::new(), true);
     }
     let mut tasks: Vec<&Arc<Task>> = store.tasks_of_slot(service, slot).collect();

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use super::placement::Placed;
+use super::placement::{Claims, Placed};
 use super::view::View;
 use super::{MESSAGE_ASSIGNED, MESSAGE_CONFIRMED};
 use crate::context::Context;
@@ -31,11 +31,9 @@ pub(super) enum Verdict {
     /// The task is assigned to a node.
     Assigned {
         node: NodeId,
-        message: Text,
-        generic: Vec<GenericResource>,
-        volumes: Vec<VolumeAttachment>,
-        /// Whether the view already counts the task as a user of the volumes.
-        holds_volumes: bool,
+        claims: Option<Box<Claims>>,
+        /// The task had its node before. The view does not count it as a user of its volumes.
+        is_preassigned: bool,
     },
     /// The task stays pending with this error.
     Failed { err: Text },
@@ -47,10 +45,8 @@ impl Decision {
     pub(super) fn assigned(placed: Placed) -> Self {
         let what = Verdict::Assigned {
             node: placed.node,
-            message: MESSAGE_ASSIGNED,
-            generic: placed.generic,
-            volumes: placed.volumes,
-            holds_volumes: true,
+            claims: placed.claims,
+            is_preassigned: false,
         };
         Self {
             task: placed.task,
@@ -64,13 +60,10 @@ impl Decision {
         generic: Vec<GenericResource>,
         volumes: Vec<VolumeAttachment>,
     ) -> Self {
-        let message = MESSAGE_CONFIRMED;
         let what = Verdict::Assigned {
             node,
-            message,
-            generic,
-            volumes,
-            holds_volumes: false,
+            claims: Claims::new(generic, volumes),
+            is_preassigned: true,
         };
         Self {
             task: Arc::clone(task),
@@ -100,9 +93,9 @@ impl Decision {
     fn is_news(&self, stored: &Task) -> bool {
         let status = &stored.status;
         match &self.what {
-            Verdict::Assigned { message, .. } => {
+            Verdict::Assigned { is_preassigned, .. } => {
                 status.state != TaskState::Assigned
-                    || status.message != *message
+                    || status.message != message(*is_preassigned)
                     || !status.err.is_empty()
             }
             Verdict::Failed { err } => {
@@ -112,6 +105,14 @@ impl Decision {
             }
             Verdict::ShutDown => status.state != TaskState::Shutdown,
         }
+    }
+}
+
+fn message(is_preassigned: bool) -> Text {
+    if is_preassigned {
+        MESSAGE_CONFIRMED
+    } else {
+        MESSAGE_ASSIGNED
     }
 }
 
@@ -177,21 +178,22 @@ fn write(tx: &mut Transaction<'_>, view: &View, decision: &Decision) -> Outcome 
     match &decision.what {
         Verdict::Assigned {
             node,
-            message,
-            generic,
-            volumes,
-            ..
+            claims,
+            is_preassigned,
         } => {
-            if !volumes.is_empty() && !publish_volumes(tx, volumes, *node) {
+            if let Some(claims) = claims
+                && !publish_volumes(tx, &claims.volumes, *node)
+            {
                 return Outcome::Refused;
             }
             tx.update_task(id, |task| {
                 task.node_id = Some(*node);
-                task.assigned_generic_resources.clone_from(generic);
-                task.volumes.clone_from(volumes);
+                (task.assigned_generic_resources, task.volumes) = (claims.as_ref())
+                    .map(|claims| (claims.generic.clone(), claims.volumes.clone()))
+                    .unwrap_or_default();
                 task.status.state = TaskState::Assigned;
                 task.status.timestamp = now;
-                task.status.message = message.clone();
+                task.status.message = message(*is_preassigned);
                 task.status.err = Text::EMPTY;
             });
         }
@@ -257,15 +259,17 @@ fn publish_volumes(tx: &mut Transaction<'_>, volumes: &[VolumeAttachment], node:
 /// Reverts the effect of a decision on the view.
 pub(super) fn undo(view: &mut View, decision: &Decision) {
     if let Verdict::Assigned {
-        volumes,
-        holds_volumes,
+        claims,
+        is_preassigned,
         ..
     } = &decision.what
     {
         view.remove_task(&decision.task);
-        if *holds_volumes && !volumes.is_empty() {
+        if let Some(claims) = claims
+            && !is_preassigned
+        {
             let mut user = Task::clone(&decision.task);
-            user.volumes.clone_from(volumes);
+            user.volumes.clone_from(&claims.volumes);
             view.volumes_mut().release(&user);
         }
     }

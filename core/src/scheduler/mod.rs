@@ -242,9 +242,10 @@ impl Scheduler {
         if state < TaskState::Pending {
             return false;
         }
-        let remembered = self.view.known_task(task.id).cloned();
         if state > TaskState::Running {
-            let Some(old) = remembered else { return false };
+            let Some(old) = self.view.known_task(task.id).cloned() else {
+                return false;
+            };
             let is_failure = matches!(state, TaskState::Failed | TaskState::Rejected);
             if is_failure
                 && old.status.state != state
@@ -259,9 +260,7 @@ impl Scheduler {
             return true;
         }
         let is_waiting = task.node_id.is_none() || state == TaskState::Pending;
-        if let Some(old) = remembered
-            && is_waiting
-        {
+        if is_waiting && let Some(old) = self.view.known_task(task.id).cloned() {
             self.forget(&old);
         }
         self.view.remember_task(Arc::clone(task));
@@ -388,7 +387,7 @@ impl Scheduler {
             stream.shuffle(&mut groups);
             stream.shuffle(&mut one_offs);
         }
-        let mut decisions = Vec::new();
+        let mut decisions = Vec::with_capacity(one_offs.len());
         let mut placement = Placement {
             view: &mut self.view,
             ids,

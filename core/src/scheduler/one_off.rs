@@ -32,6 +32,8 @@ struct Shape {
     pipeline: Pipeline,
     heap: BinaryHeap<Reverse<OrderKey>>,
     ranked: Arc<[NodeId]>,
+    /// By rank: whether the node has passed all filters once.
+    has_passed: Vec<bool>,
     /// The error for tasks of this shape that fit on no node, and the view revision it is for.
     explanation: Option<(u64, String)>,
 }
@@ -80,6 +82,7 @@ impl Shape {
             pipeline: Pipeline::new(task),
             heap: heap.collect(),
             keys,
+            has_passed: vec![false; ranked.len()],
             ranked,
             explanation: None,
         }
@@ -100,9 +103,13 @@ impl Shape {
             }
             let info = placement.view.node(node);
             let passes = info.is_some_and(|info| {
-                self.pipeline
-                    .first_failure(placement.view, info, placement.ids)
-                    .is_none()
+                // A node that fails leaves the heap.
+                if std::mem::replace(&mut self.has_passed[key.rank() as usize], true) {
+                    self.pipeline
+                        .process_again(placement.view, info, placement.ids)
+                } else {
+                    self.pipeline.process(placement.view, info, placement.ids)
+                }
             });
             if !passes {
                 crate::collections::binary_heap::PeekMut::pop(top);

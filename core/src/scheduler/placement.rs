@@ -26,10 +26,27 @@ pub struct Placed {
     pub task: Arc<Task>,
     /// Its node.
     pub node: NodeId,
-    /// The generic resources assigned to it.
+    /// What it gets on that node.
+    pub claims: Option<Box<Claims>>,
+}
+
+/// The named resources of a placed task. Few tasks have any, so they are kept out of line.
+#[derive(Clone, Debug)]
+pub struct Claims {
+    /// Generic resources.
     pub generic: Vec<GenericResource>,
-    /// The cluster volumes assigned to it.
+    /// Cluster volumes.
     pub volumes: Vec<VolumeAttachment>,
+}
+
+impl Claims {
+    pub(super) fn new(
+        generic: Vec<GenericResource>,
+        volumes: Vec<VolumeAttachment>,
+    ) -> Option<Box<Self>> {
+        let has_any = !generic.is_empty() || !volumes.is_empty();
+        has_any.then(|| Box::new(Self { generic, volumes }))
+    }
 }
 
 /// Observes how a group is placed. The default methods do nothing.
@@ -373,7 +390,7 @@ impl<O: Observer> Descent<'_, '_, O> {
         let node = self.ranked[key.rank() as usize];
         let view = &*self.placement.view;
         let info = view.node(node);
-        info.is_some_and(|info| self.pipeline.process(view, info, self.placement.ids))
+        info.is_some_and(|info| self.pipeline.process_again(view, info, self.placement.ids))
     }
 
     /// Places up to `wanted` tasks on the nodes of a leaf. The first pass stays on a node until the
@@ -464,8 +481,7 @@ pub(super) fn place_task(view: &mut View, task: Arc<Task>, node: NodeId) -> Plac
     Placed {
         task,
         node,
-        generic,
-        volumes,
+        claims: Claims::new(generic, volumes),
     }
 }
 

@@ -44,6 +44,8 @@ pub struct Store {
     configs: Table<Config>,
     volumes: Table<Volume>,
     services_by_name: BTreeMap<String, ServiceId>,
+    /// The same names in lower case.
+    service_names: BTreeSet<String>,
     /// By name in lower case.
     networks_by_name: BTreeSet<(String, NetworkId)>,
     /// Incremented by every write to a task or to the name of a service.
@@ -58,6 +60,8 @@ pub struct Store {
 #[derive(Clone, Debug, Default)]
 struct ServiceTasks {
     by_slot: SortedList<(SlotKey, TaskId)>,
+    /// How many tasks were added to a slot that may have had one already.
+    refill_count: u64,
     changed_at: u64,
     /// The additional index for jobs.
     job: Option<Box<JobTasks>>,
@@ -114,6 +118,16 @@ impl Store {
         self.services_by_name
             .get(name)
             .and_then(|&id| self.service(id))
+    }
+
+    /// Whether a service has this name, ignoring case.
+    pub fn has_service_named(&self, name: &str) -> bool {
+        self.service_names.contains(&name.to_ascii_lowercase())
+    }
+
+    /// The number of services.
+    pub fn service_count(&self) -> usize {
+        self.services.len()
     }
 
     /// The networks with this name, ignoring case.
@@ -202,6 +216,14 @@ impl Store {
             .flat_map(move |tasks| tasks.by_slot.iter_from(&(slot, TaskId(0))))
             .take_while(move |(own, _)| *own == slot)
             .filter_map(|&(_, task)| self.task(task))
+    }
+
+    /// Whether a slot has more than `count` tasks.
+    pub fn slot_exceeds(&self, id: ServiceId, slot: SlotKey, count: usize) -> bool {
+        // A service that has only grown needs no search.
+        let tasks = self.tasks_by_service.get(id.index());
+        tasks.is_some_and(|tasks| tasks.refill_count >= count as u64)
+            && self.tasks_of_slot(id, slot).nth(count).is_some()
     }
 
     /// The tasks assigned to a node, oldest first.

@@ -81,10 +81,10 @@ macro_rules! writers {
                 new.id = id;
                 new.meta.version = self.version;
                 new.meta.updated_at = self.now;
-                let (old, new) = (Arc::clone(old), Arc::new(new));
-                self.store.$index(Some(&old), Some(&new));
-                if let Some(delta) = write(&mut self.store.$table, id.index(), Some(new)) {
-                    self.journal.push(Change::$kind(delta));
+                let new = Arc::new(new);
+                if let Some(old) = self.store.$table.set(id.index(), Some(Arc::clone(&new))) {
+                    self.store.$index(Some(&old), Some(&new));
+                    self.journal.push(Change::$kind(Delta::Updated { old, new }));
                 }
                 true
             }
@@ -184,13 +184,8 @@ impl<'s> Transaction<'s> {
             .push(Change::Cluster(Delta::Updated { old, new }));
     }
 
-    /// The number of writes so far.
-    pub(super) fn change_count(&self) -> usize {
-        self.journal.len()
-    }
-
-    /// Commits the writes. A transaction without writes has no effect.
-    pub(super) fn commit(self) {
+    /// Commits the writes so far, if there are any. Later writes belong to the next version.
+    pub(super) fn commit(&mut self) {
         if self.journal.is_empty() {
             return;
         }
@@ -198,9 +193,10 @@ impl<'s> Transaction<'s> {
         let commit = Commit {
             version: self.version,
             at: self.now,
-            changes: self.journal,
+            changes: std::mem::take(&mut self.journal),
         };
         self.store.feed.push_back(commit);
+        self.version.index += 1;
     }
 
     /// Rolls back all writes.
@@ -283,9 +279,11 @@ impl Store {
         self.names_changed_at = self.write_count;
         if let Some(old) = old {
             self.services_by_name.remove(old.name());
+            self.service_names.remove(&old.name().to_ascii_lowercase());
         }
         if let Some(new) = new {
             self.services_by_name.insert(new.name().to_owned(), new.id);
+            self.service_names.insert(new.name().to_ascii_lowercase());
         }
     }
 
@@ -303,6 +301,8 @@ impl Store {
         if let Some((service, slot, id)) = new_key.filter(|_| old_key != new_key) {
             let tasks = row(&mut self.tasks_by_service, service.index());
             tasks.changed_at = self.write_count;
+            let is_new_slot = tasks.by_slot.last().is_none_or(|&(last, _)| last < slot);
+            tasks.refill_count += u64::from(!is_new_slot);
             tasks.by_slot.insert((slot, id));
         }
         let written = new.or(old);
@@ -338,57 +338,31 @@ fn row<T: Default>(index: &mut Vec<T>, place: usize) -> &mut T {
 #[derive(Debug)]
 #[must_use = "a batch has to be committed"]
 pub struct Batch<'s> {
-    transaction: Option<Transaction<'s>>,
+    transaction: Transaction<'s>,
 }
 
 impl<'s> Batch<'s> {
     pub(super) fn new(store: &'s mut Store, now: SimTime) -> Self {
         Self {
-            transaction: Some(Transaction::begin(store, now)),
+            transaction: Transaction::begin(store, now),
         }
     }
 
     /// Runs one write. It is committed with the batch at the latest.
     pub fn update<R>(&mut self, write: impl FnOnce(&mut Transaction<'s>) -> R) -> R {
-        let mut transaction = self
-            .transaction
-            .take()
-            .expect("a batch always has a transaction");
-        let result = write(&mut transaction);
-        self.transaction = Some(
-            if transaction.change_count() >= CHANGES_PER_TRANSACTION_MAX {
-                transaction.commit_and_continue()
-            } else {
-                transaction
-            },
-        );
+        let result = write(&mut self.transaction);
+        if self.transaction.journal.len() >= CHANGES_PER_TRANSACTION_MAX {
+            self.transaction.commit();
+            self.transaction
+                .journal
+                .reserve(CHANGES_PER_TRANSACTION_MAX);
+        }
         result
     }
 
     /// Commits the remaining writes.
     pub fn commit(mut self) {
-        if let Some(transaction) = self.transaction.take() {
-            transaction.commit();
-        }
-    }
-}
-
-impl Transaction<'_> {
-    fn commit_and_continue(self) -> Self {
-        let Self {
-            store,
-            now,
-            version,
-            journal,
-            ..
-        } = self;
-        store.version = version;
-        store.feed.push_back(Commit {
-            version,
-            at: now,
-            changes: journal,
-        });
-        Self::begin(store, now)
+        self.transaction.commit();
     }
 }
 

@@ -109,7 +109,7 @@ pub(super) fn complete_mounts(client: &Client, spec: &mut ServiceSpec) {
 /// A generated name for a service without one, as the engine does it.
 pub(super) fn invented_name(context: &Context) -> String {
     let store = &context.store;
-    invent_name(store.services().count(), &|name| {
+    invent_name(store.service_count(), &|name| {
         store.service_by_name(name).is_none()
     })
 }

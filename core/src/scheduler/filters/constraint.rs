@@ -46,6 +46,8 @@ impl Filter for ConstraintFilter {
     type Finding = ConstraintFails;
     type Change = ConstraintChange;
 
+    const DEPENDS_ON_TASKS: bool = false;
+
     fn title() -> Message {
         message::filter_constraints()
     }

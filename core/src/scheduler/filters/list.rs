@@ -36,6 +36,10 @@ macro_rules! filters {
         }
 
         impl Compiled {
+            fn depends_on_tasks(&self) -> bool {
+                match self { $(Self::$kind(_) => <$filter>::DEPENDS_ON_TASKS,)+ }
+            }
+
             /// Compiles the filters that apply to a task, in pipeline order.
             fn all(task: &Task) -> Vec<Self> {
                 let all = [$(<$filter>::compile(task).map(Self::$kind)),+];

@@ -51,6 +51,9 @@ pub trait Filter: Sized {
     /// A change that would make a failed comparison succeed.
     type Change: Change;
 
+    /// Whether placing tasks can change the result. If not, a node is checked once per group.
+    const DEPENDS_ON_TASKS: bool = true;
+
     /// A short name for tables.
     fn title() -> Message;
 
@@ -207,7 +210,23 @@ impl Pipeline {
     /// Checks a node and updates the counters.
     #[inline]
     pub fn process(&mut self, view: &View, info: &NodeInfo, ids: &IdTexts) -> bool {
-        match self.first_failure(view, info, ids) {
+        self.count(self.first_failure(view, info, ids))
+    }
+
+    /// As [`Self::process`], for a node that has passed before in this round.
+    #[inline]
+    pub fn process_again(&mut self, view: &View, info: &NodeInfo, ids: &IdTexts) -> bool {
+        let context = Context { view, info, ids };
+        let mut filters = self
+            .filters
+            .iter()
+            .filter(|filter| filter.depends_on_tasks());
+        let failed = filters.find(|filter| !filter.check(&context, &mut Silent));
+        self.count(failed.map(Compiled::kind))
+    }
+
+    fn count(&mut self, failure: Option<FilterKind>) -> bool {
+        match failure {
             None => {
                 self.failures = [0; FILTER_COUNT];
                 true

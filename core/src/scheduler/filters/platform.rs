@@ -37,6 +37,8 @@ impl Filter for PlatformFilter {
     type Finding = WrongPlatform;
     type Change = BuildFor;
 
+    const DEPENDS_ON_TASKS: bool = false;
+
     fn title() -> Message {
         message::filter_platform()
     }

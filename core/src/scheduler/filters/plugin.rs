@@ -37,6 +37,8 @@ impl Filter for PluginFilter {
     type Finding = PluginMissing;
     type Change = InstallPlugin;
 
+    const DEPENDS_ON_TASKS: bool = false;
+
     fn title() -> Message {
         message::filter_plugins()
     }

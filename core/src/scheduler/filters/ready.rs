@@ -35,6 +35,8 @@ impl Filter for ReadyFilter {
     type Finding = NotAvailable;
     type Change = ReadyChange;
 
+    const DEPENDS_ON_TASKS: bool = false;
+
     fn title() -> Message {
         message::filter_ready()
     }
