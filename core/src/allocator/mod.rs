@@ -291,13 +291,12 @@ impl Allocator {
         let Some(node) = context.store.node(id) else {
             return;
         };
-        let mut wanted: Vec<Arc<Network>> = Vec::new();
+        let mut wanted: Vec<NetworkId> = Vec::new();
         let mut want = |network: Option<&Arc<Network>>| {
             if let Some(network) = network
                 && self.addresses.gives_in(network.id)
-                && wanted.iter().all(|other| other.id != network.id)
             {
-                wanted.push(Arc::clone(network));
+                wanted.push(network.id);
             }
         };
         for task in context.store.tasks_of_node(id) {
@@ -313,26 +312,24 @@ impl Allocator {
             self.ingress
                 .and_then(|ingress| context.store.network(ingress)),
         );
+        let mut missing: BTreeSet<NetworkId> = wanted.iter().copied().collect();
         let mut attachments = node.attachments.clone();
         attachments.retain(|attachment| {
-            let stays = wanted.iter().any(|other| other.id == attachment.network.id);
+            let stays = missing.remove(&attachment.network.id);
             if !stays && let Some(address) = attachment.address {
                 self.addresses.free(attachment.network.id, address);
                 self.is_freed = true;
             }
             stays
         });
-        for network in wanted {
-            let is_there = |other: &NetworkAttachment| other.network.id == network.id;
-            if attachments.iter().any(is_there) {
-                continue;
-            }
+        wanted.retain(|network| missing.remove(network));
+        for network in wanted.iter().filter_map(|&id| context.store.network(id)) {
             // Without a free address the node is left out of the network until the next change of
             // the node.
             if let Some(address) = self.addresses.give(network.id) {
                 attachments.push(NetworkAttachment {
                     address: Some(address),
-                    ..NetworkAttachment::new(network)
+                    ..NetworkAttachment::new(Arc::clone(network))
                 });
             }
         }

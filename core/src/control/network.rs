@@ -18,7 +18,7 @@ pub fn create_network(context: &mut Context, spec: NetworkSpec) -> Result<Networ
     check(&spec)?;
     let store = &context.store;
     if spec.ingress
-        && let Some(present) = store.networks().find(|network| network.spec.ingress)
+        && let Some(present) = store.ingress_network()
     {
         let id = context.ids.text(present.id);
         let message = format!("ingress network ({id}) is already present");

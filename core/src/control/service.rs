@@ -44,11 +44,7 @@ fn networks(context: &Context, spec: &ServiceSpec) -> Result<(), ControlError> {
     if spec.task.networks.is_empty() {
         return Ok(());
     }
-    for network in context
-        .store
-        .networks()
-        .filter(|network| network.spec.ingress)
-    {
+    if let Some(network) = context.store.ingress_network() {
         let id = context.ids.text(network.id);
         if spec.task.networks.iter().any(|wish| wish.target == id) {
             return Err(ControlError::invalid(format!(
@@ -62,7 +58,7 @@ fn networks(context: &Context, spec: &ServiceSpec) -> Result<(), ControlError> {
 
 /// Ports that are published through the routing mesh need the ingress network.
 fn ingress(context: &Context, spec: &ServiceSpec) -> Result<(), ControlError> {
-    let has_ingress = || context.store.networks().any(|network| network.spec.ingress);
+    let has_ingress = || context.store.ingress_network().is_some();
     if needs_ingress(spec.endpoint.as_deref()) && !has_ingress() {
         let message = "service needs ingress network, but no ingress network is present";
         return Err(ControlError::new(Code::FailedPrecondition, message));

@@ -191,7 +191,7 @@ pub(super) fn ports(
         .filter(|port| port.published_port != 0);
     for port in wanted {
         let others = store
-            .services()
+            .services_by_port(port.published_port)
             .filter(|other| own.is_none_or(|own| own.id != other.id));
         for other in others {
             let spec_ports = other.spec.endpoint.iter().flat_map(|spec| &spec.ports);

@@ -46,6 +46,8 @@ pub struct Store {
     services_by_name: BTreeMap<String, ServiceId>,
     /// The same names in lower case.
     service_names: BTreeSet<String>,
+    /// By the published ports that they ask for or were given.
+    services_by_port: BTreeSet<(u32, ServiceId)>,
     /// By name in lower case.
     networks_by_name: BTreeSet<(String, NetworkId)>,
     /// Incremented by every write to a task or to the name of a service.
@@ -123,6 +125,17 @@ impl Store {
     /// Whether a service has this name, ignoring case.
     pub fn has_service_named(&self, name: &str) -> bool {
         self.service_names.contains(&name.to_ascii_lowercase())
+    }
+
+    /// The services that publish a port, with any protocol and mode, in order of creation.
+    pub fn services_by_port(&self, port: u32) -> impl Iterator<Item = &Arc<Service>> {
+        let all = (port, ServiceId(0))..=(port, ServiceId(u32::MAX));
+        (self.services_by_port.range(all)).filter_map(|&(_, id)| self.service(id))
+    }
+
+    /// The ingress network. There is at most one, usually the first network.
+    pub fn ingress_network(&self) -> Option<&Arc<Network>> {
+        self.networks().find(|network| network.spec.ingress)
     }
 
     /// The number of services.

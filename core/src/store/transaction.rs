@@ -272,6 +272,10 @@ impl Store {
     }
 
     fn index_service(&mut self, old: Option<&Arc<Service>>, new: Option<&Arc<Service>>) {
+        for key in old.into_iter().flat_map(|old| port_keys(old)) {
+            self.services_by_port.remove(&key);
+        }
+        (self.services_by_port).extend(new.into_iter().flat_map(|new| port_keys(new)));
         if old.map(|old| old.name()) == new.map(|new| new.name()) {
             return;
         }
@@ -323,6 +327,12 @@ impl Store {
             }
         }
     }
+}
+
+fn port_keys(service: &Service) -> impl Iterator<Item = (u32, ServiceId)> {
+    let wanted = service.spec.endpoint.iter().flat_map(|spec| &spec.ports);
+    let allocated = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
+    (wanted.chain(allocated)).map(|port| (port.published_port, service.id))
 }
 
 /// The row at a position, extending the index if necessary.

@@ -156,6 +156,12 @@ pub(super) fn task_name(context: &Context, task: &Task) -> String {
 /// Finds a network of the swarm, including the predefined ones.
 pub(super) fn network(context: &Context, text: &str) -> Result<Arc<Network>, Refusal> {
     let id = |network: &&Arc<Network>| context.ids.text(network.id);
+    let mut named = (context.store.networks_by_name(text)).filter(|it| it.name() == text);
+    if let (Some(network), None) = (named.next(), named.next())
+        && text.len() != ID_LENGTH
+    {
+        return Ok(Arc::clone(network));
+    }
     let networks: Vec<_> = context.store.networks().collect();
     match find(
         networks.into_iter(),
