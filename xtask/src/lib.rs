@@ -8,6 +8,7 @@
 //! changed. Subcommands that need the core are separate programs: `conformance`, `generate`.
 
 pub mod bench;
+pub mod clients;
 pub mod dist;
 pub mod fuzz;
 pub mod install;

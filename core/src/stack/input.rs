@@ -4,7 +4,7 @@
 //!
 //! `libyaml-safer` 0.3 panics if a text ends within a block scalar or an escape, or if a comma follows a
 //! tag. It also refuses `[a:]`, which go-yaml accepts. So the parser gets a final line break, and a [`GUARD`]
-//! after such a `!` or `:`. Both are removed from the scalars again.
+//! after such a `!`, `:` or `\`. Both are removed from the scalars again.
 
 use super::error::StackError;
 use crate::diagnostic::Source;
@@ -52,6 +52,8 @@ impl Input {
                         before.ends_with(char::is_alphanumeric)
                             && after.starts_with([',', '?', '[', ']', '{', '}'])
                     }
+                    // Only the last word has no blank at its end.
+                    '\\' => after.is_empty(),
                     _ => false,
                 };
                 if needs_guard {

@@ -166,7 +166,6 @@ fn any(base: &mut Node, over: Node) {
             }
             order_names(entries);
         }
-        (Data::List(items), data) if !items.is_empty() && data != Data::Null => {}
         (base, data) => *base = data,
     }
 }

@@ -234,7 +234,9 @@ impl Normalizer<'_> {
                 }
             },
             Form::Short(map) => match (node.text(), map.keys.first()) {
-                (Some(_), Some(key)) => Data::Map(vec![Entry::new(key.name, node.clone())]),
+                (Some(text), Some(key)) if !text.is_empty() => {
+                    Data::Map(vec![Entry::new(key.name, node.clone())])
+                }
                 _ => self.map(node, map),
             },
             Form::Networks(map) => {
@@ -357,7 +359,7 @@ impl Node {
 fn field(key: &str) -> String {
     match key {
         "healthcheck" => "HealthCheck".to_owned(),
-        "memory" => key.to_owned(),
+        "memory" | "subpath" => key.to_owned(),
         _ if key.contains('_') => key.to_owned(),
         _ => {
             let (first, rest) = key.split_at(1);

@@ -131,7 +131,16 @@ pub(super) fn respond(answer: &Answer, times: Option<&Times>) -> Response<Body> 
         (LOG_STREAM, Some(times)) => stream::frames(&answer.body, times),
         _ => Bytes::from(answer.body.clone()),
     };
-    with_head(status, &answer.content_type, Body::from(body))
+    // Clients read several JSON values, such as the progress of a pull, only from chunks.
+    let body = if answer.content_type == "application/json" && answer.body.lines().count() > 1 {
+        let lines = body.split_inclusive(|&byte| byte == b'\n');
+        let chunks: Vec<std::io::Result<Bytes>> =
+            lines.map(|line| Ok(body.slice_ref(line))).collect();
+        Body::from_stream(tokio_stream::iter(chunks))
+    } else {
+        Body::from(body)
+    };
+    with_head(status, &answer.content_type, body)
 }
 
 pub(super) fn with_head(status: StatusCode, content_type: &str, body: Body) -> Response<Body> {

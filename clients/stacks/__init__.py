@@ -1,0 +1,1 @@
+"""Random stack files, compared between the real docker client and the simulated one."""

@@ -1,0 +1,83 @@
+//! The tests in `clients/`: real clients against `swarmlab serve`, and stack files against the real docker.
+
+use std::path::Path;
+use std::process::Command;
+
+use anyhow::Context as _;
+
+use crate::{process, system};
+
+/// The docker client whose output the simulator reproduces.
+const DOCKER_VERSION: &str = "28.2.2";
+
+/// Installs the client libraries, and lints and runs their tests.
+pub fn check() -> anyhow::Result<String> {
+    system::install(&[system::PYTHON, system::NODE])?;
+    let program = process::build("swarmlab")?;
+    let work = process::target_dir().join("clients");
+    let python = |line: &str| {
+        let mut python = command(work.join("venv/bin/python"), "", &format!("-m {line}"));
+        process::run(python.env("SWARMLAB", &program))
+    };
+    // The docker client waits five seconds after each change of a service; the builds use that time.
+    let first = std::thread::scope(|scope| {
+        let builds = scope.spawn(|| build_libraries(&work));
+        if !work.join("venv/bin/pip").exists() {
+            process::run(command("python3", "", "-m venv").arg(work.join("venv")))?;
+        }
+        python("pip install --no-compile -r requirements.txt")?;
+        let tests = scope.spawn(move || python("pytest --ignore test_libraries.py"));
+        for line in ["ruff format --check", "ruff check", "mypy"] {
+            python(line)?;
+        }
+        builds.join().ok().context("the builds panicked")??;
+        tests.join().ok().context("the tests panicked")?
+    })?;
+    let printed = format!("{first}\n{}", python("pytest test_libraries.py")?);
+    let counts = printed
+        .lines()
+        .filter_map(|line| line.split_once(" passed")?.0.parse::<u32>().ok());
+    let note = if printed.contains("SKIPPED") {
+        "; left out those that need docker and curl"
+    } else {
+        ""
+    };
+    Ok(format!("{} tests{note}", counts.sum::<u32>()))
+}
+
+fn build_libraries(work: &Path) -> anyhow::Result<()> {
+    for line in ["fmt --check", "build --locked --quiet"] {
+        let mut cargo = command(process::cargo().get_program(), "bollard", line);
+        process::run(cargo.env("CARGO_TARGET_DIR", work))?;
+    }
+    for line in [
+        "ci --ignore-scripts --omit=optional --no-audit",
+        "run build",
+    ] {
+        process::run(&mut command("npm", "dockerode", line))?;
+    }
+    Ok(())
+}
+
+/// Compares random stack files with the real docker client, if it is installed.
+pub fn compare_stack_files() -> anyhow::Result<String> {
+    let found = process::version(&mut process::program("docker"))?;
+    let found = found.unwrap_or_else(|| "none".to_owned());
+    if !found.contains(&format!(" {DOCKER_VERSION},")) {
+        return Ok(format!(
+            "left out: needs the docker client {DOCKER_VERSION}, found {found}"
+        ));
+    }
+    system::install(&[system::PYTHON])?;
+    process::run(command("python3", "", "-m stacks").arg(process::build("swarmlab")?))
+}
+
+/// A program that runs in a directory below `clients/`.
+fn command(program: impl AsRef<Path>, directory: &str, arguments: &str) -> Command {
+    let mut command = Command::new(program.as_ref());
+    command
+        .args(arguments.split(' '))
+        .current_dir(process::root().join("clients").join(directory));
+    command.env_remove("SWARMLAB_SEED");
+    command
+}
