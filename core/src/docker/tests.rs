@@ -165,10 +165,9 @@ fn hints_follow_dockers_text() {
 #[test]
 fn broken_lines_have_places() {
     check(
-        "docker run nginx",
+        "docker commit web",
         &expect![[r#"
-            docker: 'docker run' has no part in a swarm and is not simulated
-            hint: a swarm runs services: docker service create IMAGE
+            docker: 'docker commit' has no part in a swarm and is not simulated
             exit code 1
         "#]],
     );

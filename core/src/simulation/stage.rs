@@ -16,7 +16,7 @@ use crate::collections::{BTreeMap, BTreeSet};
 use crate::context::{Event, Record, Room, What, World};
 use crate::docker::Outcome;
 use crate::ids::{NodeId, ServiceId, TaskId};
-use crate::message::{self, Message};
+use crate::message::Message;
 use crate::model::{Task, TaskState, Version};
 use crate::scenario::{Action, Scenario, Step};
 use crate::shell::Line;
@@ -521,34 +521,6 @@ impl Stage {
             terminal.printed.stdout.drain(..terminal.told_bytes);
             self.end(process, &terminal.printed);
         }
-    }
-
-    /// Sends Ctrl-C to the newest running command on a node.
-    fn interrupt_at(&mut self, name: &str) {
-        let node = self.node_by_name(name);
-        let mut terminals = self.terminals.iter().rev();
-        let newest = terminals.find(|(_, terminal)| terminal.node == node.unwrap_or(NO_NODE));
-        match newest.map(|(&process, _)| process) {
-            Some(process) => self.interrupt(process),
-            None => self.note_fault(message::fault::no_line_waits(name)),
-        }
-    }
-
-    /// Sends Ctrl-C to a command: the current wait prints its last message, the others are dropped.
-    fn interrupt(&mut self, process: u32) {
-        let Some(mut terminal) = self.terminals.remove(&process) else {
-            return;
-        };
-        self.lines.interrupt(process);
-        match terminal.ending.take().and_then(|ending| ending.then) {
-            Some(end) => drop(self.unattended.insert(process, end)),
-            None => terminal.look_again(&mut self.swarm.kernel, process, None, false),
-        }
-        if let Some(wait) = terminal.waits.front_mut() {
-            terminal.printed.exit_code = wait.interrupt();
-            wait.forward_interrupt(&mut self.swarm);
-        }
-        self.interrupt_line(process, &terminal.into_shown());
     }
 
     /// Re-evaluates expectations that an event can affect without writing to the store.

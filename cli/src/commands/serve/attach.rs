@@ -159,7 +159,7 @@ impl Follower {
         let target = Target::read(&state.times().translate_target(address));
         let container = inspect(&mut state, &engine.node, name)?;
         let swarm = state.console.simulation().swarm();
-        let attachment = Attachment::find(swarm, &engine.node, &container.id, until)
+        let attachment = Attachment::find(swarm, &container.id, until)
             .ok_or_else(|| error(404, &format!("No such container: {name}")))?;
         let past = with_past.then(|| attachment.history(swarm, &target.log_options()));
         let is_tty = container.config.tty;

@@ -7,9 +7,10 @@ use crate::collections::{BTreeSet, VecDeque};
 use crate::context::{Context, Event, Timer};
 use crate::docker::Outcome;
 use crate::ids::{NodeId, ServiceId};
+use crate::message;
 use crate::model::{Availability, NodeRole, Version};
 use crate::simulation::machines::Machine;
-use crate::terminal::{Call, Execution, POLL_INTERVAL_NS, Wait};
+use crate::terminal::{Call, Execution, NO_NODE, POLL_INTERVAL_NS, Wait};
 use crate::time::SimTime;
 
 /// A program that is waiting for something.
@@ -105,11 +106,41 @@ impl Terminal {
 }
 
 impl Stage {
+    /// Sends Ctrl-C to the newest running command on a node.
+    pub(super) fn interrupt_at(&mut self, name: &str) {
+        let node = self.node_by_name(name);
+        let mut terminals = self.terminals.iter().rev();
+        let newest = terminals.find(|(_, terminal)| terminal.node == node.unwrap_or(NO_NODE));
+        match newest.map(|(&process, _)| process) {
+            Some(process) => self.interrupt(process),
+            None => self.note_fault(message::fault::no_line_waits(name)),
+        }
+    }
+
+    /// Sends Ctrl-C to a command: the current wait prints its last message, the others are dropped.
+    pub(super) fn interrupt(&mut self, process: u32) {
+        let Some(mut terminal) = self.terminals.remove(&process) else {
+            return;
+        };
+        self.lines.interrupt(process);
+        match terminal.ending.take().and_then(|ending| ending.then) {
+            Some(end) => drop(self.unattended.insert(process, end)),
+            None => terminal.look_again(&mut self.swarm.kernel, process, None, false),
+        }
+        if let Some(wait) = terminal.waits.front_mut() {
+            terminal.printed.exit_code = wait.interrupt();
+            wait.forward_interrupt(&mut self.swarm);
+        }
+        self.interrupt_line(process, &terminal.into_shown());
+    }
+
     /// Brings standalone containers up to date, and wakes the commands that follow them.
     pub(super) fn supervise(&mut self) {
         if self.supervisor.has_work(&self.swarm) {
+            let plane = self.swarm.plane();
             self.supervisor
                 .advance(&mut self.swarm, &|host| self.machines.node_by_name(host));
+            self.swarm.enter(plane);
         }
         if std::mem::take(&mut self.swarm.standalones_mut().has_changed) {
             let now = self.swarm.kernel.now;

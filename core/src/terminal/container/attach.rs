@@ -91,14 +91,18 @@ impl Attachment {
     }
 
     /// Attaches to the container with a full id, at the end of its output.
-    pub fn find(swarm: &Swarm, hostname: &str, id: &str, until: Until) -> Option<Self> {
-        let nodes = swarm
-            .kernel
-            .store
-            .nodes()
-            .filter(|node| node.hostname() == hostname);
-        let inside = nodes.flat_map(|node| swarm.containers(node.id).map(|of| (node.id, of)));
-        let mut all = inside.chain(swarm.standalones().iter().map(|it| (NO_NODE, it.view())));
+    pub fn find(swarm: &Swarm, id: &str, until: Until) -> Option<Self> {
+        // Agents are shared by all swarms; the store has only the nodes of one.
+        let agents = (0..)
+            .map(NodeId)
+            .map_while(|node| Some((node, swarm.agent(node)?)));
+        let of_tasks =
+            agents.flat_map(|(node, agent)| agent.containers().map(move |of| (node, of)));
+        let mut all = swarm
+            .standalones()
+            .iter()
+            .map(|it| (NO_NODE, it.view()))
+            .chain(of_tasks);
         let (node, of) = all.find(|(_, of)| id_of(swarm, of) == id)?;
         Some(Self::new(swarm, node, &of, until))
     }
