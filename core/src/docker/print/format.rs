@@ -87,13 +87,9 @@ pub trait Row {
     /// All fields by name.
     fn fields(&self) -> Map<String, Value>;
 
-    /// The text of a cell in the default table.
-    fn cell(&self, field: &str) -> String {
-        match self.fields().get(field) {
-            Some(Value::String(text)) => text.clone(),
-            Some(value) => value.to_string(),
-            None => String::new(),
-        }
+    /// The fields as the default table shows them.
+    fn cells(&self) -> Map<String, Value> {
+        self.fields()
     }
 }
 
@@ -125,7 +121,12 @@ pub fn list<R: Row>(rows: &[R], format: &Format, quiet: bool) -> Result<String, 
             };
             let mut table = Table::new(R::COLUMNS.iter().map(heading));
             for row in rows {
-                table.line(R::COLUMNS.iter().map(|field| row.cell(field)));
+                let mut cells = row.cells();
+                table.line(R::COLUMNS.iter().map(|&field| match cells.get_mut(field) {
+                    Some(Value::String(text)) => std::mem::take(text),
+                    Some(value) => value.to_string(),
+                    None => String::new(),
+                }));
             }
             text = table.render();
         }

@@ -93,14 +93,11 @@ impl Row for NodeRow {
         ])
     }
 
-    fn cell(&self, field: &str) -> String {
-        match self.fields().get(field) {
-            Some(Value::String(id)) if field == "ID" => {
-                format!("{id} {}", if self.is_self { '*' } else { ' ' })
-            }
-            Some(Value::String(text)) => text.clone(),
-            _ => String::new(),
-        }
+    fn cells(&self) -> Map<String, Value> {
+        let mut cells = self.fields();
+        let mark = if self.is_self { '*' } else { ' ' };
+        cells.insert("ID".to_owned(), format!("{} {mark}", self.id).into());
+        cells
     }
 }
 
