@@ -34,10 +34,15 @@ pub fn run_main_job(program: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// cargo without optimisation. All installs share a build directory, and so their dependencies.
 fn cargo(directory: &Path) -> Command {
-    let mut cargo = process::cargo();
+    let mut cargo = unoptimised(process::cargo());
     cargo.current_dir(directory);
+    cargo
+}
+
+/// Makes cargo build without optimisation. All installs share a build directory, and so their
+/// dependencies.
+pub(crate) fn unoptimised(mut cargo: Command) -> Command {
     cargo.env("CARGO_TARGET_DIR", process::target_dir().join("install"));
     cargo.envs([
         ("CARGO_PROFILE_DEV_OPT_LEVEL", "0"),

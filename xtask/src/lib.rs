@@ -14,6 +14,7 @@ pub mod fuzz;
 pub mod install;
 pub mod playground;
 pub mod process;
+pub mod python;
 pub mod system;
 pub mod test;
 pub mod tidy;

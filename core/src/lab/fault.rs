@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use super::session::nanoseconds;
-use crate::scenario::Action;
+use super::Error;
+use super::session::{nanoseconds, unknown};
+use crate::scenario::{Action, Operand, Verb};
 
 /// A fault in a cluster, or the end of one.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,6 +18,24 @@ impl From<Action> for Fault {
 }
 
 impl Fault {
+    /// A fault by its key in scenario files, such as `crash`, with its operands.
+    pub fn named(name: &str, operands: Vec<String>) -> Result<Self, Error> {
+        let verb = Verb::find(name).ok_or_else(|| {
+            let names: Vec<&str> = Verb::ALL.iter().map(|verb| verb.key).collect();
+            unknown("fault", name, &names)
+        })?;
+        if operands.len() > 1 && !matches!(verb.operand, Operand::NodesOrLabels | Operand::Link) {
+            return Err(Error::Fault(format!(
+                "{name}: expected one name, found {}",
+                operands.len()
+            )));
+        }
+        let action = verb.action(operands);
+        action
+            .map(Self)
+            .map_err(|why| Error::Fault(format!("{name}: {why}")))
+    }
+
     /// A node loses power.
     pub fn crash(node: &str) -> Self {
         Self(Action::Crash { node: node.into() })

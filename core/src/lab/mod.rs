@@ -40,6 +40,8 @@ pub use crate::report::problems::Problem;
 pub use crate::scenario::Scenario;
 
 use crate::explore::check::check;
+use crate::report::document::Document;
+use crate::report::outcome_document::{self, Story};
 use crate::report::{availability, traffic};
 use crate::simulation::Options;
 use crate::terminal;
@@ -61,6 +63,25 @@ pub struct Report {
     pub outcome: Outcome,
     /// The cluster at the end of the run. It is a session, so commands can be run there.
     pub end: Session,
+}
+
+impl Report {
+    /// The report with charts and a picture, as `swarmlab run --report` writes it.
+    pub fn document(&self) -> Document {
+        let story = Story {
+            scenario: self.end.script(),
+            file: "scenario",
+            lines: &self.end.timeline(),
+            picture: self.end.picture(),
+        };
+        // A refused command fails a lab, as it fails a strict run.
+        outcome_document::document(&self.outcome, story, self.has_failed())
+    }
+
+    fn has_failed(&self) -> bool {
+        let mut problems = self.outcome.problems.iter();
+        problems.any(|problem| matches!(problem, Problem::Line(_) | Problem::Expectation(_)))
+    }
 }
 
 /// The source of a scenario: its text, or a parsed [`Scenario`].
@@ -149,9 +170,7 @@ impl Lab {
             outcome,
             end: session,
         };
-        let fails =
-            |problem: &Problem| matches!(problem, Problem::Line(_) | Problem::Expectation(_));
-        if report.outcome.problems.iter().any(fails) {
+        if report.has_failed() {
             return Err(Error::Failed(Box::new(report)));
         }
         Ok(report)

@@ -10,6 +10,7 @@ use crate::diagnostic::nearest;
 use crate::docker::print::natural;
 use crate::ids::TaskId;
 use crate::model::{Service, SlotKey, TaskState};
+use crate::report::picture;
 use crate::report::problems::{self, Problem};
 use crate::report::timeline::{self, Line};
 use crate::report::why::{self, Why};
@@ -199,6 +200,11 @@ impl Session {
         timeline::lines(simulation.records(), store, self.script())
     }
 
+    /// The nodes and their tasks as SVG.
+    pub fn picture(&self) -> String {
+        picture::svg(self.simulation(), self.script())
+    }
+
     /// The session so far as a scenario. [`Scenario::to_yaml`] converts it to a file for `swarmlab run`.
     pub fn scenario(&self) -> Scenario {
         self.console.scenario()
@@ -249,7 +255,7 @@ impl Session {
     }
 }
 
-fn unknown(what: &str, name: &str, known: &[&str]) -> Error {
+pub(super) fn unknown(what: &str, name: &str, known: &[&str]) -> Error {
     let hint = match nearest(name, known.iter().copied()) {
         Some(near) => format!("; did you mean {near}?"),
         None if known.is_empty() => String::new(),

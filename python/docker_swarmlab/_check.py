@@ -1,0 +1,115 @@
+"""The search for faults that a scenario does not survive."""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+
+from . import _native
+from ._batch import Engine, Progress, Threads, collect
+from ._document import Document
+from ._frames import Column, Rows, Table, decode_rows
+from ._lab import Lab
+from ._source import Duration, StrPath, check_count, written
+from .results import Fault, Problem, Violation
+
+
+@dataclass(frozen=True, kw_only=True)
+class Search:
+    """The faults to try and the limits of the search, as the flags of `swarmlab check`."""
+
+    faults: int = 1
+    """The maximum number of simultaneous faults."""
+    kinds: Sequence[str] | None = None
+    """Such as `["power", "network"]`. By default all."""
+    lasting: Duration = "1m"
+    moments: int = 16
+    """The maximum number of moments at which each fault is tried."""
+    seeds: int = 1
+    runs: int = 1000
+    """Beyond this many runs, cases are sampled."""
+    only_expected: bool = False
+    """Check only the scenario's own expectations."""
+
+    def __post_init__(self) -> None:
+        if not 0 <= self.faults <= 3:
+            raise ValueError(f"faults must be from 0 to 3, found {self.faults}")
+        if isinstance(self.kinds, str) or (self.kinds is not None and not self.kinds):
+            raise ValueError(f"kinds must be a list such as ['power'], found {self.kinds!r}")
+        for name in ("moments", "seeds", "runs"):
+            check_count(name, getattr(self, name))
+
+
+class Findings(Document, Table):
+    """The result of `check`. It is true if nothing breaks. Its frames have the violations."""
+
+    _core: _native.Findings
+
+    def __init__(self, native: _native.Findings) -> None:
+        self._core = native
+        data = self.data()
+        self.hold = native.hold()
+        """Whether every run met every requirement, and the scenario itself has no problems."""
+        self.runs: list[int] = data["runs"]
+        """The numbers of runs without faults, with one, with two, and so on."""
+        self.requirements = native.requirements()
+        self.problems = decode_rows(Problem, data["problems"])
+        """What goes wrong without any fault."""
+        self._found = {
+            (index, number): Violation(
+                requirement=self.requirements[index],
+                cause=" + ".join(f"{one['kind']} {one['subject']}" for one in way["mishaps"]),
+                broken=way["broken"],
+                tried=way["of"],
+                effect=way["cost"]["text"],
+                size=way["cost"]["size"],
+                seed=way["worst"]["seed"],
+                faults=decode_rows(Fault, way["worst"]["faults"]),
+            )
+            for index, finding in enumerate(data["promises"])
+            for number, way in enumerate(finding["ways"])
+        }
+        self.violations = Rows(self._found.values(), Violation)
+
+    def scenario(self, violation: Violation) -> str:
+        """The worst run of a violation as a scenario file, which fails when it is run."""
+        for place, own in self._found.items():
+            if own == violation and (text := self._core.scenario(*place)):
+                return text
+        raise ValueError("the violation is not one of these findings")
+
+    def _columns(self) -> Iterable[Column]:
+        return self.violations._columns()
+
+    def __bool__(self) -> bool:
+        return self.hold
+
+
+def check(
+    lab: Lab,
+    search: Search | None = None,
+    *,
+    resume: StrPath | None = None,
+    progress: Progress | None = None,
+    jobs: int | None = None,
+) -> Findings:
+    """Inject faults at every moment that matters, on `jobs` threads.
+
+    Runs are appended to the file `resume`, and those that it has already are skipped.
+    """
+    return check_on(partial(Threads, jobs), lab, search, resume, progress)
+
+
+def check_on(
+    engine: Engine,
+    lab: Lab,
+    search: Search | None,
+    resume: StrPath | None,
+    progress: Progress | None,
+) -> Findings:
+    """`check` on threads or on Dask."""
+    _, results = collect(partial(_batch, lab, search or Search()), engine, resume, progress)
+    return Findings(results.findings())
+
+
+def _batch(lab: Lab, search: Search) -> _native.Batch:
+    return _native.Batch.check(lab._core, replace(search, lasting=written(search.lasting)))

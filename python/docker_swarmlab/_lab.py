@@ -1,0 +1,143 @@
+"""Scenarios, and the report of a run."""
+
+import json
+import shlex
+import warnings
+from collections.abc import Mapping
+from dataclasses import replace
+from pathlib import Path
+from typing import Literal, Self, TypedDict, Unpack
+
+from . import _native
+from ._document import Document
+from ._frames import decode
+from ._session import Session
+from ._source import Duration, Source, StrPath, Value, read, written
+from .errors import RunError
+from .results import Outcome
+
+
+class Options(TypedDict, total=False):
+    """The keyword arguments of `Lab`."""
+
+    set: Mapping[str, Value] | None
+    seed: int | None
+    ties: Literal["by-name", "seeded"] | None
+    until: Duration | None
+    files: Mapping[str, str] | None
+    directory: StrPath | None
+    name: str
+
+
+class Report(Document):
+    """The result of `Lab.run`. It is true if the run succeeded."""
+
+    def __init__(self, native: _native.Report, *, ok: bool) -> None:
+        self._core = native
+        self.ok = ok
+        """Whether no command and no expectation failed."""
+        self.outcome = decode(Outcome, self.data())
+        self.end = Session(native.end())
+        """The cluster at the end of the run."""
+
+    def __bool__(self) -> bool:
+        return self.ok
+
+
+class Lab:
+    """A cluster and the steps to run on it. It never changes, and can be pickled."""
+
+    def __init__(
+        self,
+        text: str,
+        *,
+        set: Mapping[str, Value] | None = None,
+        seed: int | None = None,
+        ties: Literal["by-name", "seeded"] | None = None,
+        until: Duration | None = None,
+        files: Mapping[str, str] | None = None,
+        directory: StrPath | None = None,
+        name: str = "scenario",
+    ) -> None:
+        """Parse the text of a scenario. Raises `ScenarioError`.
+
+        `set`, `seed`, `ties` and `until` override it as the flags of `swarmlab run` do. Commands
+        read their files from `files`, then from `directory`. Errors call the scenario `name`.
+        """
+        if not isinstance(text, str) or (": " not in text and text.endswith((".yaml", ".yml"))):
+            raise TypeError("Lab takes the text of a scenario; Lab.load reads a file")
+        if seed is not None and not 0 <= seed < 2**64:
+            raise ValueError(f"seed must be from 0 to 2**64 - 1, found {seed}")
+        source = Source(
+            text=text,
+            name=name,
+            settings=[(key, written(value)) for key, value in (set or {}).items()],
+            files=dict(files or {}),
+            directory=None if directory is None else Path(directory).absolute(),
+            seed=seed,
+            ties=ties,
+            until=None if until is None else written(until),
+        )
+        self.__setstate__(source)
+        if self._core.warnings:
+            warnings.warn(self._core.warnings, stacklevel=2)
+
+    @classmethod
+    def load(cls, path: StrPath, **options: Unpack[Options]) -> Self:
+        """Read a scenario file. Its commands find their files next to it."""
+        options.setdefault("directory", Path(path).parent)
+        options.setdefault("name", str(path))
+        return cls(read(Path(path)), **options)
+
+    @classmethod
+    def cluster(cls, managers: int = 1, workers: int = 2, **options: Unpack[Options]) -> Self:
+        """A cluster without steps. Its nodes are `manager1`, `worker1` and so on."""
+        return cls(_cluster(managers, workers), **options)
+
+    @classmethod
+    def stack(
+        cls,
+        path: StrPath,
+        stack: str | None = None,
+        *,
+        managers: int = 1,
+        workers: int = 2,
+        **options: Unpack[Options],
+    ) -> Self:
+        """A cluster that deploys a stack file, by default under the name of the file."""
+        path = Path(path)
+        options.setdefault("directory", path.parent)
+        options["files"] = {path.name: read(path), **(options.get("files") or {})}
+        line = "docker stack deploy --detach -c " + shlex.join([path.name, stack or path.stem])
+        step = json.dumps(line, ensure_ascii=False)
+        return cls(f"{_cluster(managers, workers)}steps:\n- run: {step}\n", **options)
+
+    def run(self, *, check: bool = True) -> Report:
+        """Run to the end. With `check`, raise `RunError` if a command or an expectation fails.
+
+        Services that lack tasks at the end are in `outcome.problems`, but are no failure.
+        """
+        native, failure = self._core.run()
+        report = Report(native, ok=failure is None)
+        if check and failure is not None:
+            raise RunError(failure, report.outcome)
+        return report
+
+    def start(self) -> Session:
+        """Start a session at the beginning of the scenario."""
+        return Session(self._core.start())
+
+    def __getstate__(self) -> Source:
+        # Another machine gets the files that the steps read, and never looks at its own disk.
+        return replace(self._source, files=self._core.files(), directory=None)
+
+    def __setstate__(self, source: Source) -> None:
+        self._source = source
+        self._core = _native.Lab(source)
+
+    def __repr__(self) -> str:
+        return f"<Lab {self._source.name}>"
+
+
+def _cluster(managers: int, workers: int) -> str:
+    return f"cluster: {{managers: {managers}, workers: {workers}}}\n"

@@ -1,0 +1,77 @@
+"""A running cluster."""
+
+import json
+from datetime import timedelta
+
+from . import _native
+from ._frames import Rows, decode_rows
+from ._source import Duration, written
+from .results import Event, Output, Task
+
+
+class Session:
+    """A simulated cluster at a point in time, from `Lab.start`. Notebooks show its picture.
+
+    Time passes only while a command waits, and in `advance` and `converge`.
+    """
+
+    def __init__(self, native: _native.Session) -> None:
+        self._core = native
+
+    def docker(self, line: str, *, on: str | None = None) -> Output:
+        """Run a command line on a node, by default the first manager. Raises `CommandError`."""
+        return Output(*self._core.docker(line, on))
+
+    def advance(self, duration: Duration) -> None:
+        """Advance the simulated time."""
+        self._core.advance(written(duration))
+
+    def converge(self) -> None:
+        """Advance until every service has all its tasks. Raises `NotConvergedError`."""
+        self._core.converge()
+
+    def inject(self, fault: str, *operands: str | timedelta) -> None:
+        """Inject or end a fault, by its name in scenario files: `inject("crash", "worker1")`.
+
+        Raises `FaultError` if it has no effect.
+        """
+        self._core.inject(fault, [written(operand) for operand in operands])
+
+    def tasks(self, service: str) -> Rows[Task]:
+        """The newest task of each slot of a service, and older ones that are still to run."""
+        return decode_rows(Task, json.loads(self._core.tasks(service)))
+
+    def running(self, service: str) -> int:
+        """The number of running tasks of a service, as the managers see it."""
+        return self._core.running(service)
+
+    def explain(self, task: str) -> str:
+        """Why a task, such as `web.3`, is on its node or on none."""
+        return self._core.explain(task)
+
+    def fork(self) -> "Session":
+        """A copy that continues on its own."""
+        return Session(self._core.fork())
+
+    @property
+    def now(self) -> timedelta:
+        """The simulated time since the start."""
+        return self._core.now()
+
+    def timeline(self) -> Rows[Event]:
+        """The events so far, as `swarmlab run` prints them."""
+        return decode_rows(Event, json.loads(self._core.timeline()))
+
+    def scenario(self) -> str:
+        """The session so far as a scenario file."""
+        return self._core.scenario()
+
+    def picture(self) -> str:
+        """The nodes and their tasks as SVG."""
+        return self._core.picture()
+
+    def _repr_svg_(self) -> str:
+        return self.picture()
+
+    def __repr__(self) -> str:
+        return f"<Session at {written(self.now)}>"

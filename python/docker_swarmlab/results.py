@@ -1,0 +1,218 @@
+"""Typed results. Times are simulated, in nanoseconds since the start of the run."""
+
+from dataclasses import dataclass
+from typing import Literal
+
+from ._frames import Rows
+
+
+@dataclass(frozen=True, slots=True)
+class Output:
+    """What a command printed."""
+
+    stdout: str
+    stderr: str
+
+
+@dataclass(frozen=True, slots=True)
+class Task:
+    """A task as the managers see it. It has no node while it is pending."""
+
+    name: str
+    node: str | None
+    state: str
+    error: str
+
+
+@dataclass(frozen=True, slots=True)
+class Event:
+    """A line of the timeline."""
+
+    at_ns: int
+    kind: str
+    text: str
+
+
+@dataclass(frozen=True, slots=True)
+class Problem:
+    """Something that went wrong in a run."""
+
+    kind: str
+    severity: Literal["expected", "warning", "error"]
+    text: str
+
+
+@dataclass(frozen=True, slots=True)
+class Expectation:
+    """An expectation of the scenario, and its result."""
+
+    line: int
+    claim: str
+    why: str | None
+    outcome: Literal["open", "holds", "fails"]
+    seen: str
+    at_ns: int | None
+    failing_ns: int
+
+
+@dataclass(frozen=True, slots=True)
+class Point:
+    """The numbers of tasks from a moment on."""
+
+    at_ns: int
+    running: int
+    desired: int
+
+
+@dataclass(frozen=True, slots=True)
+class Lowest:
+    """The worst moment of a service."""
+
+    at_ns: int
+    running: int
+    of: int
+    for_ns: int
+
+
+@dataclass(frozen=True, slots=True)
+class Availability:
+    """How long and how often a service was short of tasks."""
+
+    service: str
+    lowest: Lowest | None
+    short_ns: int
+    longest_ns: int
+    short_count: int
+    is_short: bool
+    has_served: bool
+    series: Rows[Point]
+
+
+@dataclass(frozen=True, slots=True)
+class Counts:
+    """Numbers of requests."""
+
+    sent: int
+    ok: int
+    refused: int
+    reset: int
+    timed_out: int
+    unresolved: int
+    retried: int
+
+    @property
+    def failed(self) -> int:
+        """The requests that failed for any reason."""
+        return self.refused + self.reset + self.timed_out + self.unresolved
+
+
+@dataclass(frozen=True, slots=True)
+class Latency:
+    """Percentiles of the response time."""
+
+    p50_ns: int
+    p95_ns: int
+    p99_ns: int
+    max_ns: int
+
+
+@dataclass(frozen=True, slots=True)
+class Failure:
+    """Requests that failed for one reason."""
+
+    cause: str
+    count: int
+
+
+@dataclass(frozen=True, slots=True)
+class Share:
+    """The requests that a task or a node received."""
+
+    name: str
+    node: str | None
+    count: int
+
+
+@dataclass(frozen=True, slots=True)
+class Traffic:
+    """The requests of a client."""
+
+    client: str
+    counts: Counts
+    latency: Latency
+    failures: Rows[Failure]
+    tasks: Rows[Share]
+    nodes: Rows[Share]
+
+
+@dataclass(frozen=True, slots=True)
+class Update:
+    """The last update of a service. `took_ns` is `None` if it has not ended."""
+
+    service: str
+    state: str
+    took_ns: int | None
+
+
+@dataclass(frozen=True, slots=True)
+class Unplaced:
+    """Tasks that fit on no node."""
+
+    service: str
+    count: int
+
+
+@dataclass(frozen=True, slots=True)
+class Stall:
+    """Something that waits forever."""
+
+    kind: str
+    subject: str
+    what: str
+    way_out: str
+
+
+@dataclass(frozen=True, slots=True)
+class Outcome:
+    """The result of a run. Equal fingerprints mean equal runs."""
+
+    fingerprint: str
+    ended_at_ns: int
+    end: Literal["until", "quiet", "overtime", "too-many-events"]
+    events: int
+    failed_lines: int
+    missing_files: list[str]
+    problems: Rows[Problem]
+    expectations: Rows[Expectation]
+    services: Rows[Availability]
+    traffic: Rows[Traffic]
+    updates: Rows[Update]
+    unplaced: Rows[Unplaced]
+    stalls: Rows[Stall]
+
+
+@dataclass(frozen=True, slots=True)
+class Fault:
+    """A fault that `check` injected into a node, a zone or a task."""
+
+    kind: str
+    subject: str
+    at_ns: int
+    until_ns: int
+
+
+@dataclass(frozen=True, slots=True)
+class Violation:
+    """Faults that violate a requirement, in `broken` of the `tried` runs that had them."""
+
+    requirement: str
+    cause: str
+    """Such as `power worker1 + network worker2`. Empty if no fault is needed."""
+    broken: int
+    tried: int
+    effect: str
+    """The worst effect. The fields below describe its run."""
+    size: int
+    """Nanoseconds or a number of requests. Greater is worse."""
+    seed: int
+    faults: Rows[Fault]

@@ -1,0 +1,245 @@
+//! Sweeps and checks. Threads and Dask workers turn ranges of runs into records, and [`Results`] reads
+//! them as it reads a resumed file.
+
+use std::io;
+use std::ops::Range;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use pyo3::prelude::*;
+use serde_json::json;
+use swarmlab::records::Journal;
+use swarmlab_core::explore::batch::{self, Batch as _, Cursor, Invalid, Shard};
+use swarmlab_core::explore::check::{Search, Verdict};
+use swarmlab_core::explore::check_batch::CheckBatch;
+use swarmlab_core::explore::document::{Extent, document};
+use swarmlab_core::explore::fault::Kind;
+use swarmlab_core::explore::findings;
+use swarmlab_core::explore::sweep::{self, Summary, Sweep, SweepBatch, Variation};
+
+use crate::error;
+use crate::lab::{Lab, WIDTH, render};
+
+/// A batch with the players that no thread uses at the moment.
+struct Pool<B: batch::Batch> {
+    batch: B,
+    idle: Mutex<Vec<B::Player>>,
+}
+
+impl<B: batch::Batch> Pool<B> {
+    fn new(batch: B) -> Arc<Self> {
+        Arc::new(Self { batch, idle: Mutex::default() })
+    }
+
+    fn play(&self, numbers: Range<usize>) -> Result<String, Invalid> {
+        let idle = || self.idle.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut player = idle().pop().unwrap_or_default();
+        let mut records = String::new();
+        for number in numbers {
+            self.batch.play(&mut player, number, Some(&mut records))?;
+        }
+        idle().push(player);
+        Ok(records)
+    }
+}
+
+#[derive(Clone)]
+enum Runs {
+    Sweep(Arc<Pool<SweepBatch>>),
+    Check(Arc<Pool<CheckBatch>>),
+}
+
+/// The values of a parameter: as `--vary` takes them, or one by one.
+#[derive(FromPyObject)]
+enum Values {
+    Written(String),
+    Listed(Vec<String>),
+}
+
+/// `docker_swarmlab.Search`, with its duration as text.
+#[derive(FromPyObject)]
+struct Wanted {
+    faults: usize,
+    kinds: Option<Vec<String>>,
+    lasting: String,
+    moments: usize,
+    seeds: u32,
+    runs: usize,
+    only_expected: bool,
+}
+
+#[pyclass(frozen, module = "docker_swarmlab._native")]
+pub(crate) struct Batch {
+    lab: Py<Lab>,
+    runs: Runs,
+    #[pyo3(get)]
+    run_count: usize,
+    #[pyo3(get)]
+    warning: Option<String>,
+}
+
+#[pymethods]
+impl Batch {
+    #[staticmethod]
+    fn sweep(lab: Py<Lab>, vary: Vec<(String, Values)>, seeds: Option<u32>) -> PyResult<Self> {
+        let variations = vary.into_iter().map(|(name, values)| match values {
+            Values::Written(text) => format!("{name}={text}").parse(),
+            Values::Listed(values) => Ok(Variation::new(&name, &values)),
+        });
+        let sweep = variations.collect::<Result<_, _>>().and_then(|all| Sweep::new(all, seeds));
+        let batch = SweepBatch::new(lab.get().input.clone(), sweep.map_err(error::of_value)?);
+        Ok(Self { lab, run_count: batch.run_count(), warning: None, runs: Runs::Sweep(Pool::new(batch)) })
+    }
+
+    #[staticmethod]
+    fn check(py: Python<'_>, lab: Py<Lab>, search: Wanted) -> PyResult<Self> {
+        let search = Search {
+            kinds: match search.kinds {
+                Some(names) => names.iter().map(|name| kind(name)).collect::<PyResult<_>>()?,
+                None => Kind::ALL.to_vec(),
+            },
+            fault_count_max: search.faults,
+            lasting_ns: error::duration_ns(&search.lasting)?,
+            moment_count_max: search.moments,
+            run_count_max: search.runs,
+            seed_count: search.seeds.into(),
+            only_expected: search.only_expected,
+        };
+        let Lab { name, input, scenario, .. } = lab.get();
+        let batch = py.detach(|| CheckBatch::new(input, scenario, &search))
+            .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))?;
+        Ok(Self { lab, run_count: batch.run_count(), warning: batch.check().shortfall(&search), runs: Runs::Check(Pool::new(batch)) })
+    }
+
+    /// The records of a range of runs.
+    fn play(&self, py: Python<'_>, start: usize, stop: usize) -> PyResult<String> {
+        let numbers = start..stop.min(self.run_count);
+        let records = py.detach(|| match &self.runs {
+            Runs::Sweep(pool) => pool.play(numbers),
+            Runs::Check(pool) => pool.play(numbers),
+        });
+        let Lab { name, input, .. } = self.lab.get();
+        records.map_err(|invalid| error::of_scenario(&invalid.diagnostics, &input.text, name, &invalid.settings))
+    }
+}
+
+fn kind(name: &str) -> PyResult<Kind> {
+    let all = || Kind::ALL.iter().copied();
+    all().find(|kind| kind.as_str() == name).ok_or_else(|| {
+        let names = all().map(Kind::as_str).collect::<Vec<_>>().join(", ");
+        error::of_value(format!("there is no kind of fault `{name}`; there are {names}"))
+    })
+}
+
+/// Collects the runs of a batch in order.
+#[pyclass(module = "docker_swarmlab._native")]
+pub(crate) struct Results {
+    runs: Runs,
+    cursor: Cursor,
+    journal: Option<Journal>,
+    summaries: Vec<Summary>,
+    verdicts: Vec<Verdict>,
+}
+
+impl Results {
+    fn read(&mut self, record: &str) -> Result<(), String> {
+        match &self.runs {
+            Runs::Sweep(pool) => self.summaries.push(self.cursor.read(&pool.batch, record)?),
+            Runs::Check(pool) => self.verdicts.push(self.cursor.read(&pool.batch, record)?),
+        }
+        Ok(())
+    }
+
+    fn sweep(&self) -> PyResult<&Sweep> {
+        match &self.runs {
+            Runs::Sweep(pool) => Ok(pool.batch.sweep()),
+            Runs::Check(_) => Err(error::of_value("a check has no table")),
+        }
+    }
+}
+
+#[pymethods]
+impl Results {
+    #[new]
+    fn new(py: Python<'_>, batch: &Batch, resume: Option<PathBuf>) -> PyResult<Self> {
+        let mut results = Self { runs: batch.runs.clone(), cursor: Cursor::new(Shard::ALL), journal: None, summaries: Vec::new(), verdicts: Vec::new() };
+        if let Some(path) = resume {
+            let journal = py.detach(|| Journal::open(&path, |record| results.read(record)));
+            results.journal = Some(journal.map_err(error::of_records)?);
+        }
+        Ok(results)
+    }
+
+    const fn count(&self) -> usize {
+        self.cursor.position()
+    }
+
+    fn add(&mut self, py: Python<'_>, records: &str) -> PyResult<()> {
+        let added = py.detach(|| {
+            let read = records.lines().try_for_each(|record| self.read(record));
+            read.map_err(|why| io::Error::new(io::ErrorKind::InvalidData, why))?;
+            self.journal.as_mut().map_or(Ok(()), |journal| journal.append(records))
+        });
+        added.map_err(error::of_records)
+    }
+
+    /// Unlocks the file.
+    fn close(&mut self) {
+        self.journal = None;
+    }
+
+    fn table(&self, py: Python<'_>) -> PyResult<String> {
+        py.detach(|| Ok(self.sweep()?.tell(&self.summaries, WIDTH)))
+    }
+
+    fn rows(&self, py: Python<'_>) -> PyResult<Vec<Vec<String>>> {
+        py.detach(|| Ok(self.sweep()?.records(&self.summaries).collect()))
+    }
+
+    /// For each parameter, its values as texts and as JSON.
+    fn values(&self) -> PyResult<String> {
+        let variations = self.sweep()?.variations().iter();
+        let values = variations.map(|one| (&one.values, one.json_values()));
+        Ok(json!(values.collect::<Vec<_>>()).to_string())
+    }
+
+    fn mistakes(&self) -> Vec<(&str, usize)> {
+        let mistakes = sweep::mistakes(&self.summaries).into_iter();
+        mistakes.map(|(mistake, count)| (&*mistake.text, count)).collect()
+    }
+
+    fn findings(&mut self, py: Python<'_>) -> PyResult<Findings> {
+        let Runs::Check(pool) = &self.runs else {
+            return Err(error::of_value("a sweep has no findings"));
+        };
+        let verdicts = std::mem::take(&mut self.verdicts);
+        Ok(Findings(py.detach(|| pool.batch.findings(verdicts))))
+    }
+}
+
+#[pyclass(frozen, module = "docker_swarmlab._native")]
+pub(crate) struct Findings(findings::Findings);
+
+#[pymethods]
+impl Findings {
+    fn hold(&self) -> bool {
+        self.0.hold()
+    }
+
+    fn json(&self, py: Python<'_>) -> PyResult<String> {
+        py.detach(|| serde_json::to_string(&self.0)).map_err(error::of_value)
+    }
+
+    fn requirements(&self) -> Vec<String> {
+        self.0.promises.iter().map(|one| one.promise.to_string()).collect()
+    }
+
+    fn scenario(&self, requirement: usize, way: usize) -> Option<String> {
+        Some(self.0.scenario(requirement, way)?.to_yaml())
+    }
+
+    fn render(&self, py: Python<'_>, format: &str) -> PyResult<String> {
+        let extent = if format == "text" { Extent::SHORT } else { Extent::FULL };
+        py.detach(|| render(&document(&self.0, "", extent), format))
+    }
+}

@@ -1,0 +1,144 @@
+//! A scenario with its overrides, and the report of a run.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use pyo3::prelude::*;
+use serde::Deserialize;
+use swarmlab_core::context::Ties;
+use swarmlab_core::explore::batch::Input;
+use swarmlab_core::lab;
+use swarmlab_core::report::document::{self, Document};
+use swarmlab_core::scenario::{Scenario, Setting};
+use swarmlab_core::simulation::Options;
+use swarmlab_core::terminal;
+use swarmlab_core::time::SimTime;
+
+use crate::error;
+use crate::session::Session;
+
+/// The width of reports as text.
+pub(crate) const WIDTH: usize = 100;
+
+/// `docker_swarmlab._source.Source`.
+#[derive(FromPyObject)]
+struct Source {
+    text: String,
+    name: String,
+    settings: Vec<(String, String)>,
+    files: BTreeMap<String, String>,
+    directory: Option<PathBuf>,
+    seed: Option<u64>,
+    ties: Option<String>,
+    until: Option<String>,
+}
+
+#[pyclass(frozen, module = "docker_swarmlab._native")]
+pub(crate) struct Lab {
+    pub(crate) name: String,
+    pub(crate) input: Input,
+    pub(crate) scenario: Scenario,
+    directory: Option<PathBuf>,
+    /// Warnings about the scenario; empty if there are none.
+    #[pyo3(get)]
+    warnings: String,
+}
+
+#[pymethods]
+impl Lab {
+    #[new]
+    fn new(py: Python<'_>, source: Source) -> PyResult<Self> {
+        let Source { text, name, directory, .. } = source;
+        let settings = source.settings.into_iter().map(|(name, value)| Setting { name, value });
+        let settings: Vec<Setting> = settings.collect();
+        let ties = source.ties.map(|ties| Ties::deserialize(serde_json::Value::String(ties)));
+        let until = source.until.as_deref().map(error::duration_ns);
+        let options = Options {
+            seed: source.seed,
+            ties: ties.transpose().map_err(error::of_value)?,
+            until: until.transpose()?.map(SimTime),
+            ..Options::default()
+        };
+        py.detach(|| {
+            let (mut scenario, warnings) = Scenario::parse_with(&text, &settings)
+                .map_err(|errors| error::of_scenario(&errors, &text, &name, &settings))?;
+            for (name, content) in source.files {
+                scenario.files.entry(name).or_insert(content);
+            }
+            terminal::bring_files(&mut scenario, |name| read(directory.as_ref()?, name));
+            Ok(Self {
+                warnings: warnings.render(&text, &name, false),
+                input: Input { text, settings, files: scenario.files.clone(), options },
+                name,
+                scenario,
+                directory,
+            })
+        })
+    }
+
+    /// The files that the steps read.
+    fn files(&self) -> &BTreeMap<String, String> {
+        &self.input.files
+    }
+
+    fn start(&self, py: Python<'_>) -> PyResult<Session> {
+        py.detach(|| self.lab().start().map(Session::new).map_err(error::of_lab))
+    }
+
+    /// The report, and why the run has failed if it has.
+    fn run(&self, py: Python<'_>) -> PyResult<(Report, Option<String>)> {
+        py.detach(|| {
+            let result = self.lab().run();
+            let failure = result.as_ref().err().map(ToString::to_string);
+            match result {
+                Ok(report) => Ok((Report(report), failure)),
+                Err(lab::Error::Failed(report)) => Ok((Report(*report), failure)),
+                Err(other) => Err(error::of_lab(other)),
+            }
+        })
+    }
+}
+
+impl Lab {
+    fn lab(&self) -> lab::Lab {
+        let Options { seed, ties, until, .. } = self.input.options;
+        let mut scenario = self.scenario.clone();
+        scenario.seed = seed.unwrap_or(scenario.seed);
+        scenario.ties = ties.unwrap_or(scenario.ties);
+        scenario.until = until.or(scenario.until);
+        let (files, directory) = (self.input.files.clone(), self.directory.clone());
+        lab::Lab::new(scenario).files(move |name| files.get(name).cloned().or_else(|| read(directory.as_ref()?, name)))
+    }
+}
+
+fn read(directory: &Path, name: &str) -> Option<String> {
+    let bytes = std::fs::read(directory.join(name)).ok()?;
+    Some(String::from_utf8_lossy(&bytes).into_owned())
+}
+
+#[pyclass(frozen, module = "docker_swarmlab._native")]
+pub(crate) struct Report(lab::Report);
+
+#[pymethods]
+impl Report {
+    fn json(&self) -> PyResult<String> {
+        serde_json::to_string(&self.0.outcome).map_err(error::of_value)
+    }
+
+    fn end(&self) -> Session {
+        Session::new(self.0.end.fork())
+    }
+
+    fn render(&self, py: Python<'_>, format: &str) -> PyResult<String> {
+        py.detach(|| render(&self.0.document(), format))
+    }
+}
+
+pub(crate) fn render(document: &Document, format: &str) -> PyResult<String> {
+    match format {
+        "text" => Ok(document::text(document, WIDTH)),
+        "markdown" => Ok(document::markdown(document)),
+        "html" => Ok(document::html(document)),
+        _ => Err(error::of_value(format!("expected the format text, markdown or html, found `{format}`"))),
+    }
+}

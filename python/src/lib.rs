@@ -1,0 +1,38 @@
+//! `docker_swarmlab._native`: `lab` and `explore::batch` of the core, for Python.
+//!
+//! Structured results cross as JSON, and the Python package gives them types. Every call that
+//! simulates releases the GIL.
+
+// pytest tests this crate: a test executable would need libpython.
+#![cfg(not(test))]
+
+mod batch;
+mod error;
+mod lab;
+mod session;
+
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+#[pyo3::pymodule]
+mod _native {
+    use std::ffi::OsString;
+
+    use pyo3::prelude::*;
+
+    #[pymodule_export]
+    use crate::batch::{Batch, Findings, Results};
+    #[pymodule_export]
+    use crate::lab::{Lab, Report};
+    #[pymodule_export]
+    use crate::session::Session;
+
+    #[pymodule_export]
+    const VERSION: &str = env!("CARGO_PKG_VERSION");
+
+    /// Runs the command-line program and returns its exit code.
+    #[pyfunction]
+    fn main(py: Python<'_>, args: Vec<OsString>) -> u8 {
+        py.detach(|| swarmlab::run(args))
+    }
+}

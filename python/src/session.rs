@@ -1,0 +1,87 @@
+//! A running cluster.
+
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use pyo3::prelude::*;
+use serde_json::{Value, json};
+use swarmlab_core::lab::{self, Error, Fault};
+
+use crate::error;
+
+#[pyclass(frozen, module = "docker_swarmlab._native")]
+pub(crate) struct Session(Mutex<lab::Session>);
+
+impl Session {
+    pub(crate) const fn new(session: lab::Session) -> Self {
+        Self(Mutex::new(session))
+    }
+
+    /// Takes the lock without the GIL, so that threads that share a session cannot deadlock.
+    fn with<T: Send>(&self, py: Python<'_>, call: impl FnOnce(&mut lab::Session) -> Result<T, Error> + Send) -> PyResult<T> {
+        py.detach(|| call(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner)).map_err(error::of_lab))
+    }
+}
+
+#[pymethods]
+impl Session {
+    fn docker(&self, py: Python<'_>, line: &str, on: Option<&str>) -> PyResult<(String, String)> {
+        let output = self.with(py, |session| match on {
+            Some(node) => session.docker_at(node, line),
+            None => session.docker(line),
+        })?;
+        Ok((output.stdout, output.stderr))
+    }
+
+    fn advance(&self, py: Python<'_>, duration: &str) -> PyResult<()> {
+        let duration = Duration::from_nanos(error::duration_ns(duration)?);
+        self.with(py, |session| {
+            session.advance(duration);
+            Ok(())
+        })
+    }
+
+    fn converge(&self, py: Python<'_>) -> PyResult<()> {
+        self.with(py, lab::Session::converge)
+    }
+
+    fn inject(&self, py: Python<'_>, fault: &str, operands: Vec<String>) -> PyResult<()> {
+        self.with(py, |session| session.inject(Fault::named(fault, operands)?))
+    }
+
+    fn tasks(&self, py: Python<'_>, service: &str) -> PyResult<String> {
+        let tasks = self.with(py, |session| session.tasks(service))?.into_iter();
+        let tasks = tasks.map(|lab::Task { name, node, state, error, .. }| {
+            json!({"name": name, "node": node, "state": state.as_str(), "error": error})
+        });
+        Ok(tasks.collect::<Value>().to_string())
+    }
+
+    fn running(&self, py: Python<'_>, service: &str) -> PyResult<usize> {
+        self.with(py, |session| session.running(service))
+    }
+
+    fn explain(&self, py: Python<'_>, task: &str) -> PyResult<String> {
+        self.with(py, |session| Ok(session.explain(task)?.to_string()))
+    }
+
+    fn fork(&self, py: Python<'_>) -> PyResult<Self> {
+        self.with(py, |session| Ok(Self::new(session.fork())))
+    }
+
+    fn now(&self, py: Python<'_>) -> PyResult<Duration> {
+        self.with(py, |session| Ok(session.now()))
+    }
+
+    fn timeline(&self, py: Python<'_>) -> PyResult<String> {
+        self.with(py, |session| Ok(json!(session.timeline()).to_string()))
+    }
+
+    fn scenario(&self, py: Python<'_>) -> PyResult<String> {
+        self.with(py, |session| Ok(session.scenario().to_yaml()))
+    }
+
+    fn picture(&self, py: Python<'_>) -> PyResult<String> {
+        self.with(py, |session| Ok(session.picture()))
+    }
+}

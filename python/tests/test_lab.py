@@ -1,0 +1,123 @@
+"""Single runs and sessions."""
+
+import json
+import pickle
+import sys
+import threading
+from collections.abc import Callable
+from datetime import timedelta
+from xml.etree import ElementTree
+
+import pytest
+from conftest import Program
+
+import docker_swarmlab as swarmlab
+from docker_swarmlab import Lab, Search, Session, check, sweep
+
+
+def test_a_run_equals_that_of_the_program(program: Program) -> None:
+    lab = Lab.load(
+        "scenario.yaml", set={"REPLICAS": 4}, seed=7, ties="seeded", until=timedelta(seconds=20)
+    )
+    printed = program(
+        "run scenario.yaml --set REPLICAS=4 --seed 7 --ties seeded --until 20s --format json"
+    )
+    report = lab.run()
+    assert report.outcome.fingerprint == json.loads(printed)["fingerprint"]
+    assert report.end.running("shop_web") == 4
+    assert report.outcome.services.to_polars()["lowest.running"].to_list() == [None]
+    assert "counts.sent" in report.outcome.traffic.to_pandas().columns
+    assert "&lt;svg" in report._repr_html_()
+    assert "<Shop>" not in report.render("html")
+
+
+def test_a_failed_run_raises() -> None:
+    lab = Lab.load("scenario.yaml", set={"REPLICAS": 1})
+    with pytest.raises(swarmlab.RunError, match="line 7") as caught:
+        lab.run()
+    report = lab.run(check=False)
+    assert not report
+    assert pickle.loads(pickle.dumps(caught.value)).outcome == report.outcome
+
+
+def test_forks_of_a_stack_are_independent() -> None:
+    swarm = Lab.stack("shop.yml").start()
+    swarm.converge()
+    fork = swarm.fork()
+    fork.inject("crash", "worker1")
+    fork.advance("1m")
+    assert fork.now - swarm.now == timedelta(minutes=1)
+    assert "worker1" in swarm.tasks("shop_web").to_dict()["node"]
+    assert {task.node for task in fork.tasks("shop_web")} == {"manager1", "worker2"}
+    assert "worker1" in fork.explain("shop_web.1")
+    assert len(fork.timeline()) > len(swarm.timeline())
+    assert ElementTree.fromstring(fork.picture()).tag.endswith("svg")
+    assert Lab(fork.scenario()).run().end.tasks("shop_web") == fork.tasks("shop_web")
+
+
+def test_a_service_that_cannot_run_does_not_converge() -> None:
+    swarm = Lab.cluster().start()
+    swarm.docker("docker service create -d --name big --reserve-memory 1TiB nginx")
+    with pytest.raises(swarmlab.NotConvergedError, match="insufficient resources"):
+        swarm.converge()
+
+
+@pytest.mark.parametrize(
+    ("call", "error", "text"),
+    [
+        (lambda s: s.docker("docker node ls", on="worker1"), swarmlab.CommandError, "manager"),
+        (lambda s: s.inject("crsh", "worker1"), swarmlab.NotFoundError, "did you mean crash"),
+        (lambda s: s.inject("crash", "worker1", "worker2"), swarmlab.FaultError, "one name"),
+        (lambda s: s.inject("recover", "worker1"), swarmlab.FaultError, "worker1"),
+        (lambda s: s.tasks("web"), swarmlab.NotFoundError, "no service web"),
+        (lambda s: s.advance(5), ValueError, "such as 90s"),
+        (lambda s: s.advance(timedelta(seconds=-1)), ValueError, "such as 90s"),
+    ],
+)
+def test_errors_of_sessions(
+    call: Callable[[Session], object], error: type[Exception], text: str
+) -> None:
+    with pytest.raises(error, match=text):
+        call(Lab.cluster().start())
+
+
+@pytest.mark.parametrize(
+    ("call", "error", "text"),
+    [
+        (lambda _: Lab("clustr: {}"), swarmlab.ScenarioError, "scenario:1:1"),
+        (lambda _: Lab("scenario.yaml"), TypeError, "Lab.load"),
+        (lambda _: Lab.stack("none.yml"), FileNotFoundError, "none.yml"),
+        (lambda lab: sweep(lab, {"cluster.wrkers": [1]}), swarmlab.ScenarioError, "workers"),
+        (lambda lab: sweep(lab, {"REPLICAS": [2, "x"]}), swarmlab.RunError, "in 1 of 2 runs"),
+        (lambda lab: sweep(lab, {"REPLICAS": []}), ValueError, "a value for each"),
+        (lambda lab: sweep(lab, seeds=0), ValueError, "at least 1"),
+        (lambda lab: sweep(lab, resume="shop.yml"), swarmlab.RecordError, "shop.yml:1"),
+        (lambda lab: check(lab, Search(kinds=["fire"])), ValueError, "there are power"),
+        (lambda lab: check(lab, Search(runs=0)), ValueError, "at least 1"),
+    ],
+)
+def test_wrong_input(
+    lab: Lab, call: Callable[[Lab], object], error: type[Exception], text: str
+) -> None:
+    with pytest.raises(error, match=text):
+        call(lab)
+
+
+def test_other_threads_run_during_a_simulation(lab: Lab) -> None:
+    seen = threading.Event()
+    answers = []
+
+    def simulate() -> None:
+        answers.append(any(lab.run() and seen.is_set() for _ in range(1000)))
+
+    # With this interval a thread loses the GIL only if it releases it.
+    interval = sys.getswitchinterval()
+    sys.setswitchinterval(1000)
+    try:
+        thread = threading.Thread(target=simulate)
+        thread.start()
+        seen.set()
+        thread.join()
+    finally:
+        sys.setswitchinterval(interval)
+    assert answers == [True]
