@@ -8,7 +8,7 @@ use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use swarmlab_core::explore::batch::{Batch, Cursor, Input, Invalid, Shard};
+use swarmlab_core::explore::batch::{Batch, Cursor, Input, Invalid, Shard, parse};
 use swarmlab_core::scenario::Scenario;
 
 use crate::args::{Color, Overrides, Parts};
@@ -31,7 +31,9 @@ pub(crate) fn load(
     color: Color,
 ) -> io::Result<Option<(Input, Scenario)>> {
     let text = files::read(path)?;
-    let parsed = Scenario::parse_with(&text, &overrides.set);
+    let parsed = parse(&text, &overrides.set, |scenario| {
+        input::bring_files(scenario, path)
+    });
     let (Ok((_, diagnostics)) | Err(diagnostics)) = &parsed;
     input::report_with(
         &overrides.set,
@@ -40,8 +42,7 @@ pub(crate) fn load(
         &path.to_string_lossy(),
         color,
     );
-    Ok(parsed.ok().map(|(mut scenario, _)| {
-        input::bring_files(&mut scenario, path);
+    Ok(parsed.ok().map(|(scenario, _)| {
         let input = Input {
             text,
             settings: overrides.set.clone(),

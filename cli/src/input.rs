@@ -8,6 +8,7 @@ use std::path::Path;
 use swarmlab_core::console::{self, Console};
 use swarmlab_core::context;
 use swarmlab_core::diagnostic::{Diagnostic, Diagnostics};
+use swarmlab_core::explore::batch;
 use swarmlab_core::scenario::{Scenario, Setting};
 use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::{Options, Simulation};
@@ -47,7 +48,7 @@ pub(crate) fn load(
     let name = path.to_string_lossy();
     let settings = &overrides.set;
     let report = |mistakes: &Diagnostics| report_with(settings, mistakes, &text, &name, color);
-    let mut scenario = match Scenario::parse_with(&text, settings) {
+    let scenario = match batch::parse(&text, settings, |scenario| bring_files(scenario, path)) {
         Ok((scenario, warnings)) => {
             report(&warnings);
             scenario
@@ -57,7 +58,6 @@ pub(crate) fn load(
             return None;
         }
     };
-    bring_files(&mut scenario, path);
     let options = Options {
         forget_past: past != Past::Kept,
         hand_over_records: past == Past::Passing,

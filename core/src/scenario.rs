@@ -207,9 +207,18 @@ impl Scenario {
         text: &str,
         settings: &[Setting],
     ) -> Result<(Self, Diagnostics), Diagnostics> {
+        Self::parse_beside(text, settings, &BTreeMap::new())
+    }
+
+    /// Like [`Self::parse_with`]. The settings may also name variables that only `files` use.
+    pub(crate) fn parse_beside(
+        text: &str,
+        settings: &[Setting],
+        files: &BTreeMap<String, String>,
+    ) -> Result<(Self, Diagnostics), Diagnostics> {
         let mut document = Document::parse(text)?;
         for setting in settings {
-            setting.put_into(&mut document)?;
+            setting.put_into(&mut document, files)?;
         }
         Self::read(document)
     }

@@ -28,7 +28,10 @@ struct Pool<B: batch::Batch> {
 
 impl<B: batch::Batch> Pool<B> {
     fn new(batch: B) -> Arc<Self> {
-        Arc::new(Self { batch, idle: Mutex::default() })
+        Arc::new(Self {
+            batch,
+            idle: Mutex::default(),
+        })
     }
 
     fn play(&self, numbers: Range<usize>) -> Result<String, Invalid> {
@@ -86,16 +89,26 @@ impl Batch {
             Values::Written(text) => format!("{name}={text}").parse(),
             Values::Listed(values) => Ok(Variation::new(&name, &values)),
         });
-        let sweep = variations.collect::<Result<_, _>>().and_then(|all| Sweep::new(all, seeds));
+        let sweep = variations
+            .collect::<Result<_, _>>()
+            .and_then(|all| Sweep::new(all, seeds));
         let batch = SweepBatch::new(lab.get().input.clone(), sweep.map_err(error::of_value)?);
-        Ok(Self { lab, run_count: batch.run_count(), warning: None, runs: Runs::Sweep(Pool::new(batch)) })
+        Ok(Self {
+            lab,
+            run_count: batch.run_count(),
+            warning: None,
+            runs: Runs::Sweep(Pool::new(batch)),
+        })
     }
 
     #[staticmethod]
     fn check(py: Python<'_>, lab: Py<Lab>, search: Wanted) -> PyResult<Self> {
         let search = Search {
             kinds: match search.kinds {
-                Some(names) => names.iter().map(|name| kind(name)).collect::<PyResult<_>>()?,
+                Some(names) => names
+                    .iter()
+                    .map(|name| kind(name))
+                    .collect::<PyResult<_>>()?,
                 None => Kind::ALL.to_vec(),
             },
             fault_count_max: search.faults,
@@ -105,10 +118,21 @@ impl Batch {
             seed_count: search.seeds.into(),
             only_expected: search.only_expected,
         };
-        let Lab { name, input, scenario, .. } = lab.get();
-        let batch = py.detach(|| CheckBatch::new(input, scenario, &search))
+        let Lab {
+            name,
+            input,
+            scenario,
+            ..
+        } = lab.get();
+        let batch = py
+            .detach(|| CheckBatch::new(input, scenario, &search))
             .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))?;
-        Ok(Self { lab, run_count: batch.run_count(), warning: batch.check().shortfall(&search), runs: Runs::Check(Pool::new(batch)) })
+        Ok(Self {
+            lab,
+            run_count: batch.run_count(),
+            warning: batch.check().shortfall(&search),
+            runs: Runs::Check(Pool::new(batch)),
+        })
     }
 
     /// The records of a range of runs.
@@ -119,7 +143,9 @@ impl Batch {
             Runs::Check(pool) => pool.play(numbers),
         });
         let Lab { name, input, .. } = self.lab.get();
-        records.map_err(|invalid| error::of_scenario(&invalid.diagnostics, &input.text, name, &invalid.settings))
+        records.map_err(|invalid| {
+            error::of_scenario(&invalid.diagnostics, &input.text, name, &invalid.settings)
+        })
     }
 }
 
@@ -127,7 +153,9 @@ fn kind(name: &str) -> PyResult<Kind> {
     let all = || Kind::ALL.iter().copied();
     all().find(|kind| kind.as_str() == name).ok_or_else(|| {
         let names = all().map(Kind::as_str).collect::<Vec<_>>().join(", ");
-        error::of_value(format!("there is no kind of fault `{name}`; there are {names}"))
+        error::of_value(format!(
+            "there is no kind of fault `{name}`; there are {names}"
+        ))
     })
 }
 
@@ -162,7 +190,13 @@ impl Results {
 impl Results {
     #[new]
     fn new(py: Python<'_>, batch: &Batch, resume: Option<PathBuf>) -> PyResult<Self> {
-        let mut results = Self { runs: batch.runs.clone(), cursor: Cursor::new(Shard::ALL), journal: None, summaries: Vec::new(), verdicts: Vec::new() };
+        let mut results = Self {
+            runs: batch.runs.clone(),
+            cursor: Cursor::new(Shard::ALL),
+            journal: None,
+            summaries: Vec::new(),
+            verdicts: Vec::new(),
+        };
         if let Some(path) = resume {
             let journal = py.detach(|| Journal::open(&path, |record| results.read(record)));
             results.journal = Some(journal.map_err(error::of_records)?);
@@ -178,7 +212,9 @@ impl Results {
         let added = py.detach(|| {
             let read = records.lines().try_for_each(|record| self.read(record));
             read.map_err(|why| io::Error::new(io::ErrorKind::InvalidData, why))?;
-            self.journal.as_mut().map_or(Ok(()), |journal| journal.append(records))
+            self.journal
+                .as_mut()
+                .map_or(Ok(()), |journal| journal.append(records))
         });
         added.map_err(error::of_records)
     }
@@ -205,7 +241,9 @@ impl Results {
 
     fn mistakes(&self) -> Vec<(&str, usize)> {
         let mistakes = sweep::mistakes(&self.summaries).into_iter();
-        mistakes.map(|(mistake, count)| (&*mistake.text, count)).collect()
+        mistakes
+            .map(|(mistake, count)| (&*mistake.text, count))
+            .collect()
     }
 
     fn findings(&mut self, py: Python<'_>) -> PyResult<Findings> {
@@ -227,11 +265,16 @@ impl Findings {
     }
 
     fn json(&self, py: Python<'_>) -> PyResult<String> {
-        py.detach(|| serde_json::to_string(&self.0)).map_err(error::of_value)
+        py.detach(|| serde_json::to_string(&self.0))
+            .map_err(error::of_value)
     }
 
     fn requirements(&self) -> Vec<String> {
-        self.0.promises.iter().map(|one| one.promise.to_string()).collect()
+        self.0
+            .promises
+            .iter()
+            .map(|one| one.promise.to_string())
+            .collect()
     }
 
     fn scenario(&self, requirement: usize, way: usize) -> Option<String> {
@@ -239,7 +282,11 @@ impl Findings {
     }
 
     fn render(&self, py: Python<'_>, format: &str) -> PyResult<String> {
-        let extent = if format == "text" { Extent::SHORT } else { Extent::FULL };
+        let extent = if format == "text" {
+            Extent::SHORT
+        } else {
+            Extent::FULL
+        };
         py.detach(|| render(&document(&self.0, "", extent), format))
     }
 }

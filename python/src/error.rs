@@ -31,7 +31,12 @@ pub(crate) fn of_lab(error: Error) -> PyErr {
 }
 
 /// The errors of a scenario, each with its source line unless it is in one of the settings.
-pub(crate) fn of_scenario(errors: &Diagnostics, text: &str, name: &str, settings: &[Setting]) -> PyErr {
+pub(crate) fn of_scenario(
+    errors: &Diagnostics,
+    text: &str,
+    name: &str,
+    settings: &[Setting],
+) -> PyErr {
     if settings.is_empty() {
         return ScenarioError::new_err(errors.render(text, name, false));
     }
@@ -42,7 +47,11 @@ pub(crate) fn of_scenario(errors: &Diagnostics, text: &str, name: &str, settings
     });
     let errors: Vec<String> = errors.collect();
     let settings: Vec<String> = settings.iter().map(ToString::to_string).collect();
-    ScenarioError::new_err(format!("with {}: {}", settings.join(", "), errors.join("\n")))
+    ScenarioError::new_err(format!(
+        "with {}: {}",
+        settings.join(", "),
+        errors.join("\n")
+    ))
 }
 
 pub(crate) fn of_records(error: io::Error) -> PyErr {
@@ -58,5 +67,9 @@ pub(crate) fn of_value(error: impl Display) -> PyErr {
 
 /// Parses a duration as scenario files write it.
 pub(crate) fn duration_ns(text: &str) -> PyResult<u64> {
-    parse_duration(text).map_err(|_| of_value(format!("expected a duration such as 90s, 1m30s or 200ms, found `{text}`")))
+    parse_duration(text).map_err(|_| {
+        of_value(format!(
+            "expected a duration such as 90s, 1m30s or 200ms, found `{text}`"
+        ))
+    })
 }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use pyo3::prelude::*;
 use serde::Deserialize;
 use swarmlab_core::context::Ties;
-use swarmlab_core::explore::batch::Input;
+use swarmlab_core::explore::batch::{self, Input};
 use swarmlab_core::lab;
 use swarmlab_core::report::document::{self, Document};
 use swarmlab_core::scenario::{Scenario, Setting};
@@ -48,10 +48,20 @@ pub(crate) struct Lab {
 impl Lab {
     #[new]
     fn new(py: Python<'_>, source: Source) -> PyResult<Self> {
-        let Source { text, name, directory, .. } = source;
-        let settings = source.settings.into_iter().map(|(name, value)| Setting { name, value });
+        let Source {
+            text,
+            name,
+            directory,
+            ..
+        } = source;
+        let settings = source
+            .settings
+            .into_iter()
+            .map(|(name, value)| Setting { name, value });
         let settings: Vec<Setting> = settings.collect();
-        let ties = source.ties.map(|ties| Ties::deserialize(serde_json::Value::String(ties)));
+        let ties = source
+            .ties
+            .map(|ties| Ties::deserialize(serde_json::Value::String(ties)));
         let until = source.until.as_deref().map(error::duration_ns);
         let options = Options {
             seed: source.seed,
@@ -60,15 +70,22 @@ impl Lab {
             ..Options::default()
         };
         py.detach(|| {
-            let (mut scenario, warnings) = Scenario::parse_with(&text, &settings)
+            let bring = |scenario: &mut Scenario| {
+                for (name, content) in source.files.clone() {
+                    scenario.files.entry(name).or_insert(content);
+                }
+                terminal::bring_files(scenario, |name| read(directory.as_ref()?, name));
+            };
+            let (scenario, warnings) = batch::parse(&text, &settings, bring)
                 .map_err(|errors| error::of_scenario(&errors, &text, &name, &settings))?;
-            for (name, content) in source.files {
-                scenario.files.entry(name).or_insert(content);
-            }
-            terminal::bring_files(&mut scenario, |name| read(directory.as_ref()?, name));
             Ok(Self {
                 warnings: warnings.render(&text, &name, false),
-                input: Input { text, settings, files: scenario.files.clone(), options },
+                input: Input {
+                    text,
+                    settings,
+                    files: scenario.files.clone(),
+                    options,
+                },
                 name,
                 scenario,
                 directory,
@@ -101,13 +118,20 @@ impl Lab {
 
 impl Lab {
     fn lab(&self) -> lab::Lab {
-        let Options { seed, ties, until, .. } = self.input.options;
+        let Options {
+            seed, ties, until, ..
+        } = self.input.options;
         let mut scenario = self.scenario.clone();
         scenario.seed = seed.unwrap_or(scenario.seed);
         scenario.ties = ties.unwrap_or(scenario.ties);
         scenario.until = until.or(scenario.until);
         let (files, directory) = (self.input.files.clone(), self.directory.clone());
-        lab::Lab::new(scenario).files(move |name| files.get(name).cloned().or_else(|| read(directory.as_ref()?, name)))
+        lab::Lab::new(scenario).files(move |name| {
+            files
+                .get(name)
+                .cloned()
+                .or_else(|| read(directory.as_ref()?, name))
+        })
     }
 }
 
@@ -139,6 +163,8 @@ pub(crate) fn render(document: &Document, format: &str) -> PyResult<String> {
         "text" => Ok(document::text(document, WIDTH)),
         "markdown" => Ok(document::markdown(document)),
         "html" => Ok(document::html(document)),
-        _ => Err(error::of_value(format!("expected the format text, markdown or html, found `{format}`"))),
+        _ => Err(error::of_value(format!(
+            "expected the format text, markdown or html, found `{format}`"
+        ))),
     }
 }

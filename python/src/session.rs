@@ -18,8 +18,14 @@ impl Session {
     }
 
     /// Takes the lock without the GIL, so that threads that share a session cannot deadlock.
-    fn with<T: Send>(&self, py: Python<'_>, call: impl FnOnce(&mut lab::Session) -> Result<T, Error> + Send) -> PyResult<T> {
-        py.detach(|| call(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner)).map_err(error::of_lab))
+    fn with<T: Send>(
+        &self,
+        py: Python<'_>,
+        call: impl FnOnce(&mut lab::Session) -> Result<T, Error> + Send,
+    ) -> PyResult<T> {
+        py.detach(|| {
+            call(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner)).map_err(error::of_lab)
+        })
     }
 }
 
@@ -51,9 +57,17 @@ impl Session {
 
     fn tasks(&self, py: Python<'_>, service: &str) -> PyResult<String> {
         let tasks = self.with(py, |session| session.tasks(service))?.into_iter();
-        let tasks = tasks.map(|lab::Task { name, node, state, error, .. }| {
-            json!({"name": name, "node": node, "state": state.as_str(), "error": error})
-        });
+        let tasks = tasks.map(
+            |lab::Task {
+                 name,
+                 node,
+                 state,
+                 error,
+                 ..
+             }| {
+                json!({"name": name, "node": node, "state": state.as_str(), "error": error})
+            },
+        );
         Ok(tasks.collect::<Value>().to_string())
     }
 

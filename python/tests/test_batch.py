@@ -25,7 +25,7 @@ def test_frames_have_the_columns_of_csv(lab: Lab, program: Program) -> None:
 
 
 def test_values_keep_their_types() -> None:
-    lab = Lab.load("scenario.yaml", seed=2**64 - 1)
+    lab = Lab.load("scenario.yaml", seed=2**64 - 1, files={"notes": "$A $B"})
     frame = sweep(lab, {"TAG": ["1.10"], "REPLICAS": "2", "A": [1, 0.5], "B": [True]}).to_polars()
     assert frame.row(1)[:5] == ("1.10", 2, 0.5, True, 2**64 - 1)
     assert frame.schema["shop_web.update_s"] == polars.Float64

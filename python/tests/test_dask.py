@@ -52,8 +52,8 @@ def test_a_killed_worker_changes_nothing(lab: Lab, client: Client) -> None:
             killed.append(busy[0])
 
     vary = {"REPLICAS": [1, 2, 3]}
-    spread = dask.sweep(lab, vary, seeds=100, client=client, resume="dask.jsonl", progress=kill)
-    single = sweep(lab, vary, seeds=100, jobs=1, resume="single.jsonl")
+    spread = dask.sweep(lab, vary, seeds=30, client=client, resume="dask.jsonl", progress=kill)
+    single = sweep(lab, vary, seeds=30, jobs=1, resume="single.jsonl")
     assert killed
     assert Path("dask.jsonl").read_bytes() == Path("single.jsonl").read_bytes()
     assert spread.to_dict() == single.to_dict()

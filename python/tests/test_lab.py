@@ -43,10 +43,12 @@ def test_a_failed_run_raises() -> None:
 def test_forks_of_a_stack_are_independent() -> None:
     swarm = Lab.stack("shop.yml").start()
     swarm.converge()
+    assert swarm.running("shop_web") == 3
     fork = swarm.fork()
     fork.inject("crash", "worker1")
+    crashed_at = fork.now
     fork.advance("1m")
-    assert fork.now - swarm.now == timedelta(minutes=1)
+    assert fork.now - crashed_at == timedelta(minutes=1)
     assert "worker1" in swarm.tasks("shop_web").to_dict()["node"]
     assert {task.node for task in fork.tasks("shop_web")} == {"manager1", "worker2"}
     assert "worker1" in fork.explain("shop_web.1")

@@ -149,6 +149,31 @@ fn a_limit_that_excludes_what_was_asked_for_is_a_warning() {
     "#]].assert_eq(&warnings.concat());
 }
 
+#[test]
+fn variables_of_a_stack_file_can_be_varied() {
+    let folder = Folder::new();
+    folder.write("s.yml", "services: {web: {image: 'nginx:${TAG:-1}'}}");
+    folder.write(
+        "a.yaml",
+        "cluster: {managers: 1}\nsteps: [{run: docker stack deploy -d -c s.yml s}]",
+    );
+    let (table, ..) = folder.run("sweep a.yaml --vary TAG=1,2 --format csv", "");
+    let (_, fingerprint) = table.trim_end().rsplit_once(',').expect("a row");
+    assert_eq!(table.matches(fingerprint).count(), 1);
+    assert!(
+        folder
+            .run("run a.yaml --set TAG=2", "")
+            .0
+            .contains(fingerprint)
+    );
+    assert!(
+        folder
+            .run("run a.yaml --set TAGG=2", "")
+            .1
+            .contains("did you mean `TAG`?")
+    );
+}
+
 #[cfg(unix)]
 #[test]
 fn runs_are_streamed_and_survive_ctrl_c() {

@@ -115,6 +115,9 @@ impl Session {
 
     /// Advances the time until every service has all its tasks. The error lists those that do not converge.
     pub fn converge(&mut self) -> Result<(), Error> {
+        // Steps that are due now, as at the start, may create the services to wait for.
+        let now = SimTime(self.now_ns());
+        self.simulation_mut().run_until(now);
         if self.console.present_mut().converge() {
             return Ok(());
         }

@@ -7,7 +7,7 @@ use std::str::FromStr;
 
 use super::Scenario;
 use crate::agent::ALL_OTHER_IMAGES;
-use crate::collections::BTreeSet;
+use crate::collections::{BTreeMap, BTreeSet};
 use crate::diagnostic::{Code, Diagnostic, Diagnostics, nearest, quoted_list};
 use crate::yaml::{Document, NodeRef, first_key};
 
@@ -51,7 +51,11 @@ impl Setting {
     }
 
     /// Applies the override to the parsed YAML tree.
-    pub(super) fn put_into(&self, document: &mut Document<'_>) -> Result<(), Diagnostics> {
+    pub(super) fn put_into(
+        &self,
+        document: &mut Document<'_>,
+        files: &BTreeMap<String, String>,
+    ) -> Result<(), Diagnostics> {
         let text = document.source().text();
         let end = document.source().span(text.len()..text.len());
         let refusal = |(message, help): (String, String)| {
@@ -59,7 +63,7 @@ impl Setting {
         };
         let name = self.name.as_str();
         let variable = name.strip_prefix("environment.").unwrap_or(name);
-        let variables = variables(document);
+        let variables = variables(document, files);
         if variables.contains(variable) {
             let path = format!("environment.{variable}");
             return document.put(&path, &self.value, true).map_err(refusal);
@@ -100,12 +104,16 @@ impl Setting {
     }
 }
 
-/// All variables that the document declares or uses anywhere.
-fn variables(document: &Document<'_>) -> BTreeSet<String> {
+/// All variables that the document declares or uses anywhere, and those of the files beside it.
+fn variables(document: &Document<'_>, files: &BTreeMap<String, String>) -> BTreeSet<String> {
     let declared = document.root().get("environment");
     let declared = declared.into_iter().flat_map(NodeRef::entries);
     let declared = declared.filter_map(|(key, _)| key.text());
-    let used = document.source().text().split('$').skip(1);
+    let texts = files
+        .values()
+        .map(String::as_str)
+        .chain([document.source().text()]);
+    let used = texts.flat_map(|text| text.split('$').skip(1));
     let used = used.filter_map(|rest| {
         let rest = rest.strip_prefix('{').unwrap_or(rest);
         let end = rest.find(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');

@@ -56,6 +56,22 @@ pub struct Invalid {
     pub diagnostics: Diagnostics,
 }
 
+/// Parses a scenario with settings, and returns it with its warnings. `bring` adds the files that its
+/// commands read; the settings may name variables of these.
+pub fn parse(
+    text: &str,
+    settings: &[Setting],
+    bring: impl Fn(&mut Scenario),
+) -> Result<(Scenario, Diagnostics), Diagnostics> {
+    let (mut scenario, warnings) = Scenario::parse_with(text, settings).or_else(|errors| {
+        let (mut plain, _) = Scenario::parse(text).map_err(|_| errors)?;
+        bring(&mut plain);
+        Scenario::parse_beside(text, settings, &plain.files)
+    })?;
+    bring(&mut scenario);
+    Ok((scenario, warnings))
+}
+
 /// What all runs of a batch start from.
 #[derive(Clone, Debug, Default)]
 pub struct Input {
@@ -73,7 +89,7 @@ impl Input {
     /// Parses the scenario with further settings, and adds the files.
     pub fn scenario(&self, further: &[Setting]) -> Result<Scenario, Diagnostics> {
         let settings = [&self.settings, further].concat();
-        let (mut scenario, _) = Scenario::parse_with(&self.text, &settings)?;
+        let (mut scenario, _) = Scenario::parse_beside(&self.text, &settings, &self.files)?;
         for (name, content) in &self.files {
             let own = scenario.files.entry(name.clone());
             own.or_insert_with(|| content.clone());
