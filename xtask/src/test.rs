@@ -33,6 +33,7 @@ fn stage(name: &str) -> Result<&'static Stage, String> {
 /// Results that several stages need; created by the first one.
 #[derive(Debug, Default)]
 struct Shared {
+    runs_all_stages: bool,
     toolchain: OnceCell<Toolchain>,
     package: OnceCell<wasm::Package>,
 }
@@ -71,7 +72,10 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     } else {
         arguments.only.clone()
     };
-    let shared = Shared::default();
+    let shared = Shared {
+        runs_all_stages: arguments.only.is_empty(),
+        ..Shared::default()
+    };
     let start = Instant::now();
     let mut test_counts = Vec::new();
     for (index, stage) in stages.iter().enumerate() {

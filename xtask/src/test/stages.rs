@@ -1,7 +1,7 @@
 //! The stages in order: those that fail fast come first.
 
 use super::Shared;
-use crate::{dist, install, playground, process, system, tidy, wasm};
+use crate::{clients, dist, install, playground, process, python, system, tidy, wasm};
 
 /// A stage.
 #[derive(Debug)]
@@ -44,6 +44,26 @@ pub(super) const STAGES: &[Stage] = &[
         run: doc_tests,
     },
     Stage {
+        name: "stacks",
+        about: "random stack files print what the real docker client prints",
+        run: |_| clients::compare_stack_files(),
+    },
+    Stage {
+        name: "clients",
+        about: "the docker client, docker-py, bollard and dockerode work against serve",
+        run: |_| clients::check(),
+    },
+    Stage {
+        name: "install",
+        about: "each way of installing from source gives a program that runs",
+        run: check_installs,
+    },
+    Stage {
+        name: "python",
+        about: "the wheel builds, installs, and passes its lints and tests",
+        run: |_| python::check(),
+    },
+    Stage {
         name: "wasm",
         about: "the core for browsers builds, and lets in neither clock nor entropy",
         run: build_wasm,
@@ -67,11 +87,6 @@ pub(super) const STAGES: &[Stage] = &[
         name: "generate",
         about: "the generated files are current",
         run: check_generated,
-    },
-    Stage {
-        name: "install",
-        about: "each way of installing from source gives a program that runs",
-        run: |_| install::check(),
     },
     Stage {
         name: "dist",
@@ -151,6 +166,18 @@ fn doc_tests(_: &Shared) -> anyhow::Result<String> {
     cargo.args(["test", "--doc", "--workspace", "--all-features"]);
     let printed = process::run(cargo.args(["--locked", "--quiet"]))?;
     Ok(passed(&printed))
+}
+
+/// The installs and the WebAssembly build each keep about one processor busy, so they run together.
+fn check_installs(shared: &Shared) -> anyhow::Result<String> {
+    std::thread::scope(|scope| {
+        let installs = scope.spawn(install::check);
+        if shared.runs_all_stages {
+            // If this fails, the stage `wasm` tries again and reports it.
+            let _ = shared.package();
+        }
+        installs.join().expect("the stage does not panic")
+    })
 }
 
 fn build_wasm(shared: &Shared) -> anyhow::Result<String> {
