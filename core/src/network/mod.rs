@@ -180,6 +180,11 @@ impl Network {
         self.data_blocked.extend(hosts);
     }
 
+    /// Whether the overlay traffic of a host is dropped.
+    pub fn is_data_blocked(&self, host: NodeId) -> bool {
+        self.data_blocked.contains(&host)
+    }
+
     /// Whether a closed data path port drops the overlay traffic between two hosts.
     pub fn blocks_data(&self, a: NodeId, b: NodeId) -> bool {
         a != b && (self.data_blocked.contains(&a) || self.data_blocked.contains(&b))

@@ -55,6 +55,7 @@ pub struct CutView {
 /// A node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[expect(clippy::struct_excessive_bools, reason = "independent faults")]
 pub struct NodeView {
     /// Its number, by which tasks refer to it.
     pub id: u32,
@@ -80,6 +81,8 @@ pub struct NodeView {
     pub has_power: bool,
     /// Whether its processes are suspended.
     pub is_frozen: bool,
+    /// Whether its overlay traffic is dropped.
+    pub is_data_blocked: bool,
     /// Its labels.
     pub labels: BTreeMap<String, String>,
     /// CPU in billionths of a core.
@@ -215,6 +218,7 @@ pub(super) fn cuts(network: &Network) -> Vec<CutView> {
 
 /// The data behind a [`NodeView`]: quick to collect, and quick to compare with an earlier one.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "independent faults")]
 pub(super) struct Sight {
     pub(super) node: Arc<Node>,
     manager: Option<ManagerStatus>,
@@ -222,6 +226,7 @@ pub(super) struct Sight {
     is_up: bool,
     has_power: bool,
     is_frozen: bool,
+    is_data_blocked: bool,
     /// CPU and memory that are free according to the scheduler.
     free: Option<(i64, i64)>,
 }
@@ -239,6 +244,7 @@ pub(super) fn sights(simulation: &Simulation) -> Vec<Sight> {
         is_up: swarm.is_up(node.id),
         has_power: swarm.has_power(node.id),
         is_frozen: swarm.is_frozen(node.id),
+        is_data_blocked: swarm.kernel.network.is_data_blocked(node.id),
         free: known(node.id).map(|info| (info.available_cpu_nano, info.available_memory_bytes)),
     });
     nodes.collect()
@@ -266,6 +272,7 @@ impl Sight {
             is_up: self.is_up,
             has_power: self.has_power,
             is_frozen: self.is_frozen,
+            is_data_blocked: self.is_data_blocked,
             labels: node.spec.annotations.labels.clone(),
             cpu_nano: all.0,
             cpu_free_nano: free.0,

@@ -7,6 +7,8 @@ const ASSETS = new URL("assets/", self.registration.scope).href;
 // just come from the network is loading, the browser fetches its files itself.
 const LOADING_MS = 10_000;
 let onlineUntil = 0;
+/** The core can take longer. If the network fails meanwhile, the page finds it in the cache. */
+const isLoading = ({ url }) => navigator.onLine && onlineUntil > (url.endsWith(".wasm") ? 0 : Date.now());
 
 /** Makes the cache hold the version that the server has now. `addAll` stores all files or none. */
 async function keep() {
@@ -43,7 +45,7 @@ self.addEventListener("fetch", (event) => {
   const { request } = event;
   if (request.method !== "GET" || !request.url.startsWith(self.registration.scope)) return;
   if (request.mode === "navigate") event.respondWith(navigate(event));
-  else if (!navigator.onLine || Date.now() >= onlineUntil) {
+  else if (!isLoading(request)) {
     event.respondWith(find(request).then((kept) => kept ?? fetch(request)));
   }
 });

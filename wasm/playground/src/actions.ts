@@ -30,7 +30,7 @@ type Fault = (typeof NODE_FAULTS)[number];
 const NEEDED: Record<Fault["undone_by"], (node: NodeView, cuts: CutView[]) => boolean> = {
   recover: (node) => !node.is_up,
   thaw: (node) => node.is_up && node.is_frozen,
-  heal: (node, cuts) => cutOff(cuts, node.id) !== null,
+  heal: (node, cuts) => node.is_data_blocked || cutOff(cuts, node.id) !== null,
 };
 
 /** The faults that the core knows, without those that a node has already; and what reverts these. */

@@ -394,12 +394,36 @@ export interface MessageArgs {
   /** It ended as it should.
    * @example {state} */
   "event.state": { state: (typeof TASK_STATES)[number] };
+  /** The lines of a restart loop are left out.
+   * @example {lines} lines since {from_ns} are folded: */
+  "event.folded": { lines: number; from_ns: number };
+  /** How often something happened in those lines.
+   * @example   {count} × {what} */
+  "event.repeated": { what: Message; count: number };
+  /** A period of failing requests in those lines.
+   * @example {client}: a period of failed requests */
+  "event.requests_failed": { client: string };
+  /** An event in another swarm than the one that reports follow.
+   * @example swarm {swarm}: {what} */
+  "event.in_swarm": { swarm: number; what: Message };
   /** What the managers observe of nodes.
    * @example {nodes?node|nodes} {nodes} {nodes?is|are} {state} */
   "event.nodes": { nodes: string[]; state: string };
   /** The same with SwarmKit's reason.
    * @example {nodes?node|nodes} {nodes} {nodes?is|are} {state}: {reason} */
   "event.nodes_because": { nodes: string[]; state: string; reason: string };
+  /** The port of the overlay networks is closed.
+   * @example overlay traffic from and to {nodes} is dropped */
+  "event.data_blocked": { nodes: string };
+  /** A swarm is created while another one exists.
+   * @example {node} starts a separate swarm: swarm {swarm} */
+  "event.swarm_begins": { node: string; swarm: number };
+  /** A node that two swarms know connects to the other one.
+   * @example {node} turns to a manager of swarm {swarm} */
+  "event.swarm_changed": { node: string; swarm: number };
+  /** The swarm that reports were about has lost its managers.
+   * @example reports and expectations follow swarm {swarm} from here on */
+  "event.swarm_followed": { swarm: number };
   /** A node joined the swarm.
    * @example node {node} joined */
   "event.node_joined": { node: string };
@@ -584,6 +608,9 @@ export interface MessageArgs {
   /** There is nothing to thaw.
    * @example the engine of {node} is not frozen */
   "fault.not_frozen": { node: string };
+  /** A tag of a registry moves.
+   * @example a new build of {image} is pushed */
+  "fault.image_pushed": { image: string };
   /** A container is killed.
    * @example the process of {task} is killed */
   "fault.container_killed": { task: string };
@@ -866,6 +893,9 @@ export interface MessageArgs {
   /** An update is paused before its end.
    * @example its {update} is paused, and {left} of {total} tasks {left?is|are} not replaced yet */
   "service.update_paused": { update: "update" | "rollback"; left: number; total: number };
+  /** A deployment that its `failure_action` takes back.
+   * @example the new version fails, so the update is rolled back */
+  "service.deployment_rolled_back": Record<never, never>;
   /** An update is paused, though every task is replaced.
    * @example its {update} is paused, and every task is replaced */
   "service.update_paused_at_end": { update: "update" | "rollback" };
@@ -1118,6 +1148,18 @@ export interface MessageArgs {
   /** A node without power or network.
    * @example {requests} went to a node that was down or cut off */
   "traffic.unreachable": { requests: number };
+  /** A connection that IPVS has forgotten.
+   * @example {requests} used a connection that IPVS forgot after 900s without a packet */
+  "traffic.idle": { requests: number };
+  /** A closed data path port.
+   * @example {requests} were dropped on the overlay network between two nodes */
+  "traffic.data_path": { requests: number };
+  /** What helps against `idle`.
+   * @example TCP keepalive below 900s, or `--endpoint-mode dnsrr` */
+  "traffic.send_keepalives": Record<never, never>;
+  /** What helps against `data_path`.
+   * @example open the data path port (4789/udp) between all nodes */
+  "traffic.open_data_port": Record<never, never>;
   /** What helps against `wrong_port`.
    * @example `--publish PUBLISHED:TARGET` sets the port of the process */
   "traffic.publish_other_port": Record<never, never>;
@@ -1234,6 +1276,8 @@ export interface NodeView {
   has_power: boolean;
   /** Its number, by which tasks refer to it. */
   id: number;
+  /** Whether its overlay traffic is dropped. */
+  is_data_blocked: boolean;
   /** Whether its processes are suspended. */
   is_frozen: boolean;
   /** Whether its engine really runs, whatever state the managers see. */
@@ -1637,6 +1681,11 @@ export const NODE_FAULTS = [
     "help": "no other node receives what these nodes send",
     "undone_by": "heal",
     "word": "mute"
+  },
+  {
+    "help": "overlay traffic of nodes is dropped; they stay Ready",
+    "undone_by": "heal",
+    "word": "block-data"
   }
 ] as const;
 

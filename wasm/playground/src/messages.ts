@@ -5,6 +5,7 @@
  */
 import type { Counts, Line, Message, NodeView, Notice } from "./core";
 import { en } from "./messages/en";
+import { plainly } from "./messages/words.en";
 
 /** Texts of the same kind, with other words. */
 type Like<T> = T extends string
@@ -61,7 +62,7 @@ export const nodeState = (node: NodeView) => (node.is_up ? node.state : node.has
 
 /** A text of the core, which is also given as data. */
 export const words = (english: string, message: Message | null | undefined) =>
-  language !== "en" && message ? say(message) : english;
+  !message ? english : language === "en" ? plainly(english, message) : say(message);
 
 /** A note or a reason in a scenario: those of the project are translated. */
 export const note = korean ? korean[1].note : (text: string) => text;

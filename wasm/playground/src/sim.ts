@@ -32,7 +32,7 @@ export class Sim {
       const reply = event.data;
       if ("ahead" in reply) return onAhead(reply.ahead);
       if (!("id" in reply)) return;
-      if (reply.id === 0) this.#complete();
+      if (reply.id === 0) void this.complete();
       const waiting = this.#waiting.get(reply.id);
       this.#waiting.delete(reply.id);
       if ("error" in reply) waiting?.reject(new Error(reply.error));
@@ -40,12 +40,13 @@ export class Sim {
     };
   }
 
-  #complete() {
+  /** Gives the worker the second half of the core. */
+  async complete() {
     requestAnimationFrame(() => setTimeout(show));
     setTimeout(show, PAINT_MS);
     rest ??= painted.then(() => compile(restUrl));
     const forget = () => (rest = null); // The worker asks for it once more when it needs it.
-    rest.then((module) => this.#worker.postMessage({ rest: module }), forget).then(settle);
+    await rest.then((module) => this.#worker.postMessage({ rest: module }), forget).then(settle);
   }
 
   close() {

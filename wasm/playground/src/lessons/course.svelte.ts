@@ -63,6 +63,7 @@ export class Course {
   async prepare() {
     if (this.lessons.length > 0) return;
     const { sim } = this.#player();
+    await sim.complete();
     const views = await Promise.all(files.map(({ yaml }) => sim.ask("lesson", yaml, language)));
     this.lessons = files.map((file, index) => ({ ...file, ...(views[index] as LessonView) }));
   }

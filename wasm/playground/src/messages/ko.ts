@@ -161,11 +161,13 @@ export const ko: Messages = {
     "stop-engine": "엔진 정상 종료",
     freeze: "엔진 멈추기",
     partition: "네트워크 분리",
+    "block-data": "오버레이 트래픽 차단",
     mute: "송신만 차단",
   },
   reverts: { recover: "다시 시작", thaw: "엔진 재개", heal: "네트워크 복구" },
   frozen: "엔진 응답 없음",
   isCut: "네트워크 분리됨",
+  isDataBlocked: "오버레이 차단됨",
   isMute: "송신 차단됨",
   join: "스웜에 참여시키기",
 

@@ -64,8 +64,8 @@ export const notes: Record<string, string> = {
     "드레인된 태스크는 constraint가 허용하는 노드에서 교체됩니다.",
   "No majority, no change.": "과반수가 없으면 변경도 없습니다.",
   "Only a manager knows the swarm.": "스웜의 상태는 매니저만 압니다.",
-  "Workers have to find the one manager that is left. worker1 tries the lost ones first, which takes half a minute: so long that it is called down for a moment.":
-    "워커는 하나 남은 매니저를 찾아야 합니다. worker1은 잃은 매니저에게 먼저 연결해 보느라 30초가 걸리고, 그래서 잠깐 down으로 표시됩니다.",
+  "The manager waits 8 s for its connections to the lost ones before it starts again. Then the workers have to find the one manager that is left, and may try the lost ones first.":
+    "매니저는 잃은 매니저와의 연결을 8초 동안 기다린 뒤 다시 시작합니다. 그다음 워커는 하나 남은 매니저를 찾아야 하며, 잃은 매니저에게 먼저 연결해 볼 수도 있습니다.",
   "The nodes are still there; two of them are managers no longer.":
     "노드는 그대로 있지만, 그중 둘은 이제 매니저가 아닙니다.",
   "It is no member of raft, so it need not be demoted first.": "raft 멤버가 아니므로 먼저 강등하지 않아도 됩니다.",

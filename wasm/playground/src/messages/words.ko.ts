@@ -139,6 +139,14 @@ export const ko: Wording = {
   "event.running": ({ node }) => `${node}에서 실행 중`,
   "event.ended": ({ state, node }) => `${node}에서 ${state}`,
   "event.state": ({ state }) => state,
+  "event.data_blocked": ({ nodes }) => `${nodes}의 오버레이 트래픽이 차단됩니다`,
+  "event.swarm_begins": ({ node, swarm }) => `${node}에서 별도의 스웜이 시작됩니다: 스웜 ${swarm}`,
+  "event.swarm_changed": ({ node, swarm }) => `${josa(node, "이/가")} 스웜 ${swarm}의 매니저에 연결합니다`,
+  "event.swarm_followed": ({ swarm }) => `이제부터 보고서와 기대 조건은 스웜 ${swarm} 기준입니다`,
+  "event.in_swarm": ({ swarm, what }) => `스웜 ${swarm}: ${say(what)}`,
+  "event.folded": ({ lines, from_ns }) => `${duration(from_ns)} 이후의 ${lines}줄을 접었습니다:`,
+  "event.repeated": ({ what, count }) => `  ${say(what)} (${count}회)`,
+  "event.requests_failed": ({ client }) => `${client}: 요청이 실패한 구간`,
   "event.nodes": ({ nodes, state }) => `노드 ${list(nodes)}: ${state}`,
   "event.nodes_because": ({ nodes, state, reason }) => `노드 ${list(nodes)}: ${state} (${reason})`,
   "event.node_joined": ({ node }) => `노드 ${josa(node, "이/가")} 참여했습니다`,
@@ -165,6 +173,7 @@ export const ko: Wording = {
   "event.volume_removed": ({ volume }) => `볼륨 ${volume} 삭제됨`,
   "event.volume_availability": ({ volume, availability }) => `볼륨 ${volume}의 가용성: ${availability}`,
 
+  "fault.image_pushed": ({ image }) => `${image}의 새 빌드가 푸시됩니다`,
   "fault.power_lost": ({ node }) => `${node}의 전원이 끊겼습니다`,
   "fault.no_power": ({ node }) => `${josa(node, "은/는")} 이미 전원이 꺼져 있습니다`,
   "fault.unknown_node": ({ node }) => `${josa(node, "은/는")} 스웜의 노드가 아니어서 끌 수 없습니다`,
@@ -231,6 +240,7 @@ export const ko: Wording = {
         ? `출력에 ${value} 없음`
         : `${VALUES[what] ?? what} ${value}`,
 
+  "service.deployment_rolled_back": () => "새 버전이 실패하여 업데이트가 롤백됩니다",
   "service.update_waits_for_removed_task": ({ update }) =>
     `${josa(kind(update), "이/가")} 실행되기 전에 삭제된 태스크를 기다립니다`,
   "service.update_waits_for_lost_node": ({ update, task, node }) =>
@@ -338,6 +348,10 @@ export const ko: Wording = {
     `${duration(delay_ns)} 뒤에 ${josa(successor, "이/가")} 교체합니다. ${say(policy)}`,
   "task.given_up": ({ policy }) => `교체되지 않습니다. ${say(policy)}`,
 
+  "traffic.idle": ({ requests }) => `요청 ${requests}건이 900초 동안 패킷이 없어 IPVS에서 만료된 연결을 사용했습니다`,
+  "traffic.data_path": ({ requests }) => `요청 ${requests}건이 노드 사이의 오버레이 네트워크에서 유실되었습니다`,
+  "traffic.send_keepalives": () => "900초보다 짧은 TCP keepalive 또는 `--endpoint-mode dnsrr`",
+  "traffic.open_data_port": () => "모든 노드 사이에 데이터 경로 포트(4789/udp)를 여세요",
   "traffic.failed": ({ client, failed, ended, from_ns, to_ns, ways }) =>
     `${client}: ${duration(from_ns)}부터 ${duration(to_ns)}까지 요청 ${ended}건 중 ${failed}건 실패 (${ways.map(say).join(", ")})`,
   "traffic.refused": ({ count }) => `${count}건 거부됨`,

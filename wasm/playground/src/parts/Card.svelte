@@ -50,6 +50,7 @@
   let faults = $derived([
     ...(node.is_up && node.is_frozen ? [t.frozen] : []),
     ...(cut === "whole" ? [t.isCut] : cut === "mute" ? [t.isMute] : []),
+    ...(node.is_data_blocked ? [t.isDataBlocked] : []),
   ]);
   /** The accessible name keeps the words of earlier releases; the badge tells a lost engine from lost power. */
   let words = $derived(

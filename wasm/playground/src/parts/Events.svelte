@@ -53,9 +53,11 @@
   let about = $state("");
   $effect(() => {
     const [title, text] = [player.view?.title ?? "", player.view?.description ?? ""];
+    let isWanted = true;
     void shownDescription(title, text).then((found) => {
-      if (text === (player.view?.description ?? "")) about = found;
+      if (isWanted) about = found;
     });
+    return () => (isWanted = false);
   });
   /** The lines of a file are no lines of the page: only what stands apart is a paragraph. */
   const paragraphs = $derived(about.split(/\n\s*\n/).filter(Boolean));

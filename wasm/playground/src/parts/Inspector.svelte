@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { onDestroy } from "svelte";
   import type { Player } from "../player.svelte";
   import type { TaskView, Why } from "../core";
   import { at } from "../actions";
@@ -18,11 +19,15 @@
   let version = $derived(row ? `${row.state} ${row.desired} ${row.node}` : "");
   let waits = $derived(row !== undefined && row.node === null);
 
+  /** An answer can come after this is closed, when `id` can no longer be read. */
+  let isOpen = true;
+  onDestroy(() => (isOpen = false));
+
   $effect(() => {
     void version;
     const asked = id;
     void player.sim.ask("task", asked).then((found) => {
-      if (asked === id && found) task = found;
+      if (isOpen && asked === id && found) task = found;
     });
   });
   $effect(() => {
@@ -30,7 +35,7 @@
     const asked = id;
     isAsking = true;
     void player.sim.ask("why", asked, player.now).then((found) => {
-      if (asked !== id) return;
+      if (!isOpen || asked !== id) return;
       why = found;
       isAsking = false;
     });

@@ -48,6 +48,7 @@
               nodeState(node),
               ...(node.is_frozen ? [t.frozen] : []),
               ...(cut(node.id) ? [cut(node.id) === "whole" ? t.isCut : t.isMute] : []),
+              ...(node.is_data_blocked ? [t.isDataBlocked] : []),
             ].join(", ")}
           </td><td>{node.availability}</td><td>{counts.get(node.id) ?? 0}</td>
         </tr>

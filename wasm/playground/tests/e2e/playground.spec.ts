@@ -62,7 +62,7 @@ test("half of the core is enough to drain a node", async ({ page }) => {
 
 test("people are served while a node is drained", async ({ page }) => {
   await open(page);
-  const people = page.getByRole("group", { name: "Requests of people to 8081" });
+  const people = page.getByRole("group", { name: "Requests from people to 8081" });
   await expect(people).toContainText("12/s answered");
   await page.getByRole("button", { name: "Drain swarm-worker2" }).click();
   await page.getByRole("combobox", { name: "Speed" }).selectOption("10×");
@@ -79,7 +79,7 @@ test("people notice a node without power", async ({ page }) => {
   await pause(page);
   await type(page, "crash swarm-worker2");
   await pause(page);
-  const people = page.getByRole("group", { name: "Requests of people to 8081" });
+  const people = page.getByRole("group", { name: "Requests from people to 8081" });
   const at = Number(await state(page).getAttribute("data-at")) / 1e9;
   await seek(page, Math.ceil(at) + 6);
   await expect(people).toContainText("timed out");

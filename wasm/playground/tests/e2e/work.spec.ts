@@ -176,3 +176,14 @@ for (const [width, height] of [
     }
   });
 }
+
+test("a node without overlay traffic says so, and is repaired by click", async ({ page }) => {
+  await open(page, "#playground@10");
+  const card = page.getByRole("article", { name: /^swarm-worker1/ });
+  await card.locator(".more").click();
+  await page.getByRole("menuitem", { name: "Drop its overlay traffic" }).click();
+  await expect(card).toContainText("no overlay");
+  await card.locator(".more").click();
+  await page.getByRole("menuitem", { name: "Repair the network" }).click();
+  await expect(card).not.toContainText("no overlay");
+});

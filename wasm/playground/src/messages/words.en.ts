@@ -1,0 +1,17 @@
+/** Messages of the core that the page words for newcomers. The command line keeps its texts: scripts read them. */
+import type { Message } from "../core";
+
+const PLAINER: Partial<Record<Message["code"], string>> = {
+  "event.created_to_wait": "created, waits for its turn",
+  "event.may_start": "cleared to start",
+  "expect.none_may_fail": "no request may fail",
+};
+
+const isMessage = (value: unknown): value is Message => typeof value === "object" && value !== null && "code" in value;
+
+/** Rewords the parts of an English text that come from such messages. */
+export function plainly(text: string, message: Message): string {
+  const plain = PLAINER[message.code];
+  if (plain) return text.replace(message.text, plain);
+  return Object.values<unknown>(message.args).flat().filter(isMessage).reduce(plainly, text);
+}
