@@ -94,8 +94,8 @@ export const notes: Record<string, string> = {
     "조건에 맞는 노드가 하나뿐이어서 레플리카 둘을 모두 받습니다.",
   "The label goes, and with it the right to have a task of db.": "레이블이 사라지면 db 태스크를 둘 자격도 사라집니다.",
   "A preference is only looked at when a task is placed.": "preference는 태스크를 배치할 때만 봅니다.",
-  "There is no leader that could answer. The line waits until there is one.":
-    "응답할 리더가 없습니다. 명령은 리더가 생길 때까지 기다립니다.",
+  "The call goes to the lost leader, which never answers. It times out after 20 s.":
+    "요청이 잃은 리더에게 전달되지만 응답이 없습니다. 20초 뒤에 시간 초과됩니다.",
   "The new leader knew nothing of the nodes at first, and gave manager1 half a minute.":
     "새 리더는 처음에 노드의 상태를 몰라서 manager1을 30초 동안 기다렸습니다.",
   "The old leader is back, and a follower now.": "이전 리더가 돌아왔고, 이제는 팔로워입니다.",
