@@ -47,6 +47,8 @@ pub struct Moment {
 
 /// Maximum number of snapshots.
 const SNAPSHOT_COUNT_MAX: usize = 128;
+/// Maximum number of snapshots that are left when records are shed.
+const SHED_SNAPSHOT_COUNT_MAX: usize = 16;
 /// Initial number of events between snapshots; doubled whenever there are too many.
 const SNAPSHOT_INTERVAL_EVENTS: u64 = 32;
 /// Copying this many objects costs about as much as processing one event.
@@ -166,7 +168,7 @@ impl<W: World> History<W> {
         }
     }
 
-    /// Frees the records up to the current moment, except the last.
+    /// Frees the records up to the current moment, except the last, and most snapshots.
     pub fn shed_records(&mut self) {
         self.keep_recalled();
         if self.taken == 0 && self.shed.is_none() {
@@ -176,6 +178,7 @@ impl<W: World> History<W> {
         let count = self.known_count().min(self.records.len()).saturating_sub(1);
         self.records = self.records.split_off(count);
         self.taken += count;
+        self.thin_snapshots(SHED_SNAPSHOT_COUNT_MAX);
     }
 
     /// Replays the run for the records that were shed, and appends the kept ones.
@@ -376,7 +379,12 @@ impl<W: World> History<W> {
 
     fn take_snapshot(&mut self) {
         self.snapshots.push(self.copy(false));
-        if self.snapshots.len() > SNAPSHOT_COUNT_MAX {
+        self.thin_snapshots(SNAPSHOT_COUNT_MAX);
+    }
+
+    /// Drops every second snapshot until few enough are left, and takes later ones as rarely.
+    fn thin_snapshots(&mut self, count_max: usize) {
+        while self.snapshots.len() > count_max {
             self.interval_events = self.interval_events.saturating_mul(2);
             let mut index = 0;
             self.snapshots.retain(|_| {
