@@ -78,6 +78,15 @@ def test_known_keys_are_kept(served: Served) -> None:
     assert spec["UpdateConfig"]["MaxFailureRatio"] == 0.4
 
 
+def test_known_keys_without_a_model_are_refused(served: Served) -> None:
+    client = served.client()
+    pool = types.IPAMPool("10.9.0.0/24", aux_addresses={"router": "10.9.0.5"})
+    with pytest.raises(errors.APIError, match="501.*auxiliary addresses"):
+        client.networks.create("back", ipam=types.IPAMConfig(pool_configs=[pool]))
+    with pytest.raises(errors.APIError, match="501.*generic resource"):
+        client.services.create("nginx", resources=types.Resources(generic_resources={"gpu": "one"}))
+
+
 def test_archives(nginx: Container) -> None:
     chunks, stat = nginx.get_archive("/usr/share/nginx/html/index.html")
     archive = b"".join(chunks)

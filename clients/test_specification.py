@@ -12,7 +12,7 @@ from shapes import Shape, mismatches
 
 SHAPES: dict[str, Shape] = json.loads((HERE / "data/shapes.json").read_text())
 ROUTES = {name for name in SHAPES if name.startswith("/")}
-NOT_SIMULATED = {"/images/search", "/plugins/privileges", "/plugins/{name}/json"}
+NOT_SIMULATED = {"/images/search", "/images/{name}/history", "/plugins/privileges", "/plugins/{name}/json"}
 
 
 def populate(client: DockerClient) -> None:

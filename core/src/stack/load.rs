@@ -236,7 +236,7 @@ fn one(
             objects.insert(entry.key.clone(), object);
         }
     }
-    let mut whole = normal(root, &EXTENSIONS, notices)?;
+    let mut whole = normal("", root, &EXTENSIONS, notices)?;
     if let Data::Map(entries) = &mut whole.data {
         config.extensions = std::mem::take(entries);
     }
@@ -253,7 +253,7 @@ struct Context<'a> {
 }
 
 fn service(node: &Node, context: &Context<'_>, notices: &mut String) -> Result<Node, StackError> {
-    let mut body = normal(node, &SERVICE, notices)?;
+    let mut body = normal("", node, &SERVICE, notices)?;
     if let Some(Data::List(mounts)) = body.get_mut("volumes").map(|mounts| &mut mounts.data) {
         for mount in mounts {
             let resolved = volume::resolve(mount, context.client, context.directory);
@@ -417,7 +417,7 @@ fn object(
 ) -> Result<Node, StackError> {
     let key = &entry.key;
     let refuse = |why: String| StackError::at(entry.key_span, why);
-    let mut object = normal(&entry.value, map, notices)?;
+    let mut object = normal(&format!("[{key}]"), &entry.value, map, notices)?;
     if is_external(&object) {
         let conflicts = ["driver", "driver_opts", "labels"].into_iter();
         let mut conflicts = conflicts.filter(|key| kind == "volume" && object.get(key).is_some());

@@ -9,7 +9,7 @@ use std::net::IpAddr;
 
 use super::error::StackError;
 use super::schema::{Map, Others, Printed, Schema};
-use super::value::{Data, Entry, Node, resolve};
+use super::value::{Data, Entry, Node, resolve, to_int};
 use super::volume;
 use super::yaml::order_names;
 use crate::collections::Order as _;
@@ -60,10 +60,15 @@ pub(super) enum Form {
     Unread,
 }
 
-/// Normalises a mapping. Output that docker logs meanwhile is added to `notices`.
-pub(super) fn normal(node: &Node, map: &Map, notices: &mut String) -> Result<Node, StackError> {
+/// Normalises a mapping, which errors call `path`. Output that docker logs meanwhile is added to `notices`.
+pub(super) fn normal(
+    path: &str,
+    node: &Node,
+    map: &Map,
+    notices: &mut String,
+) -> Result<Node, StackError> {
     let mut normalizer = Normalizer {
-        path: String::new(),
+        path: path.to_owned(),
         notices,
         errors: Vec::new(),
     };
@@ -120,7 +125,9 @@ impl Normalizer<'_> {
                 let duration_ns = node.duration();
                 duration_ns.map_or(Data::Null, |ns| Data::Text(format_duration(ns)))
             }
-            schema if schema.takes(&node.data) => node.int().map_or(node.data.clone(), Data::Int),
+            schema if schema.takes(&node.data) => {
+                truncated(node).map_or(node.data.clone(), Data::Int)
+            }
             _ => Data::Null,
         };
         let span = node.span;
@@ -128,6 +135,14 @@ impl Normalizer<'_> {
     }
 
     fn items(&mut self, node: &Node, item: &Schema) -> Vec<Node> {
+        if !matches!(node.data, Data::List(_) | Data::Null) {
+            let kind = node.go_type().split('[').next().unwrap_or_default();
+            let why = format!(
+                "'{}': source data must be an array or slice, got {kind}",
+                self.path
+            );
+            self.errors.push((node.span, why));
+        }
         let items = node.items().iter().enumerate();
         items
             .map(|(index, node)| self.within(&format!("[{index}]"), node, item))
@@ -213,7 +228,7 @@ impl Normalizer<'_> {
             }
             Form::Hosts => strings(hosts(node)),
             Form::Count => {
-                let number = node.int().unwrap_or_default();
+                let number = truncated(node).unwrap_or_default();
                 if number < 0 {
                     let path = &self.path;
                     let why = format!("cannot parse '{path}', {number} overflows uint");
@@ -355,12 +370,20 @@ impl Node {
     }
 }
 
+/// A number as docker stores it in an integer field.
+fn truncated(node: &Node) -> Option<i64> {
+    match node.data {
+        Data::Float(number) => to_int(number.trunc()),
+        _ => node.int(),
+    }
+}
+
 /// The name of a key in docker's types.
 fn field(key: &str) -> String {
     match key {
         "healthcheck" => "HealthCheck".to_owned(),
         "memory" | "subpath" => key.to_owned(),
-        _ if key.contains('_') => key.to_owned(),
+        _ if key.contains(['_', '-']) => key.to_owned(),
         _ => {
             let (first, rest) = key.split_at(1);
             first.to_ascii_uppercase() + rest

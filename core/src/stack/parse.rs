@@ -154,7 +154,13 @@ impl Reader<'_> {
         }
         let event = self.next()?;
         let root = self.node(event)?;
-        self.next()?;
+        let end = self.next()?.start_mark;
+        let end = self.span(end, end);
+        if (end.start as usize) < self.input.text().len()
+            && let Some(error) = self.error_ahead(end)
+        {
+            return Err(error);
+        }
         Ok(root)
     }
 

@@ -22,7 +22,7 @@ pub(super) enum Schema {
     Any,
     /// A value with a normal form of its own.
     As(Form, &'static Schema),
-    /// Any value is valid; what does not fit this schema is ignored.
+    /// Any value is valid; this schema only applies when the value is normalised.
     Unchecked(&'static Schema),
     /// A value of one of these types.
     Is(&'static [Type]),

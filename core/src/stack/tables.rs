@@ -7,9 +7,7 @@
 
 use super::normal::Form;
 use super::schema::Repeats::{Allowed, Refused};
-use super::schema::Schema::{
-    self, Any, As, Duration, Either, Is, List, OneOf, Port, Size, Unchecked,
-};
+use super::schema::Schema::{self, As, Duration, Either, Is, List, OneOf, Port, Size, Unchecked};
 use super::schema::{Effect, Key, Map, Others, Printed, Type};
 
 const TEXT: Schema = As(Form::Text, &Is(&[Type::Text]));
@@ -567,7 +565,14 @@ const CLUSTER_SPEC: Map = tolerant(&[
             key(0, "limit_bytes", BYTES),
         ])),
     ),
-    key(0, "secrets", Any),
+    key(
+        0,
+        "secrets",
+        Unchecked(&List(
+            &Schema::Map(&tolerant(&[key(0, "key", TEXT), key(0, "secret", TEXT)])),
+            Allowed,
+        )),
+    ),
     key(0, "availability", TEXT),
 ]);
 

@@ -223,19 +223,43 @@ fn remove_data<T: DataObject>(context: &mut Context, name: &str) -> Result<Respo
     Ok(done(204))
 }
 
-fn create_network(context: &mut Context, asked: &Asked<'_>) -> Result<Response, Refusal> {
+/// Refuses the options of a network that the model has no field for.
+fn check_network_options(asked: &Asked<'_>) -> Result<(), Refusal> {
     #[derive(Default, serde::Deserialize)]
     #[serde(default)]
-    struct Family {
+    struct Options {
         #[serde(rename = "EnableIPv6")]
         has_ipv6: bool,
+        ipam: Ipam,
     }
-    let sent = api::Network::from_body(asked.body)?;
-    if asked.decode::<Family>()?.has_ipv6 {
-        return Err(Refusal::not_simulated(crate::network::ipv6::refusal(
+    #[derive(Default, serde::Deserialize)]
+    #[serde(default)]
+    struct Ipam {
+        config: Vec<Range>,
+    }
+    #[derive(Default, serde::Deserialize)]
+    #[serde(default, rename_all = "PascalCase")]
+    struct Range {
+        auxiliary_addresses: crate::model::Labels,
+    }
+    let options: Options = asked.decode()?;
+    let mut ranges = options.ipam.config.iter();
+    if options.has_ipv6 {
+        Err(Refusal::not_simulated(crate::network::ipv6::refusal(
             "EnableIPv6",
-        )));
+        )))
+    } else if ranges.any(|range| !range.auxiliary_addresses.is_empty()) {
+        Err(Refusal::not_simulated(
+            "auxiliary addresses are not simulated",
+        ))
+    } else {
+        Ok(())
     }
+}
+
+fn create_network(context: &mut Context, asked: &Asked<'_>) -> Result<Response, Refusal> {
+    let sent = api::Network::from_body(asked.body)?;
+    check_network_options(asked)?;
     let id = network::create_one(context, asked.at, &sent.to_model(), &sent.scope)?;
     let warning = String::new();
     Ok(Response::json(201, &api::NetworkCreated { id, warning }))
