@@ -137,8 +137,15 @@ pub(super) fn create_one(
 ) -> Result<String, Refusal> {
     let (mut name, mut labels) = (create.name.clone(), create.labels.clone());
     if name.is_empty() {
-        let purpose = format!("anonymous volume {}", context.hosts.next_serial());
-        name = engine_id(context.settings.seed, &purpose);
+        let others = context.volumes.get(&context.machine(at).hostname);
+        let mut number = others.map_or(0, crate::collections::BTreeMap::len);
+        while name.is_empty() || others.is_some_and(|others| others.contains_key(&name)) {
+            name = engine_id(
+                context.settings.seed,
+                &format!("volume {number} of node {}", at.0),
+            );
+            number += 1;
+        }
         labels.insert(ANONYMOUS.to_owned(), String::new());
     }
     if !is_valid_name(&name) {

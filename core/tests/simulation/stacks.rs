@@ -580,7 +580,7 @@ fn volumes_of_a_node() {
         docker volume rm data
         docker volume rm nfs nope
         docker volume rm -f nope
-        docker volume prune -f
+        docker volume prune -f | sed -n 2p
         worker1> docker volume ls
         worker1> docker volume inspect data
         ",
@@ -681,9 +681,9 @@ fn volumes_of_a_node() {
             exit 0
             1|nope
 
-            $ docker volume prune -f
-            exit 1
-            2|docker volume prune is not simulated yet
+            $ docker volume prune -f | sed -n 2p
+            exit 0
+            1|89cbd185fb8957f083a126ef3a7cb9d8ed21089a53a46d9f38b12b4b5f244c9d
 
             $ worker1> docker volume ls
             exit 0

@@ -57,6 +57,10 @@ pub struct ContainerSettings {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
 #[expect(clippy::struct_excessive_bools, reason = "the Docker API has them")]
+#[expect(
+    clippy::zero_sized_map_values,
+    reason = "the API writes sets as objects"
+)]
 pub struct ContainerConfig {
     pub hostname: String,
     pub domainname: String,

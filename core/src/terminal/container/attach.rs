@@ -262,7 +262,7 @@ impl Attached {
                     self.printed.push(line.is_error, &line.text);
                 }
                 Purpose::Logs(options) => {
-                    self.printed.push(line.is_error, &log_text(&line, options))
+                    self.printed.push(line.is_error, &log_text(&line, options));
                 }
                 _ => {}
             }

@@ -345,7 +345,7 @@ pub(in crate::terminal) fn set_paused(
         .is_none()
     {
         swarm.with_agent(at, |context, agent| {
-            agent.change_container(context, task, change)
+            agent.change_container(context, task, change);
         });
         swarm.standalones_mut().has_changed = true;
     }

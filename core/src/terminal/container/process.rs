@@ -223,7 +223,7 @@ impl Script {
                 }
                 match ask_network(swarm, it.task.node_id.unwrap_or(NO_NODE), Some(id), &call) {
                     Execution::Waits(outcome, waits) => {
-                        (self.returned, self.waits) = (Some(outcome), waits.into())
+                        (self.returned, self.waits) = (Some(outcome), waits.into());
                     }
                     Execution::Ended(outcome) => self.returned = Some(outcome),
                     _ => {}

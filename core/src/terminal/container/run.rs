@@ -195,7 +195,7 @@ pub(super) fn start_attached(
     // The console enters an interactive shell at once.
     if let (Execution::Process(shell), lifecycle::Done::At(_)) = (&attached, started) {
         swarm.with_standalone(shell.task, |context, it| {
-            it.container.started_at = Some(context.now)
+            it.container.started_at = Some(context.now);
         });
     }
     Ok(attached)
