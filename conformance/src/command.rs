@@ -136,8 +136,12 @@ Each recording is played twice, with its commands and faults at the recorded tim
 Connections to published ports are repeated in the model and must get an answer or none, as recorded. The
 effects of `docker exec` are taken from the recording.
 
-Ignored in printed texts: IDs, join tokens, ages, times of day, the engine's version, column widths, and
-tasks that are just changing state.
+Ignored in printed texts: IDs, join tokens, ages, times of day, the engine's version, column widths,
+tasks that are just changing state, which of two containers that start together gets which ephemeral port,
+and which service of a stack is tried first. Each slot of a task list may match at its own moment.
+
+The model finds the errors of engines by itself, except those about the files of an image. Recordings
+whose containers run their own script or health check are compared only with the recorded choices.
 ";
 
 /// The text of docs/conformance.md.

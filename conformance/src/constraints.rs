@@ -62,6 +62,7 @@ impl VectorNode {
             })
         });
         Node {
+            listen_port: None,
             certificate: Certificate::default(),
             id: NodeId(0),
             meta: Meta::default(),

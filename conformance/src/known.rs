@@ -81,7 +81,8 @@ pub const ENGINE_WORDING: Rule = Rule {
         connected to host network` is now `cannot connect container to host network - container must \
         be created in host network mode` (`runconfig/errors.go:9`). `starting container failed: \
         driver failed` is now `starting container failed: failed to set up container networking: \
-        driver failed` (`daemon/container_operations.go:41`). The network mode `default` is now \
+        driver failed` (`daemon/container_operations.go:41`); `Could not attach to network` gets \
+        the same prefix, and no full stop from the client. The network mode `default` is now \
         `bridge` (`daemon/cluster/executor/container/adapter.go:302`). The rest of each text, the \
         states and the times must agree.",
 };
@@ -139,7 +140,8 @@ pub const NEWER_CLIENT: Rule = Rule {
     title: "what another version of the client prints",
     reason: "Client 20.10 lists the orchestrator of a stack, and its `docker stack deploy` does not know \
         `--detach`. Client 28 prints the exit status after a failed `docker network rm`, and a usage \
-        hint after an invalid command. Missing and invalid things are worded differently by each \
+        hint after an invalid command. Client 20.10 writes `:::80` for \
+        `[::]:80`. Missing and invalid things are worded differently by each \
         version. The model prints what client 28 prints.",
 };
 

@@ -14,7 +14,7 @@ fn nothing_disagrees_and_the_page_is_current() {
     assert_eq!(report.total("placement"), [1846, 209, 0, 0]);
     assert_eq!(report.total("constraints"), [1000, 0, 0, 0]);
     assert_eq!(report.total("orchestration"), [698, 2, 0, 0]);
-    assert_eq!(report.total("recordings"), [63, 29, 0, 0]);
+    assert_eq!(report.total("recordings"), [81, 37, 0, 0]);
     let kept = std::fs::read_to_string(page_path()).unwrap_or_default();
     assert!(
         kept == page(&report),

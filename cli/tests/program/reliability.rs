@@ -49,7 +49,7 @@ fn a_job_that_always_fails_never_completes() {
 #[test]
 fn a_plan_fails_for_what_managers_accept_but_cannot_run() {
     for (service, reason) in [
-        ("deploy: {replicas: 2000}", "address"),
+        ("deploy: {replicas: 300}", "address"),
         (
             "deploy: {resources: {limits: {cpus: '16'}}}",
             "range of CPUs",
@@ -60,7 +60,7 @@ fn a_plan_fails_for_what_managers_accept_but_cannot_run() {
             "invalid signal",
         ),
         (
-            "deploy: {mode: global-job, restart_policy: {condition: none}}, stop_signal: X",
+            "deploy: {mode: global-job}, stop_signal: X",
             "invalid signal",
         ),
         (

@@ -51,6 +51,11 @@ pub(super) fn compare(
                     *text = text.replace("  Unreachable  ", "  Reachable  ");
                 }
             }
+            if let (Some(recorded), Some(own)) =
+                (first_refused(stderr), first_refused(&answer.stderr))
+            {
+                actual = actual.replace(own, recorded);
+            }
             let printed = texts::Printed {
                 recording,
                 t: *t,
@@ -87,6 +92,12 @@ pub(super) fn compare(
     }
     findings.unexplained.append(&mut found.unexplained);
     findings.explained.append(&mut found.explained);
+}
+
+/// The service at which a deployment failed for lack of a network. The client tries them in any order.
+fn first_refused(errors: &str) -> Option<&str> {
+    let (_, rest) = errors.split_once("failed to create service ")?;
+    Some(rest.split_once(": Error response from daemon: network ")?.0)
 }
 
 /// Masks a printed text. Containers that start together get the first ephemeral ports in any order.

@@ -7,6 +7,8 @@ use super::{RecordedTask, Recording, Step};
 /// How long the model takes to stop a process that handles SIGTERM, and one that ignores it.
 const STOP_S: f64 = 0.25;
 const TIMEOUT_S: f64 = 10.0;
+/// How often the recorded scripts look for the file that ends them.
+const POLL_S: f64 = 0.2;
 
 /// The verb of a command such as `docker stop $(docker ps -q --filter ...name=web)`, if it is about the
 /// container of this task.
@@ -58,5 +60,5 @@ pub(super) fn exit(recording: &Recording, task: &RecordedTask) -> Option<(f64, i
         .lines()
         .find(|row| row.contains(&format!(" {}.", task.service)))?;
     let (code, _) = row.split_once("Exited (")?.1.split_once(')')?;
-    Some((exec.t(), code.parse().ok()?))
+    Some((exec.t() + POLL_S, code.parse().ok()?))
 }

@@ -26,8 +26,8 @@ const PAUSE_S: f64 = 1.0;
 const SCHEDULING_S: f64 = 0.05;
 /// No more than this counts as the time of the writes for one task.
 const WRITES_MAX_S: f64 = 0.1;
-/// The recording notes a new leader at most this long after it took over.
-const SEEN_LEADING_S: f64 = 2.0;
+/// The recording notes a new leader at most this long after it took over: its queries time out then.
+const SEEN_LEADING_S: f64 = 3.0;
 /// How long a container with a health check takes to start (`Timing`).
 const CHECKED_START_S: f64 = 0.4;
 /// The assumed start time of a container that exited before it was healthy.

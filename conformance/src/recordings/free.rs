@@ -187,7 +187,7 @@ fn masked(recording: &Recording, line: &str, text: &str) -> String {
     if line.starts_with("docker ps") {
         let rows: Vec<String> = text
             .lines()
-            .map(|row| masked_row(row.trim_end_matches(".<id>")))
+            .map(|row| masked_row(row.strip_suffix(".<id>").unwrap_or(row)))
             .collect();
         return answers::in_order(line, &rows.join("\n"));
     }

@@ -308,7 +308,10 @@ fn effect_at(recording: &Recording, step: &Step) -> f64 {
         status.is_none_or(|status| line.contains("rollback") && status.state == "rollback_started")
     };
     let services = recording.services.iter().filter(is_of_line);
-    let services = services.filter(|change| line.contains("service") && has_word(&change.service));
+    let services = services.filter(|change| match change.service.split_once('_') {
+        Some((stack, _)) if line.starts_with("docker stack ") => *exit_code == 0 && has_word(stack),
+        _ => line.contains("service") && has_word(&change.service),
+    });
     let nodes = recording.node_changes.iter();
     let nodes = nodes.filter(|change| line.contains("node") && has_word(&change.node));
     let effects = services

@@ -11,6 +11,8 @@ pub struct Programs {
     checked: BTreeMap<String, Vec<(f64, bool)>>,
     /// Services that were created with a command after the image.
     commanded: BTreeSet<String>,
+    /// Whether a stack file has a script that takes its time to stop.
+    has_trap: bool,
 }
 
 /// The images whose processes exit by themselves.
@@ -23,7 +25,13 @@ const IMAGES: [&str; 7] = [
 impl Programs {
     /// Reads the commands of a recording.
     pub fn of(recording: &Recording) -> Self {
-        let mut programs = Self::default();
+        let mut programs = Self {
+            has_trap: recording
+                .files
+                .values()
+                .any(|text| text.contains("trap 'sleep")),
+            ..Self::default()
+        };
         for step in &recording.steps {
             let Step::Command { t, line, .. } = step else {
                 continue;
@@ -61,7 +69,7 @@ impl Programs {
 
     /// Whether every container did just what its image does.
     pub fn are_plain(&self) -> bool {
-        self.checked.is_empty() && self.commanded.is_empty()
+        self.checked.is_empty() && self.commanded.is_empty() && !self.has_trap
     }
 
     /// Whether the containers of a service that were created at this time have a health check.

@@ -5,7 +5,12 @@ use crate::Difference;
 use crate::known::{DOT_SOURCE, ENGINE_WORDING};
 
 /// What 20.10 says, and what 28.2.2 says. The rule names the source of each.
-const WORDINGS: [(&str, &str); 4] = [
+const WORDINGS: [(&str, &str); 6] = [
+    (
+        "daemon: Could not attach",
+        "daemon: failed to set up container networking: Could not attach",
+    ),
+    ("not manually attachable.", "not manually attachable"),
     (" default {", " bridge {"),
     ("Range of CPUs is from", "range of CPUs is from"),
     (
@@ -55,8 +60,14 @@ fn replace(recording: &mut Recording, old: &str, new: &str) -> bool {
         .flat_map(|task| &mut task.changes);
     let mut texts: Vec<&mut String> = changes.map(|change| &mut change.err).collect();
     for step in &mut recording.steps {
-        if let Step::Command { line, stdout, .. } = step {
-            texts.extend([line, stdout]);
+        if let Step::Command {
+            line,
+            stdout,
+            stderr,
+            ..
+        } = step
+        {
+            texts.extend([line, stdout, stderr]);
         }
     }
     texts.retain(|text| text.contains(old));

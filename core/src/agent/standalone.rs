@@ -227,7 +227,7 @@ impl Standalone {
 
     /// How long a start takes.
     pub(crate) fn start_ns(&self, context: &Context) -> u64 {
-        timing::start_ns(context, self.task.id, &self.task.spec)
+        timing::usual_start_ns(&context.settings, &self.task.spec)
     }
 
     /// Begins a new run, whose process is running at `at`. A script decides its end as it runs; otherwise the

@@ -21,11 +21,14 @@ pub(super) fn failure(context: &Context, task: TaskId, is_start: bool) -> Option
 
 /// Starting the container of a task until its process is running.
 pub(super) fn start_ns(context: &Context, task: TaskId, spec: &TaskSpec) -> u64 {
-    let settings = &context.settings;
-    let own = registry::of(settings, spec).and_then(|image| image.start);
     let recorded = context.choice(task).and_then(|choice| choice.start_ns);
-    let own = recorded.or(own.map(|start| start.0));
-    own.unwrap_or(settings.timing.container_start_ns)
+    recorded.unwrap_or_else(|| usual_start_ns(&context.settings, spec))
+}
+
+/// The same for any other start.
+pub(super) fn usual_start_ns(settings: &Settings, spec: &TaskSpec) -> u64 {
+    let own = registry::of(settings, spec).and_then(|image| image.start);
+    own.map_or(settings.timing.container_start_ns, |start| start.0)
 }
 
 /// The time from the stop signal until the process of a task exits, if it does not ignore it.

@@ -36,7 +36,13 @@ impl Elections<'_> {
         }
         if won_at > latest {
             let fails_at = SimTime(won_at.0.saturating_sub(FAILED_BEFORE_NS));
-            return (fails_at <= latest).then(|| fails_at.max(earliest));
+            // Each member has its own `earliest`, and campaigns at different times would succeed.
+            let at = if fails_at + PHASES_NS < earliest {
+                earliest
+            } else {
+                fails_at
+            };
+            return (fails_at <= latest).then_some(at);
         }
         Some(if self.is_next(host) {
             SimTime(won_at.0.saturating_sub(CAMPAIGN_NS))
