@@ -126,14 +126,16 @@ fn value(base: &mut Node, mut over: Node, schema: &Schema) {
     }
 }
 
-/// Entries of a later mapping replace those of an earlier one if `overrides` returns true.
+/// Entries of a later mapping replace earlier ones that are empty, and others if `overrides` returns true.
 fn replace(base: &mut Node, over: Node, overrides: impl Fn(&Node) -> bool) {
     let (Data::Map(entries), Data::Map(more)) = (&mut base.data, over.data) else {
         return;
     };
     for entry in more {
         match entries.iter_mut().find(|known| known.key == entry.key) {
-            Some(known) if overrides(&entry.value) => known.value = entry.value,
+            Some(known) if overrides(&entry.value) || known.value.is_empty() => {
+                known.value = entry.value
+            }
             Some(_) => {}
             None => entries.push(entry),
         }
