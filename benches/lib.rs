@@ -45,6 +45,7 @@ fn node(description: NodeDescription, labels: &[(&str, String)]) -> Node {
     };
     Node {
         certificate: Certificate::default(),
+        listen_port: None,
         id: NodeId(0),
         meta: Meta::default(),
         spec: NodeSpec {

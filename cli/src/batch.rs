@@ -32,7 +32,7 @@ pub(crate) fn load(
 ) -> io::Result<Option<(Input, Scenario)>> {
     let text = files::read(path)?;
     let parsed = parse(&text, &overrides.set, |scenario| {
-        input::bring_files(scenario, path)
+        input::bring_files(scenario, path);
     });
     let (Ok((_, diagnostics)) | Err(diagnostics)) = &parsed;
     input::report_with(

@@ -38,7 +38,7 @@ pub(crate) fn run(arguments: &Playground) -> io::Result<ExitCode> {
     }
     match &arguments.export {
         Some(directory) => {
-            export(directory).map_err(|error| files::explained(directory, &error))?
+            export(directory).map_err(|error| files::explained(directory, &error))?;
         }
         None => tokio::runtime::Builder::new_current_thread()
             .enable_all()

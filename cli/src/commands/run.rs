@@ -94,6 +94,15 @@ impl std::fmt::Display for Tally {
     }
 }
 
+fn teller<'s>(scenario: &'s Scenario, arguments: &Run) -> Teller<'s> {
+    let teller = Teller::new(scenario);
+    if arguments.show.contains(&Show::Repeats) {
+        teller
+    } else {
+        teller.folding()
+    }
+}
+
 /// Plays a file. Prints its events as they happen, and writes reports at the end.
 fn play(
     path: &Path,
@@ -132,10 +141,7 @@ fn play(
         Watch::without_series()
     };
     let mut seconds = traffic::Watch::default();
-    let mut teller = Teller::new(&scenario);
-    if !arguments.show.contains(&Show::Repeats) {
-        teller = teller.folding();
-    }
+    let mut teller = teller(&scenario, arguments);
     if live == Some(Live::Text) {
         if !is_first {
             writeln!(out)?;

@@ -15,6 +15,7 @@ use crate::shell::{Call, Files, Outside, Process, Step, absolute};
 const STEPS_MAX: usize = 256;
 
 /// The results of a health check over the life of a container.
+#[expect(clippy::struct_field_names, reason = "units are part of names")]
 pub(super) struct Probes {
     /// The age from which it passes.
     pub(super) passes_ns: Option<u64>,

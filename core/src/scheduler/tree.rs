@@ -154,6 +154,7 @@ mod tests {
             role: NodeRole::Worker,
             attachments: Vec::new(),
             certificate: crate::model::Certificate::default(),
+            listen_port: None,
         }
     }
 

@@ -242,7 +242,7 @@ impl Expectations {
             match (expectation.when, outcome) {
                 (_, Outcome::Fails) => self.count_failing(index, now, holds),
                 (When::Eventually(_) | When::Within { .. }, _) if holds => {
-                    self.settle(stage, index)
+                    self.settle(stage, index);
                 }
                 (When::Always { .. }, _) if !holds => self.settle(stage, index),
                 _ => {}

@@ -172,7 +172,7 @@ impl Stage {
                 Ok(Begun::As(node))
             }
             Place::Member(node) if port.is_some_and(|port| port != self.listen_port(node)) => {
-                return Err(not_yet("another port for a new cluster"));
+                Err(not_yet("another port for a new cluster"))
             }
             place => self.force_new_cluster(place),
         }

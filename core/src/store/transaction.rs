@@ -428,6 +428,7 @@ mod tests {
             role: crate::model::NodeRole::Worker,
             attachments: Vec::new(),
             certificate: crate::model::Certificate::default(),
+            listen_port: None,
         };
         let mut store = Store::new();
         let created = store.update(SimTime(1), |tx| {

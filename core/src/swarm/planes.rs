@@ -139,7 +139,7 @@ impl Swarm {
             None | Some((_, Event::ScenarioStep { .. })) => {}
             // The node may have changed sides since the event was queued.
             Some((_, &(Event::AgentStep { node, .. } | Event::NodeBooted { node }))) => {
-                self.enter_home(node)
+                self.enter_home(node);
             }
             Some((lane, _)) => self.enter(PlaneId(lane)),
         }

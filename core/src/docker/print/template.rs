@@ -295,7 +295,7 @@ impl<'v> Dot<'v> {
                     (value, "time.Duration" | "*time.Duration")
                         if let Some(ns) = value.as_u64() =>
                     {
-                        *text += &crate::time::format_duration(ns)
+                        *text += &crate::time::format_duration(ns);
                     }
                     (value, _) => *text += &shown(&value),
                 },

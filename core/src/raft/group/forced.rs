@@ -40,6 +40,7 @@ impl Group {
     }
 
     /// The group that a stopped member has on its disk. Here it stays a member that does not answer.
+    #[must_use]
     pub fn split_off(&mut self, id: MemberId) -> Self {
         let mut group = Self {
             member_count: self.member_count,
