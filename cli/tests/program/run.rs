@@ -37,10 +37,10 @@ impl Drop for File {
 }
 
 #[test]
-fn records_are_told_as_they_happen_and_nobody_has_to_read_on() {
+fn records_are_streamed_until_the_reader_closes_the_pipe() {
     let file = File::new("endless.yaml", ENDLESS);
     for format in ["text", "jsonl"] {
-        let mut child = program(&["run", "--format", format, file.path()])
+        let mut child = program(&["run", "--format", format, file.path(), "--show=repeats"])
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())

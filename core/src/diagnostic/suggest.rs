@@ -29,13 +29,14 @@ pub fn quoted_list<'a>(words: impl IntoIterator<Item = &'a str>) -> String {
     let words: Vec<&str> = words.into_iter().collect();
     let shown: Vec<String> = words
         .iter()
-        .take(SHOWN_MAX)
+        // The last word is no longer than "and 1 more".
+        .take(SHOWN_MAX + usize::from(words.len() == SHOWN_MAX + 1))
         .map(|word| format!("`{word}`"))
         .collect();
     match shown.as_slice() {
         [] => String::new(),
         [only] => only.clone(),
-        _ if words.len() > SHOWN_MAX => {
+        _ if words.len() > shown.len() => {
             format!("{} and {} more", shown.join(", "), words.len() - SHOWN_MAX)
         }
         [most @ .., last] => format!("{} or {last}", most.join(", ")),

@@ -56,7 +56,7 @@ fn every_command_prints_its_recorded_help() {
         assert!(include_str!("help.txt").contains(after_path), "{path}");
         count += 1;
     });
-    assert_eq!(count, 84);
+    assert_eq!(count, 130);
 }
 
 /// The file contains command lines that the real client answers without an engine, with their output and
@@ -176,13 +176,13 @@ fn broken_lines_have_places() {
 #[test]
 fn other_commands_are_read_but_have_no_type() {
     let Ok(Command::Other(invocation)) =
-        parse_line("docker -H tcp://m1 network prune --force=false --filter until=1h")
+        parse_line("docker -H tcp://m1 exec --tty=false --env A=1 web ls")
     else {
         panic!("not a command");
     };
-    assert_eq!(invocation.path, ["network", "prune"]);
-    assert!(invocation.matches.changed("filter"));
-    assert_eq!(invocation.matches.bool("force"), Some(false));
+    assert_eq!(invocation.path, ["exec"]);
+    assert!(invocation.matches.changed("env"));
+    assert_eq!(invocation.matches.bool("tty"), Some(false));
 }
 
 #[test]

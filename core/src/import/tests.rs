@@ -61,7 +61,7 @@ steps:
 - at: 2s
   run: >-
     docker service create -d --name agent --mode global --network other --log-driver syslog
-    --log-opt tag=x --ulimit nofile=10:20 --sysctl a=1 --host h:10.0.0.9 --dns 10.0.0.53
+    --log-opt tag=x --ulimit nofile=10:20 --sysctl net.core.somaxconn=1 --host h:10.0.0.9 --dns 10.0.0.53
     --mount type=tmpfs,dst=/t,tmpfs-size=1m --cap-add NET_ADMIN agent:2
 - {at: 2s, run: docker service create -d --name batch --mode replicated-job --replicas 3 batch}
 - {at: 3s, run: docker service scale -d shop_web=3}

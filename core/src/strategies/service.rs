@@ -199,6 +199,7 @@ fn plugin_user() -> impl Strategy<Value = (ContainerSpec, Option<Arc<Driver>>)> 
     let volume = select(vec!["nfs", "rexray", "local", "ghost"]).prop_map(|driver| {
         let mount = Mount {
             kind: MountType::Volume,
+            target: "/data".to_owned(),
             volume_driver: driver.to_owned(),
             ..Mount::default()
         };

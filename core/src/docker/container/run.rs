@@ -270,7 +270,7 @@ fn networks(matches: &Matches, settings: &mut ContainerSettings) -> Result<(), S
     // `--ip` and similar flags apply to the first network.
     let mut first = Some(endpoint(matches, "network-alias"));
     for value in matches.all("network").chain(matches.all("net")) {
-        let Value::Network(network) = value else {
+        let Value::Network(network, ipam) = value else {
             continue;
         };
         let name = &network.target;
@@ -278,6 +278,9 @@ fn networks(matches: &Matches, settings: &mut ContainerSettings) -> Result<(), S
             settings.host.network_mode.clone_from(name);
         }
         let mut endpoint = first.take().unwrap_or_default();
+        if *ipam != EndpointIpam::default() {
+            endpoint.ipam_config = Some(ipam.clone());
+        }
         endpoint.aliases.extend_from_slice(&network.aliases);
         endpoint.driver_opts = Some(network.driver_opts.clone()).filter(|it| !it.is_empty());
         if settings.networks.insert(name.clone(), endpoint).is_some() {

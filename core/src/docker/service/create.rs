@@ -163,7 +163,7 @@ fn task(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), Outcome> {
         }
     }
     for value in matches.all("network") {
-        if let Value::Network(network) = value {
+        if let Value::Network(network, _) = value {
             if network.target.is_empty() {
                 return Err(Outcome::refused(
                     "invalid network name or ID: value is empty",

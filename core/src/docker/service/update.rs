@@ -81,7 +81,7 @@ impl ServiceUpdate {
                     }
                     Ok(())
                 }
-                ("network-add", Value::Network(network)) => {
+                ("network-add", Value::Network(network, _)) => {
                     let id = rename(&network.target)?;
                     let typed = std::mem::replace(&mut network.target, id.clone());
                     self.typed_networks.insert(id, typed);
@@ -323,7 +323,7 @@ fn networks(
     task.networks
         .retain(|network| !removed.contains(&network.target));
     for value in flags.all("network-add") {
-        let Value::Network(network) = value else {
+        let Value::Network(network, _) = value else {
             continue;
         };
         if task

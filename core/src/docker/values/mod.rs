@@ -46,7 +46,7 @@ pub enum Value {
     Filter(Filter),
     Ports(Vec<PortConfig>),
     Mount(MountValue),
-    Network(NetworkAttachmentConfig),
+    Network(NetworkAttachmentConfig, crate::api::EndpointIpam),
     /// The descriptor of a spread preference.
     Preference(String),
     Reference(FileReference),
@@ -103,7 +103,7 @@ pub fn read(kind: Kind, text: &str) -> Result<Value, String> {
         Kind::Filter => read_filter(text),
         Kind::Port => port::parse(text).map(Value::Ports),
         Kind::Mount => mount::parse(text).map(Value::Mount),
-        Kind::Network => network::parse(text).map(Value::Network),
+        Kind::Network => network::parse(text).map(|(network, ipam)| Value::Network(network, ipam)),
         Kind::Preference => preference::parse(text).map(Value::Preference),
         Kind::Reference(kind) => reference::parse(kind, text).map(Value::Reference),
         Kind::Ulimit => ulimit::parse(text).map(Value::Ulimit),

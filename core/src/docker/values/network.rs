@@ -1,14 +1,16 @@
 //! Networks: a name, or `name=front,alias=web,driver-opt=k=v` (`cli/opts/network.go`).
 
 use super::csv;
+use crate::api::EndpointIpam;
 use crate::model::NetworkAttachmentConfig;
 
-/// Parses a network.
-pub(super) fn parse(text: &str) -> Result<NetworkAttachmentConfig, String> {
+/// Parses a network, and the addresses in it, which only `docker run` uses.
+pub(super) fn parse(text: &str) -> Result<(NetworkAttachmentConfig, EndpointIpam), String> {
+    let mut ipam = EndpointIpam::default();
     let mut network = NetworkAttachmentConfig::default();
     if !is_long(text) {
         text.clone_into(&mut network.target);
-        return Ok(network);
+        return Ok((network, ipam));
     }
     for field in csv::fields(text)? {
         let (key, value) = field
@@ -25,15 +27,18 @@ pub(super) fn parse(text: &str) -> Result<NetworkAttachmentConfig, String> {
                 let key = key.trim().to_lowercase();
                 network.driver_opts.insert(key, value.trim().to_owned());
             }
-            // Options of `docker run`, which services ignore.
-            "ip" | "ip6" | "link-local-ip" | "mac-address" | "gw-priority" => {}
+            "ip" => value.trim().clone_into(&mut ipam.ipv4_address),
+            "ip6" => value.trim().clone_into(&mut ipam.ipv6_address),
+            "link-local-ip" => ipam.link_local_ips.push(value.trim().to_owned()),
+            // The model has neither a link layer nor routes.
+            "mac-address" | "gw-priority" => {}
             key => return Err(format!("invalid field key {key}")),
         }
     }
     if network.target.is_empty() {
         return Err("network name/id is not specified".to_owned());
     }
-    Ok(network)
+    Ok((network, ipam))
 }
 
 /// Whether the value contains `key=value`, that is, has the long form.
