@@ -203,13 +203,13 @@ fn endless_rejection_is_told() {
         LOOP,
         0,
         &expect![[r#"
-        Untitled  -
-        ! two: 0 of 3 tasks running
-        ! two: two.manager1, two.worker1, two.worker2 are rejected every 5s, without end: assigned node no longer meets constraints
-            → add a node that fits, or let the service ask for less
-        ended at 120.000s: as asked
-        fingerprint b44043b7b6ce2859  → swarmlab run - --seed 1
-    "#]],
+            Untitled  -
+            ! two: 0 of 3 tasks running
+            ! two: two.manager1, two.worker1, two.worker2 are rejected every 5s, without end: assigned node no longer meets constraints
+                → add a node that fits, or let the service ask for less
+            ended at 120.000s: as asked
+            fingerprint f87c1feb2177e0a7  → swarmlab run - --seed 1
+        "#]],
     );
 }
 

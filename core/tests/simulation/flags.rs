@@ -317,7 +317,6 @@ fn some_changes_replace_tasks() {
         --health-cmd true
         --health-interval 1s
         --health-retries 2
-        --health-start-interval 1s
         --health-start-period 1s
         --health-timeout 1s
         --host-add a:1.1.1.1
@@ -361,6 +360,7 @@ fn some_changes_replace_tasks() {
         --constraint-add node.role==worker
         --constraint-rm node.role==worker
         --env-add A=1
+        --health-start-interval 1s
         --image app:1
         --label-add a=b
         --label-rm c

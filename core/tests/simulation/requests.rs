@@ -324,7 +324,7 @@ fn lines_within_lines_name_containers() {
     expect![[r#"
         $ docker inspect --format '{{.Config.Image}}' $(docker ps -q --filter name=probe)
         exit 0
-        1|alpine:latest
+        1|alpine:latest@sha256:9e655c17e316b6750f03d362e5d19e3200db48d36f141f0c05299d1cc783c0b8
 
         $ echo "the node: $(docker node ls -q --filter name=worker1 | wc)"
         exit 0

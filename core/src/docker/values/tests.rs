@@ -196,8 +196,8 @@ fn lists_and_structures() {
         Kind::Network,
         &["front", "name=front,alias=web,alias=www,driver-opt=K=v"],
         &expect![[r#"
-            front: Network(NetworkAttachmentConfig { target: "front", aliases: [], driver_opts: {} })
-            name=front,alias=web,alias=www,driver-opt=K=v: Network(NetworkAttachmentConfig { target: "front", aliases: ["web", "www"], driver_opts: {"k": "v"} })
+            front: Network(NetworkAttachmentConfig { target: "front", aliases: [], driver_opts: {} }, EndpointIpam { ipv4_address: "", ipv6_address: "", link_local_ips: [] })
+            name=front,alias=web,alias=www,driver-opt=K=v: Network(NetworkAttachmentConfig { target: "front", aliases: ["web", "www"], driver_opts: {"k": "v"} }, EndpointIpam { ipv4_address: "", ipv6_address: "", link_local_ips: [] })
         "#]],
     );
     check(

@@ -63,7 +63,7 @@ fn mistakes_in_variations() {
         N=0.5..2: a range with decimals needs a step, such as 0.5..2..0.5
         N=1s..5ms: a range has one unit, and `s` is not `ms`
         N=1m30s..2m: `1m30s..2m` is no range: write FIRST..LAST or FIRST..LAST..STEP, such as 10..50 or 10..50..10
-        N=0..1000000: `1..1000000` has more than 1000000 values: use a larger step
+        N=0..1000000: `0..1000000` has more than 1000000 values: use a larger step
         `N` is varied twice: give all its values at once, such as N=1,2,5..8
         that makes 120000000 runs, and the limit is 100000000: vary less, or in larger steps (10..100..10)
     "#]]

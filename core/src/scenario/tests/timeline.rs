@@ -42,7 +42,7 @@ steps:
               |
             7 |   - at: 6s
               |     ^^
-              = help: add one of `run`, `crash`, `partition`, `kill_engine`, `freeze`, `kill`, `stop_engine`, `mute`, `slow`, `wipe`, `recover`, `thaw`, `heal`, `join` or `interrupt`
+              = help: add one of `run`, `crash`, `partition`, `kill_engine`, `freeze`, `kill`, `stop_engine`, `mute`, `block_data`, `slow`, `wipe`, `recover`, `thaw`, `heal`, `join`, `push` or `interrupt`
 
             s.yaml:8:22: error[E0015]: this step has `run` and `crash`, but only one action is allowed
               |
@@ -166,19 +166,19 @@ expect:
               |
             6 |   - {at: 5s, running: 2}
               |      ^^
-              = help: add one of `service`, `task`, `output_of`, `traffic` or `node`
+              = help: add one of `service`, `task`, `output_of`, `traffic`, `page` or `node`
 
             s.yaml:7:6: error[E0018]: this expectation checks nothing about the service
               |
             7 |   - {at: 5s, service: web}
               |      ^^
-              = help: add one of `running`, `serving`, `desired` or `pending`
+              = help: add one of `running`, `serving`, `desired`, `pending`, `exists`, `image`, `update`, `mounts` or `reserves`
 
             s.yaml:8:28: error[E0017]: `availability` cannot be used with `service`
               |
             8 |   - {at: 5s, service: web, availability: drain}
               |                            ^^^^^^^^^^^^
-              = help: `service` can be combined with `running`, `serving`, `desired` or `pending`
+              = help: `service` can be combined with `running`, `serving`, `desired`, `pending`, `exists`, `image`, `update`, `mounts` or `reserves`
 
             s.yaml:9:20: error[E0013]: there is no node `worker3`
               |
