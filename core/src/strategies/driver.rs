@@ -13,8 +13,8 @@ use crate::context::{Settings, World as _};
 use crate::control;
 use crate::ids::{NodeId, ServiceId, TaskId};
 use crate::model::{
-    Endpoint, Node, Service, ServiceMode, ServiceSpec, Task, TaskSpec, TaskState, Text,
-    UpdateConfig,
+    Endpoint, JobIteration, JobStatus, Node, Service, ServiceMode, ServiceSpec, Task, TaskSpec,
+    TaskState, Text, UpdateConfig,
 };
 use crate::orchestrator::task::new_task;
 use crate::store::Transaction;
@@ -214,6 +214,11 @@ impl Driver {
         });
         let service = Service {
             endpoint,
+            // Without it, the orchestrator would not recognize the tasks of a job.
+            job_status: spec.mode.is_job().then_some(JobStatus {
+                iteration: JobIteration::default(),
+                last_execution: self.swarm.now(),
+            }),
             ..Service::new(spec)
         };
         self.write(|tx| tx.create_service(service))
