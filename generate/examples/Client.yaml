@@ -10,7 +10,7 @@ traffic:
   timeout: 3s
   retries: 2
   retry_after: 200ms
-- {name: backend, on: worker1, to: web, rate: 5, keep_alive: 4, log: true}
+- {name: backend, on: worker1, to: web, rate: 5, keep_alive: 4, tcp_keepalive: 10m, log: true}
 - {name: old-client, on: worker2, to: web, rate: 5, remembers_name: 30s}
 until: 2m
 steps:

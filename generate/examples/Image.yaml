@@ -20,3 +20,5 @@ images:
   deaf: {runs: forever, ignores_sigterm: true}
   web:2: {missing: true}
   nginx: {tags: [latest, alpine, "1.28", 1.29*]}
+  own:1: {missing: true, preloaded_on: [manager1]}
+  shop:1: {private: true}

@@ -11,4 +11,5 @@ cluster:
     generic: {gpu: 2, card: [a, b]}
     plugins: [Volume/rexray]
     paths: [/srv/data]
+    ports_taken: [80]
   - {name: spare, joined: false}

@@ -20,7 +20,9 @@ steps:
 - {after: 10s, partition: "worker1, worker2"}
 - {after: 10s, mute: worker1}
 - {after: 10s, slow: "manager1, worker1, 300ms"}
+- {after: 10s, block_data: worker2}
 - {after: 10s, heal: network}
+- {after: 10s, push: nginx}
 - {after: 10s, run: docker service logs -f web}
 - {after: 10s, interrupt: manager1}
 - {after: 10s, wipe: worker2}
