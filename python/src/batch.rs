@@ -225,11 +225,11 @@ impl Results {
     }
 
     fn table(&self, py: Python<'_>) -> PyResult<String> {
-        py.detach(|| Ok(self.sweep()?.tell(&self.summaries, WIDTH)))
+        py.detach(|| Ok(self.sweep()?.table(&self.summaries, WIDTH)))
     }
 
     fn rows(&self, py: Python<'_>) -> PyResult<Vec<Vec<String>>> {
-        py.detach(|| Ok(self.sweep()?.records(&self.summaries).collect()))
+        py.detach(|| Ok(self.sweep()?.csv_rows(&self.summaries).collect()))
     }
 
     /// For each parameter, its values as texts and as JSON.

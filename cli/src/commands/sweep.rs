@@ -59,14 +59,14 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
         SweepFormat::Text if !runs.is_empty() => {
             let title = scenario.title.as_deref().unwrap_or("Untitled");
             writeln!(out, "{HEADING}{title}{HEADING:#}  {DIM}{name}{DIM:#}\n")?;
-            write!(out, "{}", sweep.tell(&runs, report::width()))?;
+            write!(out, "{}", sweep.table(&runs, report::width()))?;
             write_mistakes(&mut out, &runs)?;
             let again = again(arguments, sweep, &runs);
             writeln!(out, "\n{DIM}One of them in full: {again}{DIM:#}")?;
         }
         SweepFormat::Csv => {
             let mut table = csv::Writer::from_writer(&mut out);
-            for record in sweep.records(&runs) {
+            for record in sweep.csv_rows(&runs) {
                 table.write_record(record.iter().map(|text| escape::cell(text).into_owned()))?;
             }
             table.flush()?;

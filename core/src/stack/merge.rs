@@ -134,7 +134,7 @@ fn replace(base: &mut Node, over: Node, overrides: impl Fn(&Node) -> bool) {
     for entry in more {
         match entries.iter_mut().find(|known| known.key == entry.key) {
             Some(known) if overrides(&entry.value) || known.value.is_empty() => {
-                known.value = entry.value
+                known.value = entry.value;
             }
             Some(_) => {}
             None => entries.push(entry),

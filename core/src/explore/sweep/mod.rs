@@ -1,10 +1,11 @@
 //! One scenario with many parameter values: how the result depends on them.
 //!
 //! A [`Sweep`] numbers the runs, and a [`SweepBatch`] simulates them. Their summaries become a table
-//! ([`Sweep::tell`]) or records for other programs ([`Sweep::records`]).
+//! ([`Sweep::table`]) or records for other programs ([`Sweep::csv_rows`]).
 
 mod batch;
 mod measure;
+mod run;
 mod summary;
 mod table;
 #[cfg(test)]
@@ -13,11 +14,14 @@ mod variation;
 mod verdict;
 
 pub use batch::{Player, Record, SweepBatch};
+pub use run::{Played, Run};
 pub use summary::{Mistake, Summary, mistakes};
 pub use variation::Variation;
 
-use super::batch::RUN_COUNT_MAX;
 use crate::scenario::Setting;
+
+/// The maximum number of runs.
+pub const RUN_COUNT_MAX: u64 = super::batch::RUN_COUNT_MAX as u64;
 
 /// The parameters and the number of runs for each combination of values.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +49,7 @@ impl Sweep {
                 "a sweep needs at least one seed, and a value for each parameter".to_owned(),
             );
         }
-        if count > RUN_COUNT_MAX as u128 {
+        if count > u128::from(RUN_COUNT_MAX) {
             return Err(format!(
                 "that makes {count} runs, and the limit is {RUN_COUNT_MAX}: vary less, or in larger \
                  steps (10..100..10)"

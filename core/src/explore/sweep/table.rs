@@ -35,7 +35,7 @@ impl Sweep {
     /// `width` characters, the other columns follow below.
     ///
     /// `played` may be the first runs only. Then nothing is said about the sweep as a whole.
-    pub fn tell(&self, played: &[Summary], width: usize) -> String {
+    pub fn table(&self, played: &[Summary], width: usize) -> String {
         let variants: Vec<&[Summary]> = played.chunks(self.runs_per_variant()).collect();
         let is_complete = played.len() == self.run_count();
         let failing = failing(played);
@@ -65,7 +65,7 @@ impl Sweep {
             self.no_difference(&variants)
         } else {
             let blocks = self.blocks(&varying, width).into_iter();
-            let blocks = blocks.map(|columns| self.table(columns, variants.len()));
+            let blocks = blocks.map(|columns| self.grid(columns, variants.len()));
             blocks.collect::<Vec<String>>().join("\n")
         };
         if !failing.is_empty() {
@@ -138,7 +138,7 @@ impl Sweep {
         blocks
     }
 
-    fn table(&self, columns: &[Column], row_count: usize) -> String {
+    fn grid(&self, columns: &[Column], row_count: usize) -> String {
         let names = self.variations.iter().map(|one| one.name.clone());
         let mut subjects: Vec<String> = names.clone().map(|_| String::new()).collect();
         for of_subject in columns.chunk_by(|one, next| one.subject == next.subject) {
@@ -193,7 +193,7 @@ impl Sweep {
 
     /// A record with the names of the columns, then one for each run: parameters, seed, measures.
     /// Durations are in seconds; a field is empty if something has not ended.
-    pub fn records(&self, played: &[Summary]) -> impl Iterator<Item = Vec<String>> {
+    pub fn csv_rows(&self, played: &[Summary]) -> impl Iterator<Item = Vec<String>> {
         let measures = Measure::all(played);
         let names = self.variations.iter().map(|one| one.name.clone());
         let fixed = [

@@ -103,7 +103,7 @@ fn told(variations: &[&str], seeds: Option<u32>) -> String {
     let variations = variations.iter().map(|text| text.parse().expect(text));
     let sweep = Sweep::new(variations.collect(), seeds).expect("a sweep");
     match play(&sweep) {
-        Ok(played) => sweep.tell(&played, 100),
+        Ok(played) => sweep.table(&played, 100),
         Err(wrong) => wrong.diagnostics.iter().fold(String::new(), |text, one| {
             let is_meant = Setting::is_meant(one, SCENARIO);
             let place = if is_meant { 0 } else { one.span.line };
@@ -280,7 +280,7 @@ fn records_are_for_programs() {
     let variations = vec!["REPLICAS=2,8".parse().expect("a variation")];
     let sweep = Sweep::new(variations, Some(2)).expect("a sweep");
     let played = play(&sweep).expect("valid variants");
-    let records = sweep.records(&played);
+    let records = sweep.csv_rows(&played);
     let lines: Vec<String> = records.map(|record| record.join(",")).collect();
     expect![[r#"
         REPLICAS,seed,web.unplaced,web.lowest,web.short_s,web.update_s,people.sent,people.failed,people.p99_s,lines_failed,stuck,rest_s,expectations,expectations_failed,ended_at_s,fingerprint
@@ -288,4 +288,16 @@ fn records_are_for_programs() {
         2,2,0,1,1.2,13.1,250,11,0.011775,0,0,30,2,2,30,69b76c09d16eaf6f
         8,1,2,5,3.3,,250,8,0.011775,0,0,30,2,0,30,94009fef9bac987a
         8,2,2,5,3.3,,250,8,0.011775,0,0,30,2,0,30,fb828f9838d7fbe8"#]].assert_eq(&lines.join("\n"));
+}
+
+#[test]
+fn single_runs_give_the_records_of_the_batch() {
+    let workers = "cluster.workers=2,3".parse().expect("a variation");
+    let sweep = Sweep::new(vec![workers], Some(2)).expect("a sweep");
+    let files = crate::collections::BTreeMap::new();
+    let played: Result<Vec<_>, _> = (sweep.runs().iter())
+        .map(|run| run.play(SCENARIO, &[], &files, crate::simulation::Options::default()))
+        .collect();
+    let batch: Vec<_> = sweep.csv_rows(&play(&sweep).expect("runs")).collect();
+    assert_eq!(sweep.records(&played.expect("runs")), batch);
 }
