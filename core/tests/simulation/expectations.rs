@@ -169,14 +169,14 @@ fn the_shell_judges_the_end() {
     let mut console =
         console("cluster: {managers: 1}\nuntil: 1m\nexpect: [{at: end, service: web, running: 1}]");
     expect![[r#"
-          60.000s  ✗ web: running 1: seen there is no service web
+        60.000s  ✗ web: running 1: seen there is no service web
     "#]]
-    .assert_eq(&console.type_line("run until quiet").text);
+    .assert_eq(console.type_line("run until quiet").text.trim_start());
     console.type_line("docker service create --name web nginx; events");
     expect![[r#"
-          60.000s  ✓ web: running 1
+        60.000s  ✓ web: running 1
     "#]]
-    .assert_eq(&console.type_line("tick 2m").text);
+    .assert_eq(console.type_line("tick 2m").text.trim_start());
 }
 
 #[test]
