@@ -1,7 +1,7 @@
 //! Split brain: a cluster is forced while a majority of the managers is cut off and can go on.
 //!
 //! Upstream: `manager/state/raft/storage.go` (the forced cluster lists the other members as removed),
-//! `manager/state/raft/transport/peer.go` (a member that is told so stops), `remotes/remotes.go`. Both
+//! `manager/state/raft/transport/peer.go` (a removed member stops), `remotes/remotes.go`. Both
 //! swarms have the same ID and root certificate, so each accepts the nodes of the other:
 //!
 //! - A node without a session tries the managers that it knows, and stays with the swarm that answers.
