@@ -18,7 +18,7 @@ use crate::report::availability::{Availability, Point};
 use crate::report::outcome::Update;
 use crate::report::traffic;
 use crate::scenario::{
-    Claim, Count, Expectation, OutputClaim, Scenario, ServiceClaim, TrafficClaim, Translated, When,
+    Claim, Count, Expectation, Scenario, ServiceClaim, TrafficClaim, Translated, When,
 };
 use crate::simulation::{ExpectationOutcome, Options, Simulation};
 use crate::time::{SimTime, briefly};
@@ -115,7 +115,7 @@ pub(super) fn requirements(
     let own = own(scenario);
     let mut promises = Vec::new();
     if !only_expected {
-        let implied = implied(scenario, run);
+        let implied = implied(run);
         let mut prolonged = scenario.clone();
         prolonged.until = scenario.until.max(longest);
         let expectations = implied.iter().map(|judged| judged.expectation.clone());
@@ -158,12 +158,12 @@ fn own(scenario: &Scenario) -> Vec<Judged> {
 }
 
 /// The general requirements.
-fn implied(scenario: &Scenario, run: &Undisturbed) -> Vec<Judged> {
+fn implied(run: &Undisturbed) -> Vec<Judged> {
     let services = run.outcome.services.iter();
     let mut promises: Vec<Judged> = services.flat_map(of_service).collect();
     for update in &run.outcome.updates {
         if update.took_ns.is_some() {
-            promises.push(ends(update, scenario.first_manager()));
+            promises.push(ends(update));
         }
     }
     for client in &run.outcome.traffic {
@@ -215,18 +215,16 @@ fn of_service(service: &Availability) -> Vec<Judged> {
 }
 
 /// An update that ends without failures also ends with them, in the same state.
-fn ends(update: &Update, on: &str) -> Judged {
-    const STATE: &str = "docker service inspect --format '{{.UpdateStatus.State}}' ";
-    let claim = OutputClaim {
-        line: format!("{STATE}{}", update.service),
-        on: on.to_owned(),
-        equals: Some(update.state.to_string()),
-        ..OutputClaim::default()
+fn ends(update: &Update) -> Judged {
+    let claim = ServiceClaim {
+        service: update.service.clone(),
+        update: Some(update.state),
+        ..ServiceClaim::default()
     };
     let promise = Requirement::Updated {
         service: update.service.clone(),
     };
-    judged(promise, When::End, Claim::Output(claim))
+    judged(promise, When::End, Claim::Service(claim))
 }
 
 fn judged(promise: Requirement, when: When, claim: Claim) -> Judged {
@@ -262,6 +260,7 @@ impl Judged {
                 let is_always = |when| matches!(when, When::Always { .. });
                 claim.service == other.service
                     && claim.serving.is_some()
+                    && other.serving.is_some()
                     && is_always(own.when) == is_always(implied.when)
             }
             _ => false,

@@ -231,3 +231,15 @@ fn only_what_was_played_counts() {
     let findings = check.findings_of_played(verdicts);
     assert_eq!(findings.runs.iter().sum::<usize>(), 3);
 }
+
+#[test]
+fn an_expectation_about_tasks_does_not_hide_a_paused_update() {
+    let text = format!("{SHOP}expect: [{{at: end, service: shop, serving: 2}}]");
+    let (scenario, _) = Scenario::parse(&text).expect("a valid scenario");
+    let few = Search {
+        moment_count_max: 4,
+        ..Search::default()
+    };
+    let findings = search(&scenario, Options::default(), &few).expect("a valid scenario");
+    assert!(findings.to_string().contains("shop (paused)"), "{findings}");
+}
