@@ -4,6 +4,8 @@
 //! (upstream's IDs are random, so their order is arbitrary). The text that users see (`swarmkit
 //! identity/randomid.go`: 25 characters in base 36) is computed from the seed on demand.
 
+use std::sync::Arc;
+
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
@@ -86,7 +88,7 @@ pub enum ObjectId {
 /// Generates the ID texts of a run.
 #[derive(Clone, Debug)]
 pub struct IdTexts {
-    streams: [Stream; 8],
+    streams: Arc<[Stream; 8]>,
 }
 
 impl IdTexts {
@@ -103,7 +105,7 @@ impl IdTexts {
             "ids of volumes",
         ];
         Self {
-            streams: purposes.map(|purpose| Stream::new(seed, purpose)),
+            streams: Arc::new(purposes.map(|purpose| Stream::new(seed, purpose))),
         }
     }
 
@@ -158,17 +160,19 @@ pub fn engine_id(seed: u64, purpose: &str) -> String {
 
 /// The last 25 digits of a number in base 36; 128 bits are just enough for all of them.
 pub(crate) fn base36(mut number: u128) -> String {
-    let mut digits = [b'0'; ID_LENGTH];
-    for digit in digits.iter_mut().rev() {
-        let value = u8::try_from(number % 36).expect("a number below 36 fits");
-        *digit = if value < 10 {
-            b'0' + value
-        } else {
-            b'a' + value - 10
-        };
-        number /= 36;
+    /// Dividing 128 bits is slow, so it is done once for this many digits, which fit into 64 bits.
+    const GROUP_LENGTH: u32 = 12;
+    const GROUP: u128 = 36_u128.pow(GROUP_LENGTH);
+    let mut digits = vec![0; ID_LENGTH];
+    for group in digits.rchunks_mut(GROUP_LENGTH as usize) {
+        let mut rest = u64::try_from(number % GROUP).expect("a group fits");
+        number /= GROUP;
+        for digit in group.iter_mut().rev() {
+            *digit = b"0123456789abcdefghijklmnopqrstuvwxyz"[(rest % 36) as usize];
+            rest /= 36;
+        }
     }
-    digits.iter().map(|&digit| char::from(digit)).collect()
+    String::from_utf8(digits).expect("digits are ASCII")
 }
 
 #[cfg(test)]

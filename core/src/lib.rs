@@ -84,6 +84,7 @@ pub mod yaml;
 /// The simulation kernel: event queue, history and trace for any model. Not specific to Docker
 /// Swarm.
 pub mod kernel {
+    mod agenda;
     mod history;
     mod queue;
     mod trace;

@@ -12,19 +12,15 @@ pub fn familiar(reference: &str) -> String {
     let name = reference.split('@').next().unwrap_or_default();
     let name = name.strip_prefix("docker.io/").unwrap_or(name);
     let name = name.strip_prefix("library/").unwrap_or(name);
-    let last = name.rsplit('/').next().unwrap_or_default();
-    if last.contains(':') {
-        name.to_owned()
-    } else {
-        format!("{name}:latest")
-    }
+    let has_tag = name.bytes().rfind(|byte| matches!(byte, b'/' | b':')) == Some(b':');
+    [name, if has_tag { "" } else { ":latest" }].concat()
 }
 
 /// The name of a reference in an image store. A digest replaces the tag.
 pub(crate) fn local_name(reference: &str) -> String {
     let name = familiar(reference);
     match reference.split_once('@') {
-        Some((_, digest)) => format!("{}@{digest}", split_name(&name).0),
+        Some((_, digest)) => [split_name(&name).0, "@", digest].concat(),
         None => name,
     }
 }

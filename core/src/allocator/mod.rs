@@ -21,7 +21,7 @@ use addresses::Addresses;
 use ports::Ports;
 use waiting::{Key, Obstacle, Waiting};
 
-use crate::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::collections::{BTreeMap, BTreeSet, FlatSet, Order as _};
 use crate::context::Context;
 use crate::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::model::{
@@ -159,6 +159,7 @@ impl Allocator {
     }
 
     /// Handles a change in the store.
+    #[inline]
     pub fn on_change(&mut self, change: &Change) {
         match change {
             Change::Task(delta) => self.on_task(delta),
@@ -312,7 +313,11 @@ impl Allocator {
             self.ingress
                 .and_then(|ingress| context.store.network(ingress)),
         );
-        let mut missing: BTreeSet<NetworkId> = wanted.iter().copied().collect();
+        let mut missing: FlatSet<NetworkId> = wanted.iter().copied().collect();
+        let is_wanted = |attachment: &NetworkAttachment| missing.contains(&attachment.network.id);
+        if missing.len() == node.attachments.len() && node.attachments.iter().all(is_wanted) {
+            return;
+        }
         let mut attachments = node.attachments.clone();
         attachments.retain(|attachment| {
             let stays = missing.remove(&attachment.network.id);
@@ -354,7 +359,7 @@ impl Allocator {
         let mut last_failure: Option<(Arc<TaskSpec>, Obstacle)> = None;
         let now = context.now;
         let mut batch = context.store.batch(now);
-        for key in hopeful {
+        for &key in &hopeful {
             batch.update(|tx| {
                 let Some(task) = tx.store().task(key.1) else {
                     return;

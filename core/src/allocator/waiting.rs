@@ -63,7 +63,9 @@ impl Waiting {
 
     /// Adds a new or changed task.
     pub(super) fn insert(&mut self, task: &Task) {
-        self.remove(task);
+        if !self.blocked.is_empty() {
+            self.remove(task);
+        }
         self.hopeful.insert(key_of(task));
     }
 

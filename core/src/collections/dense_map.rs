@@ -70,6 +70,14 @@ impl<V> DenseMap<V> {
 
     /// Removes the entries in order of their indices, and passes each one to `take`.
     pub fn drain(&mut self, mut take: impl FnMut(u32, V)) {
+        if self.entries.is_sorted_by_key(|&(index, _)| index) {
+            for (index, value) in self.entries.drain(..) {
+                self.positions[index as usize] = ABSENT;
+                take(index, value);
+            }
+            return;
+        }
+        // Sorting the entries themselves would move large values many times.
         let mut indices: Vec<u32> = self.entries.iter().map(|&(index, _)| index).collect();
         indices.order();
         for index in indices {

@@ -13,13 +13,13 @@ use serde::ser::{Serialize, Serializer};
 
 /// The subset of `std::collections::BTreeMap` that the core uses.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct BTreeMap<K, V> {
+pub struct FlatMap<K, V> {
     list: Vec<(K, V)>,
 }
 
 /// An existing or vacant entry.
 pub struct Entry<'m, K, V> {
-    map: &'m mut BTreeMap<K, V>,
+    map: &'m mut FlatMap<K, V>,
     key: K,
     place: Result<usize, usize>,
 }
@@ -30,13 +30,13 @@ pub struct Iter<'m, K, V>(std::slice::Iter<'m, (K, V)>);
 /// Iterates over a map with mutable values.
 pub struct IterMut<'m, K, V>(std::slice::IterMut<'m, (K, V)>);
 
-impl<K, V> Default for BTreeMap<K, V> {
+impl<K, V> Default for FlatMap<K, V> {
     fn default() -> Self {
         Self::new()
     }
 }
 
-impl<K, V> BTreeMap<K, V> {
+impl<K, V> FlatMap<K, V> {
     /// An empty map.
     pub const fn new() -> Self {
         Self { list: Vec::new() }
@@ -122,7 +122,7 @@ impl<K, V> BTreeMap<K, V> {
     }
 }
 
-impl<K: Ord, V> BTreeMap<K, V> {
+impl<K: Ord, V> FlatMap<K, V> {
     fn place<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
     where
         K: Borrow<Q>,
@@ -301,7 +301,7 @@ impl<K, V> DoubleEndedIterator for IterMut<'_, K, V> {
 
 impl<K, V> ExactSizeIterator for IterMut<'_, K, V> {}
 
-impl<K, V> IntoIterator for BTreeMap<K, V> {
+impl<K, V> IntoIterator for FlatMap<K, V> {
     type Item = (K, V);
     type IntoIter = std::vec::IntoIter<(K, V)>;
 
@@ -310,7 +310,7 @@ impl<K, V> IntoIterator for BTreeMap<K, V> {
     }
 }
 
-impl<'m, K, V> IntoIterator for &'m BTreeMap<K, V> {
+impl<'m, K, V> IntoIterator for &'m FlatMap<K, V> {
     type Item = (&'m K, &'m V);
     type IntoIter = Iter<'m, K, V>;
 
@@ -319,7 +319,7 @@ impl<'m, K, V> IntoIterator for &'m BTreeMap<K, V> {
     }
 }
 
-impl<'m, K, V> IntoIterator for &'m mut BTreeMap<K, V> {
+impl<'m, K, V> IntoIterator for &'m mut FlatMap<K, V> {
     type Item = (&'m K, &'m mut V);
     type IntoIter = IterMut<'m, K, V>;
 
@@ -328,7 +328,7 @@ impl<'m, K, V> IntoIterator for &'m mut BTreeMap<K, V> {
     }
 }
 
-impl<K: Ord, V> FromIterator<(K, V)> for BTreeMap<K, V> {
+impl<K: Ord, V> FromIterator<(K, V)> for FlatMap<K, V> {
     fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> Self {
         let mut map = Self::new();
         map.extend(entries);
@@ -336,7 +336,7 @@ impl<K: Ord, V> FromIterator<(K, V)> for BTreeMap<K, V> {
     }
 }
 
-impl<K: Ord, V> Extend<(K, V)> for BTreeMap<K, V> {
+impl<K: Ord, V> Extend<(K, V)> for FlatMap<K, V> {
     fn extend<I: IntoIterator<Item = (K, V)>>(&mut self, entries: I) {
         for (key, value) in entries {
             self.insert(key, value);
@@ -344,13 +344,13 @@ impl<K: Ord, V> Extend<(K, V)> for BTreeMap<K, V> {
     }
 }
 
-impl<K: Ord, V, const N: usize> From<[(K, V); N]> for BTreeMap<K, V> {
+impl<K: Ord, V, const N: usize> From<[(K, V); N]> for FlatMap<K, V> {
     fn from(entries: [(K, V); N]) -> Self {
         entries.into_iter().collect()
     }
 }
 
-impl<K: Ord + Borrow<Q>, Q: Ord + ?Sized, V> Index<&Q> for BTreeMap<K, V> {
+impl<K: Ord + Borrow<Q>, Q: Ord + ?Sized, V> Index<&Q> for FlatMap<K, V> {
     type Output = V;
 
     fn index(&self, key: &Q) -> &V {
@@ -359,31 +359,31 @@ impl<K: Ord + Borrow<Q>, Q: Ord + ?Sized, V> Index<&Q> for BTreeMap<K, V> {
     }
 }
 
-impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for BTreeMap<K, V> {
+impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for FlatMap<K, V> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_map().entries(self.iter()).finish()
     }
 }
 
-impl<K: Serialize, V: Serialize> Serialize for BTreeMap<K, V> {
+impl<K: Serialize, V: Serialize> Serialize for FlatMap<K, V> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_map(self.iter())
     }
 }
 
-impl<'de, K: Deserialize<'de> + Ord, V: Deserialize<'de>> Deserialize<'de> for BTreeMap<K, V> {
+impl<'de, K: Deserialize<'de> + Ord, V: Deserialize<'de>> Deserialize<'de> for FlatMap<K, V> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         struct Reader<K, V>(std::marker::PhantomData<(K, V)>);
 
         impl<'de, K: Deserialize<'de> + Ord, V: Deserialize<'de>> Visitor<'de> for Reader<K, V> {
-            type Value = BTreeMap<K, V>;
+            type Value = FlatMap<K, V>;
 
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("a map")
             }
 
             fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Self::Value, A::Error> {
-                let mut map = BTreeMap::new();
+                let mut map = FlatMap::new();
                 while let Some((key, value)) = entries.next_entry()? {
                     map.insert(key, value);
                 }

@@ -7,12 +7,12 @@ use std::ops::RangeBounds;
 use serde::de::{Deserialize, Deserializer, SeqAccess, Visitor};
 use serde::ser::{Serialize, Serializer};
 
-use super::map::{self, BTreeMap};
+use super::map::{self, FlatMap};
 
 /// The subset of `std::collections::BTreeSet` that the core uses.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct BTreeSet<K> {
-    map: BTreeMap<K, ()>,
+pub struct FlatSet<K> {
+    map: FlatMap<K, ()>,
 }
 
 /// Iterates over a set.
@@ -21,17 +21,17 @@ pub struct Iter<'s, K>(map::Iter<'s, K, ()>);
 /// Iterates over a set by value.
 pub struct IntoIter<K>(std::vec::IntoIter<(K, ())>);
 
-impl<K> Default for BTreeSet<K> {
+impl<K> Default for FlatSet<K> {
     fn default() -> Self {
         Self::new()
     }
 }
 
-impl<K> BTreeSet<K> {
+impl<K> FlatSet<K> {
     /// An empty set.
     pub const fn new() -> Self {
         Self {
-            map: BTreeMap::new(),
+            map: FlatMap::new(),
         }
     }
 
@@ -81,7 +81,7 @@ impl<K> BTreeSet<K> {
     }
 }
 
-impl<K: Ord> BTreeSet<K> {
+impl<K: Ord> FlatSet<K> {
     /// Whether the set contains an element.
     pub fn contains<Q: Ord + ?Sized>(&self, key: &Q) -> bool
     where
@@ -188,7 +188,7 @@ impl<K> DoubleEndedIterator for IntoIter<K> {
 
 impl<K> ExactSizeIterator for IntoIter<K> {}
 
-impl<K> IntoIterator for BTreeSet<K> {
+impl<K> IntoIterator for FlatSet<K> {
     type Item = K;
     type IntoIter = IntoIter<K>;
 
@@ -197,7 +197,7 @@ impl<K> IntoIterator for BTreeSet<K> {
     }
 }
 
-impl<'s, K> IntoIterator for &'s BTreeSet<K> {
+impl<'s, K> IntoIterator for &'s FlatSet<K> {
     type Item = &'s K;
     type IntoIter = Iter<'s, K>;
 
@@ -206,7 +206,7 @@ impl<'s, K> IntoIterator for &'s BTreeSet<K> {
     }
 }
 
-impl<K: Ord> FromIterator<K> for BTreeSet<K> {
+impl<K: Ord> FromIterator<K> for FlatSet<K> {
     fn from_iter<I: IntoIterator<Item = K>>(keys: I) -> Self {
         let mut set = Self::new();
         set.extend(keys);
@@ -214,7 +214,7 @@ impl<K: Ord> FromIterator<K> for BTreeSet<K> {
     }
 }
 
-impl<K: Ord> Extend<K> for BTreeSet<K> {
+impl<K: Ord> Extend<K> for FlatSet<K> {
     fn extend<I: IntoIterator<Item = K>>(&mut self, keys: I) {
         for key in keys {
             self.insert(key);
@@ -222,7 +222,7 @@ impl<K: Ord> Extend<K> for BTreeSet<K> {
     }
 }
 
-impl<'k, K: Ord + Copy + 'k> Extend<&'k K> for BTreeSet<K> {
+impl<'k, K: Ord + Copy + 'k> Extend<&'k K> for FlatSet<K> {
     fn extend<I: IntoIterator<Item = &'k K>>(&mut self, keys: I) {
         for &key in keys {
             self.insert(key);
@@ -230,37 +230,37 @@ impl<'k, K: Ord + Copy + 'k> Extend<&'k K> for BTreeSet<K> {
     }
 }
 
-impl<K: Ord, const N: usize> From<[K; N]> for BTreeSet<K> {
+impl<K: Ord, const N: usize> From<[K; N]> for FlatSet<K> {
     fn from(keys: [K; N]) -> Self {
         keys.into_iter().collect()
     }
 }
 
-impl<K: fmt::Debug> fmt::Debug for BTreeSet<K> {
+impl<K: fmt::Debug> fmt::Debug for FlatSet<K> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_set().entries(self.iter()).finish()
     }
 }
 
-impl<K: Serialize> Serialize for BTreeSet<K> {
+impl<K: Serialize> Serialize for FlatSet<K> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_seq(self.iter())
     }
 }
 
-impl<'de, K: Deserialize<'de> + Ord> Deserialize<'de> for BTreeSet<K> {
+impl<'de, K: Deserialize<'de> + Ord> Deserialize<'de> for FlatSet<K> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         struct Reader<K>(std::marker::PhantomData<K>);
 
         impl<'de, K: Deserialize<'de> + Ord> Visitor<'de> for Reader<K> {
-            type Value = BTreeSet<K>;
+            type Value = FlatSet<K>;
 
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("a sequence")
             }
 
             fn visit_seq<A: SeqAccess<'de>>(self, mut keys: A) -> Result<Self::Value, A::Error> {
-                let mut set = BTreeSet::new();
+                let mut set = FlatSet::new();
                 while let Some(key) = keys.next_element()? {
                     set.insert(key);
                 }

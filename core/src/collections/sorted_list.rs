@@ -9,8 +9,10 @@ const CHUNK_LENGTH_MAX: usize = 512;
 /// An ordered set.
 #[derive(Clone, Debug)]
 pub struct SortedList<T> {
-    /// In order; none is empty.
+    /// All chunks but the last, in order. None is empty.
     chunks: Vec<Vec<T>>,
+    /// The last chunk, so that a short list takes one allocation. Only empty if the list is.
+    tail: Vec<T>,
     length: usize,
 }
 
@@ -18,6 +20,7 @@ impl<T> Default for SortedList<T> {
     fn default() -> Self {
         Self {
             chunks: Vec::new(),
+            tail: Vec::new(),
             length: 0,
         }
     }
@@ -31,51 +34,61 @@ impl<T: Ord> SortedList<T> {
 
     /// Whether there are no elements.
     pub fn is_empty(&self) -> bool {
-        self.chunks.is_empty()
+        self.length == 0
     }
 
     /// The elements in order.
-    pub fn iter(&self) -> impl Iterator<Item = &T> + Clone {
-        self.chunks.iter().flatten()
+    pub fn iter(&self) -> Iter<'_, T> {
+        self.iter_at(0, 0)
     }
 
     /// The greatest element.
     pub fn last(&self) -> Option<&T> {
-        self.chunks.last()?.last()
+        self.tail.last()
     }
 
     /// The elements that are not less than `first`, in order.
-    pub fn iter_from<'s>(&'s self, first: &T) -> impl Iterator<Item = &'s T> + Clone + use<'s, T> {
+    pub fn iter_from(&self, first: &T) -> Iter<'_, T> {
         let chunk = self.chunk_of(first);
-        let (own, later) = match self.chunks.get(chunk) {
-            Some(own) => {
-                let place = own.partition_point(|element| element < first);
-                (&own[place..], &self.chunks[chunk + 1..])
-            }
-            None => (&[][..], &[][..]),
-        };
-        own.iter().chain(later.iter().flatten())
+        let own = self.chunks.get(chunk).unwrap_or(&self.tail);
+        self.iter_at(chunk, own.partition_point(|element| element < first))
+    }
+
+    fn iter_at(&self, chunk: usize, position: usize) -> Iter<'_, T> {
+        Iter {
+            list: self,
+            chunk,
+            rest: self.chunks.get(chunk).unwrap_or(&self.tail)[position..].iter(),
+        }
     }
 
     /// Adds an element. False if it was already there.
+    #[inline]
     pub fn insert(&mut self, element: T) -> bool {
+        if self.last().is_some_and(|last| *last >= element) {
+            return self.insert_inside(element);
+        }
+        if self.tail.len() == CHUNK_LENGTH_MAX {
+            let next = Vec::with_capacity(CHUNK_LENGTH_MAX);
+            self.chunks.push(std::mem::replace(&mut self.tail, next));
+        }
+        self.tail.push(element);
+        self.length += 1;
+        true
+    }
+
+    fn insert_inside(&mut self, element: T) -> bool {
         let chunk = self.chunk_of(&element);
-        let Some(own) = self.chunks.get_mut(chunk) else {
-            match self.chunks.last_mut() {
-                Some(last) if last.len() < CHUNK_LENGTH_MAX => last.push(element),
-                _ => self.chunks.push(vec![element]),
-            }
-            self.length += 1;
-            return true;
-        };
-        let Err(place) = own.binary_search(&element) else {
+        let own = self.chunks.get_mut(chunk).unwrap_or(&mut self.tail);
+        let Err(position) = own.binary_search(&element) else {
             return false;
         };
-        own.insert(place, element);
+        own.insert(position, element);
         self.length += 1;
         if own.len() > CHUNK_LENGTH_MAX {
-            let half = own.split_off(CHUNK_LENGTH_MAX / 2);
-            self.chunks.insert(chunk + 1, half);
+            let upper = own.split_off(CHUNK_LENGTH_MAX / 2);
+            let lower = std::mem::replace(own, upper);
+            self.chunks.insert(chunk, lower);
         }
         true
     }
@@ -83,36 +96,62 @@ impl<T: Ord> SortedList<T> {
     /// Removes an element. False if it was not there.
     pub fn remove(&mut self, element: &T) -> bool {
         let chunk = self.chunk_of(element);
-        let Some(own) = self.chunks.get_mut(chunk) else {
+        let own = self.chunks.get_mut(chunk).unwrap_or(&mut self.tail);
+        let Ok(position) = own.binary_search(element) else {
             return false;
         };
-        let Ok(place) = own.binary_search(element) else {
-            return false;
-        };
-        own.remove(place);
+        own.remove(position);
         self.length -= 1;
-        if own.is_empty() {
+        if self.chunks.get(chunk).is_some_and(Vec::is_empty) {
             self.chunks.remove(chunk);
         }
+        self.refill_tail();
         true
     }
 
     /// Keeps only elements for which `is_kept` returns true.
     pub fn retain(&mut self, mut is_kept: impl FnMut(&T) -> bool) {
-        for chunk in &mut self.chunks {
+        self.length = 0;
+        for chunk in self.chunks.iter_mut().chain([&mut self.tail]) {
             chunk.retain(&mut is_kept);
+            self.length += chunk.len();
         }
         self.chunks.retain(|chunk| !chunk.is_empty());
-        self.length = self.chunks.iter().map(Vec::len).sum();
+        self.refill_tail();
     }
 
-    /// The chunk to which an element belongs; their number if it is greater than all elements.
+    fn refill_tail(&mut self) {
+        if self.tail.is_empty()
+            && let Some(last) = self.chunks.pop()
+        {
+            self.tail = last;
+        }
+    }
+
+    /// The chunk to which an element belongs; the length of `chunks` stands for the tail.
     fn chunk_of(&self, element: &T) -> usize {
         let is_before = |chunk: &Vec<T>| chunk.last().is_some_and(|last| last < element);
-        if self.chunks.last().is_none_or(is_before) {
-            return self.chunks.len();
-        }
         self.chunks.partition_point(is_before)
+    }
+}
+
+/// Iterates over a list.
+#[derive(Clone, Debug)]
+pub struct Iter<'l, T> {
+    list: &'l SortedList<T>,
+    chunk: usize,
+    rest: std::slice::Iter<'l, T>,
+}
+
+impl<'l, T: Ord> Iterator for Iter<'l, T> {
+    type Item = &'l T;
+
+    #[inline]
+    fn next(&mut self) -> Option<&'l T> {
+        if self.rest.len() == 0 && self.chunk < self.list.chunks.len() {
+            *self = self.list.iter_at(self.chunk + 1, 0);
+        }
+        self.rest.next()
     }
 }
 
@@ -124,11 +163,11 @@ impl<T: Ord> Extend<T> for SortedList<T> {
     }
 }
 
-impl<T> IntoIterator for SortedList<T> {
-    type Item = T;
-    type IntoIter = std::iter::Flatten<std::vec::IntoIter<Vec<T>>>;
+impl<'l, T: Ord> IntoIterator for &'l SortedList<T> {
+    type Item = &'l T;
+    type IntoIter = Iter<'l, T>;
 
     fn into_iter(self) -> Self::IntoIter {
-        self.chunks.into_iter().flatten()
+        self.iter()
     }
 }

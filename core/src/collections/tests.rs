@@ -41,7 +41,7 @@ proptest! {
         length in 0..24_u8,
     ) {
         let mut real = collections::BTreeMap::<u8, u32>::new();
-        let mut small = map::BTreeMap::<u8, u32>::new();
+        let mut small = map::FlatMap::<u8, u32>::new();
         for deed in deeds {
             let (real_answer, small_answer) = match deed {
                 Deed::Insert(key, value) => (real.insert(key, value), small.insert(key, value)),
@@ -85,7 +85,7 @@ proptest! {
         let texts = (serde_json::to_string(&real), serde_json::to_string(&small));
         let (real_text, small_text) = (texts.0.expect("numbers"), texts.1.expect("numbers"));
         prop_assert_eq!(&real_text, &small_text);
-        let read: map::BTreeMap<u8, u32> = serde_json::from_str(&real_text).expect("a map");
+        let read: map::FlatMap<u8, u32> = serde_json::from_str(&real_text).expect("a map");
         prop_assert_eq!(read, small);
     }
 
@@ -95,9 +95,9 @@ proptest! {
         other in prop::collection::vec(0..24_u8, 0..30),
     ) {
         let real: collections::BTreeSet<u8> = one.iter().copied().collect();
-        let small: set::BTreeSet<u8> = one.iter().copied().collect();
+        let small: set::FlatSet<u8> = one.iter().copied().collect();
         let real_other: collections::BTreeSet<u8> = other.iter().copied().collect();
-        let small_other: set::BTreeSet<u8> = other.iter().copied().collect();
+        let small_other: set::FlatSet<u8> = other.iter().copied().collect();
         prop_assert!(real.iter().eq(small.iter()));
         prop_assert!(real.difference(&real_other).eq(small.difference(&small_other)));
         prop_assert!(real.intersection(&real_other).eq(small.intersection(&small_other)));
@@ -127,7 +127,7 @@ proptest! {
         prop_assert!(real.range(first..).eq(list.iter_from(&first)));
         real.retain(|number| number % 3 == 1);
         list.retain(|number| number % 3 == 1);
-        prop_assert!(real.into_iter().eq(list));
+        prop_assert!(real.iter().eq(&list));
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use std::mem;
 
-use crate::collections::BTreeSet;
+use crate::collections::FlatSet;
 use crate::ids::ServiceId;
 use crate::store::{Change, Commit};
 
@@ -10,11 +10,11 @@ use crate::store::{Change, Commit};
 #[derive(Clone, Debug, Default)]
 pub struct Changed {
     /// Services that were written, or whose tasks were.
-    services: BTreeSet<ServiceId>,
+    services: FlatSet<ServiceId>,
     /// Whether anything else was written, which can concern every service.
     others: bool,
     /// Services of which an agent was assigned tasks.
-    assigned: BTreeSet<ServiceId>,
+    assigned: FlatSet<ServiceId>,
 }
 
 impl Changed {
@@ -44,12 +44,12 @@ impl Changed {
     }
 
     /// The services that were written, and whether other writes may concern every service.
-    pub fn take_services(&mut self) -> (BTreeSet<ServiceId>, bool) {
+    pub fn take_services(&mut self) -> (FlatSet<ServiceId>, bool) {
         (mem::take(&mut self.services), mem::take(&mut self.others))
     }
 
     /// The services of which agents were assigned tasks.
-    pub fn take_assigned(&mut self) -> BTreeSet<ServiceId> {
+    pub fn take_assigned(&mut self) -> FlatSet<ServiceId> {
         mem::take(&mut self.assigned)
     }
 }

@@ -72,6 +72,8 @@ pub struct Context {
     pub changed: Changed,
     /// Files and environment variables of the simulated terminals.
     pub client: Client,
+    /// Whether the standard output of the current command goes nowhere.
+    pub(crate) discards_output: bool,
     /// Decisions taken from a recording, if the run follows one.
     pub followed: Option<Followed>,
 }
@@ -115,6 +117,7 @@ impl Context {
             recent: RecentChanges::default(),
             changed: Changed::default(),
             client: Client::default(),
+            discards_output: false,
             followed: settings.choices.clone().map(Followed::new),
             settings: Arc::new(settings),
         }

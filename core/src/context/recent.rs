@@ -17,13 +17,14 @@ pub struct RecentChanges(VecDeque<(SimTime, Change)>);
 
 impl RecentChanges {
     pub(super) fn note(&mut self, commit: &Commit) {
-        for change in &commit.changes {
-            if matches!(
+        let shown = commit.changes.iter().filter(|change| {
+            !matches!(
                 change,
                 Change::Task(_) | Change::Volume(_) | Change::Cluster(_)
-            ) {
-                continue;
-            }
+            )
+        });
+        let excess = shown.clone().count().saturating_sub(COUNT_MAX);
+        for change in shown.skip(excess) {
             if self.0.len() == COUNT_MAX {
                 self.0.pop_front();
             }

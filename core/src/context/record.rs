@@ -233,8 +233,7 @@ impl Encode for Change {
             ObjectId::Config(id) => (6, id.0),
             ObjectId::Volume(id) => (7, id.0),
         };
-        encoder.u8(0);
-        encoder.u8(kind);
+        encoder.bytes([0, kind]);
         encoder.u32(id);
         match self {
             Self::Task(delta) => encode_delta(encoder, delta, encode_task),
@@ -254,16 +253,13 @@ fn encode_delta<T>(
     delta: &Delta<T>,
     encode: impl FnOnce(&mut Encoder<'_>, &T),
 ) {
-    match delta {
-        Delta::Created(object) => {
-            encoder.u8(0);
-            encode(encoder, object);
-        }
-        Delta::Updated { new, .. } => {
-            encoder.u8(1);
-            encode(encoder, new);
-        }
-        Delta::Deleted(_) => encoder.u8(2),
+    encoder.u8(match delta {
+        Delta::Created(_) => 0,
+        Delta::Updated { .. } => 1,
+        Delta::Deleted(_) => 2,
+    });
+    if let Some(object) = delta.present() {
+        encode(encoder, object);
     }
 }
 

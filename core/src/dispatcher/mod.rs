@@ -15,7 +15,7 @@ mod heartbeat;
 use heartbeat::Heartbeat;
 
 use crate::agent::{Assignments, Report};
-use crate::collections::{BTreeMap, BTreeSet, DenseMap, SortedList};
+use crate::collections::{BTreeMap, DenseMap, SortedList};
 use crate::context::{Context, Event, Timer};
 use crate::ids::{NodeId, TaskId};
 use crate::model::{NodeState, TaskState, TaskStatus, Text};
@@ -56,7 +56,7 @@ pub struct Dispatcher {
 #[derive(Clone, Debug, Default)]
 struct Outgoing {
     changed: SortedList<TaskId>,
-    withdrawn: BTreeSet<TaskId>,
+    withdrawn: SortedList<TaskId>,
     due_at: SimTime,
 }
 
@@ -143,7 +143,7 @@ impl Dispatcher {
             .collect();
         Some(Assignments {
             changed,
-            withdrawn: outgoing.withdrawn.into_iter().collect(),
+            withdrawn: outgoing.withdrawn.iter().copied().collect(),
         })
     }
 

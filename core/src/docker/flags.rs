@@ -281,6 +281,15 @@ impl Matches {
         Ok(())
     }
 
+    /// Whether a flag of a family was given: `--update-delay` is of the family `update`.
+    pub fn changed_family(&self, family: &str) -> bool {
+        let mut rests = self
+            .given
+            .iter()
+            .filter_map(|(given, _)| given.strip_prefix(family));
+        rests.any(|rest| rest.starts_with('-'))
+    }
+
     /// Whether a flag was given at all.
     pub fn changed(&self, name: &str) -> bool {
         self.given.iter().any(|(given, _)| *given == name)

@@ -284,7 +284,7 @@ pub struct Player {
 struct Undisturbed {
     seed: u64,
     before: SimTime,
-    run: Simulation,
+    run: Box<Simulation>,
 }
 
 impl Player {
@@ -321,7 +321,8 @@ impl Player {
             self.parts = BTreeMap::new();
         }
         let known = known.filter(|known| known.seed == case.seed && known.before <= first);
-        let mut run = known.map_or_else(|| check.undisturbed(case.seed), |known| known.run);
+        let mut run =
+            known.map_or_else(|| Box::new(check.undisturbed(case.seed)), |known| known.run);
         run.run_up_to(first);
         self.undisturbed = Some(Undisturbed {
             seed: case.seed,

@@ -360,6 +360,9 @@ impl<W: World> History<W> {
     fn collect_records(&mut self) {
         self.keep_recalled();
         let new = self.world.take_records();
+        if new.is_empty() {
+            return;
+        }
         let total = usize::try_from(self.world.record_count()).unwrap_or(usize::MAX);
         let first = total - new.len();
         // While replaying, the records are already known.

@@ -7,14 +7,13 @@
 //! Independent parts of a model can share a queue: an event belongs to the *lane* that was selected when
 //! it was added.
 
-use std::collections::BTreeMap;
-
+use super::agenda::Agenda;
 use crate::time::SimTime;
 
 /// A queue of future events.
 #[derive(Clone, Debug)]
 pub struct EventQueue<E> {
-    entries: BTreeMap<(SimTime, u64), Entry<E>>,
+    entries: Agenda<(SimTime, u64), Entry<E>>,
     inserted: u64,
     background: u64,
     lane: u32,
@@ -51,7 +50,7 @@ pub struct Room {
 impl<E> Default for EventQueue<E> {
     fn default() -> Self {
         Self {
-            entries: BTreeMap::new(),
+            entries: Agenda::new(),
             inserted: 0,
             background: 0,
             lane: 0,
@@ -133,14 +132,14 @@ impl<E> EventQueue<E> {
 
     /// The next event with its lane.
     pub fn peek(&self) -> Option<(u32, &E)> {
-        let (_, entry) = self.entries.first_key_value()?;
+        let (_, entry) = self.entries.first()?;
         Some((entry.lane, &entry.event))
     }
 
     /// Cancels the events of the selected lane for which `is_wanted` returns false.
     pub fn retain(&mut self, mut is_wanted: impl FnMut(&E) -> bool) {
         let background = &mut self.background;
-        self.entries.retain(|_, entry| {
+        self.entries.retain(|entry| {
             let is_kept = entry.lane != self.lane || is_wanted(&entry.event);
             *background -= u64::from(!is_kept && entry.is_background);
             is_kept
@@ -149,7 +148,7 @@ impl<E> EventQueue<E> {
 
     /// The time of the next event.
     pub fn next_at(&self) -> Option<SimTime> {
-        self.entries.first_key_value().map(|(&(at, _), _)| at)
+        self.entries.first().map(|&((at, _), _)| at)
     }
 
     /// Takes the next event.
@@ -166,7 +165,7 @@ impl<E> EventQueue<E> {
 
     /// Whether there are no events.
     pub fn is_empty(&self) -> bool {
-        self.entries.is_empty()
+        self.len() == 0
     }
 
     /// Whether there are no events except background ones.

@@ -5,6 +5,7 @@
 //! machine. Timelines, charts and files are derived from the records.
 
 use std::fmt;
+use std::sync::Arc;
 
 use serde::Serialize;
 
@@ -63,11 +64,11 @@ impl schemars::JsonSchema for Fingerprint {
 /// Hashes all records, and optionally keeps them.
 #[derive(Clone)]
 pub struct Trace<W> {
-    hasher: blake3::Hasher,
+    /// None if records are only counted. Snapshots share it until it changes: it takes 2 KiB.
+    hasher: Option<Arc<blake3::Hasher>>,
     buffer: Vec<u8>,
     count: u64,
     keep: bool,
-    is_off: bool,
     outbox: Vec<Record<W>>,
 }
 
@@ -85,11 +86,10 @@ impl<W: Encode> Trace<W> {
     /// hashed.
     pub fn new(format: u8, keep: bool) -> Self {
         Self {
-            hasher: blake3::Hasher::new(),
+            hasher: Some(Arc::default()),
             buffer: vec![format],
             count: 0,
             keep,
-            is_off: false,
             outbox: Vec::new(),
         }
     }
@@ -97,14 +97,14 @@ impl<W: Encode> Trace<W> {
     /// A trace that only counts its records.
     pub fn off() -> Self {
         Self {
-            is_off: true,
+            hasher: None,
             ..Self::new(0, false)
         }
     }
 
     /// Whether records are only counted.
     pub fn is_off(&self) -> bool {
-        self.is_off
+        self.hasher.is_none()
     }
 
     /// The number of records so far.
@@ -125,7 +125,7 @@ impl<W: Encode> Trace<W> {
     where
         T: Encode + Clone + Into<W>,
     {
-        if self.is_off {
+        if self.is_off() {
             self.count += items.len() as u64;
             return;
         }
@@ -148,7 +148,7 @@ impl<W: Encode> Trace<W> {
 
     /// The fingerprint of all records so far.
     pub fn fingerprint(&self) -> Fingerprint {
-        let mut hasher = self.hasher.clone();
+        let mut hasher = self.hasher.as_deref().cloned().unwrap_or_default();
         hasher.update(&self.buffer);
         let mut digits = [0; 8];
         digits.copy_from_slice(&hasher.finalize().as_bytes()[..8]);
@@ -157,15 +157,15 @@ impl<W: Encode> Trace<W> {
 
     fn encode(&mut self, at: SimTime, what: &impl Encode) {
         self.count += 1;
-        if self.is_off {
+        let Some(hasher) = &mut self.hasher else {
             return;
-        }
+        };
         let mut encoder = Encoder(&mut self.buffer);
         encoder.u64(at.0);
         what.encode(&mut encoder);
         if self.buffer.len() >= BUFFER_BYTES {
             let length = self.buffer.len() / BUFFER_BYTES * BUFFER_BYTES;
-            self.hasher.update(&self.buffer[..length]);
+            Arc::make_mut(hasher).update(&self.buffer[..length]);
             self.buffer.drain(..length);
         }
     }
@@ -179,6 +179,12 @@ impl Encoder<'_> {
     #[inline]
     pub fn u8(&mut self, value: u8) {
         self.0.push(value);
+    }
+
+    /// A fixed number of bytes.
+    #[inline]
+    pub fn bytes<const N: usize>(&mut self, bytes: [u8; N]) {
+        self.0.extend_from_slice(&bytes);
     }
 
     /// Four bytes.
@@ -203,7 +209,9 @@ impl Encoder<'_> {
     #[inline]
     pub fn text(&mut self, text: &str) {
         self.u32(u32::try_from(text.len()).unwrap_or(u32::MAX));
-        self.0.extend_from_slice(text.as_bytes());
+        if !text.is_empty() {
+            self.0.extend_from_slice(text.as_bytes());
+        }
     }
 
     /// Several numbers at once. Appending them together halves the cost of task records, which are
@@ -219,7 +227,10 @@ impl Encoder<'_> {
 
     /// A value as JSON, which is canonical because all maps are ordered. Slow; for rare values.
     pub fn json<T: Serialize>(&mut self, value: &T) {
-        let json = serde_json::to_string(value).expect("recorded values are plain data");
-        self.text(&json);
+        self.u32(0);
+        let start = self.0.len();
+        serde_json::to_writer(&mut *self.0, value).expect("recorded values are plain data");
+        let length = u32::try_from(self.0.len() - start).unwrap_or(u32::MAX);
+        self.0[start - 4..start].copy_from_slice(&length.to_le_bytes());
     }
 }

@@ -58,8 +58,13 @@ pub(crate) struct Cluster<'s> {
 impl<'s> Cluster<'s> {
     /// The container of a task, on its assigned node.
     pub(crate) fn container(self, task: TaskId) -> Option<&'s Container> {
-        let node = self.context.store.task(task)?.node_id?;
-        self.agents.get(node)?.container(task)
+        self.container_of(self.context.store.task(task)?)
+    }
+
+    /// The same for a task that was read from the store.
+    #[inline]
+    pub(crate) fn container_of(self, task: &crate::model::Task) -> Option<&'s Container> {
+        self.agents.get(task.node_id?)?.container(task.id)
     }
 }
 

@@ -13,7 +13,7 @@ use crate::ids::{NodeId, ServiceId, TaskId};
 use crate::time::SimTime;
 
 /// A task: one container of a service, and the unit of scheduling.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Task {
     /// Its ID.
@@ -52,6 +52,32 @@ pub struct Task {
     pub volumes: Vec<VolumeAttachment>,
     /// The iteration of the job that it belongs to.
     pub job_iteration: Option<JobIteration>,
+}
+
+/// Every write clones a task. The derived version spends half of its time on the three lists, which are
+/// mostly empty.
+impl Clone for Task {
+    #[inline]
+    fn clone(&self) -> Self {
+        #[inline]
+        fn list<T: Clone>(list: &[T]) -> Vec<T> {
+            if list.is_empty() {
+                Vec::new()
+            } else {
+                list.to_vec()
+            }
+        }
+        Self {
+            spec: Arc::clone(&self.spec),
+            status: self.status.clone(),
+            networks: list(&self.networks),
+            endpoint: self.endpoint.clone(),
+            log_driver: self.log_driver.clone(),
+            assigned_generic_resources: list(&self.assigned_generic_resources),
+            volumes: list(&self.volumes),
+            ..*self
+        }
+    }
 }
 
 impl Task {

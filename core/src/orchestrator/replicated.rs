@@ -12,7 +12,7 @@ use super::slot::{self, Slot};
 use super::task::{is_invalid_node, is_on_invalid_node, new_task};
 use super::task_init::check_tasks;
 use super::update::{SlotOrder, UpdateSupervisor};
-use crate::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::collections::{BTreeMap, BTreeSet, FlatSet, Order as _};
 use crate::context::Context;
 use crate::ids::{NodeId, ServiceId, TaskId};
 use crate::model::{Service, ServiceMode, SlotKey, Task, TaskState};
@@ -26,7 +26,7 @@ pub struct ReplicatedOrchestrator {
     /// Runs rolling updates.
     pub updates: UpdateSupervisor,
     restart_tasks: BTreeSet<TaskId>,
-    reconcile_services: BTreeSet<ServiceId>,
+    reconcile_services: FlatSet<ServiceId>,
 }
 
 fn replicas(service: &Service) -> Option<u64> {
@@ -65,6 +65,7 @@ impl ReplicatedOrchestrator {
     }
 
     /// Handles a change in the store.
+    #[inline]
     pub fn on_change(&mut self, context: &mut Context, change: &Change) {
         self.restart.on_change(context, change);
         match change {
@@ -137,6 +138,9 @@ impl ReplicatedOrchestrator {
     }
 
     fn tick_tasks(&mut self, context: &mut Context) {
+        if self.restart_tasks.is_empty() {
+            return;
+        }
         let tasks = std::mem::take(&mut self.restart_tasks);
         self.restart.restart_all(context, tasks, |tx, _, task| {
             let service = tx.store().service(task.service_id?)?;

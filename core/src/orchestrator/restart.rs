@@ -216,7 +216,7 @@ impl RestartSupervisor {
     }
 
     /// The services with watched tasks whose delayed start is over.
-    pub(super) fn ended_services(&self) -> impl Iterator<Item = ServiceId> {
+    pub(super) fn ended_services(&self) -> impl ExactSizeIterator<Item = ServiceId> {
         self.ended.keys().copied()
     }
 
@@ -264,10 +264,14 @@ impl RestartSupervisor {
     }
 
     /// Notices old tasks that have stopped or whose node is lost.
+    #[inline]
     pub fn on_change(&mut self, context: &mut Context, change: &Change) {
-        if self.awaited.is_empty() {
-            return;
+        if !self.awaited.is_empty() {
+            self.check_awaited(context, change);
         }
+    }
+
+    fn check_awaited(&mut self, context: &mut Context, change: &Change) {
         match change {
             Change::Task(Delta::Updated { new, .. }) if new.status.state > TaskState::Running => {
                 let of_task = (new.id, TaskId(0))..=(new.id, TaskId(u32::MAX));

@@ -14,6 +14,7 @@ use crate::time::SimTime;
 const MESSAGE_CREATED: Text = Text::constant("created");
 
 /// Creates a task of a service, in a slot or on a node.
+#[inline]
 pub fn new_task(
     cluster: &Cluster,
     service: &Service,

@@ -50,6 +50,7 @@ impl TaskReaper {
     }
 
     /// Handles a change in the store.
+    #[inline]
     pub fn on_change(&mut self, change: &Change) {
         match change {
             Change::Task(Delta::Created(task)) => {

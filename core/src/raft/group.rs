@@ -14,7 +14,7 @@ use super::member::{Member, Role};
 use super::message::{Envelope, Message};
 use super::ticks::Ticks;
 use super::{ELECTION_TICKS, Index, MemberId, Surroundings, TICK_NS, Term};
-use crate::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::collections::{BTreeMap, BTreeSet, FlatMap, FlatSet, Order as _};
 use crate::ids::NodeId;
 use crate::kernel::Timer;
 use crate::model::SecretNumber;
@@ -93,11 +93,11 @@ pub struct Seat {
     /// For a leader: since when it has been the leader.
     leads_since: SimTime,
     /// For a leader: the members that currently answer it.
-    pub(super) contacts: BTreeSet<MemberId>,
+    pub(super) contacts: FlatSet<MemberId>,
     /// Those of them with slow links, which receive entries as delayed messages.
-    far: BTreeSet<MemberId>,
+    far: FlatSet<MemberId>,
     /// When the other members last answered.
-    answered_at: BTreeMap<MemberId, SimTime>,
+    answered_at: FlatMap<MemberId, SimTime>,
     check: Option<Timer>,
     beat: Option<Timer>,
     /// When it last proposed an entry.
@@ -110,10 +110,10 @@ pub struct Seat {
 /// The Raft group of a swarm.
 #[derive(Clone, Debug, Default)]
 pub struct Group {
-    pub(super) seats: BTreeMap<MemberId, Seat>,
-    removed: BTreeSet<MemberId>,
+    pub(super) seats: FlatMap<MemberId, Seat>,
+    removed: FlatSet<MemberId>,
     /// Removed members that have learned that they were removed.
-    told: BTreeSet<MemberId>,
+    told: FlatSet<MemberId>,
     member_count: u32,
     /// Broken connections.
     pub(super) broken: BTreeMap<(MemberId, MemberId), BrokenConnection>,
@@ -122,7 +122,7 @@ pub struct Group {
     /// Connections over which nothing has been received yet.
     fresh: BTreeSet<(MemberId, MemberId)>,
     /// Nodes whose manager is stopping in order to start a new cluster.
-    stopping: BTreeSet<NodeId>,
+    stopping: FlatSet<NodeId>,
     news: Vec<News>,
 }
 
@@ -134,7 +134,7 @@ impl Group {
         let Some(&first) = ids.first() else {
             return group;
         };
-        let voters: BTreeSet<MemberId> = ids.iter().copied().collect();
+        let voters: FlatSet<MemberId> = ids.iter().copied().collect();
         for (&id, seat) in &mut group.seats {
             seat.member = Member::new(id, voters.clone(), Log::default(), FOUNDING_TERM);
             seat.member.vote = Some(first);
@@ -168,7 +168,7 @@ impl Group {
         self.member_count += 1;
         let seat = Seat {
             host,
-            member: Member::new(id, BTreeSet::new(), Log::default(), 0),
+            member: Member::new(id, FlatSet::new(), Log::default(), 0),
             process: Process::Runs,
             lock: None,
             is_locked: false,
@@ -178,9 +178,9 @@ impl Group {
             timeout_ticks: ELECTION_TICKS,
             election: None,
             leads_since: around.now,
-            contacts: BTreeSet::new(),
-            far: BTreeSet::new(),
-            answered_at: BTreeMap::new(),
+            contacts: FlatSet::new(),
+            far: FlatSet::new(),
+            answered_at: FlatMap::new(),
             check: None,
             beat: None,
             wrote_at: SimTime::ZERO,
@@ -363,7 +363,7 @@ impl Group {
         let leader = self.leader().filter(|&leader| self.has_majority(leader))?;
         let id = MemberId(self.member_count);
         let voters = &self.seats.get(&leader)?.member.voters;
-        let voters: BTreeSet<MemberId> = voters.iter().copied().chain([id]).collect();
+        let voters: FlatSet<MemberId> = voters.iter().copied().chain([id]).collect();
         let committed = self.seats.get(&leader)?.member.can_change_members();
         if !committed {
             return None;

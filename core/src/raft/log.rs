@@ -5,7 +5,7 @@
 //! awaited writes have a payload. Consecutive entries of the same term are stored as one range, so
 //! even a long log is small.
 
-use crate::collections::BTreeMap;
+use crate::collections::FlatMap;
 
 use super::{Index, MemberId, Term};
 
@@ -40,7 +40,7 @@ pub struct Log {
     /// The start of each range of entries with the same term.
     rows: Vec<(Index, Term)>,
     last_index: Index,
-    payloads: BTreeMap<Index, Payload>,
+    payloads: FlatMap<Index, Payload>,
 }
 
 impl Log {
@@ -84,6 +84,13 @@ impl Log {
     /// The payload of an entry.
     pub fn payload_at(&self, index: Index) -> Payload {
         self.payloads.get(&index).copied().unwrap_or_default()
+    }
+
+    /// The index of the last entry with a payload; 0 if there is none.
+    pub fn last_payload_index(&self) -> Index {
+        self.payloads
+            .last_key_value()
+            .map_or(0, |(&index, _)| index)
     }
 
     /// The entries with a payload, starting at an index.

@@ -5,7 +5,7 @@
 //! ([`Member::campaign`]), decides whether the leader's lease is still valid (`has_lease`), and
 //! makes a leader without a quorum step down ([`Member::step_down`]).
 
-use crate::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::collections::{FlatMap, FlatSet};
 
 use super::log::{Entry, Log, Payload};
 use super::message::{Envelope, Message};
@@ -68,11 +68,11 @@ pub struct Member {
     /// The last entry in its latest snapshot.
     pub snapshot: Index,
     /// All members, including itself, as it knows them.
-    pub voters: BTreeSet<MemberId>,
+    pub voters: FlatSet<MemberId>,
     /// For a leader: the progress of the followers.
-    pub progress: BTreeMap<MemberId, Progress>,
+    pub progress: FlatMap<MemberId, Progress>,
     /// For a candidate: the votes received.
-    pub votes: BTreeMap<MemberId, bool>,
+    pub votes: FlatMap<MemberId, bool>,
     /// For a leader: the member that leadership is being transferred to.
     pub transferee: Option<MemberId>,
     /// The index of the latest membership change; only one can be pending.
@@ -87,7 +87,7 @@ pub struct Member {
 
 impl Member {
     /// Creates a follower.
-    pub fn new(id: MemberId, voters: BTreeSet<MemberId>, log: Log, term: Term) -> Self {
+    pub fn new(id: MemberId, voters: FlatSet<MemberId>, log: Log, term: Term) -> Self {
         Self {
             id,
             term,
@@ -98,8 +98,8 @@ impl Member {
             snapshot: log.snapshot().0,
             log,
             voters,
-            progress: BTreeMap::new(),
-            votes: BTreeMap::new(),
+            progress: FlatMap::new(),
+            votes: FlatMap::new(),
             transferee: None,
             pending_change: 0,
             outbox: Vec::new(),
@@ -225,7 +225,7 @@ impl Member {
         self.role = Role::Candidate;
         self.leader = None;
         self.vote = Some(self.id);
-        self.votes = BTreeMap::from([(self.id, true)]);
+        self.votes = FlatMap::from([(self.id, true)]);
         self.is_reset = true;
         let (last_index, last_term) = (self.log.last_index(), self.log.last_term());
         for other in self.others() {
@@ -404,22 +404,33 @@ impl Member {
     }
 
     fn update_commit_index(&mut self) {
-        if self.role != Role::Leader {
+        if self.role != Role::Leader || self.commit == self.log.last_index() {
             return;
         }
-        let mut indices: Vec<Index> = self
-            .voters
-            .iter()
-            .map(|id| match self.progress.get(id) {
-                Some(progress) => progress.match_index,
-                None if *id == self.id => self.log.last_index(),
-                None => 0,
-            })
-            .collect();
-        indices.order_by(|a, b| b.cmp(a));
-        let Some(&index) = indices.get(self.voters.len() / 2) else {
-            return;
-        };
+        let indices = self.voters.iter().map(|id| match self.progress.get(id) {
+            Some(progress) => progress.match_index,
+            None if *id == self.id => self.log.last_index(),
+            None => 0,
+        });
+        // The greatest index that a majority has. It is the last one unless followers lag.
+        let mut index = self.log.last_index();
+        loop {
+            let (mut greatest, mut count) = (0, 0);
+            for own in indices.clone() {
+                if own >= index {
+                    count += 1;
+                } else {
+                    greatest = greatest.max(own);
+                }
+            }
+            if self.is_majority(count) {
+                break;
+            }
+            if greatest <= self.commit {
+                return;
+            }
+            index = greatest;
+        }
         // Entries of earlier terms are only committed together with one of the current term.
         if index > self.commit && self.log.term_at(index) == Some(self.term) {
             self.apply(index);
@@ -430,6 +441,10 @@ impl Member {
     pub fn apply(&mut self, to: Index) {
         let to = to.min(self.log.last_index());
         if to <= self.commit {
+            return;
+        }
+        if self.log.last_payload_index() <= self.commit {
+            self.commit = to;
             return;
         }
         let said: Vec<_> = self

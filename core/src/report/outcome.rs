@@ -11,7 +11,7 @@ use crate::diagnostic::Diagnostics;
 use crate::message::Message;
 use crate::model::UpdateState;
 use crate::scenario::{Expectation, Scenario};
-use crate::simulation::{End, ExpectationOutcome, Judgement, Options, Simulation};
+use crate::simulation::{End, ExpectationOutcome, Judgement, Options, Prepared, Simulation};
 use crate::time::SimTime;
 
 /// Records are processed and dropped after this many events, so that a long run needs little memory.
@@ -92,7 +92,16 @@ pub struct Unplaced {
 impl Outcome {
     /// Runs a scenario to its end. `forget_past` and `hand_over_records` in `options` are ignored.
     pub fn play(scenario: &Scenario, options: Options) -> Result<Self, Diagnostics> {
-        Self::watched(scenario, options, Watch::without_series(), |_| {})
+        Self::play_prepared(scenario, &Prepared::new(scenario), options)
+    }
+
+    /// Like [`Self::play`], for one of many runs of a scenario.
+    pub(crate) fn play_prepared(
+        scenario: &Scenario,
+        prepared: &Prepared,
+        options: Options,
+    ) -> Result<Self, Diagnostics> {
+        Self::watched(scenario, prepared, options, Watch::without_series(), |_| {})
     }
 
     /// Like [`Self::play`], with the numbers of tasks over time. Calls `see` with each record.
@@ -101,11 +110,18 @@ impl Outcome {
         options: Options,
         see: impl FnMut(&Record),
     ) -> Result<Self, Diagnostics> {
-        Self::watched(scenario, options, Watch::default(), see)
+        Self::watched(
+            scenario,
+            &Prepared::new(scenario),
+            options,
+            Watch::default(),
+            see,
+        )
     }
 
     fn watched(
         scenario: &Scenario,
+        prepared: &Prepared,
         options: Options,
         mut watch: Watch,
         mut see: impl FnMut(&Record),
@@ -115,7 +131,7 @@ impl Outcome {
             hand_over_records: true,
             ..options
         };
-        let mut simulation = Simulation::new(scenario, options)?;
+        let mut simulation = Simulation::prepared(scenario, prepared, options, None)?;
         loop {
             let end = simulation.run_events(EVENTS_PER_LOOK);
             for record in simulation.take_records() {

@@ -147,6 +147,7 @@ impl Scheduler {
     }
 
     /// Handles a change in the store.
+    #[inline]
     pub fn on_change(&mut self, change: &Change, now: SimTime) {
         match change {
             Change::Task(delta) => {

@@ -17,8 +17,8 @@ pub(super) struct TaskQueue {
 impl TaskQueue {
     pub(super) fn insert(&mut self, task: TaskId) {
         let index = task.index();
-        if index >= self.marks.len() {
-            self.marks.resize(index + 1, false);
+        while index >= self.marks.len() {
+            self.marks.push(false);
         }
         if !std::mem::replace(&mut self.marks[index], true) {
             self.list.push(task);

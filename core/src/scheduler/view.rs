@@ -204,8 +204,8 @@ impl View {
     /// Stores the current version of a task.
     pub fn remember_task(&mut self, task: Arc<Task>) {
         let index = task.id.index();
-        if index >= self.known.len() {
-            self.known.resize_with(index + 1, KnownTask::default);
+        while index >= self.known.len() {
+            self.known.push(KnownTask::default());
         }
         self.known[index].task = Some(task);
     }
@@ -223,8 +223,8 @@ impl View {
     pub fn add_task(&mut self, node: NodeId, task: &Task) -> Option<Vec<GenericResource>> {
         let entry = self.node(node)?.entry;
         let index = task.id.index();
-        if index >= self.known.len() {
-            self.known.resize_with(index + 1, KnownTask::default);
+        while index >= self.known.len() {
+            self.known.push(KnownTask::default());
         }
         self.revision += 1;
         let is_active = task.is_wanted();
@@ -254,7 +254,9 @@ impl View {
                 info.generic_holders.insert(task.id, given.clone());
             }
         }
-        info.used_host_ports.extend(host_ports(task));
+        if task.endpoint.is_some() {
+            info.used_host_ports.extend(host_ports(task));
+        }
         self.known[index].tracked = Some(Tracked {
             node,
             entry,

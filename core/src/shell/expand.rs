@@ -105,9 +105,14 @@ impl<'e> Expander<'e> {
         }
     }
 
-    /// The fields of a word: none, one or several.
-    pub(super) fn fields(&mut self, word: &Word) -> Result<Vec<String>, Stop> {
-        let mut all = Vec::new();
+    /// Appends the fields of a word: none, one or several.
+    pub(super) fn fields(&mut self, word: &Word, all: &mut Vec<String>) -> Result<(), Stop> {
+        if let Some(text) = word.plain().filter(|_| !self.is_operand) {
+            all.push(text.to_owned());
+            self.length += text.len() + 1;
+            return self.check_length();
+        }
+        let start = all.len();
         for word in self.braces(word)? {
             let mut fields = Fields {
                 splits: true,
@@ -128,9 +133,11 @@ impl<'e> Expander<'e> {
                 }
             }
         }
-        self.length += all.iter().map(|field| field.len() + 1).sum::<usize>();
-        self.check_length()?;
-        Ok(all)
+        self.length += all[start..]
+            .iter()
+            .map(|field| field.len() + 1)
+            .sum::<usize>();
+        self.check_length()
     }
 
     /// Expands a word without splitting it, such as a value or a file name.

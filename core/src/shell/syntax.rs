@@ -161,6 +161,21 @@ pub enum Operation {
 }
 
 impl Word {
+    /// The text of a word of one part without variables, patterns, braces or a tilde.
+    pub(super) fn plain(&self) -> Option<&str> {
+        let [
+            Part {
+                kind: PartKind::Text(text),
+                ..
+            },
+        ] = self.parts.as_slice()
+        else {
+            return None;
+        };
+        let is_special = |byte| matches!(byte, b'*' | b'?' | b'[' | b'{' | b'~');
+        (!text.is_empty() && !text.bytes().any(is_special)).then_some(text)
+    }
+
     /// The text of a word in which nothing is expanded.
     pub fn literal(&self) -> Option<String> {
         let texts = self.parts.iter().map(|part| match &part.kind {

@@ -10,7 +10,7 @@ pub(super) use claims::newest_task;
 use claims::{holds, look};
 
 use super::stage::Stage;
-use crate::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::collections::{BTreeMap, BTreeSet, FlatSet, Order as _};
 use crate::context::What;
 use crate::ids::ServiceId;
 use crate::message::{Message, expect as message};
@@ -69,45 +69,50 @@ pub(super) struct Expectations {
 /// costs an evaluation of those that it concerns.
 #[derive(Clone, Debug, Default)]
 struct Watched {
-    /// To be evaluated at the next change.
-    open: BTreeSet<usize>,
+    /// To be evaluated at the next change, in any order and possibly repeated.
+    open: Vec<usize>,
     /// Those whose result only depends on one service, with the time until which it is known.
-    by_service: BTreeMap<ServiceId, BTreeSet<usize>>,
+    by_service: BTreeMap<ServiceId, FlatSet<usize>>,
     /// When a container of the service next changes its state by itself.
     expiring: BTreeSet<(SimTime, usize)>,
     /// The names of services for which `by_service` is valid.
     names: Option<Stamp>,
     /// Services whose tasks or containers may have changed since the last evaluation.
-    touched: BTreeSet<ServiceId>,
+    touched: Vec<ServiceId>,
 }
 
 impl Watched {
     /// Evaluates everything at the next change.
     fn open_all(&mut self) {
-        for indexes in std::mem::take(&mut self.by_service).into_values() {
-            self.open.extend(indexes);
+        for indexes in self.by_service.values_mut() {
+            self.open.extend(indexes.iter());
+            indexes.clear();
         }
         self.expiring.clear();
         self.touched.clear();
     }
 
     /// Takes the expectations whose result may have changed, in order.
-    fn take_open(&mut self, swarm: &Swarm) -> BTreeSet<usize> {
+    fn take_open(&mut self, swarm: &Swarm) -> Vec<usize> {
         let names = Some(swarm.kernel.store.names_stamp());
         if self.names != names {
             self.names = names;
             self.open_all();
         }
-        for service in std::mem::take(&mut self.touched) {
-            self.open
-                .extend(self.by_service.remove(&service).unwrap_or_default());
+        for service in self.touched.drain(..) {
+            if let Some(indexes) = self.by_service.get_mut(&service) {
+                self.open.extend(indexes.iter());
+                indexes.clear();
+            }
         }
         while let Some(&(until, index)) = self.expiring.first()
             && until <= swarm.kernel.now
         {
             self.expiring.pop_first();
-            self.open.insert(index);
+            self.open.push(index);
         }
+        self.open.order();
+        self.open.dedup();
         std::mem::take(&mut self.open)
     }
 
@@ -118,7 +123,7 @@ impl Watched {
         let claim = match claim {
             Claim::Service(claim) if claim.node.is_none() && !claim.has_properties() => claim,
             _ => {
-                self.open.insert(index);
+                self.open.push(index);
                 return;
             }
         };
@@ -128,7 +133,7 @@ impl Watched {
         self.by_service.entry(service).or_default().insert(index);
         if claim.serving.is_some() {
             let tasks = store.tasks_of_service(service);
-            let containers = tasks.filter_map(|task| swarm.container(task.id));
+            let containers = tasks.filter_map(|task| swarm.cluster().container_of(task));
             let changes = containers.filter_map(|one| one.next_state_at(swarm.kernel.now));
             self.expiring
                 .extend(changes.min().map(|until| (until, index)));
@@ -201,21 +206,25 @@ impl Expectations {
                 if to == Some(at) || holds(stage, &self.list[index].claim) == decisive {
                     self.settle(stage, index);
                 }
-                self.watched.open.insert(index);
+                self.watched.open.push(index);
             }
         }
     }
 
-    /// Evaluates `always` and `eventually` expectations if anything has changed.
-    pub(super) fn watch(&mut self, stage: &mut Stage) {
-        let version = stage.swarm.kernel.store.version();
-        if self.seen == Some(version) {
-            return;
+    /// Takes the `always` and `eventually` expectations that changes since the last call concern.
+    pub(super) fn take_concerned(&mut self, swarm: &Swarm) -> Vec<usize> {
+        let version = swarm.kernel.store.version();
+        if self.seen.replace(version) == Some(version) {
+            return Vec::new();
         }
-        self.seen = Some(version);
+        self.watched.take_open(swarm)
+    }
+
+    /// Evaluates the expectations from [`Self::take_concerned`].
+    pub(super) fn watch(&mut self, stage: &mut Stage, concerned: &[usize]) {
         let now = stage.swarm.kernel.now;
         let expectations = Arc::clone(&self.list);
-        for index in self.watched.take_open(&stage.swarm) {
+        for &index in concerned {
             let expectation = &expectations[index];
             let outcome = self.judgements[index].outcome;
             let (from, to) = match (expectation.when, outcome) {
@@ -233,7 +242,7 @@ impl Expectations {
             if let Some(from) = from.filter(|&from| now <= from) {
                 // Before that moment, `judge` adds it when its time has come.
                 if now == from {
-                    self.watched.open.insert(index);
+                    self.watched.open.push(index);
                 }
                 continue;
             }
@@ -264,7 +273,7 @@ impl Expectations {
     }
 
     /// Notes services whose tasks were written.
-    pub(super) fn note_written(&mut self, services: &BTreeSet<ServiceId>) {
+    pub(super) fn note_written(&mut self, services: &FlatSet<ServiceId>) {
         self.watched.touched.extend(services);
     }
 

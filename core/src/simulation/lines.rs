@@ -95,6 +95,13 @@ impl Lines {
         self.open.remove(&process);
     }
 
+    /// Whether the whole output of a command is kept.
+    pub(super) fn is_asked(&self, process: u32) -> bool {
+        self.asked
+            .as_ref()
+            .is_some_and(|(asked, _)| *asked == process)
+    }
+
     /// Keeps the whole output of a command.
     pub(super) fn ask(&mut self, process: u32) {
         self.asked = Some((process, None));

@@ -9,6 +9,7 @@ mod explain;
 mod lines;
 mod machines;
 mod membership;
+mod prepared;
 mod setup;
 mod stage;
 mod unlock;
@@ -30,6 +31,7 @@ use crate::time::{HOUR, SimTime};
 pub use expectations::{Judgement, Outcome as ExpectationOutcome};
 pub use explain::Subject;
 pub use lines::{FailedLine, IdleFault};
+pub(crate) use prepared::Prepared;
 pub(crate) use setup::{BUILT_IN, STORAGE};
 pub use stage::{ContainerShell, Stage};
 
@@ -92,7 +94,17 @@ impl Simulation {
         options: Options,
         choices: Option<Arc<Choices>>,
     ) -> Result<Self, Diagnostics> {
-        let stage = setup::stage(scenario, options, choices)?;
+        Self::prepared(scenario, &Prepared::new(scenario), options, choices)
+    }
+
+    /// Like [`Self::following`], for one of many runs of a scenario.
+    pub(crate) fn prepared(
+        scenario: &Scenario,
+        prepared: &Prepared,
+        options: Options,
+        choices: Option<Arc<Choices>>,
+    ) -> Result<Self, Diagnostics> {
+        let stage = setup::stage(scenario, prepared, options, choices)?;
         let until = options.until.or(scenario.until);
         let history = if options.forget_past {
             History::straight(stage)

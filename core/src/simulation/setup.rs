@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::machines::Machines;
-use super::stage::StagedStep;
+use super::prepared::{Prepared, StagedStep};
 use super::{Options, Stage};
 use crate::agent::{Timing, image_key};
 use crate::collections::{BTreeMap, BTreeSet, Order as _};
@@ -53,10 +53,11 @@ pub(crate) const BUILT_IN: [(&str, &[&str]); 3] = [
 /// Builds the stage, or returns what in the scenario cannot be simulated.
 pub(super) fn stage(
     scenario: &Scenario,
+    prepared: &Prepared,
     options: Options,
     choices: Option<Arc<Choices>>,
 ) -> Result<Stage, Diagnostics> {
-    let steps: Vec<StagedStep> = scenario.steps.iter().cloned().map(Into::into).collect();
+    let steps = Arc::clone(&prepared.steps);
     let problems = problems(scenario, &steps);
     if problems.has_errors() {
         return Err(problems);
@@ -98,11 +99,13 @@ pub(super) fn stage(
                     i64::try_from(period.0).unwrap_or(i64::MAX);
             }
         });
-        let joined: Vec<&NodeSetup> = scenario.nodes.iter().filter(|one| one.joined).collect();
-        if !joined.is_empty() {
+        if !prepared.nodes.is_empty() {
             create_networks(tx);
         }
-        let nodes = joined.iter().map(|&setup| tx.create_node(node(setup)));
+        let nodes = prepared
+            .nodes
+            .iter()
+            .map(|node| tx.create_node(node.clone()));
         Ok::<Vec<NodeId>, std::convert::Infallible>(nodes.collect())
     });
     swarm.settle();
@@ -290,7 +293,7 @@ fn problems(scenario: &Scenario, steps: &[StagedStep]) -> Diagnostics {
     if timing.heartbeat_period.is_some_and(|period| period.0 == 0) {
         refuse(start, "a heartbeat period of 0 (`timing`)");
     }
-    for StagedStep { step, line } in steps {
+    for StagedStep { step, line, .. } in steps {
         if let Some(Err(error)) = line.as_ref().map(Line::script) {
             let message = format!("this line cannot be read: {error}");
             problems.push(Diagnostic::new(Code::CommandLine, step.span, message));

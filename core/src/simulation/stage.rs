@@ -12,6 +12,7 @@ use super::Input;
 use super::expectations::{Expectations, Judgement};
 use super::lines::Lines;
 use super::machines::{Machine, Machines};
+use super::prepared::StagedStep;
 use crate::collections::{BTreeMap, BTreeSet};
 use crate::context::{Event, Record, Room, What, World};
 use crate::docker::Outcome;
@@ -42,23 +43,6 @@ const ANSWERS_MAX: u32 = 16;
 /// The client's error if no engine is running.
 const NO_ENGINE: &str = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the \
                          docker daemon running?";
-
-/// A step with its command already parsed.
-#[derive(Clone, Debug)]
-pub(super) struct StagedStep {
-    pub(super) step: Step,
-    pub(super) line: Option<Line>,
-}
-
-impl From<Step> for StagedStep {
-    fn from(step: Step) -> Self {
-        let line = match &step.action {
-            Action::Run { line, .. } => Some(line.as_str().into()),
-            _ => None,
-        };
-        Self { step, line }
-    }
-}
 
 /// A swarm and the scenario running on it.
 #[derive(Clone, Debug)]
@@ -102,7 +86,7 @@ impl Stage {
         mut swarm: Swarm,
         machines: Machines,
         scenario: &Scenario,
-        steps: Vec<StagedStep>,
+        steps: Arc<[StagedStep]>,
     ) -> Self {
         for (index, step) in scenario.steps.iter().enumerate() {
             let index = u32::try_from(index).expect("the number of steps is limited");
@@ -115,7 +99,7 @@ impl Stage {
         swarm.traffic = Traffic::new(&scenario.traffic, swarm.kernel.settings.seed);
         Self {
             swarm,
-            steps: steps.into(),
+            steps,
             later_steps: Vec::new(),
             room,
             machines,
@@ -224,7 +208,7 @@ impl Stage {
         }
     }
 
-    fn carry_out(&mut self, StagedStep { step, line }: &StagedStep) {
+    fn carry_out(&mut self, StagedStep { step, line, .. }: &StagedStep) {
         match (&step.action, line) {
             (Action::Run { on, .. }, Some(line)) => self.type_line(on, line),
             (action, _) => self.act(action),
@@ -236,6 +220,13 @@ impl Stage {
         let mut expectations = std::mem::take(&mut self.expectations);
         judge(&mut expectations, self);
         self.expectations = expectations;
+    }
+
+    fn watch_expectations(&mut self) {
+        let concerned = self.expectations.take_concerned(&self.swarm);
+        if !concerned.is_empty() {
+            self.judge(|expectations, stage| expectations.watch(stage, &concerned));
+        }
     }
 
     /// Records a fault.
@@ -529,7 +520,7 @@ impl Stage {
         let services = match *event {
             Event::AgentStep { task, .. } => {
                 let service = store.task(task).and_then(|task| task.service_id);
-                service.into_iter().collect()
+                return self.expectations.invalidate_services(service.into_iter());
             }
             // `after_step` adds the services of the tasks that are written or assigned.
             Event::SendAssignments { .. } | Event::AssignmentsArrive { .. } | Event::ReapTasks => {
@@ -561,7 +552,7 @@ impl Stage {
         if !assigned.is_empty() {
             self.expectations.invalidate_services(assigned.into_iter());
         }
-        self.judge(Expectations::watch);
+        self.watch_expectations();
     }
 }
 
@@ -576,19 +567,21 @@ impl World for Stage {
     fn next_at(&self) -> Option<SimTime> {
         let event = self.swarm.kernel.queue.next_at();
         let traffic = self.swarm.traffic.next_at();
-        let moments = [event, traffic, self.expectations.next_at()];
-        moments.into_iter().flatten().min()
+        let earlier = |a: Option<SimTime>, b: Option<SimTime>| a.min(b).or(a).or(b);
+        earlier(earlier(event, traffic), self.expectations.next_at())
     }
 
     /// At equal times, requests come first, then events, then expectations.
     fn step(&mut self) -> bool {
         let traffic_at = self.swarm.traffic.next_at();
-        if let Some(at) = self.next_at() {
+        if self.swarm.traffic.has_clients()
+            && let Some(at) = self.next_at()
+        {
             self.swarm.play_traffic(at);
             if traffic_at == Some(at) {
                 self.swarm.kernel.now = self.swarm.kernel.now.max(at);
                 self.expectations.invalidate();
-                self.judge(Expectations::watch);
+                self.watch_expectations();
                 return true;
             }
         }

@@ -38,8 +38,8 @@ impl<T> Table<T> {
 
     /// Stores or removes the object in a row and returns the previous one.
     pub(super) fn set(&mut self, index: usize, object: Option<Arc<T>>) -> Option<Arc<T>> {
-        if index >= self.rows.len() {
-            self.rows.resize(index + 1, None);
+        while index >= self.rows.len() {
+            self.rows.push(None);
         }
         self.live += usize::from(object.is_some());
         let old = std::mem::replace(&mut self.rows[index], object);

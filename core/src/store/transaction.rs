@@ -76,12 +76,13 @@ macro_rules! writers {
             /// Replaces an object by an edited copy. False if it does not exist.
             pub fn $update(&mut self, id: $id, edit: impl FnOnce(&mut $kind)) -> bool {
                 let Some(old) = self.store.$table.get(id.index()) else { return false };
-                let mut new = $kind::clone(old);
-                edit(&mut new);
-                new.id = id;
-                new.meta.version = self.version;
-                new.meta.updated_at = self.now;
-                let new = Arc::new(new);
+                // Clones straight into the new allocation.
+                let mut new = Arc::clone(old);
+                let object = Arc::make_mut(&mut new);
+                edit(object);
+                object.id = id;
+                object.meta.version = self.version;
+                object.meta.updated_at = self.now;
                 if let Some(old) = self.store.$table.set(id.index(), Some(Arc::clone(&new))) {
                     self.store.$index(Some(&old), Some(&new));
                     self.journal.push(Change::$kind(Delta::Updated { old, new }));

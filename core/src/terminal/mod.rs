@@ -21,6 +21,7 @@ mod find;
 mod host;
 mod image;
 mod inspect;
+mod list;
 mod logs;
 mod look_up;
 mod needs;

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::list::print_list;
 use super::tasks::{TaskFilters, task_row};
 use super::{find, join};
 use crate::collections::Order as _;
@@ -35,11 +36,10 @@ pub(super) fn ls(context: &Context, at: NodeId, command: &NodeLs) -> Outcome {
         Ok(nodes) => nodes,
         Err(refusal) => return refusal.into(),
     };
-    let rows = nodes.iter().map(|node| row(context, node, at)).collect();
-    match print::node_ls(rows, &command.format, command.quiet) {
-        Ok(text) => Outcome::printed(text),
-        Err(refusal) => refusal,
-    }
+    print_list(context, &command.format, || {
+        let rows = nodes.iter().map(|node| row(context, node, at)).collect();
+        print::node_ls(rows, &command.format, command.quiet)
+    })
 }
 
 /// The nodes that match the filters.

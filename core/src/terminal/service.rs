@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::data_object::look_up_references;
 use super::image::{Lookup, pin};
+use super::list::print_list;
 use super::tasks::{TaskFilters, task_row};
 use super::wait::Wait;
 use super::{Execution, find, join, network};
@@ -145,11 +146,10 @@ pub(super) fn ls(context: &Context, command: &ServiceLs) -> Outcome {
         Ok(services) => services,
         Err(refusal) => return refusal.into(),
     };
-    let rows = services.map(|service| row(context, service)).collect();
-    match print::service_ls(rows, &command.format, command.quiet) {
-        Ok(text) => Outcome::printed(text),
-        Err(refusal) => refusal,
-    }
+    print_list(context, &command.format, || {
+        let rows = services.map(|service| row(context, service)).collect();
+        print::service_ls(rows, &command.format, command.quiet)
+    })
 }
 
 /// The services that match the filters.
@@ -261,14 +261,16 @@ pub(super) fn ps(context: &Context, at: NodeId, command: &ServicePs) -> Outcome 
     services.extend(filters.services());
     services.order();
     services.dedup();
-    let mut rows = Vec::new();
-    for service in services {
-        let tasks = context.store.tasks_of_service(service);
-        let listed = tasks.filter(|task| filters.pass(context, task));
-        rows.extend(listed.map(|task| task_row(context, task, &command.options)));
-    }
-    let table = print::task_ls(rows, &command.options);
-    join(std::iter::once(table.map_or_else(|refusal| refusal, Outcome::printed)).chain(missing))
+    let table = print_list(context, &command.options.format, || {
+        let mut rows = Vec::new();
+        for service in services {
+            let tasks = context.store.tasks_of_service(service);
+            let listed = tasks.filter(|task| filters.pass(context, task));
+            rows.extend(listed.map(|task| task_row(context, task, &command.options)));
+        }
+        print::task_ls(rows, &command.options)
+    });
+    join(std::iter::once(table).chain(missing))
 }
 
 /// `docker service scale`

@@ -124,8 +124,16 @@ impl Traffic {
         self.strangers = nodes;
     }
 
+    pub(crate) fn has_clients(&self) -> bool {
+        !self.clients.is_empty()
+    }
+
     /// The end of the current interval, if there is any traffic.
+    #[inline]
     pub(crate) fn next_at(&self) -> Option<SimTime> {
+        if !self.has_clients() {
+            return None;
+        }
         let after = |ns: u64| SimTime((ns / INTERVAL_NS + 1).saturating_mul(INTERVAL_NS));
         if self.is_busy() {
             return Some(after(self.now_ns));

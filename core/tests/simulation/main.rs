@@ -32,6 +32,7 @@ mod progress;
 mod requests;
 mod scenarios;
 mod shell;
+mod shortcuts;
 mod stack_config;
 mod stack_files;
 mod stacks;

@@ -4,10 +4,10 @@
 
 use std::fmt::Write;
 
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 use super::fields::{ellipsis, label_list};
-use super::format::{Format, Row, list, object};
+use super::format::{Fields, Format, Row, list};
 use super::{familiar_image, short_id};
 use crate::api::{PortSummary, port_key};
 use crate::docker::Outcome;
@@ -69,7 +69,7 @@ impl Row for ContainerRow {
         "Names",
     ];
 
-    fn fields(&self) -> Map<String, Value> {
+    fn fields(&self) -> Fields {
         /// Longer commands are truncated.
         const COMMAND_WIDTH: usize = 20;
         let (id, image, command) = if self.no_trunc {
@@ -81,7 +81,7 @@ impl Row for ContainerRow {
                 ellipsis(&self.command, COMMAND_WIDTH),
             )
         };
-        object([
+        Fields::from([
             ("ID", Value::from(id)),
             ("Image", Value::from(image)),
             ("Command", Value::from(quoted(&command))),

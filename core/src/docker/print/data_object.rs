@@ -3,10 +3,10 @@
 
 use std::fmt::Write as _;
 
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 use super::fields::label_list;
-use super::format::{Format, Row, list, object};
+use super::format::{Fields, Format, Row, list};
 use super::natural;
 use crate::collections::Order as _;
 use crate::docker::Outcome;
@@ -29,9 +29,9 @@ pub struct DataRow {
 }
 
 impl DataRow {
-    fn all_fields(&self) -> Map<String, Value> {
+    fn all_fields(&self) -> Fields {
         let ago = |age_ns| Value::from(format!("{} ago", human_age(age_ns)));
-        object([
+        Fields::from([
             ("ID", Value::from(self.id.as_str())),
             ("Name", Value::from(self.name.as_str())),
             ("CreatedAt", ago(self.created_ago_ns)),
@@ -55,7 +55,7 @@ impl Row for ConfigRow {
     ];
     const COLUMNS: &'static [&'static str] = &["ID", "Name", "CreatedAt", "UpdatedAt"];
 
-    fn fields(&self) -> Map<String, Value> {
+    fn fields(&self) -> Fields {
         self.0.all_fields()
     }
 }
@@ -72,9 +72,9 @@ impl Row for SecretRow {
     ];
     const COLUMNS: &'static [&'static str] = &["ID", "Name", "Driver", "CreatedAt", "UpdatedAt"];
 
-    fn fields(&self) -> Map<String, Value> {
+    fn fields(&self) -> Fields {
         let mut fields = self.0.all_fields();
-        fields.insert("Driver".to_owned(), Value::from(""));
+        fields.push(("Driver", Value::from("")));
         fields
     }
 }

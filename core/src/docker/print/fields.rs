@@ -18,6 +18,11 @@ pub fn short_id(id: &str) -> &str {
 
 /// Capitalises the first letter and lower-cases the rest (`formatter.PrettyPrint`).
 pub fn capitalised(text: &str) -> String {
+    if text.is_ascii() && !text.is_empty() {
+        let mut text = text.to_ascii_lowercase();
+        text[..1].make_ascii_uppercase();
+        return text;
+    }
     let mut chars = text.chars();
     match chars.next() {
         Some(first) => first

@@ -73,6 +73,9 @@ impl InspectFormat {
     }
 }
 
+/// The fields of a row with their names.
+pub(super) type Fields = Vec<(&'static str, Value)>;
+
 /// A row of a list.
 pub trait Row {
     /// The name of its Go type, for errors about unknown fields.
@@ -85,10 +88,10 @@ pub trait Row {
     const COLUMNS: &'static [&'static str];
 
     /// All fields by name.
-    fn fields(&self) -> Map<String, Value>;
+    fn fields(&self) -> Fields;
 
     /// The fields as the default table shows them.
-    fn cells(&self) -> Map<String, Value> {
+    fn cells(&self) -> Fields {
         self.fields()
     }
 }
@@ -104,11 +107,7 @@ pub fn list<R: Row>(rows: &[R], format: &Format, quiet: bool) -> Result<String, 
     match format {
         Format::Table if quiet => {
             for row in rows {
-                text += row
-                    .fields()
-                    .get("ID")
-                    .and_then(Value::as_str)
-                    .unwrap_or_default();
+                text += &take_cell(&mut row.fields(), "ID");
                 text.push('\n');
             }
         }
@@ -122,11 +121,7 @@ pub fn list<R: Row>(rows: &[R], format: &Format, quiet: bool) -> Result<String, 
             let mut table = Table::new(R::COLUMNS.iter().map(heading));
             for row in rows {
                 let mut cells = row.cells();
-                table.line(R::COLUMNS.iter().map(|&field| match cells.get_mut(field) {
-                    Some(Value::String(text)) => std::mem::take(text),
-                    Some(value) => value.to_string(),
-                    None => String::new(),
-                }));
+                table.line(R::COLUMNS.iter().map(|field| take_cell(&mut cells, field)));
             }
             text = table.render();
         }
@@ -137,18 +132,18 @@ pub fn list<R: Row>(rows: &[R], format: &Format, quiet: bool) -> Result<String, 
                 .collect();
             let mut table = Table::new(fill(template, &Value::Object(headings))?.split('\t'));
             for row in rows {
-                table.line(fill(template, &Value::Object(row.fields()))?.split('\t'));
+                table.line(fill(template, &object(row))?.split('\t'));
             }
             text = table.render();
         }
         Format::Json => {
             for row in rows {
-                let _ = writeln!(text, "{}", Value::Object(row.fields()));
+                let _ = writeln!(text, "{}", object(row));
             }
         }
         Format::Template(template) => {
             for row in rows {
-                text += &fill(template, &Value::Object(row.fields()))?;
+                text += &fill(template, &object(row))?;
                 text.push('\n');
             }
         }
@@ -156,10 +151,16 @@ pub fn list<R: Row>(rows: &[R], format: &Format, quiet: bool) -> Result<String, 
     Ok(text)
 }
 
-/// Makes a JSON object from pairs.
-pub(super) fn object<const N: usize>(pairs: [(&str, Value); N]) -> Map<String, Value> {
-    pairs
-        .into_iter()
-        .map(|(name, value)| (name.to_owned(), value))
-        .collect()
+/// Takes the text of a field; empty if there is no such field.
+fn take_cell(fields: &mut Fields, name: &str) -> String {
+    match fields.iter_mut().find(|(own, _)| *own == name) {
+        Some((_, Value::String(text))) => std::mem::take(text),
+        Some((_, value)) => value.to_string(),
+        None => String::new(),
+    }
+}
+
+/// A row as a JSON object.
+fn object(row: &impl Row) -> Value {
+    row.fields().into_iter().collect()
 }

@@ -1,9 +1,7 @@
 //! `docker images` (docker/cli `cli/command/formatter/image.go`).
 
-use serde_json::{Map, Value};
-
 use super::fields::significant;
-use super::format::{Format, Row, list, object};
+use super::format::{Fields, Format, Row, list};
 use super::{Template, short_id};
 use crate::api::ImageSummary;
 use crate::docker::Outcome;
@@ -26,7 +24,7 @@ pub struct ImageListOptions {
     pub digests: bool,
 }
 
-struct ImageRow(Map<String, Value>);
+struct ImageRow(Fields);
 
 impl Row for ImageRow {
     const TYPE_NAME: &'static str = "*formatter.imageContext";
@@ -45,7 +43,7 @@ impl Row for ImageRow {
     ];
     const COLUMNS: &'static [&'static str] = &["Repository", "Tag", "ID", "CreatedSince", "Size"];
 
-    fn fields(&self) -> Map<String, Value> {
+    fn fields(&self) -> Fields {
         self.0.clone()
     }
 }
@@ -96,7 +94,7 @@ pub fn image_ls(
             .replace('Z', " +0000 UTC");
         for (repository, tag) in names {
             let digest = digests().find(|(own, _)| options.digests && *own == repository);
-            rows.push(ImageRow(object([
+            rows.push(ImageRow(Fields::from([
                 ("Containers", "N/A".into()),
                 ("CreatedAt", created.as_str().into()),
                 (

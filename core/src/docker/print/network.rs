@@ -1,9 +1,9 @@
 //! `docker network ls` (docker/cli `cli/command/network/formatter.go`).
 
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 use super::fields::label_list;
-use super::format::{Format, Row, list, object};
+use super::format::{Fields, Format, Row, list};
 use super::{natural, short_id};
 use crate::collections::Order as _;
 use crate::docker::Outcome;
@@ -46,11 +46,11 @@ impl Row for NetworkRow {
     ];
     const COLUMNS: &'static [&'static str] = &["ID", "Name", "Driver", "Scope"];
 
-    fn fields(&self) -> Map<String, Value> {
+    fn fields(&self) -> Fields {
         // The format in which Go prints a time.
         let created_at = self.created_at.to_rfc3339().replace('T', " ");
         let created_at = format!("{} +0000 UTC", created_at.trim_end_matches('Z'));
-        object([
+        Fields::from([
             ("ID", Value::from(self.id.as_str())),
             ("Name", Value::from(self.name.as_str())),
             ("Driver", Value::from(self.driver.as_str())),

@@ -1,8 +1,8 @@
 //! `docker node ls` (docker/cli `cli/command/node/formatter.go`).
 
-use serde_json::{Map, Value};
+use serde_json::Value;
 
-use super::format::{Format, Row, list, object};
+use super::format::{Fields, Format, Row, list};
 use super::{capitalised, natural};
 use crate::collections::Order as _;
 use crate::docker::Outcome;
@@ -73,8 +73,8 @@ impl Row for NodeRow {
         "EngineVersion",
     ];
 
-    fn fields(&self) -> Map<String, Value> {
-        object([
+    fn fields(&self) -> Fields {
+        Fields::from([
             ("ID", Value::from(self.id.as_str())),
             ("Self", Value::from(self.is_self)),
             ("Hostname", Value::from(self.hostname.as_str())),
@@ -93,10 +93,14 @@ impl Row for NodeRow {
         ])
     }
 
-    fn cells(&self) -> Map<String, Value> {
+    fn cells(&self) -> Fields {
         let mut cells = self.fields();
-        let mark = if self.is_self { '*' } else { ' ' };
-        cells.insert("ID".to_owned(), format!("{} {mark}", self.id).into());
+        cells[0] = (
+            "ID",
+            [self.id.as_str(), if self.is_self { " *" } else { "  " }]
+                .concat()
+                .into(),
+        );
         cells
     }
 }

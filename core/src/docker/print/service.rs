@@ -1,8 +1,8 @@
 //! `docker service ls` (docker/cli `cli/command/service/formatter.go`).
 
-use serde_json::{Map, Value};
+use serde_json::Value;
 
-use super::format::{Format, Row, list, object};
+use super::format::{Fields, Format, Row, list};
 use super::{familiar_image, ingress_ports, natural, short_id};
 use crate::collections::Order as _;
 use crate::docker::Outcome;
@@ -69,8 +69,8 @@ impl Row for ServiceRow {
     ];
     const COLUMNS: &'static [&'static str] = &["ID", "Name", "Mode", "Replicas", "Image", "Ports"];
 
-    fn fields(&self) -> Map<String, Value> {
-        object([
+    fn fields(&self) -> Fields {
+        Fields::from([
             ("ID", Value::from(short_id(&self.id))),
             ("Name", Value::from(self.name.as_str())),
             ("Mode", Value::from(self.mode.as_str())),

@@ -1,8 +1,8 @@
 //! `docker stack ls` (docker/cli `cli/command/stack/formatter/formatter.go`).
 
-use serde_json::{Map, Value};
+use serde_json::Value;
 
-use super::format::{Format, Row, list, object};
+use super::format::{Fields, Format, Row, list};
 use super::natural;
 use crate::collections::Order as _;
 use crate::docker::Outcome;
@@ -22,8 +22,8 @@ impl Row for StackRow {
         &[("Name", "NAME"), ("Services", "SERVICES")];
     const COLUMNS: &'static [&'static str] = &["Name", "Services"];
 
-    fn fields(&self) -> Map<String, Value> {
-        object([
+    fn fields(&self) -> Fields {
+        Fields::from([
             ("Name", Value::from(self.name.as_str())),
             ("Services", Value::from(self.service_count.to_string())),
         ])

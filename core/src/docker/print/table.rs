@@ -1,7 +1,5 @@
 //! Tables with docker's settings of Go's tabwriter: columns at least 10 wide, padding 3.
 
-use std::fmt::Write;
-
 /// A table: rows of cells.
 #[derive(Clone, Debug, Default)]
 pub struct Table {
@@ -40,19 +38,30 @@ impl Table {
             let padded = line.len().saturating_sub(1);
             widths.resize(widths.len().max(padded), width_min);
             for (width, cell) in widths.iter_mut().zip(&line[..padded]) {
-                *width = (*width).max(cell.chars().count() + gap);
+                *width = (*width).max(width_of(cell) + gap);
             }
         }
-        let mut text = String::new();
+        let spaces = " ".repeat(widths.iter().copied().max().unwrap_or(0));
+        let mut text = String::with_capacity(widths.iter().sum::<usize>() * self.lines.len());
         for line in &self.lines {
             if let [cells @ .., last] = line.as_slice() {
                 for (width, cell) in widths.iter().zip(cells) {
-                    let _ = write!(text, "{cell:<width$}");
+                    text += cell;
+                    text += &spaces[..width - width_of(cell)];
                 }
                 text += last;
             }
             text.push('\n');
         }
         text
+    }
+}
+
+/// Go's tabwriter counts characters.
+fn width_of(cell: &str) -> usize {
+    if cell.is_ascii() {
+        cell.len()
+    } else {
+        cell.chars().count()
     }
 }

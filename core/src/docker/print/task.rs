@@ -1,9 +1,9 @@
 //! `docker service ps`, `node ps` and `stack ps` (docker/cli `cli/command/task`).
 
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 use super::fields::ellipsis;
-use super::format::{Format, Row, list, object};
+use super::format::{Fields, Format, Row, list};
 use super::{capitalised, familiar_image, host_ports, natural, short_id};
 use crate::collections::Order as _;
 use crate::docker::Outcome;
@@ -90,7 +90,7 @@ impl Row for Shown {
         "Ports",
     ];
 
-    fn fields(&self) -> Map<String, Value> {
+    fn fields(&self) -> Fields {
         /// Longer errors are truncated.
         const ERROR_WIDTH: usize = 30;
         let task = &self.task;
@@ -113,7 +113,7 @@ impl Row for Shown {
             capitalised(task.state.as_str()),
             human_age(task.age_ns).to_lowercase()
         );
-        object([
+        Fields::from([
             ("ID", Value::from(id)),
             ("Name", Value::from(task.name.as_str())),
             ("Image", Value::from(image)),

@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 use super::fields::label_list;
-use super::format::{Format, Row, list, object};
+use super::format::{Fields, Format, Row, list};
 use super::natural;
 use crate::api::mountpoint;
 use crate::collections::Order as _;
@@ -73,7 +73,7 @@ impl Row for AnyVolume {
     ];
     const COLUMNS: &'static [&'static str] = &["Driver", "Name"];
 
-    fn fields(&self) -> Map<String, Value> {
+    fn fields(&self) -> Fields {
         const UNKNOWN: &str = "N/A";
         let (place, scope, group, availability, state) = match self {
             Self::Local(row) => {
@@ -97,7 +97,7 @@ impl Row for AnyVolume {
                 )
             }
         };
-        object([
+        Fields::from([
             ("Driver", Value::from(self.driver())),
             ("Name", Value::from(self.name())),
             ("Labels", Value::from(label_list(self.labels()))),

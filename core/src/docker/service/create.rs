@@ -70,10 +70,7 @@ impl ServiceCreate {
 }
 
 fn changes_updates(matches: &Matches) -> bool {
-    ["update", "rollback"]
-        .iter()
-        .flat_map(|family| spec::config_flags(family))
-        .any(|name| matches.changed(&name))
+    matches.changed_family("update") || matches.changed_family("rollback")
 }
 
 fn mode(matches: &Matches) -> Result<ServiceMode, Outcome> {

@@ -258,10 +258,7 @@ fn update_config(
     family: &str,
     config: &mut Option<UpdateConfig>,
 ) -> Result<(), Outcome> {
-    if !config_flags(family)
-        .iter()
-        .any(|name| matches.changed(name))
-    {
+    if !matches.changed_family(family) {
         return Ok(());
     }
     let config = config.get_or_insert_default();
@@ -289,19 +286,6 @@ fn update_config(
         })?;
     }
     Ok(())
-}
-
-/// The names of the flags of `update` or `rollback`.
-pub(super) fn config_flags(family: &str) -> [String; 6] {
-    [
-        "parallelism",
-        "delay",
-        "monitor",
-        "failure-action",
-        "max-failure-ratio",
-        "order",
-    ]
-    .map(|rest| format!("{family}-{rest}"))
 }
 
 fn word_or_default<T: Default>(word: &str, parse: impl Fn(&str) -> Option<T>) -> Option<T> {

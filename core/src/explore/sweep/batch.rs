@@ -8,6 +8,7 @@ use crate::context::Ties;
 use crate::explore::batch::{Batch, Header, Input, Invalid, from_line, to_line};
 use crate::report::outcome::Outcome;
 use crate::scenario::Scenario;
+use crate::simulation::Prepared;
 
 /// The runs of a sweep: variant by variant, seed by seed.
 #[derive(Clone, Debug)]
@@ -21,7 +22,7 @@ pub struct SweepBatch {
 
 /// Keeps the scenario of the last variant, so that it is parsed once for all seeds.
 #[derive(Debug, Default)]
-pub struct Player(Option<(usize, Scenario)>);
+pub struct Player(Option<(usize, Scenario, Prepared)>);
 
 /// A run.
 #[derive(Debug, Serialize)]
@@ -95,17 +96,21 @@ impl Batch for SweepBatch {
             diagnostics,
         };
         let variant = number / sweep.runs_per_variant();
-        let scenario = match player.0.take() {
-            Some((known, scenario)) if known == variant => scenario,
-            _ => input.scenario(&sweep.settings(number)).map_err(invalid)?,
+        let known = match player.0.take() {
+            Some(known) if known.0 == variant => known,
+            _ => {
+                let scenario = input.scenario(&sweep.settings(number)).map_err(invalid)?;
+                let prepared = Prepared::new(&scenario);
+                (variant, scenario, prepared)
+            }
         };
-        let (_, scenario) = player.0.insert((variant, scenario));
+        let (_, scenario, prepared) = player.0.insert(known);
         let mut options = input.options;
         let offset = (number % sweep.runs_per_variant()) as u64;
         let seed = options.seed.unwrap_or(scenario.seed).wrapping_add(offset);
         options.seed = Some(seed);
         options.ties = options.ties.or(sweep.seeds.map(|_| Ties::Seeded));
-        let outcome = Outcome::play(scenario, options).map_err(invalid)?;
+        let outcome = Outcome::play_prepared(scenario, prepared, options).map_err(invalid)?;
         let summary = Summary::of(seed, &outcome);
         if let Some(records) = records {
             let values = sweep.choices(number).zip(&self.values);

@@ -68,6 +68,7 @@ impl JobsOrchestrator {
     }
 
     /// Handles a change in the store.
+    #[inline]
     pub fn on_change(&mut self, context: &mut Context, change: &Change) {
         self.restart.on_change(context, change);
         match change {

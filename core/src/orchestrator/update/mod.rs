@@ -24,7 +24,7 @@ pub use order::SlotOrder;
 use self::updater::Updater;
 use super::restart::RestartSupervisor;
 use super::slot::Slot;
-use crate::collections::{BTreeMap, BTreeSet};
+use crate::collections::{BTreeMap, FlatSet};
 use crate::context::{Context, Event, EventQueue};
 use crate::ids::{ServiceId, TaskId};
 use crate::model::{Service, TaskState};
@@ -35,7 +35,7 @@ use crate::store::{Change, Delta};
 pub struct UpdateSupervisor {
     updaters: BTreeMap<ServiceId, Updater>,
     /// Services with an update of which a worker may be able to continue.
-    due: BTreeSet<ServiceId>,
+    due: FlatSet<ServiceId>,
 }
 
 /// Whether an updater has work left.
@@ -100,17 +100,16 @@ impl UpdateSupervisor {
         restart: &mut RestartSupervisor,
         changes: &[Change],
     ) {
-        for change in changes {
-            self.on_change(context, change);
+        if !self.updaters.is_empty() {
+            for change in changes {
+                self.on_change(context, change);
+            }
         }
         self.advance(context, restart);
     }
 
     /// Watches tasks created by updates.
     fn on_change(&mut self, context: &mut Context, change: &Change) {
-        if self.updaters.is_empty() {
-            return;
-        }
         match change {
             Change::Task(Delta::Updated { new, .. }) if new.status.state >= TaskState::Running => {
                 let updater = new.service_id.and_then(|id| self.updaters.get_mut(&id));
@@ -135,6 +134,9 @@ impl UpdateSupervisor {
 
     /// Lets workers continue if what they wait for may have happened.
     pub fn advance(&mut self, context: &mut Context, restart: &mut RestartSupervisor) {
+        if self.due.is_empty() && restart.ended_services().len() == 0 {
+            return;
+        }
         self.due.extend(restart.ended_services());
         for service in std::mem::take(&mut self.due) {
             let Some(updater) = self.updaters.get_mut(&service) else {

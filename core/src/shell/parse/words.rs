@@ -137,6 +137,11 @@ impl<'t> Parser<'t> {
                 _ => {
                     let start = self.at;
                     self.next_char();
+                    self.at += self
+                        .rest()
+                        .bytes()
+                        .take_while(u8::is_ascii_alphanumeric)
+                        .count();
                     word.push_text(&self.text[start..self.at], is_quoted);
                 }
             }

@@ -19,8 +19,9 @@ impl Expanded {
         let mut expanded = Self::default();
         match &command.kind {
             CommandKind::Simple { assignments, words } => {
+                expanded.words.reserve(words.len());
                 for word in words {
-                    expanded.words.extend(expander.fields(word)?);
+                    expander.fields(word, &mut expanded.words)?;
                 }
                 for (name, word) in assignments {
                     let value = expander.text(word)?;
@@ -33,7 +34,7 @@ impl Expanded {
             }
             CommandKind::For { words, .. } => {
                 for word in words {
-                    expanded.words.extend(expander.fields(word)?);
+                    expander.fields(word, &mut expanded.words)?;
                 }
             }
             CommandKind::Case { word, arms } => {

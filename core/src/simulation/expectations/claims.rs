@@ -221,9 +221,9 @@ fn look_at_traffic(swarm: &Swarm, claim: &TrafficClaim, report: &mut Report) {
 /// Whether the container of a task is actually running and healthy, whatever the managers know.
 fn serves(swarm: &Swarm, task: &Task) -> bool {
     let now = swarm.kernel.now;
-    let runs = swarm.container(task.id).is_some_and(|container| {
-        let health = container.health_at(now);
-        container.runs_at(now) && health.is_none_or(|health| health == HealthState::Healthy)
+    let runs = swarm.cluster().container_of(task).is_some_and(|container| {
+        container.runs_at(now)
+            && (container.health_at(now)).is_none_or(|health| health == HealthState::Healthy)
     });
     runs && task.node_id.is_some_and(|node| swarm.has_power(node))
 }

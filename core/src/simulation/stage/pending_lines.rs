@@ -257,7 +257,11 @@ impl Stage {
             let typed = self.run_at(machine, &pending.call);
             return self.carry_on(process, pending.node, &pending.line, typed);
         }
+        self.swarm.kernel.discards_output = self.swarm.kernel.trace.is_off()
+            && self.shows_output(process)
+            && !self.lines.is_asked(process);
         let execution = pending.call.run(&mut self.swarm, pending.node);
+        self.swarm.kernel.discards_output = false;
         let way_ns = self.ways_ns(pending)[1];
         let typed = match execution {
             Execution::Ended(_) | Execution::Answered(..) if way_ns > 0 => {
@@ -274,9 +278,13 @@ impl Stage {
 
     /// Checks all commands that wait for a manager.
     pub(super) fn poll_pending_lines(&mut self) {
+        let written = self.swarm.take_written();
+        if written.is_empty() && self.pending_lines.is_empty() {
+            return;
+        }
         // A command that goes on can enter another swarm.
         let plane = self.swarm.plane();
-        for number in self.swarm.take_written() {
+        for number in written {
             self.swarm.enter(plane);
             // A write is applied even if its command has already timed out.
             let process = u32::try_from(number).unwrap_or(u32::MAX);

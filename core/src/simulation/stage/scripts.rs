@@ -286,7 +286,10 @@ impl Stage {
             return;
         };
         let (machine, text) = (line.machine, Arc::clone(&line.text));
-        let call = Call::of(program);
+        let call = match self.step.and_then(|index| self.steps.get(index)) {
+            Some(step) => step.call(program),
+            None => Call::of(program),
+        };
         if let Some(line) = self.scripts.get_mut(&process) {
             line.called = Some(call.clone());
         }

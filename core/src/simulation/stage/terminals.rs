@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{Stage, TERMINAL_COLUMNS};
-use crate::collections::{BTreeSet, VecDeque};
+use crate::collections::{BTreeSet, FlatSet, VecDeque};
 use crate::context::{Context, Event, Timer};
 use crate::docker::Outcome;
 use crate::ids::{NodeId, ServiceId};
@@ -154,9 +154,12 @@ impl Stage {
 
     /// Schedules the next poll of waiting programs if something that concerns them has changed: one of
     /// these services, or something that concerns all.
-    pub(super) fn wake_terminals(&mut self, services: BTreeSet<ServiceId>, concerns_all: bool) {
+    pub(super) fn wake_terminals(&mut self, services: FlatSet<ServiceId>, concerns_all: bool) {
         if self.terminals.is_empty() {
-            return self.watchers.clear();
+            if !self.watchers.is_empty() {
+                self.watchers.clear();
+            }
+            return;
         }
         let version = self.swarm.kernel.store.version();
         let mut woken: BTreeSet<u32> = BTreeSet::new();
