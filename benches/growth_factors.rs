@@ -1,20 +1,23 @@
 //! Does ten times the input take ten times as long?
 //!
-//! For each kind of input, a small scenario and one with ten times as much are run alternately, and
-//! the ratio of their shortest CPU times is printed. A ratio well above 10 indicates superlinear code.
+//! For each kind of input, ten runs of a small scenario alternate with one run of ten times its size, and
+//! the median ratio of their CPU times is printed. Both take about as long, so other load affects them
+//! alike. A ratio well above 10 indicates superlinear code.
 //! Names after `--` select kinds; `--write` prints the larger scenarios instead, for a profiler.
 
 use std::fmt::Write as _;
 use std::time::Duration;
 
 use cpu_time::ThreadTime;
+// Links the allocator of the program.
+use swarmlab_benches as _;
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::simulation::{Options, Simulation};
 
 /// The ratio between the two sizes.
-const FACTOR: usize = 10;
-/// How often each scenario is run.
-const RUN_COUNT: usize = 7;
+const FACTOR: u32 = 10;
+/// How many ratios are measured.
+const PAIR_COUNT: usize = 11;
 
 /// A kind of input.
 struct Kind {
@@ -278,16 +281,20 @@ fn main() {
     for kind in KINDS.iter().filter(is_chosen) {
         let (small, large) = (
             (kind.scenario)(kind.size),
-            (kind.scenario)(kind.size * FACTOR),
+            (kind.scenario)(kind.size * FACTOR as usize),
         );
         if writes {
             println!("{large}");
             continue;
         }
-        let runs = (0..RUN_COUNT).map(|_| (time(&small), time(&large)));
-        let shortest = |(a, b): (Duration, Duration), (c, d)| (a.min(c), b.min(d));
-        let (small, large) = runs.reduce(shortest).unwrap_or_default();
-        let factor = large.as_secs_f64() / small.as_secs_f64();
+        let pair = |_| {
+            let small = (0..FACTOR).map(|_| time(&small)).sum::<Duration>() / FACTOR;
+            let large = time(&large);
+            (large.div_duration_f64(small), small, large)
+        };
+        let mut pairs: Vec<_> = (0..PAIR_COUNT).map(pair).collect();
+        pairs.sort_by(|a, b| a.0.total_cmp(&b.0));
+        let (factor, small, large) = pairs[PAIR_COUNT / 2];
         let ms = |time: Duration| format!("{:.2} ms", time.as_secs_f64() * 1_000.0);
         println!(
             "{:34}{:>8}{:>12}{:>12}{factor:>9.1}",
