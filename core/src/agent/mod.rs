@@ -234,14 +234,15 @@ impl Agent {
     /// Handles the end of an operation or a change of a container.
     pub fn on_step(&mut self, context: &mut Context, task: TaskId) -> Vec<Report> {
         let mut reports = Vec::new();
-        let binds = self.tasks.get(&task).is_some_and(|it| it.binds_ports());
-        let busy = if binds {
-            self.bound_ports(context.now)
-        } else {
-            Vec::new()
-        };
-        if let Some(manager) = self.tasks.get_mut(&task) {
-            manager.on_step(context, &busy, &mut reports);
+        match self.tasks.get_mut(&task) {
+            Some(manager) if manager.binds_ports() => {
+                let busy = self.bound_ports(context.now);
+                if let Some(manager) = self.tasks.get_mut(&task) {
+                    manager.on_step(context, &busy, &mut reports);
+                }
+            }
+            Some(manager) => manager.on_step(context, &[], &mut reports),
+            None => {}
         }
         reports
     }

@@ -220,6 +220,7 @@ impl<K: Ord, V> FlatMap<K, V> {
     }
 
     /// Splits off the entries from a key on.
+    #[must_use]
     pub fn split_off<Q: Ord + ?Sized>(&mut self, key: &Q) -> Self
     where
         K: Borrow<Q>,

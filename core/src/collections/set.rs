@@ -112,6 +112,7 @@ impl<K: Ord> FlatSet<K> {
     }
 
     /// Splits off the elements from a key on.
+    #[must_use]
     pub fn split_off<Q: Ord + ?Sized>(&mut self, key: &Q) -> Self
     where
         K: Borrow<Q>,

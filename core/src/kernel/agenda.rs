@@ -1,41 +1,49 @@
 //! An ordered map that is emptied from its front: the storage of the event queue.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
+
+use crate::time::SimTime;
+
+/// A time, and a position among the entries of that time.
+type Key = (SimTime, u64);
 
 /// The maximum length of [`Agenda::near`], which bounds how much an insertion moves.
 const NEAR_LENGTH_MAX: usize = 64;
 
 /// A map with unique keys. The least ones are in a short list, which is all that small runs need.
 #[derive(Clone, Debug)]
-pub(super) struct Agenda<K, V> {
+pub(super) struct Agenda<V> {
     /// The least entries in descending order. Only empty if `far` is.
-    near: Vec<(K, V)>,
-    far: BTreeMap<K, V>,
+    near: Vec<(Key, V)>,
+    far: Buckets<V>,
 }
 
-impl<K: Ord, V> Agenda<K, V> {
+impl<V> Agenda<V> {
     pub(super) fn new() -> Self {
         Self {
             near: Vec::new(),
-            far: BTreeMap::new(),
+            far: Buckets {
+                by_time: BTreeMap::new(),
+                length: 0,
+            },
         }
     }
 
     pub(super) fn len(&self) -> usize {
-        self.near.len() + self.far.len()
+        self.near.len() + self.far.length
     }
 
-    pub(super) fn first(&self) -> Option<&(K, V)> {
+    pub(super) fn first(&self) -> Option<&(Key, V)> {
         self.near.last()
     }
 
-    pub(super) fn iter(&self) -> impl Iterator<Item = (&K, &V)> {
-        let near = self.near.iter().rev().map(|(key, value)| (key, value));
-        near.chain(&self.far)
+    pub(super) fn iter(&self) -> impl Iterator<Item = (Key, &V)> {
+        let near = self.near.iter().rev().map(|(key, value)| (*key, value));
+        near.chain(self.far.iter())
     }
 
     /// Adds an entry whose key is not in the map.
-    pub(super) fn insert(&mut self, key: K, value: V) {
+    pub(super) fn insert(&mut self, key: Key, value: V) {
         if self.is_far(&key) {
             self.far.insert(key, value);
             return;
@@ -44,19 +52,21 @@ impl<K: Ord, V> Agenda<K, V> {
         self.near
             .insert(greater.map_or(0, |position| position + 1), (key, value));
         if self.near.len() > NEAR_LENGTH_MAX {
-            self.far.extend(self.near.drain(..NEAR_LENGTH_MAX / 2));
+            for (key, value) in self.near.drain(..NEAR_LENGTH_MAX / 2) {
+                self.far.insert(key, value);
+            }
         }
     }
 
-    pub(super) fn pop_first(&mut self) -> Option<(K, V)> {
+    pub(super) fn pop_first(&mut self) -> Option<(Key, V)> {
         let first = self.near.pop();
         self.refill();
         first
     }
 
-    pub(super) fn remove(&mut self, key: &K) -> Option<V> {
+    pub(super) fn remove(&mut self, key: &Key) -> Option<V> {
         if self.is_far(key) {
-            return self.far.remove(key);
+            return self.far.remove(*key);
         }
         let position = self.near.iter().rposition(|(other, _)| other == key)?;
         let (_, value) = self.near.remove(position);
@@ -67,12 +77,12 @@ impl<K: Ord, V> Agenda<K, V> {
     /// Keeps the values for which `is_kept` returns true. It is called in no particular order.
     pub(super) fn retain(&mut self, mut is_kept: impl FnMut(&V) -> bool) {
         self.near.retain(|(_, value)| is_kept(value));
-        self.far.retain(|_, value| is_kept(value));
+        self.far.retain(is_kept);
         self.refill();
     }
 
-    fn is_far(&self, key: &K) -> bool {
-        !self.far.is_empty()
+    fn is_far(&self, key: &Key) -> bool {
+        self.far.length > 0
             && self
                 .near
                 .first()
@@ -86,6 +96,73 @@ impl<K: Ord, V> Agenda<K, V> {
     }
 }
 
+/// One queue for each time. Thousands of tasks take the same step at the same time, and their events are
+/// added and taken in constant time.
+#[derive(Clone, Debug)]
+struct Buckets<V> {
+    /// By position. A removed entry leaves a gap, but every queue starts with a value.
+    by_time: BTreeMap<SimTime, VecDeque<(u64, Option<V>)>>,
+    length: usize,
+}
+
+impl<V> Buckets<V> {
+    fn iter(&self) -> impl Iterator<Item = (Key, &V)> {
+        self.by_time.iter().flat_map(|(&at, bucket)| {
+            (bucket.iter()).filter_map(move |(order, value)| Some(((at, *order), value.as_ref()?)))
+        })
+    }
+
+    fn insert(&mut self, (at, order): Key, value: V) {
+        self.length += 1;
+        let bucket = self.by_time.entry(at).or_default();
+        if bucket.back().is_none_or(|&(last, _)| last < order) {
+            bucket.push_back((order, Some(value)));
+        } else {
+            let position = bucket.partition_point(|&(other, _)| other < order);
+            bucket.insert(position, (order, Some(value)));
+        }
+    }
+
+    fn pop_first(&mut self) -> Option<(Key, V)> {
+        let mut bucket = self.by_time.first_entry()?;
+        let (at, (order, value)) = (*bucket.key(), bucket.get_mut().pop_front()?);
+        self.length -= 1;
+        if !trim(bucket.get_mut()) {
+            bucket.remove();
+        }
+        Some(((at, order), value?))
+    }
+
+    fn remove(&mut self, (at, order): Key) -> Option<V> {
+        let bucket = self.by_time.get_mut(&at)?;
+        let position = bucket.partition_point(|&(other, _)| other < order);
+        let (_, value) = bucket.get_mut(position).filter(|entry| entry.0 == order)?;
+        let value = value.take()?;
+        self.length -= 1;
+        if !trim(bucket) {
+            self.by_time.remove(&at);
+        }
+        Some(value)
+    }
+
+    fn retain(&mut self, mut is_kept: impl FnMut(&V) -> bool) {
+        self.length = 0;
+        self.by_time.retain(|_, bucket| {
+            bucket.retain(|(_, value)| value.as_ref().is_some_and(&mut is_kept));
+            self.length += bucket.len();
+            !bucket.is_empty()
+        });
+    }
+}
+
+/// Drops the gaps at the start of a queue. Returns whether anything is left.
+fn trim<V>(bucket: &mut VecDeque<(u64, Option<V>)>) -> bool {
+    while bucket.front().is_some_and(|(_, value)| value.is_none()) {
+        bucket.pop_front();
+    }
+    !bucket.is_empty()
+}
+
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
@@ -95,10 +172,11 @@ mod tests {
     proptest! {
         #[test]
         fn it_behaves_like_an_ordered_map(
-            writes in prop::collection::vec((0..100_u8, 0..400_u16), 0..400),
+            writes in prop::collection::vec((0..100_u8, 0..10_u64, 0..40_u64), 0..400),
         ) {
             let (mut agenda, mut tree) = (Agenda::new(), BTreeMap::new());
-            for (kind, key) in writes {
+            for (kind, at, order) in writes {
+                let key = (SimTime(at), order);
                 match kind {
                     0 => {
                         agenda.retain(|&value| value > key);
@@ -112,7 +190,7 @@ mod tests {
                 prop_assert_eq!(agenda.first().map(|(key, _)| key), tree.keys().next());
                 prop_assert_eq!(agenda.len(), tree.len());
             }
-            prop_assert!(agenda.iter().eq(&tree));
+            prop_assert!(agenda.iter().map(|(key, value)| (key, *value)).eq(tree));
         }
     }
 }

@@ -13,7 +13,7 @@ use crate::time::SimTime;
 /// A queue of future events.
 #[derive(Clone, Debug)]
 pub struct EventQueue<E> {
-    entries: Agenda<(SimTime, u64), Entry<E>>,
+    entries: Agenda<Entry<E>>,
     inserted: u64,
     background: u64,
     lane: u32,
@@ -177,7 +177,7 @@ impl<E> EventQueue<E> {
     pub fn iter(&self) -> impl Iterator<Item = (SimTime, &E)> {
         self.entries
             .iter()
-            .map(|(&(at, _), entry)| (at, &entry.event))
+            .map(|((at, _), entry)| (at, &entry.event))
     }
 }
 
