@@ -12,6 +12,10 @@ export interface Places {
   cards: Map<number, Box>;
   /** In the order of the clients. */
   clients: Box[];
+  /** Of the whole map, in pixels. */
+  width: number;
+  height: number;
+  fontSize: number;
 }
 
 export function box(map: HTMLElement, element: Element): Box {
@@ -26,7 +30,8 @@ export function places(map: HTMLElement): Places {
     cards.set(Number(card.dataset["node"]), box(map, card));
   }
   const clients = [...map.querySelectorAll("[data-client]")].map((client) => box(map, client));
-  return { cards, clients };
+  const fontSize = parseFloat(getComputedStyle(map).fontSize);
+  return { cards, clients, width: map.clientWidth, height: map.clientHeight, fontSize };
 }
 
 /** The signs of tasks, by their numbers. */

@@ -10,7 +10,6 @@ import { AFTERGLOW_MS, all, isOver, type Task } from "./tasks";
 /** Seconds of the simulation in a second. */
 export const SPEEDS = [0.25, 0.5, 1, 2, 5, 10, 30, 60] as const;
 const SECOND = 1e9;
-const FADE_NS = 250_000_000;
 /** How long after the last seek the files of that moment are requested. */
 const FILES_MS = 150;
 
@@ -47,10 +46,10 @@ export class Player {
   requests = $state.raw<Requests[]>([]);
   rows = $state.raw<Uint32Array>(new Uint32Array());
   tasks: Task[] = $derived(all(this.rows));
-  /** When the last ended task disappears. */
-  #faded = $derived(
-    this.tasks.reduce((last, one) => (isOver(one) ? Math.max(last, one.sinceMs + AFTERGLOW_MS) : last), 0),
-  );
+  /** When ended tasks start and stop being shown. */
+  #fades = $derived(this.tasks.filter(isOver).flatMap((one) => [one.sinceMs, one.sinceMs + AFTERGLOW_MS]));
+  /** The last of these moments so far. It gives the same picture as the clock, but does not change in every frame. */
+  fadeMs = $state(0);
   frame = $state.raw<Frame | null>(null);
   ahead = $state.raw<Ahead | null>(null);
   /** By their numbers, with services that were removed: their tasks take a while to stop. */
@@ -133,14 +132,6 @@ export class Player {
 
   get series(): Series[] {
     return this.ahead?.series ?? [];
-  }
-
-  /**
-   * The moment in milliseconds, rounded to the steps in which ended tasks fade, and constant once all have:
-   * what depends on it is not redrawn with every frame.
-   */
-  get fadeMs() {
-    return Math.min(this.#faded, Math.floor((this.frame?.now ?? 0) / FADE_NS) * (FADE_NS / 1e6));
   }
 
   get pulse(): Pulse[] {
@@ -349,6 +340,7 @@ export class Player {
     if (frame.requests) this.requests = frame.requests;
     if (frame.tasks) this.rows = frame.tasks;
     this.frame = frame;
+    this.fadeMs = this.#fades.reduce((last, at) => (at <= frame.now / 1e6 ? Math.max(last, at) : last), 0);
     if (motion === "flow") return;
     clearTimeout(this.#filesTimer);
     this.#filesTimer = setTimeout(() => void this.#askFiles(), FILES_MS);

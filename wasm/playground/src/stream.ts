@@ -35,7 +35,6 @@ export class Dots {
   #streams: Stream[] = [];
   #due = new Map<string, number>();
   #dots: Dot[] = [];
-  #hasMoved = false;
   /** How many requests a dot stands for. */
   worth = 1;
 
@@ -48,12 +47,9 @@ export class Dots {
     const kept = new Map(streams.map((stream) => [stream.key, stream]));
     this.#due = new Map(streams.map((stream, index) => [stream.key, this.#due.get(stream.key) ?? (index * 0.618) % 1]));
     if (!isJump) {
-      if (this.#hasMoved) this.#dots = this.#dots.filter((dot) => kept.has(dot.stream.key));
-      this.#hasMoved = false;
       for (const dot of this.#dots) dot.stream = kept.get(dot.stream.key) ?? dot.stream;
       return;
     }
-    this.#hasMoved = false;
     this.#dots = streams.flatMap((stream) => {
       // Sums of fractions are not exact: the last one would sometimes be one too many.
       const count = Math.round(1e6 * this.#pace(stream) * TRAVEL_S) / 1e6;
@@ -63,11 +59,6 @@ export class Dots {
       }
       return own;
     });
-  }
-
-  /** Everything has moved: only those go on whose way is still known when others follow. */
-  forget() {
-    this.#hasMoved = true;
   }
 
   /** Dots in a second. Failures are too important to wait for a whole dot. */

@@ -1,13 +1,17 @@
 /**
  * Measures the built page in a browser: `npm run measure`. It prints figures and never fails.
  */
+import { setTimeout } from "node:timers/promises";
 import { chromium } from "@playwright/test";
 import { preview } from "vite";
 
-/** How often each page load is measured. The fastest counts: others wait for the rest of the machine. */
-const LOADS = 7;
+/** How often each page load is measured. */
+const LOADS = 11;
+/** How long a new tab gets to start its processes before the page is requested. */
+const TAB_START_MS = 700;
 const FRAMES = 200;
-const PLAY_MS = 6_000;
+/** Long enough for all steps of the scenario. */
+const PLAY_MS = 14_000;
 
 /** Services, an update, a drain, a lost node, and requests. */
 const scenario = (nodes, tasks) => `version: 1
@@ -77,24 +81,36 @@ async function load(slowdown = 1) {
     new MutationObserver((_, observer) => {
       if (!document.querySelector('.page[data-ready="true"]')) return;
       observer.disconnect();
-      requestAnimationFrame(() => performance.mark("ready"));
+      requestAnimationFrame(() => {
+        const ready = performance.now();
+        const { port1, port2 } = new MessageChannel();
+        port1.onmessage = () => console.info(JSON.stringify({ ready, painted: performance.now() }));
+        port2.postMessage(null);
+      });
     }).observe(document, { subtree: true, childList: true, attributes: true, attributeFilter: ["data-ready"] });
   });
-  await page.goto("http://127.0.0.1:4188/");
-  await page.waitForFunction(() => performance.getEntriesByName("ready").length > 0);
-  const ready = await page.evaluate(() => performance.getEntriesByName("ready")[0]?.startTime ?? 0);
-  return { context, page, session, ready };
+  await setTimeout(TAB_START_MS);
+  // Polling would run Playwright's own scripts in the page while it loads.
+  const [message] = await Promise.all([page.waitForEvent("console"), page.goto("http://127.0.0.1:4188/")]);
+  return { context, page, session, moments: JSON.parse(message.text()) };
 }
 
 for (const slowdown of [1, 4]) {
   const times = [];
   for (let count = 0; count < LOADS; count++) {
-    const { context, ready } = await load(slowdown);
-    times.push(ready);
+    const { context, moments } = await load(slowdown);
+    times.push(moments);
     await context.close();
   }
   const how = slowdown > 1 ? `, ${slowdown} times slower processor` : "";
-  console.log(`interactive after ${ms(Math.min(...times))}, half within ${ms(share(times, 0.5))}${how}`);
+  const median = (key) =>
+    ms(
+      share(
+        times.map((one) => one[key]),
+        0.5,
+      ),
+    );
+  console.log(`interactive after ${median("ready")}, painted after ${median("painted")}${how}`);
 }
 
 for (const [nodes, tasks] of [
@@ -112,7 +128,8 @@ for (const [nodes, tasks] of [
   console.log(`${nodes} nodes, ${tasks} tasks`);
   await page.locator('.page[data-known="true"]').waitFor({ timeout: 600_000 });
   const { times, longest } = await page.evaluate(play, PLAY_MS);
-  console.log(`  playing: frames ${spread(times)}; longest task ${ms(longest)}`);
+  const rate = ((1_000 * times.length) / times.reduce((sum, time) => sum + time)).toFixed(1);
+  console.log(`  playing: ${rate} frames a second, ${spread(times)}; longest task ${ms(longest)}`);
   await page.getByRole("button", { name: "Pause", exact: true }).click();
   await session.send("Performance.enable", { timeDomain: "threadTicks" });
   const work = async () => {

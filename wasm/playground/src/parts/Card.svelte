@@ -328,6 +328,8 @@
     margin-left: -0.35em;
     text-align: left;
     min-height: 1.75em;
+  }
+  :global(.animated) .task {
     transition: opacity 0.6s;
   }
   .tight .task,

@@ -24,6 +24,8 @@
   const CALM_MS = 1_500;
   /** With more tasks, trying other sizes would drop frames: cards grow when the clock stands. */
   const GROW_COUNT_MAX = 60;
+  /** With more tasks on the cards, their icons are not animated. */
+  const ANIMATED_COUNT_MAX = 32;
   /** More moving tasks than these are not animated. */
   const FLIGHT_COUNT_MAX = 24;
 
@@ -33,7 +35,7 @@
   let map: HTMLElement | undefined = $state();
   let overlay: HTMLElement | undefined = $state();
   let content: HTMLElement | undefined = $state();
-  let stand = $state.raw<Places>({ cards: new Map(), clients: [] });
+  let stand = $state.raw<Places>({ cards: new Map(), clients: [], width: 0, height: 0, fontSize: 0 });
   let before = new Map<number, number | null>();
   let menu = $state<number | null>(null);
   /** How many requests a dot stands for. */
@@ -234,6 +236,7 @@
       const options = { duration, delay, easing: "cubic-bezier(.45,.05,.35,1)", fill: "both" as const };
       const done = () => dot.remove();
       dot.animate([{ offsetDistance: "0%" }, { offsetDistance: "100%" }], options).finished.then(done, done);
+      if (placed.size > ANIMATED_COUNT_MAX) return;
       const chip = found.get(task.id)?.parentElement;
       chip?.animate([{ opacity: 0.1 }, { opacity: 0.1, offset: 0.92 }, { opacity: 1 }], { duration: duration + delay });
     });
@@ -260,7 +263,7 @@
   }}
 />
 
-<div class="map" bind:this={map}>
+<div class="map" class:animated={placed.size <= ANIMATED_COUNT_MAX} bind:this={map}>
   <svg class="links" aria-hidden="true">
     {#each links as link (link.id)}
       <path d={link.path} class:down={!link.isUp || link.cut !== ""} />

@@ -1,5 +1,4 @@
 <script lang="ts">
-  import { tick } from "svelte";
   import type { Player } from "../player.svelte";
   import { clock } from "../format";
   import { eventText, t } from "../messages";
@@ -22,30 +21,28 @@
 
   let list: HTMLElement | undefined = $state();
   let width = $state(0);
-  let past = $derived.by(() => {
+  /** Output of commands is shown in the console. */
+  let lines = $derived(player.lines.filter((line) => line.kind !== "output" && !isExitCode(line)));
+  /** State instead of a derived value, which would make Svelte check every row in every frame. */
+  let past = $state(0);
+  $effect.pre(() => {
     const now = player.frame?.now ?? 0;
-    const lines = player.lines;
-    let low = 0;
-    let high = lines.length;
+    let [low, high] = [0, lines.length];
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((lines[middle]?.at_ns ?? 0) <= now) low = middle + 1;
       else high = middle;
     }
-    return low;
+    past = low;
   });
-  let shown = $derived(
-    player.lines
-      .slice(Math.max(0, past - COUNT_MAX), past)
-      .map((line, index) => ({ ...line, key: Math.max(0, past - COUNT_MAX) + index }))
-      // Output of commands is shown in the console.
-      .filter((line) => line.kind !== "output" && !isExitCode(line)),
-  );
+  let first = $derived(Math.max(0, past - COUNT_MAX));
+  let shown = $derived(lines.slice(first, past));
 
   $effect(() => {
     void past;
     void width;
-    void tick().then(() => list?.scrollTo({ top: list.scrollHeight }));
+    const turn = requestAnimationFrame(() => list?.scrollTo({ top: list.scrollHeight }));
+    return () => cancelAnimationFrame(turn);
   });
 
   /** What the scenario teaches begins there; the rest comes when it is asked for. */
@@ -72,7 +69,7 @@
   <h2>{t.events}</h2>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <ol bind:this={list} bind:clientWidth={width} tabindex="0" aria-label={t.events}>
-    {#each shown as line, index (line.key)}
+    {#each shown as line, index (first + index)}
       {@const isSame = shown[index - 1]?.at_ns === line.at_ns}
       <li class={line.kind}>
         <button

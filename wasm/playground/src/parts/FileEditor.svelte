@@ -35,7 +35,7 @@
 </script>
 
 <div class="tools">
-  <span class="muted">{isChanged ? t.changed : t.saved}</span>
+  {#if isChanged || kept !== undefined}<span class="muted">{isChanged ? t.changed : t.saved}</span>{/if}
   {#if isStack(text)}
     <button
       class="outlined"

@@ -46,7 +46,7 @@
   <button class="back" onclick={() => (player.selected = null)}>← {t.back}</button>
   {#if task}
     <div class="name">
-      {#if row}<Glyph look={look(row)} colour={colour(row.service)} size="1.1em" />{/if}
+      {#if row}<Glyph look={look(row)} colour={colour(row.service)} />{/if}
       <span>{task.name}</span>
       <span class="muted">{row ? stateName(row) : task.state}</span>
     </div>

@@ -7,7 +7,7 @@
 
 <ul>
   {#each looks as look (look)}
-    <li><Glyph {look} colour="var(--muted)" size="13px" />{t.looks[look]}</li>
+    <li><Glyph {look} colour="var(--muted)" />{t.looks[look]}</li>
   {/each}
 </ul>
 

@@ -4,6 +4,7 @@
   import { axis, clock, tick } from "../format";
   import { eventText, t } from "../messages";
   import { colour } from "../palette";
+  import { painted } from "../sim";
   import Icon, { type Sign } from "./Icon.svelte";
   interface Props {
     player: Player;
@@ -21,6 +22,10 @@
   const ZOOM_MAX = 512;
   /** More marks than this are not drawn one by one. */
   const MARK_COUNT_MAX = 400;
+
+  /** The data of the chart arrives after the first picture, which need not wait for an empty chart. */
+  let isDrawn = $state(false);
+  void painted.then(() => (isDrawn = true));
 
   let width = $state(800);
   let pageHeight = $state(900);
@@ -211,44 +216,46 @@
   </div>
   <div class="chart" bind:clientWidth={width} {onwheel}>
     <svg {width} {height} aria-hidden="true">
-      {#if left > PAD}
-        <text class="lane" x={left - 12} y={chart / 2 + 7} text-anchor="end">{t.lanes.tasks}</text>
-        {#if hasRequests}<text class="lane" x={left - 12} y={chart + requestLane - 8} text-anchor="end">
-            {t.lanes.requests}
-          </text>{/if}
-      {/if}
-      {#each ticks as at (at)}
-        <line x1={x(at)} x2={x(at)} y1="4" y2={marksAt + MARKS} class="tick" />
-        <text x={x(at)} y={height - 3} text-anchor={at === 0 ? "start" : "middle"}>{axis(at)}</text>
-      {/each}
-      {#each others as curve (curve.id)}
-        <path d={curve.running} stroke={curve.paint} class="beside" />
-      {/each}
-      {#each curves as curve (curve.id)}
-        <path d={curve.desired} stroke={curve.paint} class="desired" />
-        <path d={curve.running} stroke={curve.paint} class="running" />
-      {/each}
-      {#if hasRequests}
-        <path d={answered} class="answered" />
-        <path d={failedBeside} class="failed beside" />
-        <path d={failed} class="failed" />
-      {/if}
-      <rect
-        x={x(player.now)}
-        y="0"
-        width={Math.max(0, left + inner - x(player.now))}
-        height={marksAt + MARKS}
-        class="future"
-      />
-      {#each marks as mark, index (index)}
-        <path
-          d={SHAPES[mark.kind]}
-          class="mark {mark.kind}"
-          class:stroke={isLine(mark.kind)}
-          transform="translate({x(mark.at_ns).toFixed(1)} {marksAt + MARKS / 2})"
+      {#if isDrawn}
+        {#if left > PAD}
+          <text class="lane" x={left - 12} y={chart / 2 + 7} text-anchor="end">{t.lanes.tasks}</text>
+          {#if hasRequests}<text class="lane" x={left - 12} y={chart + requestLane - 8} text-anchor="end">
+              {t.lanes.requests}
+            </text>{/if}
+        {/if}
+        {#each ticks as at (at)}
+          <line x1={x(at)} x2={x(at)} y1="4" y2={marksAt + MARKS} class="tick" />
+          <text x={x(at)} y={height - 3} text-anchor={at === 0 ? "start" : "middle"}>{axis(at)}</text>
+        {/each}
+        {#each others as curve (curve.id)}
+          <path d={curve.running} stroke={curve.paint} class="beside" />
+        {/each}
+        {#each curves as curve (curve.id)}
+          <path d={curve.desired} stroke={curve.paint} class="desired" />
+          <path d={curve.running} stroke={curve.paint} class="running" />
+        {/each}
+        {#if hasRequests}
+          <path d={answered} class="answered" />
+          <path d={failedBeside} class="failed beside" />
+          <path d={failed} class="failed" />
+        {/if}
+        <rect
+          x={x(player.now)}
+          y="0"
+          width={Math.max(0, left + inner - x(player.now))}
+          height={marksAt + MARKS}
+          class="future"
         />
-      {/each}
-      <line x1={x(player.now)} x2={x(player.now)} y1="0" y2={height - 14} class="hand" />
+        {#each marks as mark, index (index)}
+          <path
+            d={SHAPES[mark.kind]}
+            class="mark {mark.kind}"
+            class:stroke={isLine(mark.kind)}
+            transform="translate({x(mark.at_ns).toFixed(1)} {marksAt + MARKS / 2})"
+          />
+        {/each}
+        <line x1={x(player.now)} x2={x(player.now)} y1="0" y2={height - 14} class="hand" />
+      {/if}
     </svg>
     <div class="marks">
       {#each marks as mark, index (index)}
@@ -293,7 +300,7 @@
       </span>
     {/if}
     <span class="corner">
-      {#if status}<span class="status">{status}</span>{/if}
+      {#if status && isDrawn}<span class="status">{status}</span>{/if}
       {#if failing.length > 0}
         <button class="failing" onclick={() => player.seek(failing[0]?.at_ns ?? 0)}>
           <span aria-hidden="true">✗</span>

@@ -25,6 +25,10 @@
   let { player, tab = $bindable(), isNarrow, isLesson, onplay }: Props = $props();
 
   let panel = $derived((tab === "events" && !isNarrow) || (tab === "scenario" && isLesson) ? "console" : tab);
+  /** The file that is being edited has a tab before it is first saved. */
+  let names = $derived(
+    new Set([...player.files.map((file) => file.name), ...(panel.startsWith("/") ? [panel.slice(1)] : [])]),
+  );
   let terminal: Console | undefined = $state();
   let editor: Editor | undefined = $state();
   /** The first picture does not need it. */
@@ -68,7 +72,7 @@
       <button role="tab" aria-selected={panel === name} class={name} onclick={() => (tab = name)}>{label}</button>
     {/if}
   {/each}
-  {#each player.files as { name } (name)}
+  {#each names as name (name)}
     <button role="tab" aria-selected={panel === `/${name}`} class="mono" onclick={() => (tab = `/${name}`)}>
       {name}
     </button>
@@ -88,14 +92,14 @@
   <section class:current={panel === "console"} class:short={isLesson} aria-label={t.console}>
     <Console {player} bind:this={terminal} onedit={(name) => (tab = `/${name}`)} />
   </section>
-  <section class:current={panel === "scenario"} aria-label={t.scenario}>
+  <section class="editor" class:current={panel === "scenario"} aria-label={t.scenario}>
     {#await editorPart then { default: Editor }}
       <Editor {player} bind:this={editor} isOpen={panel === "scenario"} onfiles={take} {onplay} />
     {/await}
   </section>
   {#if panel.startsWith("/")}
     {@const name = panel.slice(1)}
-    <section class="current" aria-label={name}>
+    <section class="current editor" aria-label={name}>
       {#key name}
         {#await import("./FileEditor.svelte") then { default: FileEditor }}
           <FileEditor {player} {name} onclose={focus} ondeploy={(file) => deploy([file])} />
@@ -153,6 +157,12 @@
     .tabs .events {
       display: block;
       order: 1;
+    }
+  }
+  /* There is no room for an editor's buttons beside the tabs. */
+  @media (max-width: 1000px) {
+    .editor {
+      margin-top: 2.4rem;
     }
   }
 </style>

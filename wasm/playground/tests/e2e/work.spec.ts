@@ -187,3 +187,25 @@ test("a node without overlay traffic says so, and is repaired by click", async (
   await page.getByRole("menuitem", { name: "Repair the network" }).click();
   await expect(card).not.toContainText("no overlay");
 });
+
+test("a new file has a tab, and is not called saved", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await open(page);
+  await type(page, "vi new.yml");
+  // A click fails if the editor's buttons cover the tab.
+  await page.getByRole("textbox", { name: "new.yml" }).waitFor();
+  await page.getByRole("tab", { name: "new.yml", selected: true }).click();
+  await expect(page.getByText("Saved", { exact: true })).toBeHidden();
+});
+
+test("a task stays on its card at the moment it stops", async ({ page }) => {
+  await open(page, "#playground@6");
+  await type(page, "docker node update --availability drain swarm-worker2");
+  await expect(state(page)).toHaveAttribute("data-known", "true");
+  const tasks = page.getByRole("article", { name: /^swarm-worker2/ }).getByRole("listitem");
+  for (let tenths = 88; tenths <= 100; tenths += 1) {
+    await seek(page, tenths / 10);
+    await expect(tasks).toHaveCount(2);
+  }
+  await expect(tasks).toContainText(["shutdown", "shutdown"]);
+});
