@@ -119,7 +119,7 @@ impl Log {
             .max(self.start.0);
         let last = self.last_index;
         self.rows.retain(|&(first, _)| first <= last);
-        self.payloads.split_off(&(last + 1));
+        self.payloads.retain(|&index, _| index <= last);
     }
 
     /// At most `count_max` entries starting at an index; none if they were compacted.
