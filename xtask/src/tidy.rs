@@ -29,7 +29,7 @@ const NOT_IN_CORE: [&str; 7] = [
 const LARGE: [&str; 1] = [concat!("std::", "collections")];
 /// Exceptions: the definition of the small collections, and the event queue, which removes entries
 /// at its front.
-const LARGE_ALLOWED: [&str; 2] = ["core/src/collections/", "core/src/kernel/queue.rs"];
+const LARGE_ALLOWED: [&str; 2] = ["core/src/collections/", "core/src/kernel/agenda.rs"];
 /// Unfinished code and skipped tests.
 const NOT_IN_RUST: [&str; 3] = [
     concat!("to", "do!"),
