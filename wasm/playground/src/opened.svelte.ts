@@ -193,12 +193,15 @@ export class Opened {
     // A lesson is no work: it is kept with the progress.
     if (this.course?.current) return this.course.save();
     const id = (this.#work ??= Date.now());
+    const startedAt = entryName();
     // Writing a scenario needs the second half of the core.
     await settled;
     const [title, at] = [this.#player.view?.title ?? t.untitled, this.#player.now];
     this.mine = keep({ id, title, at, yaml: await this.#player.sim.ask("scenario") });
     if (this.#work !== id) return;
     this.name = OWN + id;
+    // A link that was opened meanwhile must keep its address.
+    if (entryName() !== startedAt) return;
     if (isPresent && entry()?.work !== id) history.replaceState({ work: id }, "", address(this.name));
   }
 
