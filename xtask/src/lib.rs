@@ -7,6 +7,7 @@
 //! Nothing here depends on the core, so that `cargo xtask` starts quickly after the core has
 //! changed. Subcommands that need the core are separate programs: `conformance`, `generate`.
 
+pub mod api;
 pub mod bench;
 pub mod clients;
 pub mod dist;

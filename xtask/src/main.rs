@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
-use xtask::{bench, dist, fuzz, playground, process, test};
+use xtask::{api, bench, dist, fuzz, playground, process, test};
 
 #[derive(Parser)]
 #[command(about = "Set-up and checks of the project")]
@@ -21,6 +21,7 @@ enum Command {
     /// Compare the model with recorded behaviour of the real SwarmKit
     #[command(disable_help_flag = true)]
     Conformance(Forwarded),
+    Api(api::Arguments),
     Bench(bench::Arguments),
     Dist(dist::Arguments),
     Fuzz(fuzz::Arguments),
@@ -39,6 +40,7 @@ fn main() -> anyhow::Result<ExitCode> {
         Command::Test(arguments) => test::main(&arguments),
         Command::Generate(it) => process::forward("swarmlab-generate", &it.arguments),
         Command::Conformance(it) => process::forward("swarmlab-conformance", &it.arguments),
+        Command::Api(arguments) => api::main(&arguments),
         Command::Bench(arguments) => bench::main(&arguments),
         Command::Dist(arguments) => dist::main(&arguments),
         Command::Fuzz(arguments) => fuzz::main(&arguments),

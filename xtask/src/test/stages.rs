@@ -1,7 +1,7 @@
 //! The stages in order: those that fail fast come first.
 
 use super::Shared;
-use crate::{clients, dist, install, playground, process, python, system, tidy, wasm};
+use crate::{api, clients, dist, install, playground, process, python, system, tidy, wasm};
 
 /// A stage.
 #[derive(Debug)]
@@ -32,6 +32,11 @@ pub(super) const STAGES: &[Stage] = &[
         name: "clippy",
         about: "no lint has anything to say",
         run: clippy,
+    },
+    Stage {
+        name: "api",
+        about: "the core keeps the public API of its releases",
+        run: |_| api::check(),
     },
     Stage {
         name: "test",

@@ -1,0 +1,94 @@
+//! `cargo xtask api`: compares the public API of the core with the listings of its releases.
+//!
+//! `rustdoc` turns rustdoc's JSON into a `listing`, `signature` writes the types in it, and `compare`
+//! has the rules. Hidden modules count: programs can use them.
+//!
+//! cargo-semver-checks skips hidden items and does not compare types. cargo-public-api prints a type by
+//! the place of its definition, so it reports every move as a change.
+
+mod compare;
+mod listing;
+mod rustdoc;
+mod signature;
+
+use std::path::{Path, PathBuf};
+use std::process::{Command, ExitCode};
+
+use anyhow::Context as _;
+use serde_json::Value;
+
+use crate::process;
+use listing::Listing;
+
+/// The directory with one listing per release.
+const RELEASES: &str = "xtask/released-api";
+
+/// Write the listing of the core's public API, which later versions must keep
+#[derive(clap::Args, Debug)]
+pub struct Arguments {
+    /// The name of the release
+    release: String,
+}
+
+/// Writes the listing of a new release.
+pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
+    let name = format!("{}.txt", arguments.release);
+    let path = process::root().join(RELEASES).join(name);
+    anyhow::ensure!(
+        !path.exists(),
+        "{} exists, and the listing of a release never changes",
+        path.display()
+    );
+    let listing = rustdoc::listing(&document_core()?, &Listing::default())?;
+    std::fs::write(path, listing.to_string())?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Fails if the core breaks a program that was written for a release.
+pub fn check() -> anyhow::Result<String> {
+    let core = document_core()?;
+    let changelog = std::fs::read_to_string(process::root().join("CHANGELOG.md"))?;
+    let files = std::fs::read_dir(process::root().join(RELEASES))?;
+    let mut files: Vec<PathBuf> = files
+        .map(|file| Ok(file?.path()))
+        .collect::<std::io::Result<_>>()?;
+    files.sort();
+    anyhow::ensure!(!files.is_empty(), "{RELEASES} has no listing");
+    let mut notes = Vec::new();
+    for file in files {
+        let release = file.file_stem().unwrap_or_default().display();
+        let released = Listing::parse(&std::fs::read_to_string(&file)?)?;
+        let current = rustdoc::listing(&core, &released)?;
+        let breaks = compare::breaks(&released, &current, &changelog);
+        anyhow::ensure!(
+            breaks.is_empty(),
+            "{}\nThe API of {release} has to stay. Aliases belong in core/src/compat.",
+            breaks.join("\n")
+        );
+        notes.push(format!("{} items of {release}", released.items.len()));
+    }
+    Ok(notes.join(", "))
+}
+
+fn document_core() -> anyhow::Result<Value> {
+    // Build scripts react to `RUSTC_BOOTSTRAP`, so a shared directory would be rebuilt each time.
+    let target = process::target_dir().join("api");
+    let mut cargo = process::cargo();
+    cargo.args(["rustdoc", "--package", "swarmlab-core", "--lib"]);
+    cargo.args(["--all-features", "--locked", "--quiet", "--target-dir"]);
+    cargo.arg(&target).arg("--");
+    document(&mut cargo, &target.join("doc/swarmlab_core.json"))
+}
+
+/// Runs rustdoc and reads the file that it writes.
+fn document(rustdoc: &mut Command, output: &Path) -> anyhow::Result<Value> {
+    // JSON is not a stable format of rustdoc yet.
+    rustdoc.env("RUSTC_BOOTSTRAP", "1");
+    rustdoc.args(["-Zunstable-options", "--output-format=json"]);
+    process::run(rustdoc.arg("--document-hidden-items"))?;
+    let text = std::fs::read_to_string(output).with_context(|| output.display().to_string())?;
+    Ok(serde_json::from_str(&text)?)
+}
+
+#[cfg(test)]
+mod tests;

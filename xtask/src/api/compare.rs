@@ -1,0 +1,79 @@
+//! The rules for changes of the public API.
+
+use super::listing::{Item, Listing};
+
+/// Types that callers build, besides the documented structs with a `Default`: the arguments of the
+/// entry points, and what the manual and the examples write as a literal.
+const BUILT_BY_CALLERS: [&str; 11] = [
+    "context::Settings",
+    "course::author::Draft",
+    "explore::batch::Input",
+    "import::Input",
+    "lab::Search",
+    "maintenance::Question",
+    "plan::Question",
+    "scenario::Step",
+    "simulation::Options",
+    "strategies::Plan",
+    "terminal::Request",
+];
+
+/// What would break a program that was written for `released`, one line each.
+pub(super) fn breaks(released: &Listing, current: &Listing, changelog: &str) -> Vec<String> {
+    let mut breaks = Vec::new();
+    for (path, before) in &released.items {
+        let found = match current.items.get(path) {
+            Some(after) => changes(path, before, after, changelog),
+            None => vec!["is gone".to_owned()],
+        };
+        breaks.extend(found.iter().map(|what| format!("`{path}` {what}")));
+    }
+    for (path, item) in &current.items {
+        if !released.items.contains_key(path) && item.exhaustive.is_some() && !is(item, "trait") {
+            breaks.push(format!(
+                "`{path}` is new: make it private or `#[non_exhaustive]`"
+            ));
+        }
+    }
+    breaks
+}
+
+fn changes(path: &str, before: &Item, after: &Item, changelog: &str) -> Vec<String> {
+    // A constant of the enum's type stands in for a renamed variant, in patterns too.
+    let has_alias = |fact: &str| {
+        let variant = fact.strip_prefix("variant ");
+        variant.is_some_and(|name| after.facts.contains(&format!("const {name}: {path}")))
+    };
+    let lost = before.facts.difference(&after.facts);
+    let lost = lost.filter(|fact| !has_alias(fact));
+    let mut found: Vec<String> = lost.map(|fact| format!("no longer has `{fact}`")).collect();
+    let lost = before.traits.difference(&after.traits);
+    found.extend(lost.map(|name| format!("no longer implements `{name}`")));
+
+    let Some(names) = &before.exhaustive else {
+        return found;
+    };
+    let Some(now) = &after.exhaustive else {
+        found.push("can no longer be built or matched exhaustively".to_owned());
+        return found;
+    };
+    let has_default = is(before, "struct") && before.traits.contains("Default");
+    let is_built = BUILT_BY_CALLERS.contains(&path) || (has_default && !before.is_hidden);
+    let type_name = path.rsplit("::").next().unwrap_or(path);
+    for name in now.difference(names) {
+        let entry = format!("{type_name}::{name}`");
+        if is(before, "trait") {
+            found.push(format!("requires `{name}`, which implementations lack"));
+        } else if is_built {
+            found.push(format!("is built by callers, whose literals lack `{name}`"));
+        } else if !before.is_hidden && !changelog.contains(&entry) {
+            found.push(format!("has grown: name `{entry} in the changelog"));
+        }
+    }
+    found
+}
+
+/// Whether an item is declared with a keyword.
+fn is(item: &Item, keyword: &str) -> bool {
+    item.facts.iter().any(|fact| fact.starts_with(keyword))
+}

@@ -1,0 +1,76 @@
+//! A public API, and its text form: a line per item, and below it a line per fact.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use anyhow::Context as _;
+
+/// The items of a crate, each under one of its paths.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(super) struct Listing {
+    pub(super) items: BTreeMap<String, Item>,
+}
+
+/// What programs can rely on about an item.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(super) struct Item {
+    /// Whether all its paths are hidden from the documentation.
+    pub(super) is_hidden: bool,
+    /// Its declaration, other paths, fields, variants and methods.
+    pub(super) facts: BTreeSet<String>,
+    /// The traits that it implements.
+    pub(super) traits: BTreeSet<String>,
+    /// The names that a literal, a `match` or an `impl` has to list, if programs can write one.
+    pub(super) exhaustive: Option<BTreeSet<String>>,
+}
+
+const HIDDEN: &str = " (hidden)";
+const TRAITS: &str = "  implements ";
+const EXHAUSTIVE: &str = "  exhaustive:";
+
+impl Listing {
+    pub(super) fn parse(text: &str) -> anyhow::Result<Self> {
+        let mut items: Vec<(String, Item)> = Vec::new();
+        for line in text.lines() {
+            if !line.starts_with(' ') {
+                let item = Item {
+                    is_hidden: line.ends_with(HIDDEN),
+                    ..Item::default()
+                };
+                items.push((line.trim_end_matches(HIDDEN).to_owned(), item));
+                continue;
+            }
+            let (_, item) = items.last_mut().context("a listing starts with a path")?;
+            if let Some(traits) = line.strip_prefix(TRAITS) {
+                item.traits = traits.split(" | ").map(str::to_owned).collect();
+            } else if let Some(names) = line.strip_prefix(EXHAUSTIVE) {
+                item.exhaustive = Some(names.split_whitespace().map(str::to_owned).collect());
+            } else {
+                item.facts.insert(line.trim_start().to_owned());
+            }
+        }
+        let items = items.into_iter().collect();
+        Ok(Self { items })
+    }
+}
+
+impl fmt::Display for Listing {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for (path, item) in &self.items {
+            writeln!(f, "{path}{}", if item.is_hidden { HIDDEN } else { "" })?;
+            for fact in &item.facts {
+                writeln!(f, "  {fact}")?;
+            }
+            if !item.traits.is_empty() {
+                let traits: Vec<&str> = item.traits.iter().map(String::as_str).collect();
+                writeln!(f, "{TRAITS}{}", traits.join(" | "))?;
+            }
+            if let Some(names) = &item.exhaustive {
+                f.write_str(EXHAUSTIVE)?;
+                names.iter().try_for_each(|name| write!(f, " {name}"))?;
+                writeln!(f)?;
+            }
+        }
+        Ok(())
+    }
+}

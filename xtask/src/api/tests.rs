@@ -1,0 +1,94 @@
+//! Changes of a small crate, and what the check says about them.
+
+use super::{Listing, compare, document, process, rustdoc};
+
+const RELEASED: &str = "
+pub mod simulation {
+    pub struct Options { pub seed: u64 }
+    #[derive(Clone)]
+    pub struct Report { pub count: u32 }
+    pub enum End { Quiet, Until(u64) }
+    pub trait World { fn step(&mut self); }
+    pub struct Run(u8);
+    impl Run { pub fn finish(&self, _: Options) -> Report { loop {} } }
+}
+#[doc(hidden)]
+pub mod agent {
+    mod inner { pub struct Log { pub lines: u16 } }
+    pub fn log() -> inner::Log { loop {} }
+}
+";
+
+fn listing(source: &str, released: &Listing) -> Listing {
+    let directory = tempfile::tempdir().unwrap();
+    std::fs::write(directory.path().join("lib.rs"), source).unwrap();
+    let mut command = process::program("rustdoc");
+    command.current_dir(&directory);
+    command.args(["lib.rs", "--edition=2024"]);
+    let json = document(&mut command, &directory.path().join("doc/lib.json")).unwrap();
+    rustdoc::listing(&json, released).unwrap()
+}
+
+/// Each case replaces a text of the released source, and gives the expected message.
+fn check(changelog: &str, cases: &[(&str, &str, &str)]) {
+    let text = listing(RELEASED, &Listing::default()).to_string();
+    let released = Listing::parse(&text).unwrap();
+    for (from, to, expected) in cases {
+        assert!(RELEASED.contains(from), "{from}");
+        let current = listing(&RELEASED.replace(from, to), &released);
+        let breaks = compare::breaks(&released, &current, changelog).join("\n");
+        assert_eq!(breaks.is_empty(), expected.is_empty(), "{to}: {breaks}");
+        assert!(breaks.contains(expected), "{to}: {breaks}");
+    }
+}
+
+#[test]
+fn breaks_are_found() {
+    check(
+        "`Options::ties`",
+        &[
+            ("pub fn log", "fn log", "`agent::log` is gone"),
+            ("u16", "u8", "`_::Log` no longer has `field lines: u16`"),
+            ("pub fn finish", "fn finish", "no longer has `fn finish("),
+            ("_: Options", "_: &Options", "no longer has `fn finish("),
+            ("count: u32", "count: u64", "no longer has `field count"),
+            ("Quiet, ", "", "no longer has `variant Quiet`"),
+            ("Until(u64)", "Until(u8)", "no longer has `field Until::0"),
+            ("#[derive(Clone)]", "", "no longer implements `Clone`"),
+            ("Run(u8)", "Run(std::rc::Rc<u8>)", "implements `Send`"),
+            ("pub seed", "pub ties: u8, pub seed", "literals lack `ties`"),
+            ("pub seed", "ties: u8, pub seed", "can no longer be built"),
+            ("pub enum", "#[non_exhaustive] pub enum", "or matched"),
+            ("fn step", "fn now(); fn step", "requires `now`"),
+            (
+                "Quiet, ",
+                "Quiet, Cut, ",
+                "name `End::Cut` in the changelog",
+            ),
+            ("pub enum", "pub enum New {} pub enum", "New` is new"),
+        ],
+    );
+}
+
+#[test]
+fn compatible_changes_pass() {
+    check(
+        "`Report::notes`, `End::Idle`",
+        &[
+            ("pub count", "pub notes: u8, pub count", ""),
+            ("pub fn finish", "pub const fn finish", ""),
+            ("fn step", "fn now() {} fn step", ""),
+            ("pub enum", "#[non_exhaustive] pub enum New {} pub enum", ""),
+            (
+                "pub struct Options { pub seed: u64 }",
+                "pub use moved::Flags as Options; pub mod moved { pub struct Flags { pub seed: u64 } }",
+                "",
+            ),
+            (
+                "Quiet, Until(u64) }",
+                "Idle, Until(u64) } impl End { pub const Quiet: Self = Self::Idle; }",
+                "",
+            ),
+        ],
+    );
+}
