@@ -4,101 +4,52 @@
 //! starts no threads and prints nothing. `docs/architecture.md` describes its structure.
 //!
 //! For tests, start with [`lab`]. Modules that are hidden from the documentation are parts of the
-//! model: they are public but may change.
+//! model.
 
-#[doc(hidden)]
-pub mod agent;
-#[doc(hidden)]
-pub mod allocator;
-#[doc(hidden)]
-pub mod api;
-#[doc(hidden)]
-pub mod ca;
-#[doc(hidden)]
-pub mod client;
-#[doc(hidden)]
-pub mod collections;
-#[doc(hidden)]
-pub mod console;
-#[doc(hidden)]
-pub mod constraint;
-pub mod context;
-#[doc(hidden)]
-pub mod control;
-pub mod course;
-#[doc(hidden)]
-pub mod csi;
-pub mod diagnostic;
-#[doc(hidden)]
-pub mod dispatcher;
-#[doc(hidden)]
-pub mod docker;
-#[doc(hidden)]
-pub mod engine;
-pub mod escape;
-pub mod explore;
-#[doc(hidden)]
-pub mod ids;
-pub mod import;
-pub mod lab;
-pub mod maintenance;
-#[doc(hidden)]
-pub mod mesh;
-pub mod message;
-pub mod model;
-#[doc(hidden)]
-pub mod network;
-#[doc(hidden)]
-pub mod orchestrator;
-#[cfg(feature = "schema")]
-pub mod page;
-pub mod plan;
-#[doc(hidden)]
-pub mod raft;
-pub mod report;
-#[doc(hidden)]
-pub mod rng;
-pub mod scenario;
-pub mod scheduler;
+// The layers, from the ground up. The header of each says which others it may use.
+mod base;
+
 #[doc(hidden)]
 pub mod shell;
-pub mod simulation;
-pub mod sizing;
-#[doc(hidden)]
-pub mod stack;
-pub mod store;
-#[cfg(feature = "proptest")]
-pub mod strategies;
+
+mod state;
+
+mod manager;
+mod node;
+
 pub mod swarm;
-#[doc(hidden)]
-pub mod tally;
-#[doc(hidden)]
-pub mod terminal;
-pub mod time;
-#[doc(hidden)]
-pub mod traffic;
-pub mod units;
-#[doc(hidden)]
-pub mod yaml;
 
-/// The simulation kernel: event queue, history and trace for any model. Not specific to Docker
-/// Swarm.
-pub mod kernel {
-    mod agenda;
-    mod history;
-    mod queue;
-    mod trace;
+#[doc(hidden)]
+pub mod docker;
 
-    pub use history::{History, Moment, World};
-    pub use queue::{EventQueue, Room, Timer};
-    pub use trace::{Encode, Encoder, Fingerprint, Record, Trace};
+mod run;
 
-    // Paths from the first release; the items are in `context` now.
-    #[doc(hidden)]
-    pub use crate::context::{
-        Amendment, Choices, Components, Context, Event, Failure, Followed, Place, RaftStep,
-        RecentChanges, Settings, TaskChoice, Ties, What,
-    };
-    #[doc(hidden)]
-    pub use crate::raft::Elections;
-}
+mod tools;
+
+mod compat;
+
+// The public modules. Those that also export names of earlier releases come through `compat`.
+#[doc(hidden)]
+pub use base::{collections, ids, rng, yaml};
+pub use base::{diagnostic, escape, time, units};
+#[cfg(feature = "schema")]
+pub use compat::paths::page;
+#[doc(hidden)]
+pub use compat::paths::{agent, client, stack, tally, terminal};
+pub use compat::paths::{context, kernel, report};
+pub use manager::scheduler;
+#[doc(hidden)]
+pub use manager::{allocator, control, csi, dispatcher, orchestrator};
+#[doc(hidden)]
+pub use node::{mesh, traffic};
+#[doc(hidden)]
+pub use run::console;
+pub use run::{scenario, simulation};
+#[doc(hidden)]
+pub use state::{api, ca, constraint, engine, network, raft, request_stats};
+pub use state::{message, model, store};
+#[cfg(feature = "schema")]
+pub use tools::playground_schema;
+#[cfg(feature = "proptest")]
+pub use tools::strategies;
+pub use tools::{course, explore, import, lab, maintenance, plan, sizing};

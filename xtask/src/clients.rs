@@ -1,4 +1,4 @@
-//! The tests in `clients/`: real clients against `swarmlab serve`, and stack files against the real docker.
+//! The tests in `xtask/clients/`: real clients against `swarmlab serve`, and stack files against the real docker.
 
 use std::path::Path;
 use std::process::Command;
@@ -72,12 +72,12 @@ pub fn compare_stack_files() -> anyhow::Result<String> {
     process::run(command("python3", "", "-m stacks").arg(process::build("swarmlab")?))
 }
 
-/// A program that runs in a directory below `clients/`.
+/// A program that runs in a directory below `xtask/clients/`.
 fn command(program: impl AsRef<Path>, directory: &str, arguments: &str) -> Command {
     let mut command = Command::new(program.as_ref());
     command
         .args(arguments.split(' '))
-        .current_dir(process::root().join("clients").join(directory));
+        .current_dir(process::root().join("xtask/clients").join(directory));
     command.env_remove("SWARMLAB_SEED");
     command
 }

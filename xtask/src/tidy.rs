@@ -29,7 +29,10 @@ const NOT_IN_CORE: [&str; 7] = [
 const LARGE: [&str; 1] = [concat!("std::", "collections")];
 /// Exceptions: the definition of the small collections, and the event queue, which removes entries
 /// at its front.
-const LARGE_ALLOWED: [&str; 2] = ["core/src/collections/", "core/src/kernel/agenda.rs"];
+const LARGE_ALLOWED: [&str; 2] = [
+    "core/src/base/collections/",
+    "core/src/base/kernel/agenda.rs",
+];
 /// Unfinished code and skipped tests.
 const NOT_IN_RUST: [&str; 3] = [
     concat!("to", "do!"),
@@ -56,9 +59,7 @@ pub fn check() -> anyhow::Result<usize> {
             .context("the rules are about the files that git knows")?;
     let mut wrong = Vec::new();
     let mut count = 0;
-    let map = std::fs::read_to_string(process::root().join(layers::MAP))?;
-    let root = std::fs::read_to_string(process::root().join(layers::ROOT))?;
-    let layers = layers::Layers::read(&map, &root).context("the map lists the modules of core")?;
+    let layers = layers::Layers::read(|name| std::fs::read_to_string(process::root().join(name)))?;
     for name in list.lines() {
         // Skip binary files, and files that are deleted but not committed yet.
         if let Ok(text) = std::fs::read_to_string(process::root().join(name)) {
@@ -100,7 +101,7 @@ fn findings(name: &str, text: &str) -> Vec<String> {
         }
         let may_be_large = LARGE_ALLOWED.iter().any(|place| name.starts_with(place));
         if is_rust && name.starts_with("core/src/") && !may_be_large {
-            forbid(&LARGE, "take it from crate::collections");
+            forbid(&LARGE, "take it from crate::base::collections");
         }
         if is_rust {
             forbid(&NOT_IN_RUST, "finish it, or leave it out");

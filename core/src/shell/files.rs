@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use crate::collections::BTreeMap;
+use crate::base::collections::BTreeMap;
 
 /// Files by absolute path; the path of an empty directory ends with `/`. Clones share their contents.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -87,7 +87,7 @@ impl Files {
             .map(str::to_owned)
             .collect();
         // Paths are sorted differently: `a.b` comes between `a` and `a/b`.
-        crate::collections::Order::order(&mut names[..]);
+        crate::base::collections::Order::order(&mut names[..]);
         names.dedup();
         names
     }

@@ -3,10 +3,13 @@
 //! Upstream: POSIX.1 chapter 2, as implemented by dash and bash. A text is parsed once into a
 //! [`syntax::Script`]. A [`Process`] runs it and returns to its caller for everything outside of the shell:
 //! `docker`, the network, time.
+//!
+//! May use: `base`.
 
 mod arithmetic;
 mod expand;
 mod files;
+mod hosts;
 mod line;
 mod parse;
 mod paste;
@@ -18,6 +21,7 @@ pub mod syntax;
 mod words;
 
 pub use files::{Files, absolute, file_bytes, file_text};
+pub use hosts::{Client, WORKING_DIRECTORY, directory};
 pub use line::Line;
 pub use parse::{SyntaxError, parse};
 pub use paste::{Paste, paste};

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::collections::BTreeMap;
+use crate::base::collections::BTreeMap;
 
 /// Variables, working directory, arguments and the last exit code.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,12 +6,12 @@
 use std::sync::Arc;
 
 use super::{Leader, Swarm};
-use crate::collections::BTreeMap;
-use crate::context::Components;
-use crate::ids::{NodeId, ServiceId, TaskId};
-use crate::model::{GenericResource, Task, TaskState, Text};
-use crate::orchestrator::task::new_task;
-use crate::scheduler::generic;
+use crate::base::collections::BTreeMap;
+use crate::base::ids::{NodeId, ServiceId, TaskId};
+use crate::manager::orchestrator::task::new_task;
+use crate::manager::scheduler::generic;
+use crate::state::context::Components;
+use crate::state::model::{GenericResource, Task, TaskState, Text};
 
 const MESSAGE_STARTED: Text = Text::constant("started");
 const MESSAGE_FINISHED: Text = Text::constant("finished");

@@ -13,11 +13,11 @@
 use std::convert::Infallible;
 
 use super::Swarm;
-use crate::context::Event;
-use crate::ids::NodeId;
-use crate::model::{Node, Root};
-use crate::store::{Change, Delta};
-use crate::time::{MILLISECOND, SECOND};
+use crate::base::ids::NodeId;
+use crate::base::time::{MILLISECOND, SECOND};
+use crate::state::context::Event;
+use crate::state::model::{Node, Root};
+use crate::state::store::{Change, Delta};
 
 /// Interval of the check (`rootReconciliationInterval`).
 const CHECK_NS: u64 = 3 * SECOND;

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use super::Swarm;
-use crate::agent::{Agent, ContainerOf, Standalone, Standalones};
-use crate::context::Context;
-use crate::ids::{NodeId, TaskId};
-use crate::model::Task;
-use crate::time::SimTime;
+use crate::base::ids::{NodeId, TaskId};
+use crate::base::time::SimTime;
+use crate::node::agent::{Agent, ContainerOf, Standalone, Standalones};
+use crate::state::context::Context;
+use crate::state::model::Task;
 
 impl Swarm {
     /// The standalone containers of all machines.

@@ -1,7 +1,7 @@
 //! Certificate expiry: a node that stays away longer than its certificate is valid cannot rejoin.
 //!
 //! Upstream: `ca/renewer.go`, `ca/certificates.go`, `node/node.go` loadSecurityConfig. A node that
-//! reaches the managers always renews in time, so renewals are not simulated: [`crate::ca`]
+//! reaches the managers always renews in time, so renewals are not simulated: [`crate::state::ca`]
 //! computes which certificate a node had when it lost contact. It is checked when the node tries to
 //! come back.
 //!
@@ -12,11 +12,11 @@
 //! the engine had been restarted.
 
 use super::Swarm;
-use crate::context::What;
-use crate::ids::NodeId;
-use crate::message;
-use crate::model::CaConfig;
-use crate::time::HOUR;
+use crate::base::ids::NodeId;
+use crate::base::time::HOUR;
+use crate::state::context::What;
+use crate::state::message;
+use crate::state::model::CaConfig;
 
 impl Swarm {
     /// Updates the signer's validity period from the cluster's settings.

@@ -11,12 +11,12 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::Swarm;
-use crate::collections::{BTreeMap, BTreeSet};
-use crate::context::{Components, Context};
-use crate::ids::{NetworkId, NodeId, TaskId};
-use crate::model::{Cidr, Service, ServiceSpec, Task, TaskState, UpdateConfig, UpdateOrder};
-use crate::store::{Change, Commit, Delta, Store};
-use crate::time::SimTime;
+use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::ids::{NetworkId, NodeId, TaskId};
+use crate::base::time::SimTime;
+use crate::state::context::{Components, Context};
+use crate::state::model::{Cidr, Service, ServiceSpec, Task, TaskState, UpdateConfig, UpdateOrder};
+use crate::state::store::{Change, Commit, Delta, Store};
 
 /// Minimum number of commits between two full checks.
 const COMMITS_MIN: u64 = 32;

@@ -1,21 +1,21 @@
 //! The components of the leading manager (`manager/manager.go` becomeLeader).
 
-use crate::agent::Assignments;
-use crate::agent::Report;
-use crate::allocator::Allocator;
-use crate::context::{Context, Event};
-use crate::csi::VolumeManager;
-use crate::dispatcher::Dispatcher;
-use crate::ids::NodeId;
-use crate::orchestrator::global::GlobalOrchestrator;
-use crate::orchestrator::jobs::JobsOrchestrator;
-use crate::orchestrator::replicated::ReplicatedOrchestrator;
-use crate::orchestrator::restart::RestartSupervisor;
-use crate::orchestrator::task_reaper::TaskReaper;
-use crate::orchestrator::update::UpdateSupervisor;
-use crate::orchestrator::{constraint_enforcer, volume_enforcer};
-use crate::scheduler::Scheduler;
-use crate::store::Commit;
+use crate::base::ids::NodeId;
+use crate::manager::allocator::Allocator;
+use crate::manager::csi::VolumeManager;
+use crate::manager::dispatcher::Dispatcher;
+use crate::manager::orchestrator::global::GlobalOrchestrator;
+use crate::manager::orchestrator::jobs::JobsOrchestrator;
+use crate::manager::orchestrator::replicated::ReplicatedOrchestrator;
+use crate::manager::orchestrator::restart::RestartSupervisor;
+use crate::manager::orchestrator::task_reaper::TaskReaper;
+use crate::manager::orchestrator::update::UpdateSupervisor;
+use crate::manager::orchestrator::{constraint_enforcer, volume_enforcer};
+use crate::manager::scheduler::Scheduler;
+use crate::state::context::{Context, Event};
+use crate::state::engine::Assignments;
+use crate::state::engine::Report;
+use crate::state::store::Commit;
 
 /// The leader's components; each is absent if the run disables it. As upstream, everything they
 /// know beyond the store is lost with them.

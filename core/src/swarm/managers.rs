@@ -13,16 +13,16 @@
 
 use super::sessions::Break;
 use super::{Leader, Swarm};
-use crate::context::{RaftStep, What};
-use crate::ids::NodeId;
-use crate::raft::{MemberId, News, Process};
-use crate::store::Store;
+use crate::base::ids::NodeId;
+use crate::state::context::{RaftStep, What};
+use crate::state::raft::{MemberId, News, Process};
+use crate::state::store::Store;
 
 impl Swarm {
     /// Creates the managers of an existing swarm; the first one leads.
     pub(crate) fn found_managers(&mut self, hosts: &[NodeId]) {
         let (raft, mut around) = self.kernel.raft_mut();
-        let group = crate::raft::Group::founded(hosts, &mut around);
+        let group = crate::state::raft::Group::founded(hosts, &mut around);
         *raft = group;
         self.acting = self.kernel.raft.leader();
         self.set_signer();

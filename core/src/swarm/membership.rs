@@ -6,10 +6,10 @@
 use std::convert::Infallible;
 
 use super::{Leader, Sessions, Swarm};
-use crate::ids::{NodeId, ObjectId};
-use crate::model::{Cluster, Meta};
-use crate::raft::Group;
-use crate::time::SECOND;
+use crate::base::ids::{NodeId, ObjectId};
+use crate::base::time::SECOND;
+use crate::state::model::{Cluster, Meta};
+use crate::state::raft::Group;
 
 /// How long a stopping manager waits for its peers to close their connections (`manager/manager.go`
 /// stopTimeout).

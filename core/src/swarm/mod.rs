@@ -8,6 +8,8 @@
 //! The leader's components are one value built from the store; a leader election replaces it
 //! (`managers`). `write_lock` decides when they may write, `sessions` through which manager agents
 //! reach them.
+//!
+//! May use: `base`, `shell`, `state`, `manager`, `node`.
 
 mod adoption;
 mod certificates;
@@ -32,16 +34,18 @@ use write_lock::WriteLock;
 
 use std::convert::Infallible;
 
-use crate::agent::{Agent, Agents, Assignments, Container, EngineEnd, Report};
-use crate::ca::Signer;
-use crate::collections::{BTreeMap, BTreeSet};
-use crate::context::{Context, Event, Fingerprint, Record, Settings, Timer, World};
-use crate::ids::{NodeId, TaskId};
-use crate::mesh::{Cluster, DataPlane, Mesh};
-use crate::raft::MemberId;
-use crate::store::{Store, Transaction};
-use crate::time::SimTime;
-use crate::traffic::Traffic;
+use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::ids::{NodeId, TaskId};
+use crate::base::kernel::{Fingerprint, Timer, World};
+use crate::base::time::SimTime;
+use crate::node::agent::{Agent, Agents, Container, EngineEnd};
+use crate::node::mesh::{Cluster, DataPlane, Mesh};
+use crate::node::traffic::Traffic;
+use crate::state::ca::Signer;
+use crate::state::context::{Context, Event, Record, Settings};
+use crate::state::engine::{Assignments, Report};
+use crate::state::raft::MemberId;
+use crate::state::store::{Store, Transaction};
 
 /// A simulated swarm.
 #[derive(Clone, Debug)]

@@ -13,15 +13,16 @@ use std::net::Ipv4Addr;
 
 use super::membership::successor;
 use super::{Leader, Sessions, Swarm, WriteLock};
-use crate::ca::Signer;
-use crate::collections::{BTreeMap, BTreeSet};
-use crate::context::{Changed, Event, RecentChanges, Timer, What};
-use crate::ids::NodeId;
-use crate::mesh::{Asker, Owner};
-use crate::message::{Message, event};
-use crate::model::{Cluster, Meta};
-use crate::raft::{Group, MemberId};
-use crate::store::{Commit, Store};
+use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::ids::NodeId;
+use crate::base::kernel::Timer;
+use crate::node::mesh::{Asker, Owner};
+use crate::state::ca::Signer;
+use crate::state::context::{Changed, Event, RecentChanges, What};
+use crate::state::message::{Message, event};
+use crate::state::model::{Cluster, Meta};
+use crate::state::raft::{Group, MemberId};
+use crate::state::store::{Commit, Store};
 
 /// How many cluster IDs, secrets and root certificates each plane can have of its own.
 const NUMBERS_PER_PLANE: u32 = 1 << 16;

@@ -8,9 +8,9 @@
 //! Not modelled: a worker that was away while all managers it knew were replaced never finds the
 //! new ones.
 
-use crate::collections::{BTreeMap, BTreeSet};
-use crate::ids::NodeId;
-use crate::rng::Stream;
+use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::ids::NodeId;
+use crate::base::rng::Stream;
 
 /// Added to a weight on success and subtracted on failure (`DefaultObservationWeight`).
 const EXPERIENCE: i64 = 10;

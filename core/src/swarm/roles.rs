@@ -8,12 +8,12 @@
 //! Not modelled: the back-off when a renewed certificate still has the old role.
 
 use super::Swarm;
-use crate::context::{Event, Followed};
-use crate::ids::NodeId;
-use crate::model::{Node, NodeRole};
-use crate::raft::MemberId;
-use crate::store::{Change, Delta};
-use crate::time::{MILLISECOND, SECOND};
+use crate::base::ids::NodeId;
+use crate::base::time::{MILLISECOND, SECOND};
+use crate::state::context::{Event, Followed};
+use crate::state::model::{Node, NodeRole};
+use crate::state::raft::MemberId;
+use crate::state::store::{Change, Delta};
 
 /// Delay between a role change and the node's request for a new certificate. The request updates
 /// the node object, which makes the leader reconcile its role again.

@@ -14,11 +14,12 @@
 
 use super::Swarm;
 use super::remotes::Remotes;
-use crate::collections::{BTreeMap, BTreeSet};
-use crate::context::{Event, Timer};
-use crate::ids::NodeId;
-use crate::raft::{MemberId, Process};
-use crate::time::{MILLISECOND, SECOND, SimTime};
+use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::ids::NodeId;
+use crate::base::kernel::Timer;
+use crate::base::time::{MILLISECOND, SECOND, SimTime};
+use crate::state::context::Event;
+use crate::state::raft::{MemberId, Process};
 
 /// The initial back-off, and the base of each increase (`initialSessionFailureBackoff`).
 const BACKOFF_MIN_NS: u64 = 100 * MILLISECOND;

@@ -12,9 +12,9 @@
 
 use super::Swarm;
 use super::planes::{Plane, PlaneId};
-use crate::ids::NodeId;
-use crate::message::event;
-use crate::raft::{MemberId, Process, Role};
+use crate::base::ids::NodeId;
+use crate::state::message::event;
+use crate::state::raft::{MemberId, Process, Role};
 
 impl Swarm {
     /// Enters a new plane with what a stopped manager has on its disk.

@@ -12,10 +12,10 @@
 //! Not modelled: a component that waits for the lock does nothing else meanwhile.
 
 use super::Swarm;
-use crate::collections::VecDeque;
-use crate::context::Event;
-use crate::raft::{MemberId, Payload};
-use crate::store::Commit;
+use crate::base::collections::VecDeque;
+use crate::state::context::Event;
+use crate::state::raft::{MemberId, Payload};
+use crate::state::store::Commit;
 
 /// Log entries with lower numbers belong to commands.
 const OWN_ENTRIES: u64 = 1 << 32;

@@ -1,86 +1,105 @@
-//! The modules of the core form layers without import cycles: `docs/architecture.md` lists them,
-//! and a module may only use those listed before it. Tests may use everything.
+//! The folders of the core are layers without import cycles. The header of each lists the folders that it
+//! may use, and its modules in an order in which each uses only those before it. Tests may use everything.
 
 use std::collections::BTreeMap;
+use std::io;
 
-/// The file with the list.
-pub(super) const MAP: &str = "docs/architecture.md";
-/// The file that re-exports paths of the first release.
-pub(super) const ROOT: &str = "core/src/lib.rs";
-/// The text before the list.
-const BEFORE: &str = "only modules that are listed before it:\n\n";
-/// The directory of the modules.
+use anyhow::Context as _;
+
+/// The folders, from the ground up.
+const FOLDERS: [&str; 9] = [
+    "base", "shell", "state", "manager", "node", "swarm", "docker", "run", "tools",
+];
 const CORE: &str = "core/src/";
+/// The module with the aliases. It uses all layers.
+const COMPAT: &str = "compat";
+/// The texts before the two lists of a header.
+const MAY_USE: &str = "May use:";
+const MODULES: &str = "Modules, each using only those before it:";
 
-/// The modules with their position in the list.
-pub(super) struct Layers<'t> {
-    places: BTreeMap<&'t str, usize>,
-    /// Re-exports: the original module, by re-exporting module and name.
-    aliases: BTreeMap<(String, String), String>,
+/// The rules of the folders, by name.
+pub(super) struct Layers(BTreeMap<&'static str, Layer>);
+
+struct Layer {
+    may_use: Vec<String>,
+    /// None for a folder that is one module.
+    modules: Option<Vec<String>>,
 }
 
-impl<'t> Layers<'t> {
-    /// Reads the list, and the re-exports in the root module.
-    pub(super) fn read(map: &'t str, root: &str) -> Option<Self> {
-        let (_, list) = map.split_once(BEFORE)?;
-        let (list, _) = list.split_once("\n\n")?;
-        let places = list.split_whitespace().zip(0..).collect();
-        let mut aliases = BTreeMap::new();
-        for module in root.split("\npub mod ").skip(1) {
-            let Some((name, body)) = module.split_once(" {\n") else {
-                continue;
-            };
-            let body = body.split("\n}").next().unwrap_or(body);
-            for import in imports(body, 0) {
-                if let [used, item, ..] = &import.path[..] {
-                    aliases.insert((name.to_owned(), item.clone()), used.clone());
-                }
+impl Layers {
+    /// Reads the headers of the folders.
+    pub(super) fn read(read: impl Fn(&str) -> io::Result<String>) -> anyhow::Result<Self> {
+        let mut layers = BTreeMap::new();
+        for folder in FOLDERS {
+            let name = format!("{CORE}{folder}/mod.rs");
+            let header = read(&name).with_context(|| name.clone())?;
+            let may_use = list(&header, MAY_USE)
+                .with_context(|| format!("{name}: the header lacks \"{MAY_USE}\""))?;
+            if let Some(above) = may_use.iter().find(|it| !layers.contains_key(it.as_str())) {
+                anyhow::bail!("{name}: `{above}` is not a layer below `{folder}`");
             }
+            let modules = list(&header, MODULES);
+            layers.insert(folder, Layer { may_use, modules });
         }
-        Some(Self { places, aliases })
+        Ok(Self(layers))
     }
 
     /// The imports of a file that break the layering.
     pub(super) fn findings(&self, name: &str, text: &str) -> Vec<String> {
-        let Some(path) = name.strip_prefix(CORE).filter(|path| *path != "lib.rs") else {
+        let Some(path) = name
+            .strip_prefix(CORE)
+            .and_then(|it| it.strip_suffix(".rs"))
+        else {
             return Vec::new();
         };
-        let is_test = path
-            .split('/')
-            .any(|part| matches!(part, "tests" | "tests.rs"));
-        let Some(path) = path.strip_suffix(".rs").filter(|_| !is_test) else {
+        let own: Vec<&str> = path.split('/').filter(|part| *part != "mod").collect();
+        if own.contains(&"tests") || matches!(own[0], "lib" | COMPAT) {
             return Vec::new();
-        };
-        let path = path.strip_suffix("/mod").unwrap_or(path);
-        let module = path.split('/').next().unwrap_or(path);
-        let Some(&place) = self.places.get(module) else {
-            return vec![format!("{name}: {MAP} does not list `{module}`")];
-        };
-        let code = text.split("#[cfg(test)]\nmod ").next().unwrap_or(text);
-        let mut wrong = Vec::new();
-        for import in imports(code, path.split('/').count()) {
-            let Some(first) = import.path.first() else {
-                continue;
-            };
-            let item = import.path.get(1).map_or("*", |item| item);
-            let through = |(key, used): (&(String, String), &String)| {
-                let is_used = key.0 == *first && (item == "*" || key.1 == item);
-                is_used.then(|| used.clone())
-            };
-            let aliases = self.aliases.iter().filter_map(through);
-            for used in aliases.chain([first.clone()]) {
-                let used_place = self.places.get(&used[..]);
-                if used != module && used_place.is_none_or(|other| *other >= place) {
-                    wrong.push(format!(
-                        "{name}:{}: `{module}` cannot use `{used}`, which is not listed before it \
-                         in {MAP}",
-                        import.line
-                    ));
-                }
-            }
         }
+        let Some(layer) = self.0.get(own[0]) else {
+            return vec![format!(
+                "{name}: move it into one of {}",
+                FOLDERS.join(", ")
+            )];
+        };
+        let header = format!("{CORE}{}/mod.rs", own[0]);
+        let position = |module: &str| layer.modules.as_ref()?.iter().position(|it| it == module);
+        let own_position = own.get(1).and_then(|module| position(module));
+        if own.len() > 1 && layer.modules.is_some() && own_position.is_none() {
+            return vec![format!("{name}: {header} does not list `{}`", own[1])];
+        }
+        let is_allowed = |import: &Import| match &import.path[..] {
+            // A module whose public path is its own has to export its aliases itself.
+            [folder, _, aliases, _] if folder == COMPAT => {
+                *aliases == format!("in_{}", own.join("_"))
+            }
+            [folder, module, ..] if folder == own[0] => {
+                own_position.is_none_or(|own| position(module).is_some_and(|used| used <= own))
+            }
+            [folder, ..] => folder == own[0] || layer.may_use.contains(folder),
+            [] => true,
+        };
+        let code = text
+            .split("#[cfg(test)]\nmod tests {")
+            .next()
+            .unwrap_or(text);
+        let wrong = imports(code, &own).into_iter().filter(|it| !is_allowed(it));
         wrong
+            .map(|Import { line, path }| {
+                format!(
+                    "{name}:{line}: {header} does not allow `{}` here",
+                    path.join("::")
+                )
+            })
+            .collect()
     }
+}
+
+/// The names in backticks between a text and the end of its sentence.
+fn list(header: &str, before: &str) -> Option<Vec<String>> {
+    let (sentence, _) = header.split_once(before)?.1.split_once('.')?;
+    let names = sentence.split('`').skip(1).step_by(2);
+    Some(names.map(str::to_owned).collect())
 }
 
 /// An import path.
@@ -90,8 +109,8 @@ struct Import {
     path: Vec<String>,
 }
 
-/// The paths used in a file whose module is this deep below the root.
-fn imports(text: &str, depth: usize) -> Vec<Import> {
+/// The paths used in the file of a module.
+fn imports(text: &str, module: &[&str]) -> Vec<Import> {
     let is_comment = |line: &str| line.trim_start().starts_with("//");
     let lines: Vec<&str> = text
         .lines()
@@ -106,12 +125,21 @@ fn imports(text: &str, depth: usize) -> Vec<Import> {
         if ends.last().is_some_and(|end| end == line) {
             ends.pop();
         }
-        let from_root = "super::".repeat(depth + ends.len());
-        for start in ["crate::", &from_root[..]] {
-            for (at, _) in line.match_indices(start).filter(|_| !start.is_empty()) {
+        for start in ["crate::", "super::"] {
+            for (at, _) in line
+                .match_indices(start)
+                .filter(|(at, _)| !line[..*at].ends_with(':'))
+            {
+                let path = &code[line_at + at..];
+                let tree = path.trim_start_matches(start);
+                let levels = (path.len() - tree.len()) / start.len();
+                let depth = match start {
+                    "crate::" => 0,
+                    _ => (module.len() + ends.len()).saturating_sub(levels),
+                };
+                let mut prefix = module.iter().take(depth).map(|&it| it.to_owned()).collect();
                 let mut paths = Vec::new();
-                let tree = &code[line_at + at + start.len()..];
-                read_tree(tree, &mut Vec::new(), &mut paths);
+                read_tree(tree, &mut prefix, &mut paths);
                 let paths = paths.into_iter();
                 found.extend(paths.map(|path| Import { line: number, path }));
             }
@@ -133,6 +161,9 @@ fn read_tree<'c>(code: &'c str, prefix: &mut Vec<String>, paths: &mut Vec<Vec<St
     if let Some(mut rest) = code.strip_prefix('{') {
         while !rest.trim_start().starts_with('}') && !rest.is_empty() {
             rest = read_tree(rest, prefix, paths).trim_start();
+            if rest.starts_with("as ") {
+                rest = rest.trim_start_matches(|letter| !matches!(letter, ',' | '}'));
+            }
             rest = rest.strip_prefix(',').unwrap_or(rest);
         }
         return rest.trim_start().strip_prefix('}').unwrap_or(rest);
@@ -159,50 +190,62 @@ mod tests {
 
     #[test]
     fn a_module_uses_only_those_before_it() {
-        let map = format!("x {BEFORE}    time ids kernel\n    raft context agent\n    swarm\n\ny");
-        let root = "pub mod ids;\npub mod kernel {\n    mod queue;\n\
-                    pub use crate::context::{Event, Settings};\n}\n";
-        let layers = Layers::read(&map, root).expect("a list");
-        let count = |name: &str, text: &str| layers.findings(name, text).len();
+        let layers = Layers::read(|name| {
+            Ok(match name {
+                "core/src/base/mod.rs" => format!("{MAY_USE} nothing. {MODULES} `time`, `ids`."),
+                _ => format!("{MAY_USE} `base`."),
+            })
+        })
+        .expect("the headers are valid");
         let cases = [
-            ("core/src/context/mod.rs", "use crate::raft::Group;", 0),
-            ("core/src/raft.rs", "use crate::context::Event;", 1),
-            ("core/src/raft.rs", "use crate::kernel::Timer;", 0),
-            ("core/src/raft.rs", "use crate::kernel::{Timer, Event};", 1),
-            ("core/src/raft.rs", "use crate::kernel::*;", 2),
-            ("core/src/agent.rs", "use crate::kernel::Event;", 0),
-            ("core/src/ids.rs", "use crate::time::SimTime;", 0),
+            ("base/ids.rs", "use crate::base::time::SimTime;", 0),
+            ("base/time.rs", "use crate::base::ids::NodeId;", 1),
             (
-                "core/src/ids.rs",
-                "use crate::{\n    time::X,\n    raft::Y,\n};",
+                "base/time.rs",
+                "use crate::base::{\n time::X as _,\n ids::Y,\n};",
                 1,
             ),
-            ("core/src/raft/log.rs", "use super::super::agent::Agent;", 1),
-            ("core/src/raft/log.rs", "use super::member::Member;", 0),
-            ("core/src/raft/mod.rs", "use super::agent::Agent;", 1),
+            ("base/time/mod.rs", "use super::ids::NodeId;", 1),
+            ("base/time/unit.rs", "use super::super::ids::NodeId;", 1),
+            ("base/time/unit.rs", "use super::SimTime;", 0),
+            ("base/time.rs", "mod old {\n    use super::SimTime;\n}", 0),
+            ("base/cellar.rs", "", 1),
+            ("node/agent.rs", "use crate::base::ids::NodeId;", 0),
+            ("node/agent.rs", "use crate::ids::NodeId;", 1),
+            ("node/agent.rs", "fn f(it: crate::manager::Csi) {}", 1),
             (
-                "core/src/raft/mod.rs",
-                "pub mod old {\n    pub use super::group::*;\n}",
-                0,
-            ),
-            ("core/src/time.rs", "use crate::ids::NodeId;", 1),
-            (
-                "core/src/agent/mod.rs",
-                "fn f(it: &crate::swarm::Swarm) {}",
+                "node/agent.rs",
+                "#[cfg(test)]\nmod tests;\nuse crate::run::X;",
                 1,
             ),
-            ("core/src/agent/mod.rs", "//! See [`crate::swarm`].", 0),
             (
-                "core/src/agent/mod.rs",
-                "#[cfg(test)]\nmod tests {\n    use crate::swarm::Swarm;",
+                "node/agent.rs",
+                "#[cfg(test)]\nmod tests {\nuse crate::run::X;",
                 0,
             ),
-            ("core/src/agent/tests.rs", "use crate::swarm::Swarm;", 0),
-            ("core/src/cellar.rs", "", 1),
-            ("cli/src/main.rs", "use crate::args::Args;", 0),
+            ("node/agent.rs", "//! See [`crate::swarm`].", 0),
+            ("node/agent/tests.rs", "use crate::swarm::Swarm;", 0),
+            (
+                "shell/mod.rs",
+                "pub use crate::compat::paths::in_shell::*;",
+                0,
+            ),
+            (
+                "shell/line.rs",
+                "use crate::compat::paths::kernel::What;",
+                1,
+            ),
+            ("cellar.rs", "", 1),
         ];
         for (name, text, expected) in cases {
-            assert_eq!(count(name, text), expected, "{name}: {text}");
+            let found = layers.findings(&format!("{CORE}{name}"), text);
+            assert_eq!(found.len(), expected, "{name}: {text}");
         }
+    }
+
+    #[test]
+    fn a_header_cannot_allow_a_cycle() {
+        let error = Layers::read(|_| Ok(format!("{MAY_USE} `run`."))).err();
+        assert!(error.is_some_and(|it| it.to_string().contains("`run` is not a layer below")));
     }
 }

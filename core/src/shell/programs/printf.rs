@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use super::Io;
-use crate::time::{SECOND, SimTime};
+use crate::base::time::{SECOND, SimTime};
 
 pub(super) fn echo(io: &mut Io<'_>) -> u8 {
     let (mut ends_line, mut reads_escapes, mut from) = (true, false, 0);

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use super::{Io, Next, find, seconds_ns};
-use crate::escape::CLEAR_SCREEN;
+use crate::base::escape::CLEAR_SCREEN;
 use crate::shell::parse::is_name;
 
 pub(super) fn succeed(_: &mut Io<'_>) -> u8 {

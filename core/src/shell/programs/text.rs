@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use super::Io;
-use crate::collections::Order as _;
+use crate::base::collections::Order as _;
 
 pub(super) fn cat(io: &mut Io<'_>) -> u8 {
     let options = match io.options("nu") {

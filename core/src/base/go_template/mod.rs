@@ -1,0 +1,647 @@
+//! The supported subset of Go templates, for `--format` and for placeholders in specs.
+//!
+//! Upstream: `text/template`, docker/cli `templates/templates.go`, swarmkit `template/template.go`.
+//! Supported are fields (`{{.Name}}`, `{{.Spec.Labels}}`, `{{.}}`), pipes, the functions `len`, `index` and
+//! `slice` with constants, and docker's own (`json`, `lower`, `upper`, `title`, `join`; SwarmKit has only
+//! `join`); after `--format` also the blocks `range`, `if` and `with`, and `println`, `eq` and `ne`.
+//! Variables, other comparisons and `printf` are refused by name.
+
+pub(crate) mod fields;
+
+use serde_json::Value;
+use serde_json::value::RawValue;
+
+use crate::base::collections::BTreeMap;
+use fields::{RAW, SPEC_CONTEXT, field, nil};
+
+/// What most commands say before the error of a template.
+pub const TEMPLATE_ERROR: &str = "template parsing error: ";
+
+/// A parsed template.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Template {
+    place: Place,
+    parts: Vec<Part>,
+}
+
+/// Where a template is used, which decides its functions and error messages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Place {
+    /// After `--format`, for the client.
+    Format,
+    /// After `--format` of `docker info` or `docker version`, with the name of the template.
+    Engine(&'static str),
+    /// In the spec of a service, for SwarmKit.
+    Spec,
+}
+
+impl Place {
+    /// The prefix of parse errors.
+    fn misread(self, what: &str) -> String {
+        match self {
+            Self::Format => format!("{TEMPLATE_ERROR}template: :1: {what}"),
+            Self::Engine(name) => format!("{TEMPLATE_ERROR}template: {name}:1: {what}"),
+            Self::Spec => format!("template: expansion:1: {what}"),
+        }
+    }
+
+    /// The prefix of execution errors.
+    fn stopped(self, at: usize, text: &str, what: &str) -> String {
+        let (start, name) = match self {
+            Self::Format => (TEMPLATE_ERROR, ""),
+            Self::Engine(name) => ("", name),
+            Self::Spec => ("", "expansion"),
+        };
+        format!("{start}template: {name}:1:{at}: executing \"{name}\" at <{text}>: {what}")
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Part {
+    Text(String),
+    Action(Vec<Call>),
+    Block(Block),
+}
+
+/// `{{range .Ports}}...{{else}}...{{end}}`
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Block {
+    kind: BlockKind,
+    subject: Vec<Call>,
+    body: Vec<Part>,
+    otherwise: Vec<Part>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum BlockKind {
+    If,
+    Range,
+    With,
+}
+
+impl BlockKind {
+    fn named(word: &str) -> Option<Self> {
+        Some(match word {
+            "if" => Self::If,
+            "range" => Self::Range,
+            "with" => Self::With,
+            _ => return None,
+        })
+    }
+}
+
+/// An open block.
+struct Open {
+    block: Block,
+    is_otherwise: bool,
+    /// The nodes before it.
+    before: Vec<Part>,
+}
+
+/// Functions of Go templates that are not supported.
+const NOT_UNDERSTOOD: [&str; 23] = [
+    "if", "else", "end", "range", "with", "define", "template", "block", "and", "or", "not", "eq",
+    "ne", "lt", "le", "gt", "ge", "call", "html", "js", "print", "printf", "println",
+];
+
+/// One stage of a pipe: a function (none for a plain operand) and its operands.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Call {
+    /// Its source text, and its byte offset in the template.
+    text: String,
+    at: usize,
+    function: Option<Function>,
+    operands: Vec<Operand>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Function {
+    Json,
+    Lower,
+    Upper,
+    Title,
+    Len,
+    Index,
+    Slice,
+    Join,
+    Println,
+    Eq,
+    Ne,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Operand {
+    /// A path, and the byte of the template that errors point to.
+    Field(Vec<String>, usize),
+    Constant(Value),
+}
+
+impl Template {
+    /// Parses a template. `\t` and `\n` are escapes. The error is docker's.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        let text = text.replace("\\t", "\t").replace("\\n", "\n");
+        Self::read(Place::Format, &text)
+    }
+
+    /// The same for `docker info` and `docker version`.
+    pub(crate) fn parse_named(name: &'static str, text: &str) -> Result<Self, String> {
+        let text = text.replace("\\t", "\t").replace("\\n", "\n");
+        Self::read(Place::Engine(name), &text)
+    }
+
+    /// Parses a template in the spec of a service. The error is SwarmKit's.
+    pub(crate) fn parse_in_spec(text: &str) -> Result<Self, String> {
+        Self::read(Place::Spec, text)
+    }
+
+    fn read(place: Place, text: &str) -> Result<Self, String> {
+        let mut parts = Vec::new();
+        let mut open_blocks: Vec<Open> = Vec::new();
+        let mut rest = text;
+        while let Some(open) = rest.find("{{") {
+            if open > 0 {
+                parts.push(Part::Text(rest[..open].to_owned()));
+            }
+            let inside = &rest[open + 2..];
+            let Some(close) = end_of_action(inside) else {
+                return Err(place.misread("unclosed action"));
+            };
+            let at = text.len() - inside.len();
+            let action = &inside[..close];
+            rest = &inside[close + 2..];
+            let word = action.split_whitespace().next().unwrap_or_default();
+            let after = action.trim_start().len() - word.len();
+            let kind = BlockKind::named(word).filter(|_| place != Place::Spec);
+            match (kind, word, open_blocks.last_mut()) {
+                (Some(kind), ..) => open_blocks.push(Open {
+                    block: Block {
+                        kind,
+                        subject: place.parse_pipe(
+                            &action[action.len() - after..],
+                            at + action.len() - after,
+                        )?,
+                        body: Vec::new(),
+                        otherwise: Vec::new(),
+                    },
+                    is_otherwise: false,
+                    before: std::mem::take(&mut parts),
+                }),
+                (None, "else", Some(open)) if after == 0 && !open.is_otherwise => {
+                    open.block.body = std::mem::take(&mut parts);
+                    open.is_otherwise = true;
+                }
+                (None, "end", Some(_)) => {
+                    let Some(mut open) = open_blocks.pop() else {
+                        continue;
+                    };
+                    let last = std::mem::replace(&mut parts, open.before);
+                    if open.is_otherwise {
+                        open.block.otherwise = last;
+                    } else {
+                        open.block.body = last;
+                    }
+                    parts.push(Part::Block(open.block));
+                }
+                (None, "else" | "end", None) if place != Place::Spec => {
+                    return Err(place.misread(&format!("unexpected {{{{{word}}}}}")));
+                }
+                _ => parts.push(Part::Action(place.parse_pipe(action, at)?)),
+            }
+        }
+        if !open_blocks.is_empty() {
+            return Err(place.misread("unexpected EOF"));
+        }
+        if !rest.is_empty() {
+            parts.push(Part::Text(rest.to_owned()));
+        }
+        Ok(Self { place, parts })
+    }
+
+    /// Executes a template of a spec with the fields that it may use.
+    pub(crate) fn fill_in(&self, names: &Value) -> Result<String, String> {
+        self.fill(names, None, SPEC_CONTEXT)
+    }
+
+    /// Executes the template. `type_name` is the Go type of the value, for the error about an unknown field.
+    pub fn execute(&self, value: &Value, type_name: &str) -> Result<String, String> {
+        self.fill(value, None, type_name)
+    }
+
+    /// The same for an object that is JSON already: the function `json` keeps the order of its fields.
+    pub fn execute_on(&self, object: &str, type_name: &str) -> Result<String, String> {
+        let value = serde_json::from_str(object).map_err(|error| error.to_string())?;
+        self.fill(&value, Some(object), type_name)
+    }
+
+    /// The same for an object whose JSON, `written`, has other keys than its fields have names.
+    pub(crate) fn execute_written(
+        &self,
+        fields: &Value,
+        written: &str,
+        type_name: &str,
+    ) -> Result<String, String> {
+        self.fill(fields, Some(written), type_name)
+    }
+
+    fn fill(
+        &self,
+        value: &Value,
+        ordered: Option<&str>,
+        type_name: &str,
+    ) -> Result<String, String> {
+        let mut text = String::new();
+        let dot = Dot {
+            place: self.place,
+            value,
+            ordered,
+            type_name,
+        };
+        dot.fill(&self.parts, &mut text)?;
+        Ok(text)
+    }
+}
+
+/// The current value of `.`.
+#[derive(Clone, Copy)]
+struct Dot<'v> {
+    place: Place,
+    value: &'v Value,
+    ordered: Option<&'v str>,
+    type_name: &'v str,
+}
+
+impl<'v> Dot<'v> {
+    /// The Go type of the result of a pipe; only that of a plain field is known.
+    fn type_of(self, pipe: &[Call]) -> &'v str {
+        if let [
+            Call {
+                function: None,
+                operands,
+                ..
+            },
+        ] = pipe
+            && let [Operand::Field(path, _)] = &operands[..]
+            && let Ok((_, type_name)) = field(self.value, self.type_name, path, false)
+        {
+            return type_name;
+        }
+        RAW
+    }
+
+    fn fill(self, parts: &[Part], text: &mut String) -> Result<(), String> {
+        for part in parts {
+            match part {
+                Part::Text(literal) => *text += literal,
+                Part::Action(pipe) => match (self.evaluate(pipe)?, self.type_of(pipe)) {
+                    (Value::Null, type_name) if let Some(nil) = nil(type_name) => *text += nil,
+                    (value, "time.Duration" | "*time.Duration")
+                        if let Some(ns) = value.as_u64() =>
+                    {
+                        *text += &crate::base::time::format_duration(ns);
+                    }
+                    (value, _) => *text += &shown(&value),
+                },
+                Part::Block(block) => self.fill_block(block, text)?,
+            }
+        }
+        Ok(())
+    }
+
+    fn fill_block(self, block: &Block, text: &mut String) -> Result<(), String> {
+        let subject = self.evaluate(&block.subject)?;
+        if !is_true(&subject) {
+            return self.fill(&block.otherwise, text);
+        }
+        let type_name = match (block.kind, self.type_of(&block.subject)) {
+            (BlockKind::Range, list) => list.strip_prefix("[]").unwrap_or(RAW),
+            (_, type_name) => type_name,
+        };
+        let at = |value| Dot {
+            type_name,
+            value,
+            ordered: None,
+            ..self
+        };
+        match (block.kind, &subject) {
+            (BlockKind::If, _) => self.fill(&block.body, text),
+            (BlockKind::With, value) => at(value).fill(&block.body, text),
+            (BlockKind::Range, Value::Array(items)) => items
+                .iter()
+                .try_for_each(|item| at(item).fill(&block.body, text)),
+            (BlockKind::Range, Value::Object(fields)) => fields
+                .values()
+                .try_for_each(|item| at(item).fill(&block.body, text)),
+            (BlockKind::Range, other) => {
+                let (at, subject) = block
+                    .subject
+                    .first()
+                    .map_or((0, ""), |call| (call.at, call.text.as_str()));
+                let what = format!("range can't iterate over {}", shown(other));
+                Err(self.place.stopped(at, subject, &what))
+            }
+        }
+    }
+
+    fn evaluate(self, pipe: &[Call]) -> Result<Value, String> {
+        let mut result: Option<Value> = None;
+        for call in pipe {
+            result = Some(match call.ordered_json(self.ordered) {
+                Some(json) => Value::from(json),
+                None => call.run(self.place, self.value, self.type_name, result)?,
+            });
+        }
+        Ok(result.unwrap_or(Value::Null))
+    }
+}
+
+/// Whether a value is true in Go templates: neither the zero value of its type nor empty.
+fn is_true(value: &Value) -> bool {
+    match value {
+        Value::Null => false,
+        Value::Bool(is_so) => *is_so,
+        Value::Number(number) => number.as_f64() != Some(0.0),
+        Value::String(text) => !text.is_empty(),
+        Value::Array(items) => !items.is_empty(),
+        Value::Object(fields) => !fields.is_empty(),
+    }
+}
+
+/// The position of the braces that close an action, ignoring those in constants.
+fn end_of_action(inside: &str) -> Option<usize> {
+    let mut is_quoted = false;
+    let mut places = inside.char_indices();
+    let end = places.find(|&(at, c)| {
+        is_quoted ^= c == '"';
+        !is_quoted && inside[at..].starts_with("}}")
+    });
+    end.map(|(at, _)| at).or_else(|| inside.find("}}"))
+}
+
+impl Place {
+    fn parse_pipe(self, text: &str, at: usize) -> Result<Vec<Call>, String> {
+        let text = text.strip_prefix("- ").unwrap_or(text);
+        let text = text.strip_suffix(" -").unwrap_or(text);
+        if text.trim().is_empty() {
+            return Err(self.misread("missing value for command"));
+        }
+        let mut calls = Vec::new();
+        let mut at = at;
+        for stage in text.split('|') {
+            calls.push(self.parse_call(stage, at)?);
+            at += stage.len() + 1;
+        }
+        Ok(calls)
+    }
+
+    fn parse_call(self, stage: &str, at: usize) -> Result<Call, String> {
+        let mut function = None;
+        let mut operands = Vec::new();
+        let mut rest = stage.trim_start();
+        while !rest.is_empty() {
+            let place = at + stage.len() - rest.len();
+            let end = match rest.strip_prefix('"') {
+                Some(quoted) => {
+                    quoted
+                        .find('"')
+                        .ok_or_else(|| self.misread("unterminated quoted string"))?
+                        + 2
+                }
+                None => rest.find(char::is_whitespace).unwrap_or(rest.len()),
+            };
+            let word = &rest[..end];
+            if let Some(path) = word.strip_prefix('.') {
+                // Go points to the second name, if there is one.
+                let place = place + path.find('.').map_or(0, |dot| dot + 1);
+                let path = path.split('.').filter(|name| !name.is_empty());
+                operands.push(Operand::Field(path.map(str::to_owned).collect(), place));
+            } else if word.starts_with('"') {
+                operands.push(Operand::Constant(Value::from(&word[1..word.len() - 1])));
+            } else if let Ok(number) = word.parse::<i64>() {
+                operands.push(Operand::Constant(Value::from(number)));
+            } else if function.is_none() && operands.is_empty() {
+                function = Some(self.parse_function(word)?);
+            } else {
+                return Err(self.misread(&format!("function \"{word}\" not defined")));
+            }
+            rest = rest[end..].trim_start();
+        }
+        Ok(Call {
+            text: stage.trim().to_owned(),
+            at: at + stage.len() - stage.trim_start().len(),
+            function,
+            operands,
+        })
+    }
+
+    fn parse_function(self, word: &str) -> Result<Function, String> {
+        Ok(match (word, self) {
+            ("len", _) => Function::Len,
+            ("index", _) => Function::Index,
+            ("slice", _) => Function::Slice,
+            ("join", _) => Function::Join,
+            ("json", Self::Format | Self::Engine(_)) => Function::Json,
+            ("lower", Self::Format | Self::Engine(_)) => Function::Lower,
+            ("upper", Self::Format | Self::Engine(_)) => Function::Upper,
+            ("title", Self::Format | Self::Engine(_)) => Function::Title,
+            ("println", Self::Format | Self::Engine(_)) => Function::Println,
+            ("eq", Self::Format | Self::Engine(_)) => Function::Eq,
+            ("ne", Self::Format | Self::Engine(_)) => Function::Ne,
+            (word, _) if word.starts_with('$') => {
+                return Err(self.misread(&format!(
+                    "the variable {} is not understood here",
+                    word.trim_end_matches(',')
+                )));
+            }
+            (word, _) if NOT_UNDERSTOOD.contains(&word) => {
+                return Err(self.misread(&format!("{{{{{word}}}}} is not understood here")));
+            }
+            _ => return Err(self.misread(&format!("function \"{word}\" not defined"))),
+        })
+    }
+}
+
+impl Call {
+    /// The output of `json .A.B` for an object that is already JSON: a part of its text.
+    fn ordered_json(&self, root: Option<&str>) -> Option<String> {
+        let path = match &self.operands[..] {
+            [Operand::Field(path, _)] if self.function == Some(Function::Json) => path,
+            _ => return None,
+        };
+        let mut json = root?;
+        for name in path {
+            let fields: BTreeMap<String, &RawValue> = serde_json::from_str(json).ok()?;
+            json = fields.get(name)?.get();
+        }
+        Some(json.to_owned())
+    }
+
+    fn run(
+        &self,
+        place: Place,
+        root: &Value,
+        type_name: &str,
+        piped: Option<Value>,
+    ) -> Result<Value, String> {
+        let mut values = Vec::new();
+        for operand in &self.operands {
+            values.push(match operand {
+                Operand::Constant(value) => value.clone(),
+                Operand::Field(path, at) => field(root, type_name, path, place == Place::Spec)
+                    .map(|(value, _)| value)
+                    .map_err(|what| place.stopped(*at, &format!(".{}", path.join(".")), &what))?,
+            });
+        }
+        values.extend(piped);
+        let mut values = values.into_iter();
+        let first = values.next().unwrap_or(Value::Null);
+        Ok(match self.function {
+            None => first,
+            Some(Function::Json) => Value::from(first.to_string()),
+            Some(Function::Lower) => Value::from(shown(&first).to_lowercase()),
+            Some(Function::Upper) => Value::from(shown(&first).to_uppercase()),
+            Some(Function::Title) => Value::from(capitalised(&shown(&first))),
+            Some(Function::Println) => {
+                let all: Vec<String> = std::iter::once(first)
+                    .chain(values)
+                    .map(|value| shown(&value))
+                    .collect();
+                Value::from(all.join(" ") + "\n")
+            }
+            Some(Function::Eq) => Value::from(values.any(|value| value == first)),
+            Some(Function::Ne) => Value::from(values.all(|value| value != first)),
+            Some(Function::Len) => Value::from(match &first {
+                Value::Array(items) => items.len(),
+                Value::Object(fields) => fields.len(),
+                Value::Null => 0,
+                other => shown(other).len(),
+            }),
+            Some(Function::Index) => values.fold(first, |value, key| {
+                let found = match &key {
+                    Value::Number(number) => number
+                        .as_u64()
+                        .and_then(|index| usize::try_from(index).ok())
+                        .and_then(|index| value.get(index)),
+                    key => key.as_str().and_then(|key| value.get(key)),
+                };
+                found.cloned().unwrap_or(Value::from(""))
+            }),
+            Some(Function::Slice) => {
+                let text = shown(&first);
+                let part = slice(&text, values.map(|value| value.as_i64().unwrap_or(-1)));
+                let part = part.map_err(|what| {
+                    place.stopped(self.at, &self.text, &format!("error calling slice: {what}"))
+                })?;
+                Value::from(part)
+            }
+            // SwarmKit's `join` takes the separator first, then the parts.
+            Some(Function::Join) if place == Place::Spec => {
+                let parts: Vec<String> = values.map(|value| shown(&value)).collect();
+                Value::from(parts.join(&shown(&first)))
+            }
+            Some(Function::Join) => {
+                let separator = values.next().map(|value| shown(&value)).unwrap_or_default();
+                let items: Vec<String> =
+                    first.as_array().into_iter().flatten().map(shown).collect();
+                Value::from(items.join(&separator))
+            }
+        })
+    }
+}
+
+/// The part of a text between two byte offsets.
+fn slice(text: &str, ends: impl Iterator<Item = i64>) -> Result<&str, String> {
+    let mut range = [0, text.len()];
+    for (end, wanted) in range.iter_mut().zip(ends) {
+        let fits = usize::try_from(wanted).ok();
+        *end = fits
+            .filter(|end| *end <= text.len())
+            .ok_or_else(|| format!("index out of range: {wanted}"))?;
+    }
+    let [from, to] = range;
+    text.get(from..to)
+        .ok_or_else(|| format!("invalid slice index: {from} > {to}"))
+}
+
+/// A value as Go prints it.
+fn shown(value: &Value) -> String {
+    match value {
+        Value::Null => "<no value>".to_owned(),
+        Value::String(text) => text.clone(),
+        Value::Array(items) => {
+            let items: Vec<String> = items.iter().map(shown).collect();
+            format!("[{}]", items.join(" "))
+        }
+        Value::Object(fields) => {
+            let fields: Vec<String> = fields
+                .iter()
+                .map(|(key, value)| format!("{key}:{}", shown(value)))
+                .collect();
+            format!("map[{}]", fields.join(" "))
+        }
+        other => other.to_string(),
+    }
+}
+
+/// Capitalises the first letter and lower-cases the rest (`formatter.PrettyPrint`).
+pub fn capitalised(text: &str) -> String {
+    if text.is_ascii() && !text.is_empty() {
+        let mut text = text.to_ascii_lowercase();
+        text[..1].make_ascii_uppercase();
+        return text;
+    }
+    let mut chars = text.chars();
+    match chars.next() {
+        Some(first) => first
+            .to_uppercase()
+            .chain(chars.flat_map(char::to_lowercase))
+            .collect(),
+        None => String::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn blocks() {
+        let value = serde_json::json!({
+            "Ports": [{"Published": 80}, {"Published": 443}],
+            "Networks": {"b": {"IP": "10.0.0.2"}, "a": {"IP": "10.0.0.1"}},
+            "Role": "worker", "None": [],
+        });
+        for (template, expected) in [
+            ("{{range .Ports}}{{.Published}} {{end}}", "80 443 "),
+            (
+                "{{range .Networks}}{{println .IP}}{{end}}",
+                "10.0.0.1\n10.0.0.2\n",
+            ),
+            ("{{range .None}}x{{else}}none{{end}}", "none"),
+            (
+                "{{if eq .Role \"worker\"}}w{{if .None}}x{{end}}{{else}}m{{end}}!",
+                "w!",
+            ),
+            ("{{with .Networks.a}}{{.IP}}{{end}}", "10.0.0.1"),
+            (
+                "{{range .Ports}}",
+                "template parsing error: template: :1: unexpected EOF",
+            ),
+            (
+                "a{{end}}",
+                "template parsing error: template: :1: unexpected {{end}}",
+            ),
+            (
+                "{{range $i, $p := .Ports}}{{end}}",
+                "template parsing error: template: :1: the variable $i is not understood here",
+            ),
+            (
+                "{{range .Role}}{{end}}",
+                "template parsing error: template: :1:8: executing \"\" at <.Role>: range can't \
+                 iterate over worker",
+            ),
+        ] {
+            let filled = Template::parse(template).and_then(|it| it.execute(&value, "it"));
+            assert_eq!(filled.unwrap_or_else(|error| error), expected, "{template}");
+        }
+    }
+}

@@ -1,0 +1,409 @@
+//! The history of a run: seek to any moment, and fork from there.
+//!
+//! A [`History`] drives a world event by event and keeps snapshots of it. Seeking restores the last
+//! snapshot before the target and replays from there; since a world is a pure function of its
+//! inputs, the result is exact. Undo, scrubbing and what-if questions all use this. Small steps
+//! back leave additional snapshots for the next one. Forks share snapshots.
+//!
+//! Records can be *shed* to save memory. They are computed again by a replay if they are asked for.
+
+use std::sync::{Arc, OnceLock};
+
+use crate::base::time::SimTime;
+
+/// A model that advances in events.
+pub trait World: Clone {
+    /// Inputs from outside.
+    type Input: Clone;
+    /// What it records about its events.
+    type Record: Clone;
+
+    /// The current time.
+    fn now(&self) -> SimTime;
+    /// The time of the next event, if there is one.
+    fn next_at(&self) -> Option<SimTime>;
+    /// Processes the next event. False if there is none.
+    fn step(&mut self) -> bool;
+    /// Advances the clock to a moment before the next event.
+    fn wait_until(&mut self, moment: SimTime);
+    /// Applies an input now.
+    fn apply(&mut self, input: Self::Input);
+    /// The records since the last call.
+    fn take_records(&mut self) -> Vec<Self::Record>;
+    /// The number of records since the start.
+    fn record_count(&self) -> u64;
+    /// The approximate number of objects that a snapshot copies.
+    fn weight(&self) -> u64;
+}
+
+/// A moment of a run: simulated time and number of processed events.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Moment {
+    /// The simulated time.
+    pub time: SimTime,
+    /// The number of events processed so far.
+    pub events: u64,
+}
+
+/// Maximum number of snapshots.
+const SNAPSHOT_COUNT_MAX: usize = 128;
+/// Maximum number of snapshots that are left when records are shed.
+const SHED_SNAPSHOT_COUNT_MAX: usize = 16;
+/// Initial number of events between snapshots; doubled whenever there are too many.
+const SNAPSHOT_INTERVAL_EVENTS: u64 = 32;
+/// Copying this many objects costs about as much as processing one event.
+const WEIGHT_PER_EVENT: u64 = 4;
+/// Number of snapshots left when seeking back, each halving the distance to the target.
+const SEEK_SNAPSHOT_COUNT: usize = 4;
+
+/// A run with its past.
+#[derive(Clone, Debug)]
+pub struct History<W: World> {
+    world: W,
+    /// The number of events processed up to the current moment.
+    events: u64,
+    /// The number of `inputs` applied up to the current moment.
+    inputs_applied: usize,
+    /// The inputs, each with its moment.
+    inputs: Vec<(Moment, W::Input)>,
+    /// Snapshots in ascending order; the first is the start of the run.
+    snapshots: Vec<Snapshot<W>>,
+    interval_events: u64,
+    /// All records, including later ones that are known after seeking back, but without those that
+    /// were taken.
+    records: Vec<W::Record>,
+    /// The number of records that were taken.
+    taken: usize,
+    /// If those were shed: the records from before the first event, which no replay gives.
+    shed: Option<Arc<[W::Record]>>,
+    /// All records, once shed ones were asked for. They replace `records` at the next change.
+    recalled: OnceLock<Vec<W::Record>>,
+}
+
+#[derive(Clone, Debug)]
+struct Snapshot<W> {
+    events: u64,
+    inputs: usize,
+    world: Arc<W>,
+    /// Whether it was left by a step back, for the next one.
+    is_from_seek: bool,
+}
+
+impl<W: World> History<W> {
+    /// Starts a run from this world.
+    pub fn new(mut world: W) -> Self {
+        let records = world.take_records();
+        let start = Snapshot {
+            events: 0,
+            inputs: 0,
+            world: Arc::new(world.clone()),
+            is_from_seek: false,
+        };
+        Self {
+            world,
+            events: 0,
+            inputs_applied: 0,
+            inputs: Vec::new(),
+            snapshots: vec![start],
+            interval_events: SNAPSHOT_INTERVAL_EVENTS,
+            records,
+            taken: 0,
+            shed: None,
+            recalled: OnceLock::new(),
+        }
+    }
+
+    /// Starts a run that is not meant to be seeked: no snapshots are kept, so seeking back replays
+    /// from the start.
+    pub fn straight(world: W) -> Self {
+        Self {
+            interval_events: u64::MAX,
+            ..Self::new(world)
+        }
+    }
+
+    /// The world at the current moment.
+    pub fn world(&self) -> &W {
+        &self.world
+    }
+
+    /// The current moment.
+    pub fn moment(&self) -> Moment {
+        Moment {
+            time: self.world.now(),
+            events: self.events,
+        }
+    }
+
+    /// The inputs applied up to the current moment.
+    pub fn inputs(&self) -> &[(Moment, W::Input)] {
+        &self.inputs[..self.inputs_applied]
+    }
+
+    /// The records up to the current moment that have not been taken.
+    pub fn records(&self) -> &[W::Record] {
+        let records = self.known_records();
+        let count = if self.shed.is_some() {
+            self.record_count()
+        } else {
+            self.known_count()
+        };
+        &records[..count.min(records.len())]
+    }
+
+    /// The number of records up to the current moment, including taken and shed ones.
+    pub fn record_count(&self) -> usize {
+        usize::try_from(self.world.record_count()).unwrap_or(usize::MAX)
+    }
+
+    /// Records up to the current moment that include those from number `first` on, and the position of
+    /// that one among them. Shed records are only recalled if they are needed.
+    pub fn records_from(&self, first: usize) -> (&[W::Record], usize) {
+        match first.checked_sub(self.taken) {
+            Some(place) => (
+                &self.records[..self.known_count().min(self.records.len())],
+                place,
+            ),
+            None => (self.records(), first),
+        }
+    }
+
+    /// Frees the records up to the current moment, except the last, and most snapshots.
+    pub fn shed_records(&mut self) {
+        self.keep_recalled();
+        if self.taken == 0 && self.shed.is_none() {
+            let count = usize::try_from(self.snapshots[0].world.record_count()).unwrap_or(0);
+            self.shed = Some(self.records[..count.min(self.records.len())].into());
+        }
+        let count = self.known_count().min(self.records.len()).saturating_sub(1);
+        self.records = self.records.split_off(count);
+        self.taken += count;
+        self.thin_snapshots(SHED_SNAPSHOT_COUNT_MAX);
+    }
+
+    /// Replays the run for the records that were shed, and appends the kept ones.
+    #[inline(never)]
+    fn recall(&self, initial: &[W::Record]) -> Vec<W::Record> {
+        let mut replay = Self::straight(W::clone(&self.snapshots[0].world));
+        replay.records = initial.to_vec();
+        replay.inputs.clone_from(&self.inputs);
+        while replay.records.len() < self.taken && replay.step() {}
+        replay.records.truncate(self.taken);
+        replay.records.extend_from_slice(&self.records);
+        replay.records
+    }
+
+    fn keep_recalled(&mut self) {
+        if let Some(records) = self.recalled.take() {
+            (self.records, self.taken, self.shed) = (records, 0, None);
+        }
+    }
+
+    /// Like [`Self::records`], including later ones that are known after seeking back.
+    pub fn known_records(&self) -> &[W::Record] {
+        match &self.shed {
+            None => &self.records,
+            Some(initial) => self.recalled.get_or_init(|| self.recall(initial)),
+        }
+    }
+
+    /// Takes the records returned by [`Self::records`]; they are no longer kept.
+    pub fn take_records(&mut self) -> Vec<W::Record> {
+        self.known_records();
+        self.keep_recalled();
+        let ahead = self
+            .records
+            .split_off(self.known_count().min(self.records.len()));
+        let taken = std::mem::replace(&mut self.records, ahead);
+        self.taken += taken.len();
+        taken
+    }
+
+    /// How many of the kept records are up to the current moment.
+    fn known_count(&self) -> usize {
+        self.record_count().saturating_sub(self.taken)
+    }
+
+    /// Processes the next event. False if there is none.
+    pub fn step(&mut self) -> bool {
+        self.replay_inputs(SimTime::MAX);
+        if !self.world.step() {
+            return false;
+        }
+        self.events += 1;
+        self.collect_records();
+        let last = self.snapshots.last().map_or(0, |snapshot| snapshot.events);
+        if self.events >= last.saturating_add(self.interval_events)
+            && self.events >= last + self.world.weight() / WEIGHT_PER_EVENT
+        {
+            self.take_snapshot();
+        }
+        true
+    }
+
+    /// Processes all events up to a moment and advances the clock to it.
+    pub fn run_until(&mut self, moment: SimTime) {
+        loop {
+            self.replay_inputs(moment);
+            if self.world.next_at().is_none_or(|at| at > moment) {
+                break;
+            }
+            self.step();
+        }
+        if self.world.now() < moment {
+            self.world.wait_until(moment);
+        }
+    }
+
+    /// Applies an input now. Discards everything known about the future.
+    pub fn apply(&mut self, input: W::Input) {
+        self.forget_ahead();
+        self.inputs.push((self.moment(), input.clone()));
+        self.world.apply(input);
+        self.inputs_applied += 1;
+        self.collect_records();
+        if self.interval_events < u64::MAX {
+            self.take_snapshot();
+        }
+    }
+
+    /// Goes to an earlier or later moment, after all of its events.
+    pub fn seek(&mut self, moment: SimTime) {
+        let found = self
+            .snapshots
+            .iter()
+            .rposition(|copy| copy.world.now() <= moment)
+            .unwrap_or(0);
+        let copy = &self.snapshots[found];
+        let is_ahead = (copy.events, copy.inputs) > (self.events, self.inputs_applied);
+        let (now, from) = (self.world.now(), copy.world.now());
+        if moment < now || is_ahead {
+            self.restore(found);
+        }
+        // A short step back that needs a long replay is likely to be followed by another.
+        if moment < now && now.since(moment) < moment.since(from) {
+            self.leave_snapshots(moment);
+        }
+        self.run_until(moment);
+    }
+
+    /// Replays most of the way to a moment and leaves snapshots.
+    fn leave_snapshots(&mut self, moment: SimTime) {
+        // Snapshots from earlier steps back that are now in the future are no longer needed.
+        self.snapshots
+            .retain(|copy| !copy.is_from_seek || copy.world.now() <= moment);
+        for _ in 0..SEEK_SNAPSHOT_COUNT {
+            let (now, events) = (self.world.now(), self.events);
+            let middle = now + moment.since(now) / 2;
+            self.run_until(middle);
+            if self.events > events {
+                let place = self
+                    .snapshots
+                    .partition_point(|copy| copy.world.now() <= middle);
+                let snapshot = self.copy(true);
+                self.snapshots.insert(place, snapshot);
+            }
+        }
+    }
+
+    /// Goes to the moment right after a number of events, before any later input or waiting. False
+    /// if the run ends before.
+    pub fn seek_events(&mut self, events: u64) -> bool {
+        // A snapshot with the same number of events may be from a later moment.
+        let found = self
+            .snapshots
+            .iter()
+            .rposition(|copy| copy.events < events)
+            .unwrap_or(0);
+        if events <= self.events || self.snapshots[found].events > self.events {
+            self.restore(found);
+        }
+        while self.events < events {
+            if !self.step() {
+                return false;
+            }
+        }
+        true
+    }
+
+    /// A copy with the same past that continues on its own. It shares the snapshots.
+    #[must_use]
+    pub fn fork(&self) -> Self {
+        let mut fork = self.clone();
+        fork.forget_ahead();
+        fork
+    }
+
+    fn restore(&mut self, index: usize) {
+        let snapshot = &self.snapshots[index];
+        self.world = W::clone(&snapshot.world);
+        self.events = snapshot.events;
+        self.inputs_applied = snapshot.inputs;
+    }
+
+    /// While replaying: applies the recorded inputs between the last event and the next, up to
+    /// `limit`.
+    fn replay_inputs(&mut self, limit: SimTime) {
+        while let Some((at, input)) = self.inputs.get(self.inputs_applied) {
+            if at.events != self.events || at.time > limit {
+                break;
+            }
+            if self.world.now() < at.time {
+                self.world.wait_until(at.time);
+            }
+            self.world.apply(input.clone());
+            self.inputs_applied += 1;
+            self.collect_records();
+        }
+    }
+
+    fn collect_records(&mut self) {
+        self.keep_recalled();
+        let new = self.world.take_records();
+        if new.is_empty() {
+            return;
+        }
+        let total = usize::try_from(self.world.record_count()).unwrap_or(usize::MAX);
+        let first = total - new.len();
+        // While replaying, the records are already known.
+        let known = (self.taken + self.records.len()).saturating_sub(first);
+        let known = known.min(new.len());
+        self.records.extend(new.into_iter().skip(known));
+    }
+
+    fn copy(&self, is_from_seek: bool) -> Snapshot<W> {
+        Snapshot {
+            events: self.events,
+            inputs: self.inputs_applied,
+            world: Arc::new(self.world.clone()),
+            is_from_seek,
+        }
+    }
+
+    fn take_snapshot(&mut self) {
+        self.snapshots.push(self.copy(false));
+        self.thin_snapshots(SNAPSHOT_COUNT_MAX);
+    }
+
+    /// Drops every second snapshot until few enough are left, and takes later ones as rarely.
+    fn thin_snapshots(&mut self, count_max: usize) {
+        while self.snapshots.len() > count_max {
+            self.interval_events = self.interval_events.saturating_mul(2);
+            let mut index = 0;
+            self.snapshots.retain(|_| {
+                index += 1;
+                index % 2 == 1
+            });
+        }
+    }
+
+    fn forget_ahead(&mut self) {
+        let here = (self.world.now(), self.events, self.inputs_applied);
+        self.snapshots
+            .retain(|copy| (copy.world.now(), copy.events, copy.inputs) <= here);
+        self.inputs.truncate(self.inputs_applied);
+        self.keep_recalled();
+        self.records.truncate(self.known_count());
+        self.taken = self.taken.min(self.record_count());
+    }
+}

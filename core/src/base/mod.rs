@@ -1,0 +1,17 @@
+//! Building blocks without swarm logic: time, IDs, random numbers, the simulation kernel, and the
+//! readers of YAML and Go templates.
+//!
+//! May use: nothing.
+//! Modules, each using only those before it: `time`, `rng`, `collections`, `ids`, `units`, `escape`,
+//! `kernel`, `diagnostic`, `yaml`, `go_template`.
+
+pub mod collections;
+pub mod diagnostic;
+pub mod escape;
+pub(crate) mod go_template;
+pub mod ids;
+pub(crate) mod kernel;
+pub mod rng;
+pub mod time;
+pub mod units;
+pub mod yaml;

@@ -1,0 +1,214 @@
+//! The document tree: nodes in an arena, with positions.
+
+use std::ops::Range;
+
+use super::place::{ScalarPlace, ScalarStyle};
+use crate::base::diagnostic::{Source, Span};
+
+/// The index of a node in the arena.
+pub(super) type NodeId = u32;
+
+/// A parsed YAML document.
+#[derive(Clone, Debug)]
+pub struct Document<'a> {
+    pub(super) source: Source<'a>,
+    pub(super) nodes: Vec<Node>,
+    pub(super) root: NodeId,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Node {
+    /// The byte range in the text.
+    pub(super) range: Range<u32>,
+    pub(super) kind: Kind,
+    /// The number of nodes in this subtree, with aliases expanded.
+    pub(super) weight: u32,
+    /// The height of this subtree, with aliases expanded.
+    pub(super) height: u16,
+    /// Whether it was reported as invalid; dropped nodes are invisible to readers of the tree.
+    pub(super) dropped: bool,
+}
+
+#[derive(Clone, Debug)]
+pub(super) enum Kind {
+    Scalar {
+        value: String,
+        style: ScalarStyle,
+        /// Whether a tag marks it as text.
+        is_text: bool,
+    },
+    List(Vec<NodeId>),
+    Map(Vec<Entry>),
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Entry {
+    pub(super) key: NodeId,
+    pub(super) value: NodeId,
+}
+
+impl<'a> Document<'a> {
+    /// The root node.
+    pub fn root(&self) -> NodeRef<'_> {
+        self.node(self.root)
+    }
+
+    /// The source text.
+    pub const fn source(&self) -> &Source<'a> {
+        &self.source
+    }
+
+    pub(super) fn node(&self, id: NodeId) -> NodeRef<'_> {
+        NodeRef { document: self, id }
+    }
+}
+
+/// A reference to a node.
+#[derive(Clone, Copy, Debug)]
+pub struct NodeRef<'a> {
+    pub(super) document: &'a Document<'a>,
+    pub(super) id: NodeId,
+}
+
+impl<'a> NodeRef<'a> {
+    pub(super) fn node(self) -> &'a Node {
+        &self.document.nodes[self.id as usize]
+    }
+
+    pub(super) fn is_dropped(self) -> bool {
+        self.node().dropped
+    }
+
+    /// Its position.
+    pub fn span(self) -> Span {
+        let range = &self.node().range;
+        self.document
+            .source
+            .span(range.start as usize..range.end as usize)
+    }
+
+    /// The text of a scalar.
+    pub fn text(self) -> Option<&'a str> {
+        match &self.node().kind {
+            Kind::Scalar { value, .. } => Some(value),
+            _ => None,
+        }
+    }
+
+    /// The position and style of a scalar, to locate a part of it.
+    pub fn scalar_place(self) -> Option<ScalarPlace> {
+        match &self.node().kind {
+            Kind::Scalar { style, .. } => Some(ScalarPlace {
+                span: self.span(),
+                style: *style,
+            }),
+            _ => None,
+        }
+    }
+
+    pub(super) fn is_list(self) -> bool {
+        matches!(self.node().kind, Kind::List(_))
+    }
+
+    pub(super) fn is_map(self) -> bool {
+        matches!(self.node().kind, Kind::Map(_))
+    }
+
+    /// The valid elements of a list.
+    pub fn elements(self) -> impl Iterator<Item = NodeRef<'a>> + use<'a> {
+        self.numbered_elements().map(|(_, node)| node)
+    }
+
+    /// The valid elements of a list with their original indices.
+    pub(super) fn numbered_elements(self) -> impl Iterator<Item = (u32, NodeRef<'a>)> + use<'a> {
+        let ids = match &self.node().kind {
+            Kind::List(ids) => ids.as_slice(),
+            _ => &[],
+        };
+        (0..)
+            .zip(ids)
+            .map(move |(index, &id)| (index, self.document.node(id)))
+            .filter(|(_, node)| !node.is_dropped())
+    }
+
+    /// The valid entries of a mapping, in order.
+    pub fn entries(self) -> impl Iterator<Item = (NodeRef<'a>, NodeRef<'a>)> + use<'a> {
+        let entries = match &self.node().kind {
+            Kind::Map(entries) => entries.as_slice(),
+            _ => &[],
+        };
+        entries
+            .iter()
+            .map(move |entry| {
+                (
+                    self.document.node(entry.key),
+                    self.document.node(entry.value),
+                )
+            })
+            .filter(|(_, value)| !value.is_dropped())
+    }
+
+    /// Whether an entry of this mapping was dropped as invalid.
+    pub fn has_dropped_entries(self) -> bool {
+        match &self.node().kind {
+            Kind::Map(entries) => entries
+                .iter()
+                .any(|entry| self.document.node(entry.value).is_dropped()),
+            _ => false,
+        }
+    }
+
+    /// Whether anything in this subtree was dropped as invalid.
+    pub fn has_dropped_below(self) -> bool {
+        let of = |id: NodeId| self.document.node(id);
+        match &self.node().kind {
+            Kind::Scalar { .. } => false,
+            Kind::List(ids) => ids
+                .iter()
+                .any(|&id| of(id).is_dropped() || of(id).has_dropped_below()),
+            Kind::Map(entries) => entries
+                .iter()
+                .any(|entry| of(entry.value).is_dropped() || of(entry.value).has_dropped_below()),
+        }
+    }
+
+    /// Whether the value of this key was dropped as invalid.
+    pub fn has_dropped(self, key: &str) -> bool {
+        match &self.node().kind {
+            Kind::Map(entries) => entries.iter().any(|entry| {
+                let of = |id: NodeId| self.document.node(id);
+                of(entry.value).is_dropped() && of(entry.key).text() == Some(key)
+            }),
+            _ => false,
+        }
+    }
+
+    /// The start of the node: the first key of a mapping. For messages about nodes with many lines.
+    pub fn head_span(self) -> Span {
+        match &self.node().kind {
+            Kind::Map(entries) if !entries.is_empty() => self.document.node(entries[0].key).span(),
+            _ => self.span(),
+        }
+    }
+
+    /// The value of a key.
+    pub fn get(self, key: &str) -> Option<Self> {
+        self.entry(key).map(|(_, value)| value)
+    }
+
+    /// A key with its value.
+    pub fn entry(self, key: &str) -> Option<(Self, Self)> {
+        self.entries().find(|(name, _)| name.text() == Some(key))
+    }
+
+    /// The position of a key, or of the mapping if the key is missing.
+    pub fn key_span(self, key: &str) -> Span {
+        self.entry(key)
+            .map_or_else(|| self.span(), |(name, _)| name.span())
+    }
+
+    /// The position of a key's value, or of the mapping if the key is missing.
+    pub fn value_span(self, key: &str) -> Span {
+        self.get(key).unwrap_or(self).span()
+    }
+}

@@ -1,0 +1,172 @@
+//! A call to the engine of a machine, parsed once: a docker command or an API request. Both wait for a
+//! manager in the same way and run the same functions.
+
+mod files;
+mod host;
+
+pub use files::files_of;
+pub use host::{Engine, run_at_engine};
+
+use std::sync::Arc;
+
+use crate::base::ids::NodeId;
+use crate::docker::cli::swarm::SwarmCommand;
+use crate::docker::cli::{self, Command, Outcome};
+use crate::docker::daemon::engine;
+use crate::docker::daemon::needs::{self, Needs};
+use crate::docker::daemon::{Execution, ask_network, run};
+use crate::docker::http::{Answer, Request};
+use crate::docker::http::{Response, Target, is_asked};
+use crate::docker::server;
+use crate::manager::control::{ControlError, Refusal};
+use crate::shell::Client;
+use crate::shell::{self, Outside};
+use crate::swarm::Swarm;
+
+/// A program that a shell calls at a machine, with its arguments parsed.
+#[derive(Clone, Debug)]
+pub enum Call {
+    /// A docker command, and how the shell called it.
+    Docker(Arc<Command>, Arc<shell::Call>),
+    /// A request to the Engine API.
+    Request(Arc<Request>),
+    /// `curl` with such a request, and whether it prints the headers of the response.
+    Curl(Arc<Request>, bool),
+    /// An error that docker or curl report before they send anything.
+    Refused(Arc<Outcome>),
+    /// Any other program.
+    Program(Arc<shell::Call>),
+}
+
+impl Call {
+    /// Parses the arguments of a program.
+    pub fn of(program: shell::Call) -> Self {
+        let refused = |outcome| Self::Refused(Arc::new(outcome));
+        if program.program == Some(Outside::Docker) {
+            return match cli::parse(&program.words) {
+                Ok(command) => Self::Docker(Arc::new(command), Arc::new(program)),
+                Err(outcome) => refused(outcome),
+            };
+        }
+        let words: Vec<&str> = program.words.iter().map(String::as_str).collect();
+        if is_asked(&words) {
+            return match Request::read(&words[1..]) {
+                Ok((request, shows_head)) => Self::Curl(Arc::new(request), shows_head),
+                Err(outcome) => refused(outcome),
+            };
+        }
+        Self::Program(Arc::new(program))
+    }
+
+    /// The standard input of a docker command, unless that is the terminal.
+    pub fn input(&self) -> &str {
+        match self {
+            Self::Docker(_, program) => program.input.as_deref().unwrap_or_default(),
+            _ => "",
+        }
+    }
+
+    /// What it needs from the managers.
+    pub fn needs(&self) -> Needs {
+        match self {
+            Self::Docker(command, _) => needs::of_command(command),
+            Self::Request(request) | Self::Curl(request, _) => needs::of_request(request),
+            Self::Refused(_) | Self::Program(_) => Needs::Nothing,
+        }
+    }
+
+    /// The files that it reads on the client's side.
+    pub fn files(&self, client: &Client) -> Vec<String> {
+        match self {
+            Self::Docker(command, _) => files::of_command(command, client),
+            _ => Vec::new(),
+        }
+    }
+
+    /// The files among them that the machine with this hostname does not have.
+    pub fn missing_files(&self, client: &Client, hostname: &str) -> Vec<String> {
+        let mut client = client.clone();
+        if let Self::Docker(_, program) = self {
+            client.call(hostname, program);
+        }
+        let mut names = self.files(&client);
+        names.retain(|name| name != "-" && !client.files().exists(&client.path(name)));
+        names
+    }
+
+    /// The command, if it initialises, joins, leaves or unlocks a swarm.
+    pub fn membership(&self) -> Option<&SwarmCommand> {
+        match self {
+            Self::Docker(command, _) => match &**command {
+                Command::Swarm(
+                    command @ (SwarmCommand::Init(_)
+                    | SwarmCommand::Join(_)
+                    | SwarmCommand::Leave(_)
+                    | SwarmCommand::Unlock),
+                ) => Some(command),
+                _ => None,
+            },
+            _ => None,
+        }
+    }
+
+    /// The Engine API request, if it is one.
+    pub fn request(&self) -> Option<&Arc<Request>> {
+        match self {
+            Self::Request(request) | Self::Curl(request, _) => Some(request),
+            _ => None,
+        }
+    }
+
+    /// Runs it at a node.
+    pub fn run(&self, swarm: &mut Swarm, at: NodeId) -> Execution {
+        if let Some(machine) = swarm
+            .kernel
+            .store
+            .node(at)
+            .and_then(|node| node.description.clone())
+        {
+            swarm.kernel.hosts.current = machine;
+        }
+        match self {
+            Self::Docker(command, program) => {
+                if let Some(node) = swarm.kernel.store.node(at) {
+                    swarm.kernel.client.call(node.hostname(), program);
+                }
+                run(swarm, at, command)
+            }
+            Self::Request(request) | Self::Curl(request, _) => {
+                self.answer(server::ask(swarm, at, request))
+            }
+            Self::Refused(outcome) => Outcome::clone(outcome).into(),
+            Self::Program(program) => ask_network(swarm, at, None, program),
+        }
+    }
+
+    /// The result if the managers cannot answer.
+    pub fn unavailable(&self, swarm: &Swarm, at: NodeId, error: ControlError) -> Execution {
+        match self {
+            Self::Docker(command, _) if let Command::Info(format) = &**command => {
+                engine::leaderless_info(swarm, at, format, &error).into()
+            }
+            Self::Request(request) | Self::Curl(request, _)
+                if Target::read(&request.target).path() == ["info"] =>
+            {
+                let info = engine::leaderless_api_info(swarm, at, &error);
+                self.answer(Response::json(200, &info))
+            }
+            Self::Docker(command, _) => needs::unavailable_to(command, error).into(),
+            Self::Request(_) | Self::Curl(..) => self.answer(Refusal::from(error)),
+            Self::Refused(outcome) => Outcome::clone(outcome).into(),
+            Self::Program(_) => Outcome::from(error).into(),
+        }
+    }
+
+    /// The answer to a request, with the text that the program prints.
+    pub fn answer(&self, answer: impl Into<Answer>) -> Execution {
+        let answer = answer.into();
+        let shows_head = !matches!(self, Self::Curl(_, false));
+        let printed = Outcome::printed(answer.response.text(shows_head));
+        Execution::Answered(answer, printed)
+    }
+}

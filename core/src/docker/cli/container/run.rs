@@ -1,0 +1,311 @@
+//! `docker run` and `docker create` (docker/cli `cli/command/container/{opts,run,create}.go`).
+
+use crate::docker::cli::Outcome;
+use crate::docker::cli::flags::Matches;
+use crate::docker::cli::service::{health, key_values};
+use crate::docker::cli::values::{Value, port_spec};
+use crate::state::api::{
+    self, ContainerConfig, ContainerRestart, ContainerSettings, EndpointIpam, EndpointSettings,
+    HostConfig, INERT_SETTINGS, LogConfig, Nothing, PortBinding, port_key,
+};
+
+/// Flags that are refused.
+const NOT_SIMULATED: &[&str] = &[
+    "annotation",
+    "blkio-weight",
+    "blkio-weight-device",
+    "cpu-count",
+    "cpu-percent",
+    "device",
+    "device-read-bps",
+    "device-read-iops",
+    "device-write-bps",
+    "device-write-iops",
+    "gpus",
+    "io-maxbandwidth",
+    "io-maxiops",
+    "kernel-memory",
+    "label-file",
+    "storage-opt",
+    "use-api-socket",
+];
+
+/// When the image is pulled.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the variants are the values of `--pull`")]
+pub enum Pull {
+    Always,
+    Missing,
+    Never,
+}
+
+/// A container to create.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ContainerCreate {
+    /// Its name; empty for a generated one.
+    pub name: String,
+    /// Its settings, without what the client reads from its files and environment.
+    pub settings: ContainerSettings,
+    /// Files with further variables.
+    pub env_files: Vec<String>,
+    /// The file to write its id to.
+    pub cid_file: Option<String>,
+    /// When the image is pulled.
+    pub pull: Pull,
+    /// Print nothing about the pull.
+    pub quiet: bool,
+    /// Whether Ctrl-C is passed on to the process.
+    pub sig_proxy: bool,
+}
+
+impl ContainerCreate {
+    pub(super) fn read(command: &str, matches: &Matches) -> Result<Self, Outcome> {
+        refuse_unsupported(command, matches)?;
+        if matches.flag("detach") && matches.changed("attach") {
+            return Err(Outcome::refused(
+                "conflicting options: cannot specify both --attach and --detach",
+            ));
+        }
+        Self::parse(matches).map_err(|error| with_help(command, error))
+    }
+
+    fn parse(matches: &Matches) -> Result<Self, Outcome> {
+        let pull = match matches.text_or_empty("pull").as_str() {
+            "" | "missing" => Pull::Missing,
+            "always" => Pull::Always,
+            "never" => Pull::Never,
+            word => {
+                return Err(Outcome::refused(format!(
+                    "invalid pull option: '{word}': must be one of \"always\", \"missing\" or \"never\""
+                )));
+            }
+        };
+        let mut settings = ContainerSettings {
+            config: config(matches)?,
+            host: host_config(matches).map_err(Outcome::refused)?,
+            networks: api::Networks::new(),
+        };
+        ports(matches, &mut settings).map_err(Outcome::refused)?;
+        networks(matches, &mut settings).map_err(Outcome::refused)?;
+        Ok(Self {
+            name: matches.text_or_empty("name"),
+            settings,
+            env_files: matches.texts("env-file"),
+            cid_file: matches.text("cidfile"),
+            pull,
+            quiet: matches.flag("quiet"),
+            sig_proxy: matches.bool("sig-proxy") != Some(false),
+        })
+    }
+}
+
+pub(super) fn refuse_unsupported(command: &str, matches: &Matches) -> Result<(), Outcome> {
+    match matches.names().find(|name| NOT_SIMULATED.contains(name)) {
+        Some(flag) => Err(Outcome::not_simulated(format!(
+            "docker {command} --{flag} is not simulated"
+        ))),
+        None => Ok(()),
+    }
+}
+
+/// An error in the form that `docker run` gives it.
+pub fn with_help(command: &str, error: Outcome) -> Outcome {
+    let mut error = error.after("docker: ").with_exit_code(125);
+    error.push(
+        true,
+        &format!("\nRun 'docker {command} --help' for more information\n"),
+    );
+    error
+}
+
+fn config(matches: &Matches) -> Result<ContainerConfig, Outcome> {
+    let mut check = None;
+    health(matches, &mut check)?;
+    let (streams, is_attached) = (matches.texts("attach"), !matches.flag("detach"));
+    let names = |stream: &str| streams.iter().any(|it| it.eq_ignore_ascii_case(stream));
+    let open_stdin = matches.flag("interactive");
+    let attach_stdin = is_attached && (open_stdin || names("stdin"));
+    let mut anonymous = matches.texts("volume");
+    anonymous.retain(|volume| !volume.contains(':'));
+    Ok(ContainerConfig {
+        hostname: matches.text_or_empty("hostname"),
+        domainname: matches.text_or_empty("domainname"),
+        user: matches.text_or_empty("user"),
+        attach_stdin,
+        attach_stdout: is_attached && (streams.is_empty() || names("stdout")),
+        attach_stderr: is_attached && (streams.is_empty() || names("stderr")),
+        tty: matches.flag("tty"),
+        open_stdin,
+        stdin_once: open_stdin && attach_stdin,
+        env: matches.texts("env"),
+        cmd: matches.args[1..].to_vec(),
+        healthcheck: check.as_ref().map(api::Healthcheck::from),
+        image: matches.args[0].clone(),
+        volumes: (!anonymous.is_empty()).then(|| {
+            anonymous
+                .into_iter()
+                .map(|path| (path, Nothing {}))
+                .collect()
+        }),
+        working_dir: matches.text_or_empty("workdir"),
+        entrypoint: matches.text("entrypoint").into_iter().collect(),
+        mac_address: matches.text_or_empty("mac-address"),
+        labels: key_values(&matches.texts("label")),
+        stop_signal: matches.text_or_empty("stop-signal"),
+        stop_timeout: matches.int("stop-timeout"),
+        ..ContainerConfig::default()
+    })
+}
+
+/// The settings in the flags of `docker run`, or in those of them that `docker update` has.
+pub(super) fn host_config(matches: &Matches) -> Result<HostConfig, String> {
+    let mut host = HostConfig {
+        binds: matches.texts("volume"),
+        log_config: LogConfig {
+            driver: matches.text_or_empty("log-driver"),
+            config: key_values(&matches.texts("log-opt")),
+        },
+        restart_policy: restart_policy(&matches.text_or_empty("restart"))?,
+        auto_remove: matches.flag("rm"),
+        volume_driver: matches.text_or_empty("volume-driver"),
+        volumes_from: matches.texts("volumes-from"),
+        cap_add: matches.texts("cap-add"),
+        cap_drop: matches.texts("cap-drop"),
+        dns: matches.texts("dns"),
+        dns_options: matches.texts("dns-option"),
+        dns_search: matches.texts("dns-search"),
+        extra_hosts: matches.texts("add-host"),
+        group_add: matches.texts("group-add"),
+        links: matches.texts("link"),
+        oom_score_adj: matches.int("oom-score-adj").unwrap_or(0),
+        publish_all_ports: matches.flag("publish-all"),
+        readonly_rootfs: matches.flag("read-only"),
+        sysctls: key_values(&matches.texts("sysctl")),
+        isolation: matches.text_or_empty("isolation"),
+        memory: matches.int("memory").unwrap_or(0),
+        nano_cpus: matches.int("cpus").unwrap_or(0),
+        memory_reservation: matches.int("memory-reservation").unwrap_or(0),
+        pids_limit: matches.int("pids-limit"),
+        init: matches.bool("init"),
+        ..HostConfig::default()
+    };
+    host.binds.retain(|volume| volume.contains(':'));
+    if host.auto_remove && !matches!(host.restart_policy.name.as_str(), "" | "no") {
+        return Err("conflicting options: cannot specify both --restart and --rm".to_owned());
+    }
+    for text in matches.texts("tmpfs") {
+        let (path, options) = text.split_once(':').unwrap_or((&text, ""));
+        host.tmpfs.insert(path.to_owned(), options.to_owned());
+    }
+    for value in matches.all("mount").chain(matches.all("ulimit")) {
+        match value {
+            Value::Mount(mount) => host.mounts.push((&mount.clone()?).into()),
+            Value::Ulimit(limit) => host.ulimits.push(api::Limit::of_ulimit(limit)),
+            _ => {}
+        }
+    }
+    for &(key, flag, default) in INERT_SETTINGS {
+        let value = match matches.last(flag) {
+            Some(&Value::Bool(value)) => value.into(),
+            Some(&Value::Int(value)) => value.into(),
+            Some(Value::Text(_)) if default == "null" => matches.texts(flag).into(),
+            Some(Value::Text(text)) => text.as_str().into(),
+            _ => continue,
+        };
+        host.inert.insert(key.to_owned(), value);
+    }
+    Ok(host)
+}
+
+fn restart_policy(text: &str) -> Result<ContainerRestart, String> {
+    let wrong = |why| format!("invalid restart policy format: {why}");
+    let (name, count) = match text.split_once(':') {
+        Some(("", _)) => return Err(wrong("no policy provided before colon")),
+        Some((name, "")) => (name, "0"),
+        parts => parts.unwrap_or((text, "0")),
+    };
+    Ok(ContainerRestart {
+        name: name.to_owned(),
+        maximum_retry_count: count
+            .parse()
+            .map_err(|_| wrong("maximum retry count must be an integer"))?,
+    })
+}
+
+fn ports(matches: &Matches, settings: &mut ContainerSettings) -> Result<(), String> {
+    let exposed = &mut settings.config.exposed_ports;
+    for text in matches.texts("expose") {
+        if text.contains(':') {
+            return Err(format!("invalid port format for --expose: {text}"));
+        }
+        let ports = port_spec(&text)?.0.into_iter();
+        exposed.extend(ports.map(|port| (port_key(port.target_port, port.protocol), Nothing {})));
+    }
+    for text in matches.texts("publish") {
+        let address = text.rsplitn(3, ':').nth(2).unwrap_or_default();
+        // Several host ports for one container port are a range to choose from.
+        for range in port_spec(&text)?
+            .0
+            .chunk_by(|a, b| a.target_port == b.target_port)
+        {
+            let key = port_key(range[0].target_port, range[0].protocol);
+            exposed.insert(key.clone(), Nothing {});
+            let bindings = settings.host.port_bindings.entry(key).or_default();
+            bindings.get_or_insert_default().push(PortBinding {
+                host_ip: address.trim_matches(['[', ']']).to_owned(),
+                host_port: match range {
+                    [first, .., last] => {
+                        format!("{}-{}", first.published_port, last.published_port)
+                    }
+                    [port] if port.published_port != 0 => port.published_port.to_string(),
+                    _ => String::new(),
+                },
+            });
+        }
+    }
+    Ok(())
+}
+
+fn networks(matches: &Matches, settings: &mut ContainerSettings) -> Result<(), String> {
+    // `--ip` and similar flags apply to the first network.
+    let mut first = Some(endpoint(matches, "network-alias"));
+    for value in matches.all("network").chain(matches.all("net")) {
+        let Value::Network(network, ipam) = value else {
+            continue;
+        };
+        let name = &network.target;
+        if first.is_some() {
+            settings.host.network_mode.clone_from(name);
+        }
+        let mut endpoint = first.take().unwrap_or_default();
+        if *ipam != EndpointIpam::default() {
+            endpoint.ipam_config = Some(ipam.clone());
+        }
+        endpoint.aliases.extend_from_slice(&network.aliases);
+        endpoint.driver_opts = Some(network.driver_opts.clone()).filter(|it| !it.is_empty());
+        if settings.networks.insert(name.clone(), endpoint).is_some() {
+            return Err(format!("network {name:?} is specified multiple times"));
+        }
+    }
+    settings
+        .networks
+        .extend(first.map(|it| ("default".to_owned(), it)));
+    Ok(())
+}
+
+/// The flags for an endpoint that `docker run` and `docker network connect` share.
+pub(super) fn endpoint(matches: &Matches, alias_flag: &str) -> EndpointSettings {
+    let ipam = EndpointIpam {
+        ipv4_address: matches.text_or_empty("ip"),
+        ipv6_address: matches.text_or_empty("ip6"),
+        link_local_ips: matches.texts("link-local-ip"),
+    };
+    EndpointSettings {
+        ipam_config: (ipam != EndpointIpam::default()).then_some(ipam),
+        links: matches.texts("link"),
+        aliases: matches.texts(alias_flag),
+        driver_opts: Some(key_values(&matches.texts("driver-opt"))).filter(|it| !it.is_empty()),
+        gw_priority: matches.int("gw-priority").unwrap_or(0),
+        ..EndpointSettings::default()
+    }
+}

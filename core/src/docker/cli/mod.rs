@@ -1,0 +1,319 @@
+//! The docker command line: parses lines into typed commands, and prints typed results as docker does.
+//!
+//! Upstream: docker/cli 28.2.2 (`cli/command`, `opts`, `templates`) and the libraries that shape its
+//! behaviour (cobra, pflag, text/tabwriter, go-units). Texts, tables and exit codes match docker exactly;
+//! only the hints after them are our own.
+//!
+//! This module has no store and no clock. A [`Command`] is a valid request; an invalid line is an
+//! [`Outcome`] already. [`crate::docker::daemon`] runs commands.
+//!
+//! Left out: commands without a part in a swarm (known by name only), plugins, contexts.
+
+pub mod container;
+pub mod data_object;
+pub mod disk;
+pub mod events;
+pub mod flags;
+pub mod image;
+pub mod network;
+pub mod node;
+mod outcome;
+pub mod print;
+pub mod service;
+pub mod stack;
+pub mod swarm;
+pub mod tree;
+pub mod values;
+pub mod volume;
+
+pub use outcome::{Failure, Outcome};
+
+use flags::Matches;
+use outcome::nearest;
+use tree::{CommandSpec, ROOT};
+
+use crate::base::go_template::Template;
+#[cfg(test)]
+use crate::shell;
+
+/// The version of the modelled client.
+pub const CLIENT_VERSION: &str = "28.2.2";
+
+/// The commit from which that client was built.
+pub const CLIENT_COMMIT: &str = "e6534b4";
+
+/// A parsed command.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Command {
+    /// `docker ps`, `docker kill` and the other commands for the containers of a node.
+    Container(container::ContainerCommand),
+    /// `docker service ...`
+    Service(service::ServiceCommand),
+    /// `docker image ...`, `docker login` and `docker logout`
+    Image(image::ImageCommand),
+    /// `docker node ...`
+    Node(node::NodeCommand),
+    /// `docker swarm ...`
+    Swarm(swarm::SwarmCommand),
+    /// `docker network ...`
+    Network(network::NetworkCommand),
+    /// `docker config ...`
+    Config(data_object::DataCommand),
+    /// `docker volume ...`
+    Volume(volume::VolumeCommand),
+    /// `docker stack ...`
+    Stack(stack::StackCommand),
+    /// `docker secret ...`
+    Secret(data_object::DataCommand),
+    /// `docker system df`, and the commands that prune containers, networks and volumes.
+    Disk(disk::DiskCommand),
+    /// `docker events`
+    Events(events::Events),
+    /// `docker info`
+    Info(EngineFormat),
+    /// `docker version`
+    Version(EngineFormat),
+    /// Any other command, as its flags and arguments.
+    Other(Invocation),
+}
+
+/// The output format of `docker info` and `docker version`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum EngineFormat {
+    /// The default text.
+    Text,
+    /// JSON on one line.
+    Json,
+    /// A Go template.
+    Template(Template),
+}
+
+impl EngineFormat {
+    fn read(name: &'static str, matches: &Matches) -> Result<Self, Outcome> {
+        Ok(match matches.text_or_empty("format").as_str() {
+            "" => Self::Text,
+            "json" => Self::Json,
+            text => Self::Template(
+                Template::parse_named(name, text)
+                    .map_err(|why| Outcome::refused(why).with_exit_code(print::BAD_TEMPLATE))?,
+            ),
+        })
+    }
+}
+
+/// A command as its flags and arguments.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Invocation {
+    /// The words that name it, without `docker`: `["swarm", "init"]`. Aliases are resolved.
+    pub path: Vec<&'static str>,
+    /// Its flags and arguments.
+    pub matches: Matches,
+}
+
+/// Parses a line of a test.
+#[cfg(test)]
+fn parse_line(line: &str) -> Result<Command, Outcome> {
+    parse(&shell::split(line).map_err(|error| Outcome::refused(error.to_string()))?)
+}
+
+/// Parses the words of a command. A leading `docker` may be left out.
+pub fn parse(words: &[String]) -> Result<Command, Outcome> {
+    let words = match words {
+        [] => return Err(Outcome::default()),
+        [docker, rest @ ..] if docker == ROOT.name => rest,
+        words => words,
+    };
+    // An error of the client does not depend on the cluster.
+    invocation(words)
+        .and_then(typed)
+        .map_err(Outcome::as_mistake)
+}
+
+/// Gives a command its type.
+fn typed(invocation: Invocation) -> Result<Command, Outcome> {
+    let matches = &invocation.matches;
+    Ok(match invocation.path.as_slice() {
+        ["service", name] => Command::Service(service::ServiceCommand::read(name, matches)?),
+        ["image", name]
+        | [name @ ("images" | "pull" | "push" | "tag" | "rmi" | "login" | "logout")] => {
+            Command::Image(image::ImageCommand::read(name, matches)?)
+        }
+        ["node", name] => Command::Node(node::NodeCommand::read(name, matches)?),
+        ["swarm", name] => Command::Swarm(swarm::SwarmCommand::read(name, matches)?),
+        path @ (["container" | "network" | "system" | "volume", "prune"] | ["system", "df"]) => {
+            Command::Disk(disk::DiskCommand::read(path, matches)?)
+        }
+        ["network", name @ ("connect" | "disconnect")] => {
+            Command::Container(container::ContainerCommand::read_connection(name, matches))
+        }
+        ["container", name @ ("cp" | "exec")] => Command::Other(Invocation {
+            path: vec![name],
+            matches: matches.clone(),
+        }),
+        ["network", name] => match network::NetworkCommand::read(name, matches)? {
+            Some(command) => Command::Network(command),
+            None => Command::Other(invocation),
+        },
+        ["volume", name] => match volume::VolumeCommand::read(name, matches)? {
+            Some(command) => Command::Volume(command),
+            None => Command::Other(invocation),
+        },
+        ["config", name] => Command::Config(data_object::DataCommand::read(name, matches)?),
+        ["stack", name] => Command::Stack(stack::StackCommand::read(name, matches)?),
+        ["secret", name] => Command::Secret(data_object::DataCommand::read(name, matches)?),
+        ["events"] | ["system", "events"] => Command::Events(events::Events::read(matches)?),
+        ["info"] | ["system", "info"] => Command::Info(EngineFormat::read("", matches)?),
+        ["version"] => Command::Version(EngineFormat::read("version", matches)?),
+        ["container", name] | [name] => {
+            match container::ContainerCommand::read(name, matches, invocation.path.len() > 1) {
+                Some(command) => Command::Container(command?),
+                None => Command::Other(invocation),
+            }
+        }
+        _ => Command::Other(invocation),
+    })
+}
+
+/// Finds the command and reads its flags, as cobra does.
+fn invocation(words: &[String]) -> Result<Invocation, Outcome> {
+    let mut spec: &'static CommandSpec = &ROOT;
+    let mut path = vec![ROOT.name];
+    let mut words = words;
+    let mut help_wanted = false;
+    // Flags before the name of a command belong to its group.
+    while let Some((index, child)) = next_command(spec, &path.join(" "), words) {
+        let matches = read_flags(spec, &path, &words[..index])?;
+        help_wanted |= matches.flag("help");
+        words = &words[index + 1..];
+        spec = child;
+        path.push(child.name);
+    }
+    if !spec.modelled {
+        let name = path.join(" ");
+        return Err(Outcome::not_simulated(format!(
+            "docker: '{name}' has no part in a swarm and is not simulated"
+        ))
+        .with_hint(instead(&path).map(str::to_owned)));
+    }
+    let matches = read_flags(spec, &path, words)?;
+    let name = path.join(" ");
+    if help_wanted || matches.flag("help") {
+        return Err(Outcome::printed(spec.help(&name)));
+    }
+    if path == [ROOT.name, "help"] {
+        return Err(help_command(&matches.args));
+    }
+    if !spec.children.is_empty() {
+        return Err(group_alone(spec, &name, &matches));
+    }
+    if let Some((complaint, verb)) = spec.args.complaint(matches.args.len()) {
+        let message = format!("docker: '{name}' {complaint}");
+        return Err(Outcome::misused(&message, &name, spec, verb));
+    }
+    Ok(Invocation {
+        path: path.split_off(1),
+        matches,
+    })
+}
+
+/// The swarm command that replaces a command for a single engine.
+fn instead(path: &[&str]) -> Option<&'static str> {
+    Some(match path.last().copied()? {
+        "build" => "declare the image in the scenario: `missing: true` with `preloaded_on: [NODE]`",
+        _ => return None,
+    })
+}
+
+/// The next word that names a command of the group, with its index (cobra's `Traverse`).
+fn next_command(
+    spec: &'static CommandSpec,
+    path: &str,
+    words: &[String],
+) -> Option<(usize, &'static CommandSpec)> {
+    let alone = |test: &dyn Fn(&flags::Flag) -> bool| {
+        spec.flags().any(|flag| test(flag) && flag.stands_alone())
+    };
+    let mut value_follows = false;
+    for (index, word) in words.iter().enumerate() {
+        let has_value = word.contains('=');
+        if let Some(name) = word.strip_prefix("--") {
+            value_follows = !has_value && name != "help" && !alone(&|flag| flag.name == name);
+        } else if word.len() > 1 && word.starts_with('-') {
+            let letter = word[1..].chars().next();
+            value_follows = !has_value
+                && word.len() == 2
+                && letter != Some('h')
+                && !alone(&|flag| flag.short == letter);
+        } else if value_follows {
+            value_follows = false;
+        } else {
+            return spec.child(path, word).map(|child| (index, child));
+        }
+    }
+    None
+}
+
+fn read_flags(spec: &CommandSpec, path: &[&str], words: &[String]) -> Result<Matches, Outcome> {
+    flags::parse(&spec.flags, spec.interspersed, words).map_err(|error| {
+        let path = path.join(" ");
+        let hint = error.unknown.as_deref().and_then(|unknown| {
+            let names = spec.flags().map(|flag| flag.name);
+            nearest(unknown, names).map(|name| format!("did you mean --{name}?"))
+        });
+        Outcome::misused(&error.message, &path, spec, "Run")
+            .with_exit_code(125)
+            .with_hint(hint)
+    })
+}
+
+/// The output of a group of commands without a valid subcommand.
+fn group_alone(spec: &CommandSpec, path: &str, matches: &Matches) -> Outcome {
+    let Some(word) = matches.args.first() else {
+        if spec.name == ROOT.name && matches.flag("version") {
+            return Outcome::printed(format!(
+                "Docker version {CLIENT_VERSION}, build {CLIENT_COMMIT}\n"
+            ));
+        }
+        return Outcome {
+            stderr: spec.help(path),
+            ..Outcome::default()
+        };
+    };
+    let names = spec.children.iter().map(|child| child.name);
+    let hint = if spec.name == ROOT.name && word == "compose" {
+        Some("a swarm runs stacks: docker stack deploy -c FILE STACK".to_owned())
+    } else {
+        nearest(word, names).map(|name| format!("did you mean {path} {name}?"))
+    };
+    let message = format!("docker: unknown command: {path} {word}");
+    let refusal = if spec.name == ROOT.name {
+        Outcome::refused(format!(
+            "{message}\n\nRun '{path} --help' for more information"
+        ))
+    } else {
+        Outcome::misused(&message, path, spec, "Run")
+    };
+    refusal.with_hint(hint)
+}
+
+/// `docker help [command]`.
+fn help_command(words: &[String]) -> Outcome {
+    let mut spec: &'static CommandSpec = &ROOT;
+    let mut path = ROOT.name.to_owned();
+    let mut rest = words;
+    while let [word, after @ ..] = rest {
+        let Some(child) = spec.child(&path, word) else {
+            break;
+        };
+        spec = child;
+        path = format!("{path} {}", child.name);
+        rest = after;
+    }
+    if !rest.is_empty() {
+        return Outcome::refused(format!("unknown help topic: {}", rest.join(" ")));
+    }
+    Outcome::printed(spec.help(&path))
+}
+
+#[cfg(test)]
+mod tests;

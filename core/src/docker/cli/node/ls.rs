@@ -1,0 +1,27 @@
+//! `docker node ls` (docker/cli `cli/command/node/list.go`).
+
+use crate::docker::cli::Outcome;
+use crate::docker::cli::flags::Matches;
+use crate::docker::cli::print::Format;
+use crate::docker::cli::values::Filter;
+
+/// A list of nodes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodeLs {
+    /// The filters; several with the same key are alternatives.
+    pub filters: Vec<Filter>,
+    /// The output format.
+    pub format: Format,
+    /// Print only IDs.
+    pub quiet: bool,
+}
+
+impl NodeLs {
+    pub(super) fn read(matches: &Matches) -> Result<Self, Outcome> {
+        Ok(Self {
+            filters: matches.filters(),
+            format: Format::of_list(matches)?,
+            quiet: matches.flag("quiet"),
+        })
+    }
+}

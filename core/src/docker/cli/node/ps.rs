@@ -1,0 +1,31 @@
+//! `docker node ps` (docker/cli `cli/command/node/ps.go`).
+
+use crate::docker::cli::Outcome;
+use crate::docker::cli::flags::Matches;
+use crate::docker::cli::print::TaskListOptions;
+use crate::docker::cli::values::Filter;
+
+/// A list of the tasks on nodes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodePs {
+    /// The nodes as they were typed; `self` when none was.
+    pub nodes: Vec<String>,
+    /// The filters for tasks; several with the same key are alternatives.
+    pub filters: Vec<Filter>,
+    /// The output format.
+    pub options: TaskListOptions,
+}
+
+impl NodePs {
+    pub(super) fn read(matches: &Matches) -> Result<Self, Outcome> {
+        let mut nodes = matches.args.clone();
+        if nodes.is_empty() {
+            nodes.push("self".to_owned());
+        }
+        Ok(Self {
+            nodes,
+            filters: matches.filters(),
+            options: TaskListOptions::read(matches)?,
+        })
+    }
+}

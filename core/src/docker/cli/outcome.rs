@@ -1,0 +1,176 @@
+//! The result of a command: its output, its exit code, and why it failed.
+
+use std::fmt::Write;
+
+use serde::Serialize;
+
+use super::tree::CommandSpec;
+use crate::manager::control::{Code, ControlError, Refusal};
+
+/// Why a command failed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum Failure {
+    /// The cluster refused it, or a program failed. The command is valid; the state of the cluster does not
+    /// allow it.
+    #[default]
+    Refused,
+    /// The command is invalid in any cluster: an unknown command or flag, an invalid value, a missing file.
+    Mistake,
+    /// Real docker supports it, the simulator does not.
+    NotSimulated,
+}
+
+/// The output of a command and how it ended.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Outcome {
+    /// Its standard output.
+    pub stdout: String,
+    /// Its standard error.
+    pub stderr: String,
+    /// 0 for success, 125 for invalid flags, 1 for most other errors.
+    pub exit_code: u8,
+    /// Why it failed; meaningless if the exit code is 0.
+    pub failure: Failure,
+    /// The error in one line. `stderr` may also contain notices and usage.
+    pub error: String,
+    /// A suggestion for a correction. It is also at the end of `stderr`.
+    pub hint: Option<String>,
+}
+
+impl Outcome {
+    /// A success with this output.
+    pub fn printed(stdout: impl Into<String>) -> Self {
+        Self {
+            stdout: stdout.into(),
+            ..Self::default()
+        }
+    }
+
+    /// An error with this message.
+    pub fn refused(message: impl AsRef<str>) -> Self {
+        let message = message.as_ref();
+        Self {
+            stderr: format!("{message}\n"),
+            exit_code: 1,
+            error: message.lines().next().unwrap_or_default().to_owned(),
+            ..Self::default()
+        }
+    }
+
+    /// An error because the simulator lacks a feature of real docker. `what` is the whole message.
+    pub fn not_simulated(what: impl AsRef<str>) -> Self {
+        Self {
+            failure: Failure::NotSimulated,
+            ..Self::refused(what)
+        }
+    }
+
+    /// An error of the engine.
+    pub fn refused_by_daemon(message: impl AsRef<str>) -> Self {
+        Self::refused(format!("Error response from daemon: {}", message.as_ref()))
+    }
+
+    /// An error with the usage line of the command.
+    pub(super) fn misused(message: &str, path: &str, spec: &CommandSpec, verb: &str) -> Self {
+        Self::refused(format!(
+            "{message}\n\nUsage:  {}\n\n{verb} '{path} --help' for more information",
+            spec.usage_line(path)
+        ))
+    }
+
+    /// The same error with a text before its message.
+    #[must_use]
+    pub fn after(self, text: &str) -> Self {
+        Self {
+            failure: self.failure,
+            ..Self::refused(format!("{text}{}", self.stderr.trim_end()))
+        }
+    }
+
+    /// The same error as a mistake in the command, unless the simulator lacks a feature.
+    #[must_use]
+    pub fn as_mistake(self) -> Self {
+        if self.exit_code == 0 {
+            return self;
+        }
+        Self {
+            failure: self.failure.max(Failure::Mistake),
+            ..self
+        }
+    }
+
+    /// Appends the outcome of the next command of the same line. The highest exit code wins, with its reason.
+    pub fn append(&mut self, next: &Self) {
+        self.stdout.push_str(&next.stdout);
+        self.stderr.push_str(&next.stderr);
+        if next.exit_code != 0 {
+            self.error.clone_from(&next.error);
+            self.failure = match self.exit_code {
+                0 => next.failure,
+                _ => self.failure.max(next.failure),
+            };
+        }
+        self.exit_code = self.exit_code.max(next.exit_code);
+        if self.hint.is_none() {
+            self.hint.clone_from(&next.hint);
+        }
+    }
+
+    /// Appends text to one of the two streams.
+    pub fn push(&mut self, is_error: bool, text: &str) {
+        let stream = if is_error {
+            &mut self.stderr
+        } else {
+            &mut self.stdout
+        };
+        stream.push_str(text);
+    }
+
+    /// The same with another exit code.
+    #[must_use]
+    pub fn with_exit_code(self, exit_code: u8) -> Self {
+        Self { exit_code, ..self }
+    }
+
+    /// The same with a hint on a line after docker's text.
+    #[must_use]
+    pub fn with_hint(mut self, hint: Option<String>) -> Self {
+        if let Some(hint) = hint {
+            let _ = writeln!(self.stderr, "hint: {hint}");
+            self.hint = Some(hint);
+        }
+        self
+    }
+}
+
+/// The valid word that is most similar to a wrong one, if any is similar.
+pub(super) fn nearest<'a>(
+    wrong: &str,
+    valid: impl IntoIterator<Item = &'a str>,
+) -> Option<&'a str> {
+    valid
+        .into_iter()
+        .map(|word| (strsim::damerau_levenshtein(wrong, word), word))
+        .filter(|&(distance, word)| distance <= 1.max(word.len().min(wrong.len()) / 3))
+        .min()
+        .map(|(_, word)| word)
+}
+
+impl From<Refusal> for Outcome {
+    /// As the docker client prints it.
+    fn from(refusal: Refusal) -> Self {
+        match (refusal.is_by_client, refusal.code) {
+            (true, Code::Unimplemented) => Self::not_simulated(refusal.message),
+            (true, _) => Self::refused(refusal.message),
+            (false, _) => Self::refused_by_daemon(refusal.message),
+        }
+    }
+}
+
+impl From<ControlError> for Outcome {
+    fn from(error: ControlError) -> Self {
+        Refusal::from(error).into()
+    }
+}

@@ -1,0 +1,167 @@
+//! `--format`, `--pretty` and `-q` (docker/cli `cli/command/formatter/formatter.go`).
+
+use std::fmt::Write;
+
+use serde_json::{Map, Value};
+
+use super::Table;
+use crate::base::go_template::{TEMPLATE_ERROR, Template};
+use crate::docker::cli::Outcome;
+use crate::docker::cli::flags::Matches;
+
+/// The exit code of some commands for a template that cannot be parsed.
+pub const BAD_TEMPLATE: u8 = 64;
+
+/// The output format of a list.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Format {
+    /// The default table.
+    Table,
+    /// A table with these columns.
+    TableOf(Template),
+    /// JSON, one object per line.
+    Json,
+    /// A Go template for each row.
+    Template(Template),
+}
+
+impl Format {
+    /// Parses `--format` of a list.
+    pub fn of_list(matches: &Matches) -> Result<Self, Outcome> {
+        let text = matches.text_or_empty("format");
+        let template = |text: &str| Template::parse(text).map_err(Outcome::refused);
+        Ok(match text.as_str() {
+            "" | "table" => Self::Table,
+            "json" => Self::Json,
+            text => match text.strip_prefix("table ") {
+                Some(columns) => Self::TableOf(template(columns.trim_matches(' '))?),
+                None => Self::Template(template(text)?),
+            },
+        })
+    }
+}
+
+/// The output format of `inspect`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum InspectFormat {
+    /// An array of objects.
+    Json,
+    /// `--pretty`
+    Pretty,
+    /// JSON on one line.
+    JsonLine,
+    /// A Go template.
+    Template(Template),
+}
+
+impl InspectFormat {
+    /// Parses `--format`.
+    pub fn read(matches: &Matches) -> Result<Self, Outcome> {
+        Self::read_with_pretty(matches).map_err(|error| error.with_exit_code(BAD_TEMPLATE))
+    }
+
+    /// The same for commands that have `--pretty`, where an invalid template is an ordinary error.
+    pub fn read_with_pretty(matches: &Matches) -> Result<Self, Outcome> {
+        if matches.flag("pretty") {
+            return Ok(Self::Pretty);
+        }
+        Ok(match matches.text_or_empty("format").as_str() {
+            "" => Self::Json,
+            "pretty" => Self::Pretty,
+            "json" => Self::JsonLine,
+            text => Self::Template(Template::parse(text).map_err(Outcome::refused)?),
+        })
+    }
+}
+
+/// The fields of a row with their names.
+pub(super) type Fields = Vec<(&'static str, Value)>;
+
+/// A row of a list.
+pub trait Row {
+    /// The name of its Go type, for errors about unknown fields.
+    const TYPE_NAME: &'static str;
+    /// What the command says before the error of a template.
+    const TEMPLATE_ERROR: &'static str = TEMPLATE_ERROR;
+    /// Its fields and their headings.
+    const HEADINGS: &'static [(&'static str, &'static str)];
+    /// The columns of the default table.
+    const COLUMNS: &'static [&'static str];
+
+    /// All fields by name.
+    fn fields(&self) -> Fields;
+
+    /// The fields as the default table shows them.
+    fn cells(&self) -> Fields {
+        self.fields()
+    }
+}
+
+/// Prints a list. With `quiet`, the default table becomes a list of IDs.
+pub fn list<R: Row>(rows: &[R], format: &Format, quiet: bool) -> Result<String, Outcome> {
+    let fill = |template: &Template, value: &Value| {
+        template
+            .execute(value, R::TYPE_NAME)
+            .map_err(|why| Outcome::refused(why.replacen(TEMPLATE_ERROR, R::TEMPLATE_ERROR, 1)))
+    };
+    let mut text = String::new();
+    match format {
+        Format::Table if quiet => {
+            for row in rows {
+                text += &take_cell(&mut row.fields(), "ID");
+                text.push('\n');
+            }
+        }
+        Format::Table => {
+            let heading = |field: &&str| {
+                R::HEADINGS
+                    .iter()
+                    .find(|(name, _)| name == field)
+                    .map_or("", |(_, text)| *text)
+            };
+            let mut table = Table::new(R::COLUMNS.iter().map(heading));
+            for row in rows {
+                let mut cells = row.cells();
+                table.line(R::COLUMNS.iter().map(|field| take_cell(&mut cells, field)));
+            }
+            text = table.render();
+        }
+        Format::TableOf(template) => {
+            let headings: Map<String, Value> = R::HEADINGS
+                .iter()
+                .map(|&(field, heading)| (field.to_owned(), Value::from(heading)))
+                .collect();
+            let mut table = Table::new(fill(template, &Value::Object(headings))?.split('\t'));
+            for row in rows {
+                table.line(fill(template, &object(row))?.split('\t'));
+            }
+            text = table.render();
+        }
+        Format::Json => {
+            for row in rows {
+                let _ = writeln!(text, "{}", object(row));
+            }
+        }
+        Format::Template(template) => {
+            for row in rows {
+                text += &fill(template, &object(row))?;
+                text.push('\n');
+            }
+        }
+    }
+    Ok(text)
+}
+
+/// Takes the text of a field; empty if there is no such field.
+fn take_cell(fields: &mut Fields, name: &str) -> String {
+    match fields.iter_mut().find(|(own, _)| *own == name) {
+        Some((_, Value::String(text))) => std::mem::take(text),
+        Some((_, value)) => value.to_string(),
+        None => String::new(),
+    }
+}
+
+/// A row as a JSON object.
+fn object(row: &impl Row) -> Value {
+    row.fields().into_iter().collect()
+}

@@ -1,0 +1,121 @@
+//! `docker images` (docker/cli `cli/command/formatter/image.go`).
+
+use super::fields::significant;
+use super::format::{Fields, Format, Row, list};
+use super::short_id;
+use crate::base::go_template::Template;
+use crate::base::time::{SimTime, human_age};
+use crate::docker::cli::Outcome;
+use crate::state::api::ImageSummary;
+
+const NONE: &str = "<none>";
+const WITH_DIGESTS: &str =
+    "{{.Repository}}\t{{.Tag}}\t{{.Digest}}\t{{.ID}}\t{{.CreatedSince}}\t{{.Size}}";
+
+/// How images are listed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ImageListOptions {
+    /// The format.
+    pub format: Format,
+    /// Only ids.
+    pub quiet: bool,
+    /// Whole ids.
+    pub no_trunc: bool,
+    /// With digests.
+    pub digests: bool,
+}
+
+struct ImageRow(Fields);
+
+impl Row for ImageRow {
+    const TYPE_NAME: &'static str = "*formatter.imageContext";
+    const HEADINGS: &'static [(&'static str, &'static str)] = &[
+        ("ID", "IMAGE ID"),
+        ("Repository", "REPOSITORY"),
+        ("Tag", "TAG"),
+        ("Digest", "DIGEST"),
+        ("CreatedSince", "CREATED"),
+        ("CreatedAt", "CREATED AT"),
+        ("Size", "SIZE"),
+        ("Containers", "CONTAINERS"),
+        ("VirtualSize", "SIZE"),
+        ("SharedSize", "SHARED SIZE"),
+        ("UniqueSize", "UNIQUE SIZE"),
+    ];
+    const COLUMNS: &'static [&'static str] = &["Repository", "Tag", "ID", "CreatedSince", "Size"];
+
+    fn fields(&self) -> Fields {
+        self.0.clone()
+    }
+}
+
+/// A size in powers of 1000 with this many significant digits (go-units `HumanSizeWithPrecision`).
+pub fn decimal_size(bytes: u64, digits: usize) -> String {
+    let power = bytes.checked_ilog(1000).unwrap_or(0);
+    let unit = ["B", "kB", "MB", "GB", "TB", "PB", "EB"][power as usize];
+    significant(bytes.into(), 1000_u128.pow(power), digits) + unit
+}
+
+/// Prints a row for each tag, and for each repository in which an image has only a digest.
+pub fn image_ls(
+    images: &[ImageSummary],
+    options: &ImageListOptions,
+    now: SimTime,
+) -> Result<String, Outcome> {
+    let mut rows = Vec::new();
+    for image in images {
+        let digests = || {
+            image
+                .repo_digests
+                .iter()
+                .filter_map(|it| it.split_once('@'))
+        };
+        let mut names: Vec<_> = image
+            .repo_tags
+            .iter()
+            .filter_map(|it| it.rsplit_once(':'))
+            .collect();
+        for (repository, _) in digests() {
+            if names.iter().all(|(other, _)| *other != repository) {
+                names.push((repository, NONE));
+            }
+        }
+        if names.is_empty() {
+            names.push((NONE, NONE));
+        }
+        let id = if options.no_trunc {
+            &image.id
+        } else {
+            short_id(image.id.trim_start_matches("sha256:"))
+        };
+        let created = image
+            .created
+            .to_rfc3339_seconds()
+            .replace('T', " ")
+            .replace('Z', " +0000 UTC");
+        for (repository, tag) in names {
+            let digest = digests().find(|(own, _)| options.digests && *own == repository);
+            rows.push(ImageRow(Fields::from([
+                ("Containers", "N/A".into()),
+                ("CreatedAt", created.as_str().into()),
+                (
+                    "CreatedSince",
+                    format!("{} ago", human_age(now.since(image.created))).into(),
+                ),
+                ("Digest", digest.map_or(NONE, |(_, digest)| digest).into()),
+                ("ID", id.into()),
+                ("Repository", repository.into()),
+                ("SharedSize", "N/A".into()),
+                ("Size", decimal_size(image.size, 3).into()),
+                ("Tag", tag.into()),
+                ("UniqueSize", "N/A".into()),
+                ("VirtualSize", decimal_size(image.size, 4).into()),
+            ])));
+        }
+    }
+    if options.format == Format::Table && options.digests && !options.quiet {
+        let columns = Template::parse(WITH_DIGESTS).map_err(Outcome::refused)?;
+        return list(&rows, &Format::TableOf(columns), false);
+    }
+    list(&rows, &options.format, options.quiet)
+}

@@ -1,0 +1,113 @@
+//! The output formats of `inspect` (docker/cli `cli/command/inspect/inspector.go`).
+
+use serde::Serialize;
+
+use super::InspectFormat;
+use crate::docker::cli::Outcome;
+
+/// Prints objects. Not for `--pretty`, which differs for each kind of object.
+pub fn inspect<T: Serialize>(objects: &[T], format: &InspectFormat) -> Result<String, Outcome> {
+    inspect_as(objects, format, crate::base::go_template::fields::RAW)
+}
+
+/// The same for objects that templates see as a Go struct of this type.
+pub fn inspect_as<T: Serialize>(
+    objects: &[T],
+    format: &InspectFormat,
+    type_name: &str,
+) -> Result<String, Outcome> {
+    let objects: Vec<String> = objects.iter().map(json).collect();
+    print(&objects, format, type_name)
+}
+
+/// An object as JSON on one line.
+pub fn json<T: Serialize>(object: &T) -> String {
+    serde_json::to_string(object).expect("the objects of the API are JSON")
+}
+
+/// An object is serialised once, on one line; the other formats are made from that.
+fn print(objects: &[String], format: &InspectFormat, type_name: &str) -> Result<String, Outcome> {
+    let mut text = String::new();
+    match format {
+        InspectFormat::Json | InspectFormat::Pretty => {
+            text = indented(&format!("[{}]", objects.join(",")));
+            text.push('\n');
+        }
+        InspectFormat::JsonLine => {
+            for object in objects {
+                text += object;
+                text.push('\n');
+            }
+        }
+        InspectFormat::Template(template) => {
+            for object in objects {
+                text += &template
+                    .execute_on(object, type_name)
+                    .map_err(Outcome::refused)?;
+                text.push('\n');
+            }
+        }
+    }
+    Ok(text)
+}
+
+/// JSON with a value on each line, as Go indents it.
+fn indented(json: &str) -> String {
+    let mut text = String::with_capacity(json.len() * 2);
+    let (mut depth, mut in_string, mut is_escaped) = (0_usize, false, false);
+    let line = |text: &mut String, depth: usize| {
+        text.push('\n');
+        text.extend(std::iter::repeat_n("    ", depth));
+    };
+    let mut letters = json.chars().peekable();
+    while let Some(letter) = letters.next() {
+        if in_string {
+            in_string = is_escaped || letter != '"';
+            is_escaped = !is_escaped && letter == '\\';
+            text.push(letter);
+            continue;
+        }
+        match letter {
+            '{' | '[' => {
+                text.push(letter);
+                if let Some(end) = letters.next_if(|next| matches!(next, '}' | ']')) {
+                    text.push(end);
+                } else {
+                    depth += 1;
+                    line(&mut text, depth);
+                }
+            }
+            '}' | ']' => {
+                depth = depth.saturating_sub(1);
+                line(&mut text, depth);
+                text.push(letter);
+            }
+            ',' => {
+                text.push(letter);
+                line(&mut text, depth);
+            }
+            ':' => text.push_str(": "),
+            letter => {
+                in_string = letter == '"';
+                text.push(letter);
+            }
+        }
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn json_is_indented_as_serde_does_it() {
+        let json = r#"[{"a":{},"b":[],"c":[1,{"d":"x\\\"{,:]"}],"e":null},{"f":-1.5}]"#;
+        let value: serde_json::Value = serde_json::from_str(json).expect("JSON");
+        let indent = serde_json::ser::PrettyFormatter::with_indent(b"    ");
+        let mut bytes = Vec::new();
+        let mut serializer = serde_json::Serializer::with_formatter(&mut bytes, indent);
+        value.serialize(&mut serializer).expect("memory");
+        assert_eq!(indented(json), String::from_utf8_lossy(&bytes));
+    }
+}

@@ -1,0 +1,37 @@
+//! `docker stack ls` (docker/cli `cli/command/stack/formatter/formatter.go`).
+
+use serde_json::Value;
+
+use super::format::{Fields, Format, Row, list};
+use super::natural;
+use crate::base::collections::Order as _;
+use crate::docker::cli::Outcome;
+
+/// A stack in a list.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct StackRow {
+    /// Name.
+    pub name: String,
+    /// The number of its services.
+    pub service_count: u64,
+}
+
+impl Row for StackRow {
+    const TYPE_NAME: &'static str = "*formatter.stackContext";
+    const HEADINGS: &'static [(&'static str, &'static str)] =
+        &[("Name", "NAME"), ("Services", "SERVICES")];
+    const COLUMNS: &'static [&'static str] = &["Name", "Services"];
+
+    fn fields(&self) -> Fields {
+        Fields::from([
+            ("Name", Value::from(self.name.as_str())),
+            ("Services", Value::from(self.service_count.to_string())),
+        ])
+    }
+}
+
+/// Prints stacks in the natural order of their names.
+pub fn stack_ls(mut rows: Vec<StackRow>, format: &Format) -> Result<String, Outcome> {
+    rows.order_by(|a, b| natural(&a.name, &b.name));
+    list(&rows, format, false)
+}

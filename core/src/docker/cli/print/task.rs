@@ -1,0 +1,153 @@
+//! `docker service ps`, `node ps` and `stack ps` (docker/cli `cli/command/task`).
+
+use serde_json::Value;
+
+use super::fields::ellipsis;
+use super::format::{Fields, Format, Row, list};
+use super::{familiar_image, host_ports, natural, short_id};
+use crate::base::collections::Order as _;
+use crate::base::go_template::capitalised;
+use crate::base::time::{SimTime, human_age};
+use crate::docker::cli::Outcome;
+use crate::docker::cli::flags::Matches;
+use crate::state::model::{PortConfig, TaskState};
+
+/// A task in a list.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TaskRow {
+    /// The full ID.
+    pub id: String,
+    /// Name of its service and its slot, or the whole id of its node: `web.1`.
+    pub name: String,
+    /// Its creation time. Of tasks with the same name, the newest comes first.
+    pub created_at: SimTime,
+    /// Image, as in the spec.
+    pub image: String,
+    /// The name of its node; empty until it is assigned.
+    pub node: String,
+    /// Its desired state.
+    pub desired_state: TaskState,
+    /// Its current state.
+    pub state: TaskState,
+    /// The time since it entered that state, in nanoseconds.
+    pub age_ns: u64,
+    /// Its error, if any.
+    pub error: String,
+    /// Its ports on its node.
+    pub ports: Vec<PortConfig>,
+}
+
+/// The output options of task lists.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TaskListOptions {
+    /// Table, template, JSON.
+    pub format: Format,
+    /// Print only IDs.
+    pub quiet: bool,
+    /// Do not truncate IDs, images and errors.
+    pub no_trunc: bool,
+    /// Print IDs of services and nodes instead of names. The caller that makes the rows applies it.
+    pub no_resolve: bool,
+}
+
+impl TaskListOptions {
+    /// Parses the flags that all task lists share.
+    pub fn read(matches: &Matches) -> Result<Self, Outcome> {
+        Ok(Self {
+            format: Format::of_list(matches)?,
+            quiet: matches.flag("quiet"),
+            no_trunc: matches.flag("no-trunc"),
+            no_resolve: matches.flag("no-resolve"),
+        })
+    }
+}
+
+/// A task and how it is printed.
+struct Shown {
+    task: TaskRow,
+    no_trunc: bool,
+}
+
+impl Row for Shown {
+    const TYPE_NAME: &'static str = "*task.taskContext";
+    const HEADINGS: &'static [(&'static str, &'static str)] = &[
+        ("ID", "ID"),
+        ("Name", "NAME"),
+        ("Image", "IMAGE"),
+        ("Node", "NODE"),
+        ("DesiredState", "DESIRED STATE"),
+        ("CurrentState", "CURRENT STATE"),
+        ("Error", "ERROR"),
+        ("Ports", "PORTS"),
+    ];
+    const COLUMNS: &'static [&'static str] = &[
+        "ID",
+        "Name",
+        "Image",
+        "Node",
+        "DesiredState",
+        "CurrentState",
+        "Error",
+        "Ports",
+    ];
+
+    fn fields(&self) -> Fields {
+        /// Longer errors are truncated.
+        const ERROR_WIDTH: usize = 30;
+        let task = &self.task;
+        let (id, image, error) = if self.no_trunc {
+            (task.id.as_str(), task.image.as_str(), task.error.clone())
+        } else {
+            (
+                short_id(&task.id),
+                familiar_image(&task.image),
+                ellipsis(&task.error, ERROR_WIDTH),
+            )
+        };
+        let quoted = if error.is_empty() {
+            error
+        } else {
+            format!("\"{error}\"")
+        };
+        let state = format!(
+            "{} {} ago",
+            capitalised(task.state.as_str()),
+            human_age(task.age_ns).to_lowercase()
+        );
+        Fields::from([
+            ("ID", Value::from(id)),
+            ("Name", Value::from(task.name.as_str())),
+            ("Image", Value::from(image)),
+            ("Node", Value::from(task.node.as_str())),
+            (
+                "DesiredState",
+                Value::from(capitalised(task.desired_state.as_str())),
+            ),
+            ("CurrentState", Value::from(state)),
+            ("Error", Value::from(quoted)),
+            ("Ports", Value::from(host_ports(&task.ports))),
+        ])
+    }
+}
+
+/// Prints tasks by name, the newest of a name first and the older ones indented under it.
+pub fn task_ls(mut rows: Vec<TaskRow>, options: &TaskListOptions) -> Result<String, Outcome> {
+    // Rows are in creation order: of two with the same time, the later row is the newer task.
+    rows.reverse();
+    rows.order_by(|a, b| natural(&a.name, &b.name).then(b.created_at.cmp(&a.created_at)));
+    let mut shown: Vec<Shown> = Vec::new();
+    let mut previous = String::new();
+    for mut task in rows {
+        let name = task.name.clone();
+        let lists_names = matches!(options.format, Format::Table | Format::TableOf(_));
+        if lists_names && previous == name {
+            task.name = format!(" \\_ {name}");
+        }
+        previous = name;
+        shown.push(Shown {
+            task,
+            no_trunc: options.no_trunc,
+        });
+    }
+    list(&shown, &options.format, options.quiet)
+}

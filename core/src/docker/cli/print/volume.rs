@@ -1,0 +1,140 @@
+//! `docker volume`: lists and objects (docker/cli `cli/command/formatter/volume.go`,
+//! moby `api/types/volume/volume.go`).
+
+use std::sync::Arc;
+
+use serde_json::Value;
+
+use super::fields::label_list;
+use super::format::{Fields, Format, Row, list};
+use super::natural;
+use crate::base::collections::Order as _;
+use crate::docker::cli::Outcome;
+use crate::state::api::mountpoint;
+use crate::state::model::{Labels, LocalVolume, Volume};
+
+/// A local volume of a node, in a list.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct VolumeRow {
+    /// Its name.
+    pub name: String,
+    /// Its other properties.
+    pub volume: LocalVolume,
+}
+
+/// A volume of either kind.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum AnyVolume {
+    /// A volume of the node.
+    Local(VolumeRow),
+    /// A cluster volume.
+    Cluster(Arc<Volume>),
+}
+
+impl AnyVolume {
+    /// Its name.
+    pub fn name(&self) -> &str {
+        match self {
+            Self::Local(row) => &row.name,
+            Self::Cluster(volume) => &volume.annotations.name,
+        }
+    }
+
+    /// Its driver.
+    pub fn driver(&self) -> &str {
+        match self {
+            Self::Local(row) => &row.volume.driver,
+            Self::Cluster(volume) => &volume.driver,
+        }
+    }
+
+    /// Its labels.
+    pub fn labels(&self) -> &Labels {
+        match self {
+            Self::Local(row) => &row.volume.labels,
+            Self::Cluster(volume) => &volume.annotations.labels,
+        }
+    }
+}
+
+impl Row for AnyVolume {
+    const TYPE_NAME: &'static str = "*formatter.volumeContext";
+    const HEADINGS: &'static [(&'static str, &'static str)] = &[
+        ("Driver", "DRIVER"),
+        ("Name", "VOLUME NAME"),
+        ("Labels", "LABELS"),
+        ("Mountpoint", "MOUNTPOINT"),
+        ("Scope", "SCOPE"),
+        ("Group", "GROUP"),
+        ("Availability", "AVAILABILITY"),
+        ("Status", "STATUS"),
+        ("Links", "LINKS"),
+        ("Size", "SIZE"),
+    ];
+    const COLUMNS: &'static [&'static str] = &["Driver", "Name"];
+
+    fn fields(&self) -> Fields {
+        const UNKNOWN: &str = "N/A";
+        let (place, scope, group, availability, state) = match self {
+            Self::Local(row) => {
+                let unknown = || UNKNOWN.to_owned();
+                (
+                    mountpoint(&row.name),
+                    "local",
+                    unknown(),
+                    UNKNOWN,
+                    unknown(),
+                )
+            }
+            Self::Cluster(volume) => {
+                let availability = volume.availability.as_str();
+                (
+                    String::new(),
+                    "global",
+                    volume.group.clone(),
+                    availability,
+                    status(volume),
+                )
+            }
+        };
+        Fields::from([
+            ("Driver", Value::from(self.driver())),
+            ("Name", Value::from(self.name())),
+            ("Labels", Value::from(label_list(self.labels()))),
+            ("Mountpoint", Value::from(place)),
+            ("Scope", Value::from(scope)),
+            ("Group", Value::from(group)),
+            ("Availability", Value::from(availability)),
+            ("Status", Value::from(state)),
+            ("Links", Value::from(UNKNOWN)),
+            ("Size", Value::from(UNKNOWN)),
+        ])
+    }
+}
+
+/// The status of a cluster volume.
+fn status(volume: &Volume) -> String {
+    if volume.plugin_volume_id.is_empty() {
+        return "pending creation".to_owned();
+    }
+    match volume.publish_status.len() {
+        0 => "created".to_owned(),
+        1 => "in use (1 node)".to_owned(),
+        nodes => format!("in use ({nodes} nodes)"),
+    }
+}
+
+/// Prints volumes in the natural order of their names.
+pub fn volume_ls(
+    mut rows: Vec<AnyVolume>,
+    format: &Format,
+    quiet: bool,
+) -> Result<String, Outcome> {
+    rows.order_by(|a, b| natural(a.name(), b.name()));
+    if quiet && *format == Format::Table {
+        let names: Vec<&str> = rows.iter().map(AnyVolume::name).collect();
+        let end = if names.is_empty() { "" } else { "\n" };
+        return Ok(names.join("\n") + end);
+    }
+    list(&rows, format, false)
+}

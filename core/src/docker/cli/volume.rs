@@ -1,0 +1,165 @@
+//! The parsed commands of `docker volume`.
+//!
+//! Upstream: docker/cli `cli/command/volume`. Left out: `prune`.
+
+use super::Outcome;
+use super::flags::Matches;
+use super::print::{Format, InspectFormat};
+use super::service::key_values;
+use super::values::Filter;
+use crate::state::model::{Labels, VolumeRequest};
+
+/// A command of `docker volume`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum VolumeCommand {
+    /// `create`
+    Create(VolumeCreate),
+    /// `inspect`
+    Inspect {
+        /// The volumes as they were typed.
+        names: Vec<String>,
+        /// The output format.
+        format: InspectFormat,
+    },
+    /// `ls`
+    Ls {
+        /// The filters; several with the same key are alternatives.
+        filters: Vec<Filter>,
+        /// The output format.
+        format: Format,
+        /// Print only names.
+        quiet: bool,
+        /// Only cluster volumes, with their columns.
+        cluster: bool,
+    },
+    /// `rm`
+    Rm {
+        /// The volumes as they were typed.
+        names: Vec<String>,
+        /// Whether to ignore volumes that do not exist.
+        force: bool,
+    },
+    /// `update`
+    Update {
+        /// The volume as it was typed.
+        name: String,
+        /// The availability; the engine ignores unknown values.
+        availability: Option<String>,
+    },
+}
+
+/// A volume to create.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct VolumeCreate {
+    /// Its name; if empty, the engine generates one.
+    pub name: String,
+    /// Its driver.
+    pub driver: String,
+    /// Its labels.
+    pub labels: Labels,
+    /// The options of its driver.
+    pub options: Labels,
+    /// The options that make it a cluster volume.
+    pub cluster: Option<Box<ClusterVolume>>,
+}
+
+/// The options of a cluster volume, as typed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ClusterVolume {
+    /// Its volume group.
+    pub group: String,
+    /// The scope: on how many nodes it may be used at once.
+    pub scope: String,
+    /// The sharing: by how many tasks it may be used at once.
+    pub sharing: String,
+    /// Whether it may be used.
+    pub availability: String,
+    /// `mount` or `block`.
+    pub access_type: String,
+    /// The parameters for its CSI plugin.
+    pub request: VolumeRequest,
+}
+
+/// The flags that make a volume a cluster volume. Three more flags only apply to cluster volumes, but do
+/// not make one.
+const OF_CLUSTER: [&str; 7] = [
+    "availability",
+    "group",
+    "limit-bytes",
+    "required-bytes",
+    "scope",
+    "sharing",
+    "type",
+];
+
+impl VolumeCommand {
+    /// Parses the flags of a command; `None` for a command that is not simulated.
+    pub(super) fn read(name: &str, matches: &Matches) -> Result<Option<Self>, Outcome> {
+        let names = matches.args.clone();
+        Ok(Some(match name {
+            "create" => {
+                let is_of_cluster = OF_CLUSTER.iter().any(|flag| matches.changed(flag));
+                Self::Create(VolumeCreate {
+                    name: names.first().cloned().unwrap_or_default(),
+                    driver: matches.text("driver").unwrap_or_else(|| "local".to_owned()),
+                    labels: key_values(&matches.texts("label")),
+                    options: key_values(&matches.texts("opt")),
+                    cluster: is_of_cluster.then(|| Box::new(ClusterVolume::read(matches))),
+                })
+            }
+            "inspect" => Self::Inspect {
+                names,
+                format: InspectFormat::read(matches)?,
+            },
+            "ls" => Self::Ls {
+                filters: matches.filters(),
+                format: Format::of_list(matches)?,
+                quiet: matches.flag("quiet"),
+                cluster: matches.flag("cluster"),
+            },
+            "rm" => Self::Rm {
+                names,
+                force: matches.flag("force"),
+            },
+            "update" => Self::Update {
+                name: names.first().cloned().unwrap_or_default(),
+                availability: matches.text("availability"),
+            },
+            _ => return Ok(None),
+        }))
+    }
+}
+
+impl ClusterVolume {
+    fn read(matches: &Matches) -> Self {
+        let word = |flag: &str, default: &str| {
+            let given = matches.text(flag);
+            given.unwrap_or_else(|| default.to_owned())
+        };
+        let places = |flag: &str| -> Vec<Labels> {
+            let texts = matches.texts(flag);
+            let segments = texts.iter().map(|text| {
+                let pairs: Vec<String> = text.split(',').map(str::to_owned).collect();
+                key_values(&pairs)
+            });
+            segments.collect()
+        };
+        let access_type = word("type", "block");
+        Self {
+            group: word("group", ""),
+            scope: word("scope", ""),
+            sharing: word("sharing", ""),
+            availability: word("availability", ""),
+            request: VolumeRequest {
+                options: key_values(&matches.texts("opt")),
+                is_block: access_type == "block",
+                required_bytes: matches.int("required-bytes").unwrap_or_default(),
+                limit_bytes: matches.int("limit-bytes").unwrap_or_default(),
+                secrets: key_values(&matches.texts("secret")),
+                requisite: places("topology-required"),
+                preferred: places("topology-preferred"),
+            },
+            access_type,
+        }
+    }
+}

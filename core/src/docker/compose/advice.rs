@@ -1,0 +1,167 @@
+//! Hints for errors in stack files. They are printed after docker's message.
+
+use super::schema::{Map, Type};
+use super::value::Data;
+use crate::base::diagnostic::nearest;
+
+/// The hint for an invalid duration.
+pub(super) const DURATION: &str = "write a number with its unit, such as 10s or 1m30s";
+/// The hint for an invalid port.
+pub(super) const PORT: &str = "write the published port and that of the container, such as 8080:80";
+
+/// If no key is similar, the hint lists all valid keys, unless there are more than this.
+const KEYS_LISTED_MAX: usize = 8;
+
+const NOT_IN_STACKS: &str = "docker compose has it, docker stack has not: leave it out";
+
+/// Keys that only `docker compose` has: a sibling that identifies the mapping, the key, the hint.
+const OF_COMPOSE: &[(&str, &str, &str)] = &[
+    (
+        "services",
+        "name",
+        "leave it out: a stack gets its name from the command line",
+    ),
+    ("services", "include", "give several files with -c instead"),
+    (
+        "image",
+        "cpus",
+        "write `cpus` under `deploy.resources.limits`",
+    ),
+    ("image", "develop", NOT_IN_STACKS),
+    (
+        "image",
+        "gpus",
+        "write `generic_resources` under `deploy.resources.reservations`",
+    ),
+    ("image", "group_add", NOT_IN_STACKS),
+    (
+        "image",
+        "mem_reservation",
+        "write `memory` under `deploy.resources.reservations`",
+    ),
+    (
+        "image",
+        "pids_limit",
+        "write `pids` under `deploy.resources.limits`",
+    ),
+    (
+        "image",
+        "platform",
+        "leave it out; `node.platform.arch == x86_64` under `deploy.placement.constraints` chooses \
+         nodes",
+    ),
+    ("image", "profiles", NOT_IN_STACKS),
+    ("image", "pull_policy", NOT_IN_STACKS),
+    ("image", "scale", "write `replicas` under `deploy`"),
+    (
+        "generic_resources",
+        "devices",
+        "write `generic_resources`, of which nodes say what they have",
+    ),
+    ("published", "app_protocol", NOT_IN_STACKS),
+    ("published", "name", NOT_IN_STACKS),
+    (
+        "subnet",
+        "gateway",
+        "a stack can say the `subnet` alone; `docker network create` can say more, and `external: \
+         true` uses what it made",
+    ),
+    (
+        "file",
+        "content",
+        "write it into a file of its own, and name that under `file`",
+    ),
+    (
+        "file",
+        "environment",
+        "write it into a file of its own, and name that under `file`",
+    ),
+];
+
+/// The hint for an unknown key.
+pub(super) fn key(map: &Map, key: &str, minor: u8) -> Option<String> {
+    if let Some(later) = map.keys.iter().find(|known| known.name == key) {
+        let since = later.since;
+        return Some(format!(
+            "it came with version 3.{since} of the format: write `version: \"3.{since}\"`, or leave \
+             `version` out"
+        ));
+    }
+    let has = |name: &str| map.keys.iter().any(|known| known.name == name);
+    let of_compose = OF_COMPOSE.iter();
+    let mut of_compose = of_compose.filter(|(beside, word, _)| *word == key && has(beside));
+    if let Some((.., help)) = of_compose.next() {
+        return Some((*help).to_owned());
+    }
+    let known = map.keys.iter().filter(|known| known.since <= minor);
+    let known: Vec<&str> = known.map(|known| known.name).collect();
+    if let Some(help) = word(key, known.iter().copied()) {
+        return Some(help);
+    }
+    let is_short = (1..=KEYS_LISTED_MAX).contains(&known.len());
+    is_short.then(|| format!("there can be {}", known.join(", ")))
+}
+
+/// The hint with the most similar word, if any.
+pub(super) fn word<'a>(wrong: &str, known: impl IntoIterator<Item = &'a str>) -> Option<String> {
+    nearest(wrong, known).map(|word| format!("did you mean `{word}`?"))
+}
+
+/// The hint for a value of the wrong type.
+pub(super) fn of_type(data: &Data, expected: &[Type]) -> Option<String> {
+    let wants = |wanted: Type| expected.contains(&wanted);
+    let help = match data {
+        Data::Bool(_) | Data::Int(_) | Data::Float(_) if wants(Type::Text) => "write it in quotes",
+        Data::Text(text) if wants(Type::Integer) && text.parse::<i64>().is_ok() => {
+            "write it without quotes"
+        }
+        Data::Text(text) if wants(Type::Bool) && matches!(text.as_str(), "yes" | "on") => {
+            "write `true`"
+        }
+        Data::Text(text) if wants(Type::Bool) && matches!(text.as_str(), "no" | "off") => {
+            "write `false`"
+        }
+        Data::Text(text) if wants(Type::List) && !text.is_empty() => {
+            return Some(format!("write a list: [{text:?}]"));
+        }
+        Data::Map(entries) if wants(Type::List) && !entries.is_empty() => {
+            let keys: Vec<&str> = entries.iter().map(|entry| entry.key.as_str()).collect();
+            return Some(format!("write a list: [{}]", keys.join(", ")));
+        }
+        Data::Map(entries) if expected == [Type::Text] && entries.len() == 1 => {
+            let (key, value) = (&entries[0].key, entries[0].value.printed()?);
+            return Some(format!(
+                "`: ` makes it a mapping; write `{key}={value}`, or put it in quotes"
+            ));
+        }
+        Data::List(items) if wants(Type::Map) => {
+            let entry = items.iter().find_map(|item| item.entries().first());
+            if let Some((key, value)) = entry.and_then(|one| Some((&one.key, one.value.printed()?)))
+            {
+                return Some(format!(
+                    "write `{key}: {value}` without a dash; labels and variables can also be `- {key}={value}`"
+                ));
+            }
+            "write `key: value`, without a dash before it"
+        }
+        Data::Null => "nothing is written there",
+        _ => return None,
+    };
+    Some(help.to_owned())
+}
+
+/// The hint for a syntax error. `rest` is the text from the error on.
+pub(super) fn of_syntax(problem: &str, rest: &str) -> Option<String> {
+    let help = if rest.starts_with('\t') {
+        "indent with spaces; YAML does not accept tabs"
+    } else if problem.starts_with("mapping values") {
+        "check the indentation, and put a value that contains `: ` in quotes"
+    } else if problem.contains("','") {
+        "close the bracket, and put values that contain `?`, `${` or brackets in quotes"
+    } else if problem.ends_with("expected key") {
+        "check the indentation of this line"
+    } else {
+        return None;
+    };
+    Some(help.to_owned())
+}

@@ -1,0 +1,107 @@
+//! Errors in stack files: docker's message and the location.
+
+use super::advice;
+use crate::base::diagnostic::Span;
+
+/// An error in a stack file, or a missing object that it refers to.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StackError {
+    /// Docker's message.
+    pub message: String,
+    /// The file, if known.
+    pub file: String,
+    /// The location in the file, if known.
+    pub span: Option<Span>,
+    /// How to fix it.
+    pub help: Option<String>,
+    /// The output that docker logs before the error.
+    pub notices: String,
+}
+
+impl StackError {
+    /// An error without a location.
+    pub(crate) fn new(message: impl Into<String>) -> Self {
+        Self {
+            message: message.into(),
+            file: String::new(),
+            span: None,
+            help: None,
+            notices: String::new(),
+        }
+    }
+
+    /// An error at a location.
+    pub(crate) fn at(span: Span, message: impl Into<String>) -> Self {
+        Self {
+            span: Some(span),
+            ..Self::new(message)
+        }
+    }
+
+    /// The same with the file.
+    pub(crate) fn in_file(mut self, file: &str) -> Self {
+        if self.file.is_empty() {
+            file.clone_into(&mut self.file);
+        }
+        self
+    }
+
+    /// The same with the output that docker logs before it.
+    pub(crate) fn after(mut self, notices: &str) -> Self {
+        notices.clone_into(&mut self.notices);
+        self
+    }
+
+    /// The same with a hint.
+    pub(crate) fn with_help(mut self, help: Option<String>) -> Self {
+        self.help = help;
+        self
+    }
+
+    /// The hint after docker's message: the location as `file:line:column`, and how to fix the error.
+    pub fn hint(&self) -> Option<String> {
+        let span = self.span.filter(|_| !self.file.is_empty());
+        let place = span.map(|span| format!("{}:{}:{}", self.file, span.line, span.column));
+        match (place, &self.help) {
+            (Some(place), Some(help)) => Some(format!("{place}: {help}")),
+            (place, help) => place.or_else(|| help.clone()),
+        }
+    }
+}
+
+/// The reason why a service cannot be converted.
+pub(super) struct Why {
+    pub(super) message: String,
+    /// The location, if it is more precise than that of the service.
+    pub(super) span: Option<Span>,
+    /// How to fix it.
+    pub(super) help: Option<String>,
+}
+
+impl From<String> for Why {
+    fn from(message: String) -> Self {
+        Self {
+            message,
+            span: None,
+            help: None,
+        }
+    }
+}
+
+/// The error for a reference to an undefined object.
+pub(super) fn undefined<'k>(
+    kind: &str,
+    name: &str,
+    span: Option<Span>,
+    known: impl IntoIterator<Item = &'k String>,
+) -> Why {
+    let near = advice::word(name, known.into_iter().map(String::as_str));
+    let help = near.unwrap_or_else(|| {
+        format!("describe it under `{kind}s` at the top level, or write it there as external")
+    });
+    Why {
+        message: format!("undefined {kind} {name:?}"),
+        span,
+        help: Some(help),
+    }
+}

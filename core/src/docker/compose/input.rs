@@ -1,0 +1,133 @@
+//! Decodes a stack file and prepares it for the YAML parser.
+//!
+//! Upstream: `go-yaml/yaml` v3 `readerc.go`.
+//!
+//! `libyaml-safer` 0.3 panics if a text ends within a block scalar or an escape, or if a comma follows a
+//! tag. It also refuses `[a:]`, which go-yaml accepts. So the parser gets a final line break, and a [`GUARD`]
+//! after such a `!`, `:` or `\`. Both are removed from the scalars again.
+
+use super::error::StackError;
+use crate::base::diagnostic::Source;
+use crate::shell::file_bytes;
+
+const BYTES_MAX: usize = 1 << 20;
+/// A noncharacter of Unicode: reserved for internal use. It is valid in scalars and invalid in tags.
+const GUARD: char = '\u{fdd0}';
+
+/// The text of a file.
+pub(super) struct Input {
+    text: String,
+    guarded: String,
+    /// The offsets of the guards in `guarded`.
+    guards: Vec<usize>,
+}
+
+impl Input {
+    pub(super) fn new(file: &str) -> Result<Self, StackError> {
+        if file.len() > BYTES_MAX {
+            return Err(StackError::new(format!(
+                "yaml: the file has {} bytes; the maximum is {BYTES_MAX}",
+                file.len()
+            )));
+        }
+        let text = decode(&file_bytes(file))?;
+        let is_control = |c: char| c.is_control() && !matches!(c, '\t' | '\n' | '\r' | '\u{85}');
+        if let Some(at) = text.find(is_control) {
+            let span = Source::new(&text).span(at..at);
+            return Err(StackError::at(
+                span,
+                "yaml: control characters are not allowed",
+            ));
+        }
+        let (mut guarded, mut guards) = (String::new(), Vec::new());
+        for word in text.split_inclusive([' ', '\t', '\n']) {
+            let (comma, comma_after_uri) = (word.rfind(','), word.rfind(">,"));
+            for (at, letter) in word.char_indices() {
+                guarded.push(letter);
+                let (before, after) = (&word[..at], &word[at + letter.len_utf8()..]);
+                let needs_guard = match letter {
+                    '!' if after.starts_with('<') => comma_after_uri > Some(at),
+                    '!' => comma > Some(at),
+                    ':' => {
+                        before.ends_with(char::is_alphanumeric)
+                            && after.starts_with([',', '?', '[', ']', '{', '}'])
+                    }
+                    // Only the last word has no blank at its end.
+                    '\\' => after.is_empty(),
+                    _ => false,
+                };
+                if needs_guard {
+                    guards.push(guarded.len());
+                    guarded.push(GUARD);
+                }
+            }
+        }
+        if !text.ends_with(['\n', '\r']) {
+            guarded.push('\n');
+        }
+        Ok(Self {
+            text,
+            guarded,
+            guards,
+        })
+    }
+
+    /// The text as it was written.
+    pub(super) fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// The text for the parser.
+    pub(super) fn guarded(&self) -> &str {
+        &self.guarded
+    }
+
+    /// Converts an offset of the parser to one in the text as it was written.
+    pub(super) fn offset(&self, index: u64) -> usize {
+        let index = usize::try_from(index).unwrap_or(usize::MAX);
+        index - self.guards.partition_point(|&guard| guard < index) * GUARD.len_utf8()
+    }
+
+    /// Removes what was added to a scalar that ends at this offset of the parser.
+    pub(super) fn restore(&self, value: &str, end: u64) -> String {
+        let has_added_break =
+            self.offset(end) > self.text.len() && !self.text.trim_end_matches(' ').ends_with('\n');
+        let shorter = value.strip_suffix('\n').filter(|_| has_added_break);
+        shorter.unwrap_or(value).replace(GUARD, "")
+    }
+}
+
+/// Decodes UTF-8, or UTF-16 with a byte order mark.
+fn decode(bytes: &[u8]) -> Result<String, StackError> {
+    let (rest, unit): (_, fn([u8; 2]) -> u16) = match bytes {
+        [0xff, 0xfe, rest @ ..] => (rest, u16::from_le_bytes),
+        [0xfe, 0xff, rest @ ..] => (rest, u16::from_be_bytes),
+        [0xef, 0xbb, 0xbf, rest @ ..] | rest => return decode_utf8(rest),
+    };
+    let (pairs, []) = rest.as_chunks() else {
+        return Err(StackError::new("yaml: incomplete UTF-16 character"));
+    };
+    let text: Result<String, _> = char::decode_utf16(pairs.iter().copied().map(unit)).collect();
+    text.map_err(|_| StackError::new("yaml: invalid low surrogate area"))
+}
+
+fn decode_utf8(bytes: &[u8]) -> Result<String, StackError> {
+    let valid = bytes.utf8_chunks().next().map_or("", |chunk| chunk.valid());
+    let rest = &bytes[valid.len()..];
+    let Some(first) = rest.first() else {
+        return Ok(valid.to_owned());
+    };
+    let width = first.leading_ones() as usize;
+    let why = match rest.get(1..width) {
+        _ if !(2..=4).contains(&width) => "invalid leading UTF-8 octet",
+        None => "incomplete UTF-8 octet sequence",
+        Some(tail) if tail.iter().any(|byte| byte.leading_ones() != 1) => {
+            "invalid trailing UTF-8 octet"
+        }
+        Some(_) if matches!(first, 0xed | 0xf4..) => "invalid Unicode character",
+        Some(_) => "invalid length of a UTF-8 sequence",
+    };
+    let span = Source::new(valid).span(valid.len()..valid.len());
+    let help = Some("save the file as UTF-8".to_owned());
+    Err(StackError::at(span, format!("yaml: {why}")).with_help(help))
+}

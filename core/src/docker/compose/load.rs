@@ -1,0 +1,471 @@
+//! Reads and merges stack files.
+//!
+//! Upstream: docker/cli `cli/command/stack/loader/loader.go`, `cli/compose/loader/loader.go`. The steps run
+//! in docker's order, because only the first error is reported.
+
+use std::cell::RefCell;
+use std::fmt::Write as _;
+
+use super::error::StackError;
+use super::interpolate::interpolate;
+use super::merge::merge;
+use super::normal::{named, normal, pairs, texts};
+use super::parse::{Parsed, parse};
+use super::schema::{Effect, Map, validate};
+use super::tables::{self, EXTENSIONS, FILE, SERVICE};
+use super::template::substitute;
+use super::types::{ServiceConfig, StackConfig, is_external};
+use super::value::{Data, Entry, Node};
+use super::volume;
+use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::diagnostic::Span;
+use crate::manager::control::is_image_reference;
+use crate::shell::{Client, WORKING_DIRECTORY, absolute, directory};
+
+/// The newest version of the format, which is also the default.
+const NEWEST: &str = "3.13";
+
+const USE_DEPLOY: &str = "Set resource limits using deploy.resources";
+
+/// Keys of services that docker refuses, with its messages.
+const FORBIDDEN: [(&str, &str); 8] = [
+    ("cpu_quota", USE_DEPLOY),
+    ("cpu_shares", USE_DEPLOY),
+    ("cpuset", USE_DEPLOY),
+    ("extends", "Support for `extends` is not implemented yet."),
+    ("mem_limit", USE_DEPLOY),
+    ("memswap_limit", USE_DEPLOY),
+    (
+        "volume_driver",
+        "Instead of setting the volume driver on the service, define a volume using the top-level \
+         `volumes` option and specify the driver there.",
+    ),
+    (
+        "volumes_from",
+        "To share a volume between services, define it using the top-level `volumes` option and \
+         reference it from each service that shares it using the service-level `volumes` option.",
+    ),
+];
+
+/// The purpose of loading files.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    /// To deploy them.
+    Deploy,
+    /// To print them.
+    Print {
+        /// Whether variables are replaced.
+        interpolates: bool,
+    },
+}
+
+/// Loads and merges stack files; later ones override earlier ones.
+pub fn load(
+    client: &Client,
+    names: &[String],
+    purpose: Purpose,
+) -> Result<StackConfig, StackError> {
+    let Some(first) = names.first() else {
+        return Err(StackError::new(
+            "Specify a Compose file (with --compose-file)",
+        ));
+    };
+    let input = client.input();
+    if input.is_none() && names.iter().any(|name| name == "-") {
+        return Err(StackError::new(
+            "a stack file that is typed at the terminal is not simulated",
+        ));
+    }
+    let first = absolute(WORKING_DIRECTORY, first);
+    let working_directory = directory(&first);
+    let mut files = Vec::new();
+    for name in names {
+        let text = match &input {
+            Some(input) if name == "-" => input,
+            _ => client.read(name).map_err(StackError::new)?,
+        };
+        files.push((name, parse(text).map_err(|error| error.in_file(name))?));
+    }
+    let mut notices = String::new();
+    let mut whole: Option<StackConfig> = None;
+    for (name, file) in &mut files {
+        let version = version(&file.root);
+        let loaded = match &whole {
+            Some(base) if base.version != version => Err(StackError::new(format!(
+                "version mismatched between two composefiles : {} and {version}",
+                base.version
+            ))),
+            _ => one(client, name, file, working_directory, purpose, &mut notices),
+        };
+        let loaded = loaded.map_err(|error| error.in_file(name).after(&notices))?;
+        match &mut whole {
+            None => whole = Some(loaded),
+            Some(base) => merge(base, loaded).map_err(|error| error.after(&notices))?,
+        }
+    }
+    let mut whole = whole.unwrap_or_default();
+    let roots: Vec<&Node> = files.iter().map(|(_, file)| &file.root).collect();
+    whole.warnings = warnings(&roots);
+    whole.notices = notices;
+    Ok(whole)
+}
+
+/// Checks that every service has a valid image. Docker does this after its warnings.
+pub fn check_images(config: &StackConfig) -> Result<(), StackError> {
+    for service in &config.services {
+        let image = service.body.text_of("image");
+        let why = if image.is_empty() {
+            "no image specified"
+        } else if is_image_reference(&image) {
+            continue;
+        } else {
+            "invalid reference format"
+        };
+        let name = &service.name;
+        let message = format!("invalid image reference for service {name}: {why}");
+        let error = match &service.unset_in_image {
+            Some((names, span)) => StackError::at(*span, message).with_help(Some(format!(
+                "the image is {image:?}: export a value for {names} (docker stack does not read .env)"
+            ))),
+            None => StackError::at(service.span, message),
+        };
+        return Err(error.in_file(&service.file));
+    }
+    Ok(())
+}
+
+/// The absolute paths of the files that stack files refer to: env files, and the data of secrets and configs.
+/// Invalid stack files are skipped.
+pub fn further_files(client: &Client, names: &[String]) -> Vec<String> {
+    let mut found = BTreeSet::new();
+    let Some(first) = names.first() else {
+        return Vec::new();
+    };
+    let first = absolute(WORKING_DIRECTORY, first);
+    let mut add = |name: &str| found.insert(absolute(directory(&first), name));
+    for name in names {
+        let root = client.read(name).ok().and_then(|text| parse(text).ok());
+        let Some(Parsed { mut root, .. }) = root else {
+            continue;
+        };
+        // Loading the files reports invalid variables.
+        let _ = interpolate(&mut root, &|variable: &str| client.variable(variable));
+        for service in section(&root, "services") {
+            for file in texts(service.value.at("env_file")) {
+                add(&file);
+            }
+        }
+        for kind in ["secrets", "configs"] {
+            for object in section(&root, kind) {
+                if let Some(file) = object.value.get("file").and_then(Node::text) {
+                    add(file);
+                }
+            }
+        }
+    }
+    found.into_iter().collect()
+}
+
+/// The variables in a string that are unset or empty, and its location.
+fn unset_variables(node: &Node, client: &Client) -> Option<(String, Span)> {
+    let names = RefCell::new(Vec::new());
+    let note = |name: &str| {
+        let value = client.variable(name);
+        if value.is_none_or(str::is_empty) {
+            names.borrow_mut().push(name.to_owned());
+        }
+        value
+    };
+    substitute(node.text()?, &note).ok()?;
+    let names = names.into_inner();
+    (!names.is_empty()).then(|| (names.join(", "), node.span))
+}
+
+fn one(
+    client: &Client,
+    name: &str,
+    Parsed { root, not_json }: &mut Parsed,
+    working_directory: &str,
+    purpose: Purpose,
+    notices: &mut String,
+) -> Result<StackConfig, StackError> {
+    let version = version(root);
+    let unset_in_images: Vec<_> = (section(root, "services").iter())
+        .map(|service| unset_variables(service.value.at("image"), client))
+        .collect();
+    forbidden(root, purpose)?;
+    let interpolates = purpose
+        != Purpose::Print {
+            interpolates: false,
+        };
+    if interpolates {
+        interpolate(root, &|variable: &str| client.variable(variable))?;
+    }
+    let minor = minor_version(&version, root.at("version").span)?;
+    if let Some(error) = not_json.take() {
+        return Err(error);
+    }
+    validate(root, minor, FILE)?;
+    let context = Context {
+        client,
+        directory: working_directory,
+        minor,
+    };
+    let mut config = StackConfig {
+        version,
+        ..StackConfig::default()
+    };
+    for (entry, unset_in_image) in section(root, "services").iter().zip(unset_in_images) {
+        config.services.push(ServiceConfig {
+            name: entry.key.clone(),
+            file: name.to_owned(),
+            span: entry.value.span,
+            body: service(&entry.value, &context, notices)?,
+            unset_in_image,
+        });
+    }
+    config.services.order_by(|a, b| a.name.cmp(&b.name));
+    for (kind, map, objects) in [
+        ("network", &tables::NETWORK, &mut config.networks),
+        ("volume", &tables::VOLUME, &mut config.volumes),
+        ("secret", &tables::SECRET, &mut config.secrets),
+        ("config", &tables::CONFIG, &mut config.configs),
+    ] {
+        for entry in section(root, &format!("{kind}s")) {
+            let object = object(kind, map, entry, &context, notices)?;
+            objects.insert(entry.key.clone(), object);
+        }
+    }
+    let mut whole = normal("", root, &EXTENSIONS, notices)?;
+    if let Data::Map(entries) = &mut whole.data {
+        config.extensions = std::mem::take(entries);
+    }
+    Ok(config)
+}
+
+/// The context in which a file is read.
+struct Context<'a> {
+    client: &'a Client,
+    /// The base directory of relative paths.
+    directory: &'a str,
+    /// The minor version of the format: 3.`minor`.
+    minor: u8,
+}
+
+fn service(node: &Node, context: &Context<'_>, notices: &mut String) -> Result<Node, StackError> {
+    let mut body = normal("", node, &SERVICE, notices)?;
+    if let Some(Data::List(mounts)) = body.get_mut("volumes").map(|mounts| &mut mounts.data) {
+        for mount in mounts {
+            let resolved = volume::resolve(mount, context.client, context.directory);
+            resolved.map_err(|why| StackError::at(mount.span, why))?;
+        }
+    }
+    let variables = environment(node, context)?;
+    if !variables.is_empty() {
+        let values = variables.into_iter();
+        let values = values.map(|(name, value)| (name, value.map_or(Data::Null, Data::Text)));
+        body.set("environment", named(values), &SERVICE);
+    }
+    Ok(body)
+}
+
+/// The variables of env files, overridden by those of the service itself. A variable without a value, or
+/// with an empty one, takes the value from the client's environment, if there is one.
+fn environment(
+    node: &Node,
+    context: &Context<'_>,
+) -> Result<BTreeMap<String, Option<String>>, StackError> {
+    let mut of_files = BTreeMap::new();
+    let files = node.at("env_file");
+    for file in texts(files) {
+        let name = absolute(context.directory, &file);
+        let at_files = |why: String| StackError::at(files.span, why);
+        let content = context.client.read(&name).map_err(at_files)?;
+        env_file(content, context.client, &mut of_files).map_err(at_files)?;
+    }
+    let all = of_files.into_iter().chain(pairs(node.at("environment")));
+    let all = all.map(|(name, value)| {
+        let own = context.client.variable(&name).map(str::to_owned);
+        let value = match value {
+            Some(value) if value.is_empty() => Some(own.unwrap_or(value)),
+            Some(value) => Some(value),
+            None => own,
+        };
+        (name, value)
+    });
+    Ok(all.collect())
+}
+
+/// Lines of `KEY=VALUE` (docker/cli `opts/file.go`).
+pub(crate) fn env_file(
+    content: &str,
+    client: &Client,
+    variables: &mut BTreeMap<String, Option<String>>,
+) -> Result<(), String> {
+    let content = content.strip_prefix('\u{feff}').unwrap_or(content);
+    for line in content.lines() {
+        let line = line.trim_start();
+        if line.is_empty() || line.starts_with('#') {
+            continue;
+        }
+        let (key, value) = match line.split_once('=') {
+            Some((key, value)) => (key, Some(value)),
+            None => (line, None),
+        };
+        if key.is_empty() {
+            return Err(format!("no variable name on line '{line}'"));
+        }
+        if key.contains([' ', '\t']) {
+            return Err(format!(
+                "poorly formatted environment: variable '{key}' contains whitespaces"
+            ));
+        }
+        // A name without a value takes that of the client's environment, or is omitted.
+        if let Some(value) = value.or_else(|| client.variable(key)) {
+            variables.insert(key.to_owned(), Some(value.to_owned()));
+        }
+    }
+    Ok(())
+}
+
+fn section<'n>(root: &'n Node, name: &str) -> &'n [Entry] {
+    root.at(name).entries()
+}
+
+/// The version of the format.
+fn version(root: &Node) -> String {
+    let text = root.get("version").map(Node::go_value);
+    text.filter(|text| !matches!(text.as_str(), "" | "3"))
+        .unwrap_or_else(|| NEWEST.to_owned())
+}
+
+fn minor_version(text: &str, span: Span) -> Result<u8, StackError> {
+    let minor = text
+        .strip_prefix("3.")
+        .filter(|minor| !minor.starts_with('0') || *minor == "0");
+    match minor.and_then(|minor| minor.parse().ok()) {
+        Some(minor @ 0..=13) => Ok(minor),
+        _ => {
+            let message = format!("unsupported Compose file version: {text}");
+            let help = format!("3.0 to {NEWEST} are known; without `version` it is {NEWEST}");
+            Err(StackError::at(span, message).with_help(Some(help)))
+        }
+    }
+}
+
+fn forbidden(root: &Node, purpose: Purpose) -> Result<(), StackError> {
+    let mut found = BTreeMap::new();
+    let mut place = None;
+    for service in section(root, "services") {
+        for (key, why) in FORBIDDEN {
+            if let Some(entry) = service.value.entry(key) {
+                found.insert(key, why);
+                place.get_or_insert(entry.key_span);
+            }
+        }
+    }
+    let Some(place) = place else {
+        return Ok(());
+    };
+    let message = if purpose == Purpose::Deploy {
+        let lines = explained(&found);
+        format!("Compose file contains unsupported options:\n\n{lines}\n")
+    } else {
+        "Configuration contains forbidden properties".to_owned()
+    };
+    Err(StackError::at(place, message))
+}
+
+/// Docker's warnings about keys without effect.
+fn warnings(roots: &[&Node]) -> String {
+    let mut unsupported = BTreeSet::new();
+    let mut deprecated = BTreeMap::new();
+    for service in roots.iter().flat_map(|root| section(root, "services")) {
+        for key in SERVICE.keys {
+            match key.effect {
+                _ if service.value.get(key.name).is_none() => {}
+                Effect::Used => {}
+                Effect::Unsupported => drop(unsupported.insert(key.name)),
+                Effect::Deprecated(why) => drop(deprecated.insert(key.name, why)),
+            }
+        }
+    }
+    let mut text = String::new();
+    if !unsupported.is_empty() {
+        let keys: Vec<&str> = unsupported.into_iter().collect();
+        let _ = writeln!(text, "Ignoring unsupported options: {}\n", keys.join(", "));
+    }
+    if !deprecated.is_empty() {
+        let lines = explained(&deprecated);
+        let _ = writeln!(text, "Ignoring deprecated options:\n\n{lines}\n");
+    }
+    text
+}
+
+fn explained(keys: &BTreeMap<&str, &str>) -> String {
+    let lines = keys.iter().map(|(key, why)| format!("{key}: {why}"));
+    lines.collect::<Vec<_>>().join("\n\n")
+}
+
+/// A network, volume, secret or config.
+fn object(
+    kind: &str,
+    map: &'static Map,
+    entry: &Entry,
+    context: &Context<'_>,
+    notices: &mut String,
+) -> Result<Node, StackError> {
+    let key = &entry.key;
+    let refuse = |why: String| StackError::at(entry.key_span, why);
+    let mut object = normal(&format!("[{key}]"), &entry.value, map, notices)?;
+    if is_external(&object) {
+        let conflicts = ["driver", "driver_opts", "labels"].into_iter();
+        let mut conflicts = conflicts.filter(|key| kind == "volume" && object.get(key).is_some());
+        if let Some(other) = conflicts.next() {
+            return Err(refuse(format!(
+                "conflicting parameters \"external\" and {other:?} specified for volume {key:?}"
+            )));
+        }
+        let (name, old_name) = (
+            object.text_of("name"),
+            entry.value.at("external").text_of("name"),
+        );
+        let name = match (name.is_empty(), old_name.is_empty()) {
+            (true, true) => key.clone(),
+            (false, true) => name,
+            (false, false) => {
+                return Err(refuse(format!(
+                    "{kind} {key}: {kind}.external.name and {kind}.name conflict; only use \
+                     {kind}.name"
+                )));
+            }
+            (true, false) => {
+                // `name` exists since this version.
+                if map.key("name", context.minor).is_some() {
+                    let _ = writeln!(
+                        notices,
+                        "WARN[0000] {kind} {key}: {kind}.external.name is deprecated in favor of \
+                         {kind}.name"
+                    );
+                }
+                old_name
+            }
+        };
+        object.set("name", Data::Text(name), map);
+    } else if matches!(kind, "network" | "volume") {
+        // Docker keeps extensions only for external objects.
+        if let Data::Map(entries) = &mut object.data {
+            entries.retain(|entry| map.keys.iter().any(|key| key.name == entry.key));
+        }
+    } else if object.get("driver").is_some() {
+        if object.get("file").is_some() {
+            return Err(refuse(format!(
+                "{kind} {key}: {kind}.driver and {kind}.file conflict; only use {kind}.driver"
+            )));
+        }
+    } else {
+        let file = absolute(context.directory, &object.text_of("file"));
+        object.set("file", Data::Text(file), map);
+    }
+    Ok(object)
+}

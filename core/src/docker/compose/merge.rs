@@ -1,0 +1,210 @@
+//! Merges stack files: a later file overrides an earlier one.
+//!
+//! Upstream: docker/cli `cli/compose/loader/merge.go` and `dario.cat/mergo`. Values that are empty, zero or
+//! false in a later file do not override; lists are concatenated.
+
+use super::error::StackError;
+use super::normal::{Form, order};
+use super::schema::{Map, Others, Schema};
+use super::types::StackConfig;
+use super::value::{Data, Entry, Node};
+use super::yaml::order_names;
+use crate::base::collections::{BTreeMap, Order as _};
+
+/// Merges a file over those before it.
+pub(super) fn merge(base: &mut StackConfig, over: StackConfig) -> Result<(), StackError> {
+    for service in over.services {
+        let mut services = base.services.iter_mut();
+        match services.find(|known| known.name == service.name) {
+            Some(known) => {
+                let mut extensions = service
+                    .body
+                    .entries()
+                    .iter()
+                    .filter(|one| one.key.starts_with("x-"));
+                if let Some(other) =
+                    extensions.find_map(|one| conflict(known.body.at(&one.key), &one.value))
+                {
+                    let (file, name) = (&service.file, &service.name);
+                    let message = format!(
+                        "cannot merge services from {file}: cannot merge service {name}: cannot append \
+                         two slices with different type ([]interface {{}}, {other})"
+                    );
+                    return Err(StackError::at(service.span, message).in_file(file));
+                }
+                if service.body.get("image").is_some() {
+                    known.unset_in_image = service.unset_in_image;
+                }
+                map(&mut known.body, service.body, &super::tables::SERVICE);
+                known.file = service.file;
+                known.span = service.span;
+            }
+            None => base.services.push(service),
+        }
+    }
+    base.services.order_by(|a, b| a.name.cmp(&b.name));
+    // An object of the other sections is replaced as a whole.
+    base.networks.extend(over.networks);
+    base.volumes.extend(over.volumes);
+    base.secrets.extend(over.secrets);
+    base.configs.extend(over.configs);
+    Ok(())
+}
+
+fn map(base: &mut Node, over: Node, schema: &Map) {
+    let (Data::Map(entries), Data::Map(more)) = (&mut base.data, over.data) else {
+        return;
+    };
+    // Docker sorts these lists even if only the earlier file has them.
+    for key in schema.keys {
+        if let Schema::As(Form::References | Form::Ports | Form::Mounts, _) = key.value
+            && let Some(known) = entries.iter_mut().find(|known| known.key == key.name)
+        {
+            value(
+                &mut known.value,
+                Node::new(Data::List(Vec::new())),
+                &key.value,
+            );
+        }
+    }
+    for entry in more {
+        let key = schema.keys.iter().find(|key| key.name == entry.key);
+        let value_schema = match (key, schema.others) {
+            (Some(key), _) => &key.value,
+            (None, Others::Names(schema) | Others::Words(schema)) => schema,
+            _ => &Schema::Any,
+        };
+        match entries.iter_mut().find(|known| known.key == entry.key) {
+            Some(known) => value(&mut known.value, entry.value, value_schema),
+            None if key.is_some() && entry.value.data == Data::List(Vec::new()) => {}
+            None => entries.push(entry),
+        }
+    }
+    order(entries, schema);
+}
+
+fn value(base: &mut Node, mut over: Node, schema: &Schema) {
+    match schema {
+        Schema::Map(schema) => map(base, over, schema),
+        Schema::Any => any(base, over),
+        Schema::Unchecked(schema) => value(base, over, schema),
+        Schema::As(form, schema) => match form {
+            Form::Command | Form::Count => *base = over,
+            Form::Labels | Form::Ulimits => replace(base, over, |_| true),
+            Form::Variables => replace(base, over, |value| !value.is_empty()),
+            Form::References => one_a_key(base, over, "source"),
+            Form::Ports => one_a_key(base, over, "published"),
+            Form::Mounts => one_a_key(base, over, "target"),
+            Form::Short(schema) => map(base, over, schema),
+            Form::Networks(schema) => networks(base, over, schema),
+            Form::Logging => {
+                let (own, other) = (base.text_of("driver"), over.text_of("driver"));
+                if own == other || own.is_empty() || other.is_empty() {
+                    // Docker loses later options if there are no earlier ones.
+                    if base.get("options").is_none()
+                        && let Data::Map(entries) = &mut over.data
+                    {
+                        entries.retain(|entry| entry.key != "options");
+                    }
+                    value(base, over, schema);
+                } else {
+                    *base = over;
+                }
+            }
+            _ => value(base, over, schema),
+        },
+        _ => match (&mut base.data, over.data) {
+            (Data::List(items), Data::List(more)) => items.extend(more),
+            (_, data) => {
+                let span = over.span;
+                let over = Node { data, span };
+                if !over.is_zero(schema) {
+                    *base = over;
+                }
+            }
+        },
+    }
+}
+
+/// Entries of a later mapping replace earlier ones that are empty, and others if `overrides` returns true.
+fn replace(base: &mut Node, over: Node, overrides: impl Fn(&Node) -> bool) {
+    let (Data::Map(entries), Data::Map(more)) = (&mut base.data, over.data) else {
+        return;
+    };
+    for entry in more {
+        match entries.iter_mut().find(|known| known.key == entry.key) {
+            Some(known) if overrides(&entry.value) || known.value.is_empty() => {
+                known.value = entry.value;
+            }
+            Some(_) => {}
+            None => entries.push(entry),
+        }
+    }
+    order_names(entries);
+}
+
+/// The type of an earlier value of an extension to which a list cannot be appended.
+fn conflict(base: &Node, over: &Node) -> Option<&'static str> {
+    match (&base.data, &over.data) {
+        (Data::Null | Data::List(_), _) => None,
+        (_, Data::List(_)) => Some(base.go_type()),
+        _ => over
+            .entries()
+            .iter()
+            .find_map(|one| conflict(base.at(&one.key), &one.value)),
+    }
+}
+
+/// Merges the values of unknown keys.
+fn any(base: &mut Node, over: Node) {
+    match (&mut base.data, over.data) {
+        (Data::List(items), Data::List(more)) => items.extend(more),
+        (Data::Map(entries), Data::Map(more)) => {
+            for entry in more {
+                match entries.iter_mut().find(|known| known.key == entry.key) {
+                    Some(known) => any(&mut known.value, entry.value),
+                    None => entries.push(entry),
+                }
+            }
+            order_names(entries);
+        }
+        (base, data) => *base = data,
+    }
+}
+
+/// Merges lists of mappings: one item for each value of `key`, sorted by it. Later items win.
+fn one_a_key(base: &mut Node, over: Node, key: &str) {
+    let (Data::List(items), Data::List(more)) = (&mut base.data, over.data) else {
+        return;
+    };
+    let all = std::mem::take(items).into_iter().chain(more);
+    let sort_key = |item: &Node| (item.at(key).int().unwrap_or_default(), item.text_of(key));
+    let all: BTreeMap<(i64, String), Node> = all.map(|item| (sort_key(&item), item)).collect();
+    *items = all.into_values().collect();
+}
+
+/// Merges the networks of a service: aliases are replaced, options are kept.
+fn networks(base: &mut Node, over: Node, schema: &Map) {
+    let (Data::Map(entries), Data::Map(more)) = (&mut base.data, over.data) else {
+        return;
+    };
+    for entry in more {
+        let Some(known) = entries.iter_mut().find(|known| known.key == entry.key) else {
+            entries.push(entry);
+            continue;
+        };
+        let Entry { value: over, .. } = entry;
+        if known.value.data == Data::Null {
+            known.value = over;
+        } else if over.data != Data::Null {
+            let aliases = over.at("aliases").data.clone();
+            known.value.set("aliases", aliases, schema);
+            for key in ["ipv4_address", "ipv6_address"] {
+                if !over.at(key).is_empty() {
+                    known.value.set(key, over.at(key).data.clone(), schema);
+                }
+            }
+        }
+    }
+    order_names(entries);
+}

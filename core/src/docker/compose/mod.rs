@@ -1,0 +1,39 @@
+//! Stack files: compose 3.x as `docker stack` reads it.
+//!
+//! Upstream: docker/cli `cli/compose`. All of this happens in the client: [`load`] reads the files of the
+//! [`Client`](crate::shell::Client) into a [`StackConfig`]; [`networks`], [`secrets`], [`configs`] and
+//! [`service`] convert that to specs. [`crate::docker::daemon`] deploys them.
+//!
+//! A file is decoded (`input`) and parsed (`parse`), and stays a tree of values with their locations
+//! (`value`) until specs are made. Variables are replaced
+//! (`interpolate`, `template`), the tree is validated (`schema`) and brought into its normal form (`normal`,
+//! `volume`), and files are merged (`merge`). The table of keys (`tables`) drives these steps. `advice` has
+//! hints where docker only refuses.
+
+mod advice;
+mod convert;
+mod error;
+mod input;
+mod interpolate;
+mod load;
+mod merge;
+mod normal;
+mod parse;
+mod schema;
+mod tables;
+mod template;
+mod timestamp;
+mod types;
+mod value;
+mod volume;
+mod yaml;
+
+pub use convert::{
+    LABEL_IMAGE, StackFile, StackNetwork, StackNetworks, StackService, configs, networks, scoped,
+    secrets, service,
+};
+pub use error::StackError;
+pub(crate) use load::env_file;
+pub use load::{Purpose, check_images, further_files, load};
+pub use types::{ServiceConfig, StackConfig};
+pub use yaml::to_yaml;

@@ -1,0 +1,394 @@
+//! Parses a stack file as docker's YAML library does, with its error messages.
+//!
+//! Upstream: `go-yaml/yaml` v3 `decode.go`. That library is a port of libyaml, which accepts other texts
+//! than the YAML 1.2 parser of [`crate::base::yaml`]. So the events come from a port of libyaml here, too.
+
+use libyaml_safer::{
+    Encoding, Error, ErrorKind, Event, EventData, MappingStyle, Mark, Parser, ScalarStyle, Scanner,
+    SequenceStyle, TokenData,
+};
+
+use super::advice;
+use super::error::StackError;
+use super::input::Input;
+use super::value::{Data, Entry, Node, resolve};
+use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::diagnostic::{Source, Span};
+use crate::shell::file_text;
+use crate::state::api::from_base64;
+
+const DEPTH_MAX: usize = 64;
+/// Limits on the tree, with each alias counted in full.
+const NODES_MAX: usize = 100_000;
+const TEXT_BYTES_MAX: usize = 16 << 20;
+/// The prefix that `!!` stands for.
+const STANDARD_TAG: &str = "tag:yaml.org,2002:";
+
+/// A parsed file.
+pub(super) struct Parsed {
+    pub(super) root: Node,
+    /// The first value that JSON cannot express. Docker notices it when it validates the file.
+    pub(super) not_json: Option<StackError>,
+}
+
+/// Parses the first document of a file.
+pub(super) fn parse(file: &str) -> Result<Parsed, StackError> {
+    let input = Input::new(file)?;
+    let mut parser = Parser::new();
+    parser.set_encoding(Encoding::Utf8);
+    parser.set_input(input.guarded().as_bytes());
+    let mut reader = Reader {
+        parser,
+        source: Source::new(input.text()),
+        input: &input,
+        anchors: BTreeMap::new(),
+        open: Vec::new(),
+        nodes: 0,
+        text_bytes: 0,
+        invalid: None,
+        duplicates: Vec::new(),
+        not_json: None,
+    };
+    let root = reader.document()?;
+    if let Some(error) = reader.invalid {
+        return Err(error);
+    }
+    if let Some(first) = reader.duplicates.first() {
+        let lines: Vec<&str> = reader.duplicates.iter().map(|one| &*one.message).collect();
+        return Err(StackError {
+            message: format!("yaml: unmarshal errors:\n  {}", lines.join("\n  ")),
+            ..first.clone()
+        });
+    }
+    let not_json = reader.not_json;
+    match root.data {
+        Data::Map(_) => Ok(Parsed { root, not_json }),
+        _ => Err(StackError::new("top-level object must be a mapping")),
+    }
+}
+
+struct Reader<'i> {
+    parser: Parser<&'i [u8]>,
+    input: &'i Input,
+    source: Source<'i>,
+    /// Anchored values; `None` while one is being read.
+    anchors: BTreeMap<String, Option<Node>>,
+    /// The enclosing collections: where each starts, and its closing bracket if it has one.
+    open: Vec<(Mark, Option<char>)>,
+    nodes: usize,
+    text_bytes: usize,
+    /// The first invalid value. Syntax errors take precedence, wherever they are.
+    invalid: Option<StackError>,
+    duplicates: Vec<StackError>,
+    not_json: Option<StackError>,
+}
+
+impl Reader<'_> {
+    fn span(&self, start: Mark, end: Mark) -> Span {
+        let [start, end] = [start, end].map(|mark| self.input.offset(mark.index));
+        self.source.span(start..end)
+    }
+
+    fn next(&mut self) -> Result<Event, StackError> {
+        self.parser.parse().map_err(|error| {
+            let at = error
+                .problem_mark()
+                .filter(|_| error.kind() == ErrorKind::Parser);
+            let ahead = at.and_then(|at| self.error_ahead(self.span(at, at)));
+            ahead.unwrap_or_else(|| self.convert(&error))
+        })
+    }
+
+    /// go-yaml scans two tokens ahead, so an error there hides one in the token at this place.
+    fn error_ahead(&self, at: Span) -> Option<StackError> {
+        let mut scanner = Scanner::new();
+        scanner.set_encoding(Encoding::Utf8);
+        scanner.set_input(self.input.guarded().as_bytes());
+        let tokens = scanner.skip_while(|token| {
+            token.as_ref().is_ok_and(|token| {
+                self.input.offset(token.start_mark.index) < at.start as usize
+                    || token.data == TokenData::BlockEnd
+            })
+        });
+        let error = tokens.take(3).find_map(Result::err)?;
+        // A missing colon is only noticed when the parser gets to the key.
+        (!error.problem().ends_with("expected ':'")).then(|| self.convert(&error))
+    }
+
+    fn convert(&self, error: &Error) -> StackError {
+        let marks = [error.context_mark(), error.problem_mark()];
+        self.syntax_error(
+            error.kind(),
+            marks.map(Option::unwrap_or_default),
+            error.problem(),
+        )
+    }
+
+    /// Docker names the line of the enclosing construct, often off by one. The hint has the exact place.
+    fn syntax_error(&self, kind: ErrorKind, [context, at]: [Mark; 2], problem: &str) -> StackError {
+        let line = [context.line, at.line].into_iter().find(|&line| line != 0);
+        let line = line.map(|line| line + u64::from(kind == ErrorKind::Scanner));
+        let line = line.map_or_else(String::new, |line| format!("line {line}: "));
+        let span = self.span(at, at);
+        let rest = &self.input.text()[span.start as usize..];
+        StackError::at(span, format!("yaml: {line}{problem}"))
+            .with_help(advice::of_syntax(problem, rest))
+    }
+
+    fn reject(&mut self, span: Span, why: &str) -> Data {
+        let error = || StackError::at(span, format!("yaml: {why}"));
+        self.invalid.get_or_insert_with(error);
+        Data::Null
+    }
+
+    fn note_not_json(&mut self, span: Span, what: &str) {
+        let error = StackError::at(span, format!("json: unsupported {what}"));
+        let help = Some("write it in quotes".to_owned());
+        self.not_json.get_or_insert(error.with_help(help));
+    }
+
+    fn document(&mut self) -> Result<Node, StackError> {
+        self.next()?;
+        if self.next()?.data == EventData::StreamEnd {
+            return Ok(Node::new(Data::Null));
+        }
+        let event = self.next()?;
+        let root = self.node(event)?;
+        let end = self.next()?.start_mark;
+        let end = self.span(end, end);
+        if (end.start as usize) < self.input.text().len()
+            && let Some(error) = self.error_ahead(end)
+        {
+            return Err(error);
+        }
+        Ok(root)
+    }
+
+    /// Reads the value that starts with this event.
+    fn node(&mut self, event: Event) -> Result<Node, StackError> {
+        let mut span = self.span(event.start_mark, event.end_mark);
+        self.count(span, self.open.len(), 0)?;
+        let (anchor, is_mapping, bracket) = match event.data {
+            EventData::MappingStart { anchor, style, .. } => {
+                (anchor, true, (style == MappingStyle::Flow).then_some('}'))
+            }
+            EventData::SequenceStart { anchor, style, .. } => {
+                (anchor, false, (style == SequenceStyle::Flow).then_some(']'))
+            }
+            EventData::Alias { anchor } => return self.alias(&anchor, span),
+            _ => return self.scalar(event, span),
+        };
+        if let Some(anchor) = &anchor {
+            self.anchors.insert(anchor.clone(), None);
+        }
+        self.open.push((event.start_mark, bracket));
+        let duplicates_before = self.duplicates.len();
+        let mut children = Vec::new();
+        span.end = loop {
+            let event = self.next()?;
+            if matches!(event.data, EventData::MappingEnd | EventData::SequenceEnd) {
+                break self.span(event.end_mark, event.end_mark).end;
+            }
+            children.push(self.node(event)?);
+        };
+        self.open.pop();
+        let data = if is_mapping {
+            self.mapping(children, duplicates_before)
+        } else {
+            Data::List(children)
+        };
+        Ok(self.anchored(anchor, Node { data, span }))
+    }
+
+    fn anchored(&mut self, anchor: Option<String>, node: Node) -> Node {
+        if let Some(anchor) = anchor {
+            self.anchors.insert(anchor, Some(node.clone()));
+        }
+        node
+    }
+
+    fn alias(&mut self, name: &str, span: Span) -> Result<Node, StackError> {
+        match self.anchors.get(name).cloned() {
+            Some(Some(node)) => self.count_all(&node, span, self.open.len()).map(|()| node),
+            Some(None) => {
+                let why = format!("anchor '{name}' value contains itself");
+                Ok(Node::new(self.reject(span, &why)))
+            }
+            None => {
+                let help = advice::word(name, self.anchors.keys().map(String::as_str));
+                let message = format!("yaml: unknown anchor '{name}' referenced");
+                Err(self
+                    .error_ahead(span)
+                    .unwrap_or_else(|| StackError::at(span, message).with_help(help)))
+            }
+        }
+    }
+
+    fn count(&mut self, span: Span, depth: usize, text_bytes: usize) -> Result<(), StackError> {
+        self.nodes += 1;
+        self.text_bytes += text_bytes;
+        let why = if depth > DEPTH_MAX {
+            format!("lists and mappings are nested more than {DEPTH_MAX} deep")
+        } else if self.nodes > NODES_MAX {
+            format!("the file contains more than {NODES_MAX} values, counting aliases")
+        } else if self.text_bytes > TEXT_BYTES_MAX {
+            "document contains excessive aliasing".to_owned()
+        } else {
+            return Ok(());
+        };
+        let message = format!("yaml: line {}: {why}", span.line);
+        Err(StackError::at(span, message))
+    }
+
+    fn count_all(&mut self, node: &Node, span: Span, depth: usize) -> Result<(), StackError> {
+        self.count(span, depth, node.text().map_or(0, str::len))?;
+        for entry in node.entries() {
+            self.count(span, depth, entry.key.len())?;
+            self.count_all(&entry.value, span, depth + 1)?;
+        }
+        (node.items().iter()).try_for_each(|item| self.count_all(item, span, depth + 1))
+    }
+
+    fn scalar(&mut self, event: Event, span: Span) -> Result<Node, StackError> {
+        let EventData::Scalar {
+            anchor,
+            tag,
+            value,
+            style,
+            ..
+        } = event.data
+        else {
+            return Ok(Node::new(Data::Null));
+        };
+        let is_plain = style == ScalarStyle::Plain;
+        // Unlike libyaml, go-yaml ends a plain scalar in brackets at a question mark.
+        if let Some(&(start, Some(bracket))) = self.open.last()
+            && is_plain
+            && value.contains('?')
+        {
+            let problem = format!("did not find expected ',' or '{bracket}'");
+            return Err(self.syntax_error(ErrorKind::Parser, [start, event.start_mark], &problem));
+        }
+        let text = self.input.restore(&value, event.end_mark.index);
+        let data = match tag.as_deref().filter(|tag| *tag != "!") {
+            None if is_plain => resolve(&text),
+            None => Data::Text(text),
+            Some(tag) => tagged(tag, text).unwrap_or_else(|why| self.reject(span, &why)),
+        };
+        let node = Node { data, span };
+        if matches!(node.data, Data::Float(number) if !number.is_finite()) {
+            let value = node.printed().unwrap_or_default();
+            self.note_not_json(span, &format!("value: {value}"));
+        }
+        Ok(self.anchored(anchor, node))
+    }
+
+    /// Makes a mapping of alternating keys and values.
+    fn mapping(&mut self, children: Vec<Node>, duplicates_before: usize) -> Data {
+        let (mut entries, mut merged, mut duplicates) = (Vec::new(), Vec::new(), Vec::new());
+        let mut places: BTreeMap<String, Span> = BTreeMap::new();
+        let mut has_other_keys = false;
+        let mut children = children.into_iter();
+        while let (Some(key), Some(value)) = (children.next(), children.next()) {
+            let key_span = key.span;
+            if matches!(key.data, Data::Map(_) | Data::List(_)) {
+                return self.reject(key_span, &format!("invalid map key: {}", go_syntax(&key)));
+            } else if key.text().is_none() {
+                has_other_keys = true;
+                self.note_not_json(key_span, "type: map[interface {}]interface {}");
+            }
+            let key = key.printed().unwrap_or_default();
+            if let Some(first) = places.insert(key.clone(), key_span) {
+                duplicates.push(duplicate(&key, first, key_span));
+            }
+            // In quotes it is an ordinary key.
+            if key == "<<" && self.input.text()[..key_span.end as usize].ends_with("<<") {
+                merged = match value.data {
+                    Data::List(items) => items,
+                    _ => vec![value],
+                };
+            } else {
+                entries.push(Entry {
+                    key,
+                    key_span,
+                    value,
+                });
+            }
+        }
+        if !duplicates.is_empty() {
+            // Docker does not look into the values of such a mapping.
+            self.duplicates.truncate(duplicates_before);
+            duplicates.order_by_key(|(first, _)| *first);
+            (self.duplicates).extend(duplicates.into_iter().map(|(_, error)| error));
+        }
+        for other in merged {
+            let Data::Map(more) = other.data else {
+                let why = "map merge requires map or sequence of maps as the value";
+                return self.reject(other.span, why);
+            };
+            let is_new = |one: &Entry| places.insert(one.key.clone(), one.key_span).is_none();
+            entries.extend(more.into_iter().filter(is_new));
+        }
+        // At the top level, docker takes only a mapping with string keys for a mapping.
+        if has_other_keys && self.open.is_empty() {
+            return Data::Null;
+        }
+        Data::Map(entries)
+    }
+}
+
+/// The offset of the first of two equal keys, and the error.
+fn duplicate(key: &str, first: Span, again: Span) -> (u32, StackError) {
+    let message = format!(
+        "line {}: mapping key {key:?} already defined at line {}",
+        again.line, first.line
+    );
+    let help = (key == "<<").then(|| "merge several mappings with `<<: [*a, *b]`".to_owned());
+    (first.start, StackError::at(again, message).with_help(help))
+}
+
+/// Resolves a scalar with a tag. With an unknown tag, such as `!reset`, it is a string.
+fn tagged(tag: &str, text: String) -> Result<Data, String> {
+    match tag.strip_prefix(STANDARD_TAG) {
+        Some("binary") => from_base64(&text)
+            .map(|bytes| Data::Text(file_text(&bytes)))
+            .ok_or_else(|| "!!binary value contains invalid base64 data".to_owned()),
+        Some(wanted @ ("null" | "bool" | "int" | "float" | "timestamp")) => {
+            let data = resolve(&text);
+            let found = match data {
+                Data::Int(number) if wanted == "float" => {
+                    return Ok(resolve(&format!("{number}.0")));
+                }
+                Data::Null => "null",
+                Data::Bool(_) => "bool",
+                Data::Int(_) => "int",
+                Data::Float(_) => "float",
+                Data::Time(_) if wanted == "timestamp" => "timestamp",
+                _ => "str",
+            };
+            (found == wanted)
+                .then_some(data)
+                .ok_or_else(|| format!("cannot decode !!{found} `{text}` as a !!{wanted}"))
+        }
+        _ => Ok(Data::Text(text)),
+    }
+}
+
+/// A value as Go's `%#v` prints it. An unquoted template, `{{.Node.ID}}`, ends up here.
+fn go_syntax(node: &Node) -> String {
+    match &node.data {
+        Data::Null => "interface {}(nil)".to_owned(),
+        Data::Text(text) => format!("{text:?}"),
+        Data::List(items) => {
+            let items: Vec<String> = items.iter().map(go_syntax).collect();
+            format!("[]interface {{}}{{{}}}", items.join(", "))
+        }
+        Data::Map(entries) => {
+            let entry = |one: &Entry| format!("{:?}:{}", one.key, go_syntax(&one.value));
+            let mut entries: Vec<String> = entries.iter().map(entry).collect();
+            entries.order();
+            format!("map[string]interface {{}}{{{}}}", entries.join(", "))
+        }
+        _ => node.printed().unwrap_or_default(),
+    }
+}

@@ -1,0 +1,72 @@
+//! Merged stack files in normal form.
+
+use super::value::{Entry, Node};
+use crate::base::collections::BTreeMap;
+use crate::base::diagnostic::Span;
+
+/// One or several stack files, loaded and merged.
+#[derive(Clone, Debug, Default)]
+pub struct StackConfig {
+    /// The version of the format, as `3.8`.
+    pub version: String,
+    /// The services, in order of name.
+    pub services: Vec<ServiceConfig>,
+    pub(super) networks: Objects,
+    pub(super) volumes: Objects,
+    pub(super) secrets: Objects,
+    pub(super) configs: Objects,
+    /// Keys that begin with `x-`.
+    pub(super) extensions: Vec<Entry>,
+    /// The output that docker logs while it loads the files.
+    pub notices: String,
+    /// Docker's warnings about keys without effect.
+    pub warnings: String,
+}
+
+/// The objects of a section by name.
+pub(super) type Objects = BTreeMap<String, Node>;
+
+/// A service.
+#[derive(Clone, Debug)]
+pub struct ServiceConfig {
+    /// Its name in the file.
+    pub name: String,
+    /// The last file that defines it.
+    pub file: String,
+    /// Its location in that file.
+    pub span: Span,
+    pub(super) body: Node,
+    /// The variables in its image that have no value, and the location of the image.
+    pub(super) unset_in_image: Option<(String, Span)>,
+}
+
+impl ServiceConfig {
+    /// The services that it names under `depends_on`.
+    pub fn depends_on(&self) -> Vec<&str> {
+        let named = self.body.at("depends_on");
+        let keys = named.entries().iter().map(|entry| entry.key.as_str());
+        let items = named.items().iter().filter_map(Node::text);
+        keys.chain(items).collect()
+    }
+}
+
+impl StackConfig {
+    /// The names of the external secrets, which must exist already.
+    pub fn external_secrets(&self) -> impl Iterator<Item = String> {
+        external(&self.secrets)
+    }
+
+    /// The names of the external configs, which must exist already.
+    pub fn external_configs(&self) -> impl Iterator<Item = String> {
+        external(&self.configs)
+    }
+}
+
+fn external(objects: &Objects) -> impl Iterator<Item = String> {
+    let objects = objects.values().filter(|object| is_external(object));
+    objects.map(|object| object.text_of("name"))
+}
+
+pub(super) fn is_external(object: &Node) -> bool {
+    object.bool_of("external").unwrap_or_default()
+}

@@ -1,0 +1,389 @@
+//! A stack file as a mutable tree, made from the parsed YAML before variables are replaced. Every value
+//! and key keeps its location.
+//!
+//! Plain scalars are resolved as by docker's YAML library (`go-yaml/yaml` v3 `resolve.go`): `0400` is octal,
+//! `1_000` a number, `yes` a string, `2026-01-02` a timestamp.
+//!
+//! Left out: integers from 2^63 to 2^64, which are floats here.
+
+use super::normal::order;
+use super::schema::Map;
+use super::timestamp::Timestamp;
+use crate::base::collections::Order as _;
+use crate::base::diagnostic::Span;
+use crate::base::time::parse_duration;
+use crate::state::model::Labels;
+
+/// A value with its location in the file.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Node {
+    pub(super) data: Data,
+    pub(super) span: Span,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Data {
+    Null,
+    Bool(bool),
+    Int(i64),
+    Float(f64),
+    Text(String),
+    Time(Box<Timestamp>),
+    List(Vec<Node>),
+    Map(Vec<Entry>),
+}
+
+/// A key of a mapping and its value.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Entry {
+    pub(super) key: String,
+    pub(super) key_span: Span,
+    pub(super) value: Node,
+}
+
+impl Entry {
+    /// An entry without a location.
+    pub(super) fn new(key: &str, value: Node) -> Self {
+        Self {
+            key: key.to_owned(),
+            key_span: NOWHERE,
+            value,
+        }
+    }
+}
+
+const NOWHERE: Span = Span {
+    start: 0,
+    end: 0,
+    line: 0,
+    column: 0,
+};
+
+/// The value of an absent key.
+const NOTHING: &Node = &Node::new(Data::Null);
+
+impl Node {
+    /// A value without a location.
+    pub(super) const fn new(data: Data) -> Self {
+        Self {
+            data,
+            span: NOWHERE,
+        }
+    }
+
+    /// The entries of a mapping; empty for other types.
+    pub(super) fn entries(&self) -> &[Entry] {
+        match &self.data {
+            Data::Map(entries) => entries,
+            _ => &[],
+        }
+    }
+
+    /// The items of a list; empty for other types.
+    pub(super) fn items(&self) -> &[Self] {
+        match &self.data {
+            Data::List(items) => items,
+            _ => &[],
+        }
+    }
+
+    /// The value of a key.
+    pub(super) fn get(&self, key: &str) -> Option<&Self> {
+        self.entry(key).map(|entry| &entry.value)
+    }
+
+    /// The value of a key, or null.
+    pub(super) fn at(&self, key: &str) -> &Self {
+        self.get(key).unwrap_or(NOTHING)
+    }
+
+    pub(super) fn get_mut(&mut self, key: &str) -> Option<&mut Self> {
+        let Data::Map(entries) = &mut self.data else {
+            return None;
+        };
+        let mut entries = entries.iter_mut();
+        Some(&mut entries.find(|entry| entry.key == key)?.value)
+    }
+
+    /// Sets a key of this mapping. Null removes it.
+    pub(super) fn set(&mut self, key: &str, data: Data, map: &Map) {
+        if let Data::Map(entries) = &mut self.data {
+            entries.retain(|entry| entry.key != key);
+            if data != Data::Null {
+                entries.push(Entry::new(key, Self::new(data)));
+            }
+            order(entries, map);
+        }
+    }
+
+    /// Whether docker omits it: null, zero, false or empty.
+    pub(super) fn is_empty(&self) -> bool {
+        match &self.data {
+            Data::Null => true,
+            Data::Time(_) => false,
+            Data::Bool(value) => !value,
+            Data::Int(number) => *number == 0,
+            Data::Float(number) => *number == 0.0,
+            Data::Text(text) => text.is_empty(),
+            Data::List(items) => items.is_empty(),
+            Data::Map(entries) => entries.is_empty(),
+        }
+    }
+
+    /// A key and its value.
+    pub(super) fn entry(&self, key: &str) -> Option<&Entry> {
+        self.entries().iter().find(|entry| entry.key == key)
+    }
+
+    /// The value of a string.
+    pub(super) fn text(&self) -> Option<&str> {
+        match &self.data {
+            Data::Text(text) => Some(text),
+            _ => None,
+        }
+    }
+
+    /// The string under a key; empty if there is none.
+    pub(super) fn text_of(&self, key: &str) -> String {
+        self.get(key)
+            .and_then(Self::text)
+            .unwrap_or_default()
+            .to_owned()
+    }
+
+    /// The strings of the list under a key.
+    pub(super) fn texts_of(&self, key: &str) -> Vec<String> {
+        let items = self.at(key).items().iter();
+        items.filter_map(Self::printed).collect()
+    }
+
+    /// The mapping under a key, with its values as strings.
+    pub(super) fn labels_of(&self, key: &str) -> Labels {
+        let entries = self.at(key).entries().iter();
+        entries
+            .map(|entry| (entry.key.clone(), entry.value.printed().unwrap_or_default()))
+            .collect()
+    }
+
+    /// The value of an integer.
+    pub(super) fn int(&self) -> Option<i64> {
+        match self.data {
+            Data::Int(number) => Some(number),
+            Data::Float(number) => to_int(number),
+            _ => None,
+        }
+    }
+
+    /// The non-negative integer under a key.
+    pub(super) fn count_of(&self, key: &str) -> Option<u64> {
+        u64::try_from(self.at(key).int()?).ok()
+    }
+
+    /// Whether it is a duration below zero, which only the manager refuses.
+    pub(super) fn is_negative_duration(&self) -> bool {
+        let text = self.text().and_then(|text| text.strip_prefix('-'));
+        text.is_some_and(|text| parse_duration(text).is_ok_and(|ns| ns > 0))
+    }
+
+    /// The value of a duration, in nanoseconds.
+    pub(super) fn duration(&self) -> Option<u64> {
+        parse_duration(self.text()?).ok()
+    }
+
+    /// The boolean under a key.
+    pub(super) fn bool_of(&self, key: &str) -> Option<bool> {
+        match self.at(key).data {
+            Data::Bool(value) => Some(value),
+            _ => None,
+        }
+    }
+
+    /// The name of its type in Go.
+    pub(super) fn go_type(&self) -> &'static str {
+        match self.data {
+            Data::Null => "<nil>",
+            Data::Bool(_) => "bool",
+            Data::Int(_) => "int",
+            Data::Float(_) => "float64",
+            Data::Text(_) => "string",
+            Data::Time(_) => "time.Time",
+            Data::List(_) => "[]interface {}",
+            Data::Map(_) => "map[string]interface {}",
+        }
+    }
+
+    /// Any value as Go's `%v` prints it.
+    pub(super) fn go_value(&self) -> String {
+        let mut parts: Vec<String> = self
+            .entries()
+            .iter()
+            .map(|one| format!("{}:{}", one.key, one.value.go_value()))
+            .collect();
+        parts.order();
+        parts.extend(self.items().iter().map(Self::go_value));
+        match self.data {
+            Data::List(_) => format!("[{}]", parts.join(" ")),
+            Data::Map(_) => format!("map[{}]", parts.join(" ")),
+            _ => self.printed().unwrap_or_else(|| "<nil>".to_owned()),
+        }
+    }
+
+    /// A scalar as Go prints it; `None` for null, lists and mappings.
+    pub(super) fn printed(&self) -> Option<String> {
+        match &self.data {
+            Data::Null | Data::List(_) | Data::Map(_) => None,
+            Data::Bool(value) => Some(value.to_string()),
+            Data::Int(number) => Some(number.to_string()),
+            Data::Float(number) => Some(go_float(*number)),
+            Data::Text(text) => Some(text.clone()),
+            Data::Time(time) => Some(time.printed()),
+        }
+    }
+}
+
+/// A float without a fraction, as an integer.
+#[expect(
+    clippy::cast_possible_truncation,
+    reason = "the number is whole and far from the limits"
+)]
+pub(super) fn to_int(number: f64) -> Option<i64> {
+    (number.fract() == 0.0 && number.abs() < 9e15).then_some(number as i64)
+}
+
+/// Resolves a plain scalar.
+pub(super) fn resolve(text: &str) -> Data {
+    match text {
+        "" | "~" | "null" | "Null" | "NULL" => return Data::Null,
+        "true" | "True" | "TRUE" => return Data::Bool(true),
+        "false" | "False" | "FALSE" => return Data::Bool(false),
+        ".inf" | ".Inf" | ".INF" | "+.inf" | "+.Inf" | "+.INF" => {
+            return Data::Float(f64::INFINITY);
+        }
+        "-.inf" | "-.Inf" | "-.INF" => return Data::Float(f64::NEG_INFINITY),
+        ".nan" | ".NaN" | ".NAN" => return Data::Float(f64::NAN),
+        _ => {}
+    }
+    if !text.starts_with(|c: char| c.is_ascii_digit() || matches!(c, '+' | '-' | '.')) {
+        return Data::Text(text.to_owned());
+    }
+    if let Some(time) = Timestamp::parse(text) {
+        return Data::Time(Box::new(time));
+    }
+    let plain = text.replace('_', "");
+    if let Some(number) = parse_int(&plain) {
+        return Data::Int(number);
+    }
+    if is_float(&plain)
+        && let Ok(number) = plain.parse::<f64>()
+        && number.is_finite()
+    {
+        return Data::Float(number);
+    }
+    Data::Text(text.to_owned())
+}
+
+/// `strconv.ParseInt(text, 0, 64)`
+fn parse_int(text: &str) -> Option<i64> {
+    let (sign, digits) = match text.as_bytes().first()? {
+        b'-' => ("-", &text[1..]),
+        b'+' => ("", &text[1..]),
+        _ => ("", text),
+    };
+    if !digits.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
+        return None;
+    }
+    let lower = digits.to_ascii_lowercase();
+    let (radix, digits) = if let Some(rest) = lower.strip_prefix("0x") {
+        (16, rest)
+    } else if let Some(rest) = lower.strip_prefix("0o") {
+        (8, rest)
+    } else if let Some(rest) = lower.strip_prefix("0b") {
+        (2, rest)
+    } else if lower.len() > 1 && lower.starts_with('0') {
+        (8, &lower[1..])
+    } else {
+        (10, lower.as_str())
+    };
+    i64::from_str_radix(&format!("{sign}{digits}"), radix).ok()
+}
+
+/// `[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?`
+fn is_float(text: &str) -> bool {
+    let text = text.strip_prefix(['-', '+']).unwrap_or(text);
+    let (mantissa, exponent) = match text.split_once(['e', 'E']) {
+        Some((mantissa, exponent)) => (mantissa, Some(exponent)),
+        None => (text, None),
+    };
+    let all_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
+    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, "0"));
+    let is_exponent = |text: &str| {
+        let digits = text.strip_prefix(['-', '+']).unwrap_or(text);
+        !digits.is_empty() && all_digits(digits)
+    };
+    all_digits(whole)
+        && all_digits(fraction)
+        && !(whole.is_empty() && fraction.is_empty())
+        && exponent.is_none_or(is_exponent)
+}
+
+/// A float as Go prints it: the shortest form, with an exponent for very large and very small numbers.
+pub(super) fn go_float(number: f64) -> String {
+    if number.is_nan() {
+        return "NaN".to_owned();
+    }
+    if number.is_infinite() {
+        return if number > 0.0 { "+Inf" } else { "-Inf" }.to_owned();
+    }
+    let size = number.abs();
+    if size == 0.0 || (1e-4..1e6).contains(&size) {
+        return number.to_string();
+    }
+    let text = format!("{number:e}");
+    let (mantissa, exponent) = text.split_once('e').unwrap_or((&text, "0"));
+    let (sign, digits) = match exponent.strip_prefix('-') {
+        Some(digits) => ('-', digits),
+        None => ('+', exponent),
+    };
+    format!("{mantissa}e{sign}{digits:0>2}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn plain_scalars_mean_what_they_mean_to_docker() {
+        for (text, want) in [
+            ("0400", Data::Int(256)),
+            ("0o17", Data::Int(15)),
+            ("-0x1F", Data::Int(-31)),
+            ("1_000", Data::Int(1000)),
+            ("08", Data::Float(8.0)),
+            ("1.50", Data::Float(1.5)),
+            (".5", Data::Float(0.5)),
+            ("1e3", Data::Float(1000.0)),
+            ("yes", Data::Text("yes".to_owned())),
+            ("22:22", Data::Text("22:22".to_owned())),
+            ("1.2.3", Data::Text("1.2.3".to_owned())),
+            ("-", Data::Text("-".to_owned())),
+            ("2026-02-30", Data::Text("2026-02-30".to_owned())),
+            ("~", Data::Null),
+            ("TRUE", Data::Bool(true)),
+        ] {
+            assert_eq!(resolve(text), want, "{text}");
+        }
+    }
+
+    #[test]
+    fn floats_print_like_go() {
+        for (number, want) in [
+            (1.5, "1.5"),
+            (0.0, "0"),
+            (1e21, "1e+21"),
+            (0.000_01, "1e-05"),
+            (-2.5e-7, "-2.5e-07"),
+        ] {
+            assert_eq!(go_float(number), want);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+//! The files of containers.
+//!
+//! Upstream: moby `daemon/archive.go`. A container has the files that it was given and the well-known files
+//! of its image: nginx has `/usr/share/nginx/html`.
+
+pub(super) mod layers;
+
+pub use layers::container_files;
+pub use layers::set_container_files;
+
+use std::sync::Arc;
+
+use crate::base::ids::{ObjectId, TaskId};
+use crate::node::agent::hostname_of;
+use crate::shell::Files;
+use crate::shell::absolute;
+use crate::state::model::TaskSpec;
+use crate::state::registry::familiar;
+use crate::state::template::spec_on_node;
+use crate::swarm::Swarm;
+
+/// The document root of nginx.
+pub(super) const NGINX_ROOT: &str = "/usr/share/nginx/html";
+
+/// The default page of nginx.
+const NGINX_WELCOME: &str = "<!DOCTYPE html>\n<html>\n<head>\n\
+    <title>Welcome to nginx!</title>\n</head>\n<body>\n\
+    <h1>Welcome to nginx!</h1>\n</body>\n</html>\n";
+
+/// The files with which a container is created.
+pub(super) fn first_files(swarm: &Swarm, task: TaskId) -> Files {
+    let mut files = Files::default();
+    files.write("/etc/hostname", format!("{}\n", hostname(swarm, task)));
+    if image_of(swarm, task) == "nginx" {
+        files.write(format!("{NGINX_ROOT}/index.html"), NGINX_WELCOME);
+    }
+    let store = &swarm.kernel.store;
+    if let Some(stored) = store.task(task) {
+        let runtime = &stored.spec.container.runtime;
+        let given = [("/run/secrets", &runtime.secrets), ("/", &runtime.configs)];
+        let given = given
+            .into_iter()
+            .flat_map(|(place, files)| files.iter().map(move |file| (place, file)));
+        for (place, file) in given {
+            let data = match file.id {
+                Some(ObjectId::Secret(id)) => store.secret(id).map(|secret| &secret.data),
+                Some(ObjectId::Config(id)) => store.config(id).map(|config| &config.data),
+                _ => None,
+            };
+            if let Some(data) = data {
+                let text = String::from_utf8_lossy(data);
+                files.write(absolute(place, &file.target), text.into_owned());
+            }
+        }
+    }
+    files
+}
+
+/// Reads a file of a container.
+pub(super) fn read(swarm: &Swarm, task: TaskId, name: &str) -> Option<Arc<str>> {
+    container_files(swarm, task).read(name).cloned()
+}
+
+/// Writes a file into a container.
+pub(super) fn write(
+    swarm: &mut Swarm,
+    task: TaskId,
+    name: &str,
+    content: Arc<str>,
+) -> Result<(), String> {
+    let mut files = container_files(swarm, task);
+    files.write(name, content);
+    set_container_files(swarm, task, &files)
+}
+
+pub(super) fn hostname(swarm: &Swarm, task: TaskId) -> String {
+    let seed = swarm.kernel.settings.seed;
+    match swarm.task_of(task) {
+        Some(stored) => hostname_of(&spec_on_node(&swarm.kernel, stored), seed, task),
+        None => hostname_of(&TaskSpec::default(), seed, task),
+    }
+}
+
+/// The familiar name of a task's image, without its tag.
+pub(super) fn image_of(swarm: &Swarm, task: TaskId) -> String {
+    let task = swarm.task_of(task);
+    let image = task.map_or("", |task| task.spec.container.image.as_str());
+    let name = familiar(image);
+    let name = name.split('@').next().unwrap_or_default();
+    let (bare, tag) = name.rsplit_once(':').unwrap_or((name, ""));
+    if tag.contains('/') { name } else { bare }.to_owned()
+}

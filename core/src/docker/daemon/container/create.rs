@@ -1,0 +1,235 @@
+//! Creating, renaming and updating containers.
+//!
+//! Upstream: moby `daemon/{create,container,names,rename,update}.go`, `api/types/container/hostconfig.go`.
+
+use std::sync::Arc;
+
+use super::{endpoints, find, id_of, mounts, name_of, ports};
+use crate::base::ids::{NodeId, TaskId};
+use crate::base::time::SimTime;
+use crate::docker::daemon::image;
+use crate::docker::daemon::service::invent_name;
+use crate::manager::control::{Code, Refusal};
+use crate::node::agent::{Happening, Standalone, origin_of};
+use crate::state::api::{ContainerSettings, HostConfig};
+use crate::state::engine::check_create;
+use crate::state::model::{Task, TaskSpec};
+use crate::swarm::Swarm;
+
+/// The log drivers that every engine has.
+const LOG_DRIVERS: [&str; 10] = [
+    "awslogs",
+    "fluentd",
+    "gcplogs",
+    "gelf",
+    "journald",
+    "json-file",
+    "local",
+    "none",
+    "splunk",
+    "syslog",
+];
+
+/// Creates a standalone container from an image that the engine has by `pulled_at`.
+pub(in crate::docker) fn create(
+    swarm: &mut Swarm,
+    at: NodeId,
+    name: &str,
+    mut settings: ContainerSettings,
+    pulled_at: SimTime,
+) -> Result<TaskId, Refusal> {
+    if settings.config.image.is_empty() {
+        return Err(Refusal::invalid(
+            "config cannot be empty in order to create a container",
+        ));
+    }
+    settings.host.fill_in_defaults();
+    endpoints::normalize(swarm, at, &mut settings)?;
+    let mut spec = checked(swarm, at, &settings)?;
+    let host = swarm.kernel.machine(at).hostname.clone();
+    let image = image::find_at(&swarm.kernel, &host, &settings.config.image, pulled_at)?.content;
+    spec.container.pull.origin = origin_of(&swarm.kernel, &settings.config.image, &image);
+    let name = match name {
+        "" => {
+            let first = swarm.kernel.hosts.next_serial() as usize;
+            invent_name(first, &|name| free_name(swarm, at, name).is_ok())
+        }
+        name => free_name(swarm, at, name)?,
+    };
+    spec.container.mounts = mounts::prepare(swarm, at, &settings, &spec)?;
+    let id = swarm.standalones_mut().next_id();
+    let task = Task {
+        node_id: Some(at),
+        ..Task::new(id, Arc::new(spec))
+    };
+    swarm
+        .kernel
+        .hosts
+        .first_nodes
+        .entry(host.clone())
+        .or_insert(at);
+    let mut it = Standalone::new(task, host, name, settings, swarm.kernel.now);
+    it.container.image = Some(Arc::clone(&image.digest));
+    swarm.standalones_mut().insert(it);
+    Ok(id)
+}
+
+/// The spec for some settings, if the engine accepts them.
+fn checked(swarm: &Swarm, at: NodeId, settings: &ContainerSettings) -> Result<TaskSpec, Refusal> {
+    check_restart(&settings.host).map_err(Refusal::invalid)?;
+    ports::wanted(settings).map_err(Refusal::invalid)?;
+    let driver = settings.host.log_config.driver.as_str();
+    if !LOG_DRIVERS.contains(&driver) {
+        let message =
+            format!("error looking up logging plugin {driver}: plugin {driver:?} not found");
+        return Err(Refusal::invalid(message));
+    }
+    let spec = settings.to_model();
+    check_create(&spec, swarm.kernel.machine(at)).map_err(Refusal::invalid)?;
+    Ok(spec)
+}
+
+fn check_restart(host: &HostConfig) -> Result<(), String> {
+    let policy = &host.restart_policy;
+    let why = match (policy.name.as_str(), policy.maximum_retry_count) {
+        ("always" | "unless-stopped" | "on-failure", _) if host.auto_remove => {
+            return Err("can't create 'AutoRemove' container with restart policy".to_owned());
+        }
+        ("no" | "always" | "unless-stopped", 0) | ("on-failure", 0..) => return Ok(()),
+        ("on-failure", _) => "maximum retry count cannot be negative".to_owned(),
+        ("no" | "always" | "unless-stopped", _) => {
+            "maximum retry count can only be used with 'on-failure'".to_owned()
+        }
+        (name, _) => format!(
+            "unknown policy '{name}'; use one of 'no', 'always', 'on-failure', or 'unless-stopped'"
+        ),
+    };
+    Err(format!("invalid restart policy: {why}"))
+}
+
+/// Whether a text can be the name of a container or a volume.
+pub(in crate::docker::daemon) fn is_valid_name(name: &str) -> bool {
+    name.len() >= 2
+        && name.starts_with(|c: char| c.is_ascii_alphanumeric())
+        && name
+            .chars()
+            .all(|c| c.is_ascii_alphanumeric() || "_.-".contains(c))
+}
+
+/// A name without its leading slash, if it is valid and not in use.
+fn free_name(swarm: &Swarm, at: NodeId, text: &str) -> Result<String, Refusal> {
+    let name = text.strip_prefix('/').unwrap_or(text);
+    if !is_valid_name(name) {
+        return Err(Refusal::invalid(format!(
+            "Invalid container name ({text}), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed"
+        )));
+    }
+    let Some(other) = swarm
+        .containers(at)
+        .find(|of| name_of(swarm, at, of) == name)
+    else {
+        return Ok(name.to_owned());
+    };
+    let message = format!(
+        "Conflict. The container name \"/{name}\" is already in use by container \"{}\". You have to \
+         remove (or rename) that container to be able to reuse that name.",
+        id_of(swarm, &other)
+    );
+    Err(Refusal::new(Code::AlreadyExists, message))
+}
+
+/// Finds a container for an action that is not simulated for the containers of tasks.
+pub(super) fn find_standalone<'s>(
+    swarm: &'s Swarm,
+    at: NodeId,
+    name: &str,
+    action: &str,
+) -> Result<&'s Standalone, Refusal> {
+    find(swarm, at, name)?.standalone.ok_or_else(|| {
+        Refusal::not_simulated(format!(
+            "{action} the container of a task is not simulated; change its service with docker service update"
+        ))
+    })
+}
+
+/// Gives a container another name.
+pub(in crate::docker) fn rename(
+    swarm: &mut Swarm,
+    at: NodeId,
+    old: &str,
+    new: &str,
+) -> Result<(), Refusal> {
+    if old.is_empty() || new.is_empty() {
+        return Err(Refusal::invalid("Neither old nor new names may be empty"));
+    }
+    let found = find_standalone(swarm, at, old, "renaming")?;
+    if found.name == new.trim_start_matches('/') {
+        return Err(Refusal::invalid(
+            "Renaming a container with the same name as its current name",
+        ));
+    }
+    let name = free_name(swarm, at, new).map_err(|why| {
+        Refusal::new(
+            why.code,
+            format!("Error when allocating new name: {}", why.message),
+        )
+    })?;
+    swarm.with_standalone(found.task.id, |context, it| {
+        let endpoints = context.hosts.endpoints.iter_mut();
+        for endpoint in endpoints.filter(|endpoint| endpoint.container == it.task.id) {
+            endpoint.name.clone_from(&name);
+        }
+        it.name = name;
+        it.note(context.now, Happening::Renamed);
+    });
+    Ok(())
+}
+
+/// Changes the limits and the restart policy of a container. Zero values change nothing.
+pub(in crate::docker) fn update(
+    swarm: &mut Swarm,
+    at: NodeId,
+    name: &str,
+    change: &HostConfig,
+) -> Result<(), Refusal> {
+    let found = find_standalone(swarm, at, name, "updating")?;
+    let mut settings = found.settings.clone();
+    let host = &mut settings.host;
+    for (field, value) in [
+        (&mut host.memory, change.memory),
+        (&mut host.memory_reservation, change.memory_reservation),
+        (&mut host.nano_cpus, change.nano_cpus),
+    ] {
+        if value != 0 {
+            *field = value;
+        }
+    }
+    host.pids_limit = change.pids_limit.or(host.pids_limit);
+    host.inert.extend(change.inert.clone());
+    if !change.restart_policy.name.is_empty() {
+        host.restart_policy = change.restart_policy.clone();
+    }
+    if host.auto_remove && host.restart_policy.name != "no" {
+        let message = format!(
+            "Cannot update container {}: Restart policy cannot be updated because AutoRemove is enabled \
+             for the container",
+            id_of(swarm, &found.view())
+        );
+        return Err(Refusal::new(Code::AlreadyExists, message));
+    }
+    let resources = checked(swarm, at, &settings)?.resources;
+    swarm.with_standalone(found.task.id, |context, it| {
+        it.settings = settings;
+        Arc::make_mut(&mut Arc::make_mut(&mut it.task).spec).resources = resources;
+        it.note(context.now, Happening::Updated);
+    });
+    Ok(())
+}
+
+/// What the engine says about settings that it accepts but ignores.
+pub(in crate::docker) fn warnings(settings: &ContainerSettings) -> Vec<String> {
+    let is_ignored =
+        settings.host.network_mode == "host" && !settings.host.port_bindings.is_empty();
+    let warning = "Published ports are discarded when using host network mode";
+    is_ignored.then(|| warning.to_owned()).into_iter().collect()
+}

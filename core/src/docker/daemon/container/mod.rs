@@ -1,0 +1,221 @@
+//! Docker commands for the containers of an engine: those of tasks, and standalone ones.
+//!
+//! Upstream: docker/cli `cli/command/container`, moby `daemon/container.go`. The commands and the Engine API
+//! share the functions in `create`, `lifecycle`, `endpoints` and `attach`. `supervisor` does what an engine does
+//! by itself.
+
+pub(in crate::docker) mod attach;
+pub(in crate::docker) mod create;
+pub(in crate::docker) mod endpoints;
+mod image;
+mod inspect;
+pub(in crate::docker) mod lifecycle;
+mod mounts;
+mod ports;
+mod process;
+pub(in crate::docker) mod ps;
+mod run;
+pub(super) mod supervisor;
+pub(in crate::docker) mod usage;
+
+pub(crate) use inspect::api_container;
+use lifecycle::Done;
+
+use super::wait::Wait;
+use super::{Execution, join};
+use crate::base::ids::NodeId;
+use crate::base::time::SimTime;
+use crate::docker::cli::Outcome;
+use crate::docker::cli::container::{ContainerCommand, ContainerRm};
+use crate::manager::control::Refusal;
+use crate::node::agent::{ContainerOf, container_id};
+use crate::state::naming::container_name;
+use crate::swarm::Swarm;
+
+/// Runs a command at the engine of a node.
+pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &ContainerCommand) -> Execution {
+    try_run(swarm, at, command).unwrap_or_else(Execution::from)
+}
+
+fn try_run(
+    swarm: &mut Swarm,
+    at: NodeId,
+    command: &ContainerCommand,
+) -> Result<Execution, Refusal> {
+    use ContainerCommand as C;
+    let now = swarm.kernel.now;
+    let each = |names: &[String], act: Act<'_>| for_each(now, names, None, act);
+    let silent = |()| Execution::from(Outcome::default());
+    Ok(match command {
+        C::Attach {
+            container,
+            stdin,
+            sig_proxy,
+        } => run::attach(swarm, at, container, *stdin, *sig_proxy)?,
+        C::Connect {
+            network,
+            container,
+            endpoint,
+        } => endpoints::connect(swarm, at, network, container, endpoint).map(silent)?,
+        C::Create(command) => run::run(swarm, at, command, false),
+        C::Diff(name) => usage::diff(swarm, at, name)?.into(),
+        C::Disconnect { network, container } => {
+            endpoints::disconnect(swarm, at, network, container).map(silent)?
+        }
+        C::Inspect(command) => inspect::inspect(swarm, at, command).into(),
+        C::Kill(it) => each(&it.containers, &mut |name| {
+            lifecycle::kill(swarm, at, name, &it.signal)
+        }),
+        C::Logs(command) => attach::logs(swarm, at, command)?,
+        C::Pause(names) => each(names, &mut |name| {
+            lifecycle::set_paused(swarm, at, name, true)
+        }),
+        C::Port { container, port } => usage::port(swarm, at, container, port.as_deref())?.into(),
+        C::Ps(command) => ps::ps(swarm, at, command).into(),
+        C::Rename { old, new } => create::rename(swarm, at, old, new).map_or_else(
+            |refusal| {
+                let summary = format!("Error: failed to rename container named {old}");
+                join([refusal.into(), Outcome::refused(summary)]).into()
+            },
+            silent,
+        ),
+        C::Restart(it) => each(&it.containers, &mut |name| {
+            lifecycle::restart(swarm, at, name, &it.signal, it.timeout_s)
+        }),
+        C::Rm(command) => rm(swarm, at, command).into(),
+        C::Run(command) => run::run(swarm, at, command, true),
+        C::Start(names) => for_each(
+            now,
+            names,
+            Some("Error: failed to start containers"),
+            &mut |name| lifecycle::start(swarm, at, name),
+        ),
+        C::StartAttached { container, stdin } => run::start_attached(swarm, at, container, *stdin)?,
+        C::Stats(command) => usage::stats(swarm, at, command)?.into(),
+        C::Stop(it) => each(&it.containers, &mut |name| {
+            lifecycle::stop(swarm, at, name, &it.signal, it.timeout_s)
+        }),
+        C::Top { container, options } => usage::top(swarm, at, container, options)?.into(),
+        C::Unpause(names) => each(names, &mut |name| {
+            lifecycle::set_paused(swarm, at, name, false)
+        }),
+        C::Update(names, change) => each(names, &mut |name| {
+            create::update(swarm, at, name, change).map(|()| Done::At(now))
+        }),
+        C::Wait(names) => run::wait(swarm, at, names),
+    })
+}
+
+/// The name of a container.
+pub(super) fn name_of(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> String {
+    if let Some(it) = of.standalone {
+        return it.name.clone();
+    }
+    let service = (of.service_name, of.service);
+    container_name(&swarm.kernel.ids, at, of.task, service, of.slot)
+}
+
+/// The labels of a container: those of its spec, and the `com.docker.swarm.*` labels (moby
+/// `daemon/cluster/executor/container/container.go`).
+pub(super) fn labels_of(
+    swarm: &Swarm,
+    at: NodeId,
+    of: &ContainerOf<'_>,
+) -> crate::state::model::Labels {
+    if let Some(it) = of.standalone {
+        return it.settings.config.labels.clone();
+    }
+    let ids = &swarm.kernel.ids;
+    let mut labels = of.spec.container.labels.clone();
+    let own = [
+        ("task", String::new()),
+        ("task.id", ids.text(of.task)),
+        ("task.name", name_of(swarm, at, of)),
+        ("node.id", ids.text(at)),
+        (
+            "service.id",
+            of.service.map_or_else(String::new, |id| ids.text(id)),
+        ),
+        ("service.name", of.service_name.to_owned()),
+    ];
+    labels.extend(own.map(|(key, value)| (format!("com.docker.swarm.{key}"), value)));
+    labels
+}
+
+/// The id of a container.
+pub(super) fn id_of(swarm: &Swarm, of: &ContainerOf<'_>) -> String {
+    container_id(swarm.kernel.settings.seed, of.task)
+}
+
+/// Finds a container by id, name or id prefix.
+pub(in crate::docker) fn find<'s>(
+    swarm: &'s Swarm,
+    at: NodeId,
+    text: &str,
+) -> Result<ContainerOf<'s>, Refusal> {
+    let name = text.strip_prefix('/').unwrap_or(text);
+    let missing = || Refusal::not_found(format!("No such container: {text}"));
+    if name.is_empty() {
+        return Err(missing());
+    }
+    let named = swarm
+        .containers(at)
+        .find(|of| name_of(swarm, at, of) == name);
+    if let Some(of) = named {
+        return Ok(of);
+    }
+    let mut found = swarm
+        .containers(at)
+        .filter(|of| id_of(swarm, of).starts_with(text));
+    match (found.next(), found.next()) {
+        (Some(of), None) => Ok(of),
+        (Some(_), Some(_)) => Err(Refusal::invalid(format!(
+            "multiple IDs found with provided prefix: {text}"
+        ))),
+        (None, _) => Err(missing()),
+    }
+}
+
+/// An action on the container with a name.
+type Act<'a> = &'a mut dyn FnMut(&str) -> Result<Done, Refusal>;
+
+/// Acts on several containers and returns when the last is done. Prints their names or their errors, and after
+/// `summary` the names of those that failed.
+fn for_each(now: SimTime, names: &[String], summary: Option<&str>, act: Act<'_>) -> Execution {
+    let (mut outcome, mut last, mut failed) = (Outcome::default(), Done::Already, Vec::new());
+    for name in names {
+        match act(name) {
+            Ok(done) => {
+                last = last.max(done);
+                outcome.push(false, &format!("{name}\n"));
+            }
+            Err(refusal) => {
+                outcome.append(&refusal.into());
+                failed.push(name.as_str());
+            }
+        }
+    }
+    if let Some(summary) = summary.filter(|_| !failed.is_empty()) {
+        outcome.push(true, &format!("{summary}: {}\n", failed.join(", ")));
+    }
+    let until = match last {
+        Done::At(at) if at > now => Some(at),
+        Done::Never => None,
+        _ => return outcome.into(),
+    };
+    Execution::Waits(Outcome::default(), vec![Wait::pause(until, outcome)])
+}
+
+/// `docker rm`
+fn rm(swarm: &mut Swarm, at: NodeId, command: &ContainerRm) -> Outcome {
+    join(command.containers.iter().map(|name| {
+        match lifecycle::remove(swarm, at, name, command.force, command.volumes) {
+            Ok(_) => Outcome::printed(format!("{name}\n")),
+            // With `--force`, a missing container is reported but does not fail the command.
+            Err(refusal) if command.force && refusal.is_not_found() => {
+                Outcome::from(refusal).with_exit_code(0)
+            }
+            Err(refusal) => refusal.into(),
+        }
+    }))
+}

@@ -1,0 +1,129 @@
+//! `docker cp`
+//!
+//! Upstream: docker/cli `cli/command/container/cp.go`, moby `pkg/archive/copy.go`. The directories of images
+//! are unknown, so the parents of a destination are assumed to exist.
+
+use std::sync::Arc;
+
+use super::container;
+use crate::base::ids::NodeId;
+use crate::docker::cli::Outcome;
+use crate::docker::cli::flags::Matches;
+use crate::docker::container_fs::{container_files, set_container_files};
+use crate::shell::Files;
+use crate::shell::absolute;
+use crate::swarm::Swarm;
+
+pub(super) fn cp(swarm: &mut Swarm, at: NodeId, matches: &Matches) -> Outcome {
+    let [source, target] = matches.args.as_slice() else {
+        return Outcome::refused("docker cp needs a source and a destination");
+    };
+    if source == "-" || target == "-" {
+        return Outcome::not_simulated("docker cp with a tar stream is not simulated");
+    }
+    let copied = match (in_container(source), in_container(target)) {
+        (None, Some((name, path))) => copy_into(swarm, at, source, name, path),
+        (Some((name, path)), None) => copy_from(swarm, at, name, path, target),
+        (Some(_), Some(_)) => Err(Outcome::refused(
+            "copying between containers is not supported",
+        )),
+        (None, None) => Err(Outcome::refused(
+            "must specify at least one container source",
+        )),
+    };
+    copied.err().unwrap_or_default()
+}
+
+/// Splits `CONTAINER:PATH`.
+fn in_container(text: &str) -> Option<(&str, &str)> {
+    text.split_once(':')
+        .filter(|(name, _)| !name.is_empty() && !name.starts_with(['/', '.']))
+}
+
+fn copy_into(
+    swarm: &mut Swarm,
+    at: NodeId,
+    source: &str,
+    name: &str,
+    path: &str,
+) -> Result<(), Outcome> {
+    let task = container::find(swarm, at, name)
+        .map_err(Outcome::refused_by_daemon)?
+        .task;
+    let client = &swarm.kernel.client;
+    let full = client.path(source);
+    let tree = client.files().tree(&full);
+    if tree.is_empty() {
+        return Err(Outcome::refused(format!(
+            "lstat {full}: no such file or directory"
+        )));
+    }
+    let mut files = container_files(swarm, task);
+    unpack(tree, [source, path], absolute("/", path), &mut files)?;
+    set_container_files(swarm, task, &files).map_err(Outcome::refused_by_daemon)
+}
+
+fn copy_from(
+    swarm: &mut Swarm,
+    at: NodeId,
+    name: &str,
+    path: &str,
+    target: &str,
+) -> Result<(), Outcome> {
+    let task = container::find(swarm, at, name)
+        .map_err(Outcome::refused_by_daemon)?
+        .task;
+    let tree = container_files(swarm, task).tree(&absolute("/", path));
+    if tree.is_empty() {
+        return Err(Outcome::refused_by_daemon(format!(
+            "Could not find the file {path} in container {name}"
+        )));
+    }
+    let client = &mut swarm.kernel.client;
+    let mut files = client.files().clone();
+    unpack(tree, [path, target], client.path(target), &mut files)?;
+    client.set_files(files);
+    Ok(())
+}
+
+/// Writes a tree to `root`, or into it if that is a directory. `source` and `target` are as typed.
+fn unpack(
+    tree: Vec<(String, Arc<str>)>,
+    [source, target]: [&str; 2],
+    mut root: String,
+    files: &mut Files,
+) -> Result<(), Outcome> {
+    let is_file = tree.iter().all(|(path, _)| path.is_empty());
+    // The name of `DIRECTORY/.` is a dot, so only its contents are copied.
+    let name = source
+        .trim_end_matches('/')
+        .rsplit('/')
+        .next()
+        .filter(|name| *name != "..");
+    if files.read(&root).is_some() && (!is_file || target.ends_with('/')) {
+        return Err(Outcome::refused(if is_file {
+            "not a directory"
+        } else {
+            "cannot copy directory"
+        }));
+    } else if files.is_directory(&root) || is_file && target.ends_with('/') {
+        root = absolute(&root, name.unwrap_or_default());
+    }
+    for (path, content) in tree {
+        let path = format!("{}{path}", root.trim_end_matches('/'));
+        let (there, new) = match path.strip_suffix('/') {
+            Some("") => continue,
+            Some(directory) if files.read(directory).is_some() => ("non-directory", "directory"),
+            None if files.is_directory(&path) => ("directory", "non-directory"),
+            _ => {
+                files.write(path, content);
+                continue;
+            }
+        };
+        let path = path.trim_end_matches('/');
+        return Err(Outcome::refused_by_daemon(format!(
+            "cannot overwrite {there} {path:?} with {new} {root:?}"
+        )));
+    }
+    Ok(())
+}

@@ -1,0 +1,217 @@
+//! `docker config` and `docker secret`, and the lookup of the names in a service spec.
+//!
+//! Left out: `docker secret create --driver`.
+
+use std::sync::Arc;
+
+use super::inspect::{finish, look_up};
+use super::{find, join};
+use crate::docker::cli::Outcome;
+use crate::docker::cli::data_object::{DataCommand, DataCreate};
+use crate::docker::cli::print::{self, DataPretty, DataRow, InspectFormat};
+use crate::docker::cli::values::Filter;
+use crate::manager::control::{self, DataObject, Refusal};
+use crate::state::api::{self, to_base64};
+use crate::state::context::Context;
+use crate::state::model::{Annotations, ServiceSpec};
+
+/// Runs a command of `docker config` or `docker secret`.
+pub(super) fn run<T: DataObject>(context: &mut Context, command: &DataCommand) -> Outcome {
+    match command {
+        DataCommand::Create(create) => create_one::<T>(context, create),
+        DataCommand::Inspect { names, format } => inspect::<T>(context, names, format),
+        DataCommand::Ls {
+            filters,
+            format,
+            quiet,
+        } => {
+            let rows = match rows::<T>(context, filters) {
+                Ok(rows) => rows,
+                Err(refusal) => return refusal.into(),
+            };
+            let printed = if shows_data::<T>() {
+                print::config_ls(rows, format, *quiet)
+            } else {
+                print::secret_ls(rows, format, *quiet)
+            };
+            printed.map_or_else(|refusal| refusal, Outcome::printed)
+        }
+        DataCommand::Rm { names } => join(names.iter().map(|name| {
+            let removed = find::data_object::<T>(context, name)
+                .and_then(|object| Ok(control::remove_data::<T>(context, object.id())?));
+            match removed {
+                Ok(()) => Outcome::printed(format!("{name}\n")),
+                Err(refusal) => refusal.into(),
+            }
+        })),
+    }
+}
+
+/// Whether the engine returns the data: for configs, but not for secrets.
+fn shows_data<T: DataObject>() -> bool {
+    T::WORD == "config"
+}
+
+fn create_one<T: DataObject>(context: &mut Context, create: &DataCreate) -> Outcome {
+    if !create.driver.is_empty() {
+        return Outcome::not_simulated("a secret that a driver provides is not simulated yet");
+    }
+    let input = context.client.input();
+    let data = match create.file.as_deref() {
+        None | Some("") => return Outcome::refused(format!("{} file is required", T::WORD)),
+        Some("-") => match input.filter(|input| !input.is_empty()) {
+            Some(input) => input,
+            // A simulated terminal has no input.
+            None => return Outcome::refused("error reading from STDIN: data is empty"),
+        },
+        Some(file) => match context.client.read(file) {
+            Ok(content) if content.is_empty() => {
+                return Outcome::refused(format!("error reading from {file}: data is empty"));
+            }
+            Ok(content) => Arc::clone(content),
+            Err(why) => {
+                return Outcome::refused(format!("error reading from {file}: {why}")).as_mistake();
+            }
+        },
+    };
+    let annotations = Annotations {
+        name: create.name.clone(),
+        labels: create.labels.clone(),
+    };
+    let object = T::new(
+        annotations,
+        crate::shell::file_bytes(&data).into(),
+        create.template_driver.clone(),
+    );
+    match control::create_data(context, object) {
+        Ok(id) => Outcome::printed(format!("{}\n", context.ids.text(id))),
+        Err(error) => error.into(),
+    }
+}
+
+fn inspect<T: DataObject>(context: &Context, names: &[String], format: &InspectFormat) -> Outcome {
+    let (found, refusal) = look_up(names, |name| find::data_object::<T>(context, name));
+    let printed = if *format == InspectFormat::Pretty {
+        let objects: Vec<_> = found.iter().map(|one| pretty(context, &**one)).collect();
+        Ok(print::data_pretty(&objects))
+    } else {
+        let objects: Vec<_> = found.iter().map(|one| api_data(context, &**one)).collect();
+        print::inspect(&objects, format)
+    };
+    finish(printed, refusal)
+}
+
+/// A config or secret as the Engine API returns it, without the data of a secret.
+pub(in crate::docker) fn api_data<T: DataObject>(context: &Context, object: &T) -> api::Data {
+    let annotations = object.annotations();
+    let templating = (!object.template_driver().is_empty()).then(|| api::Driver {
+        name: object.template_driver().to_owned(),
+        ..api::Driver::default()
+    });
+    api::Data {
+        head: api::Head::of(context.ids.text(object.id()), &object.meta()),
+        spec: api::DataSpec {
+            name: annotations.name.clone(),
+            labels: Some(annotations.labels.clone()),
+            data: if shows_data::<T>() {
+                to_base64(object.data())
+            } else {
+                String::new()
+            },
+            driver: None,
+            templating,
+        },
+    }
+}
+
+fn pretty<T: DataObject>(context: &Context, object: &T) -> DataPretty {
+    DataPretty {
+        id: context.ids.text(object.id()),
+        meta: object.meta(),
+        annotations: object.annotations().clone(),
+        data: shows_data::<T>().then(|| object.data().to_vec()),
+    }
+}
+
+fn rows<T: DataObject>(context: &Context, filters: &[Filter]) -> Result<Vec<DataRow>, Refusal> {
+    let row = |object: &Arc<T>| DataRow {
+        id: context.ids.text(object.id()),
+        name: object.annotations().name.clone(),
+        labels: object.annotations().labels.clone(),
+        created_ago_ns: context.now.since(object.meta().created_at),
+        updated_ago_ns: context.now.since(object.meta().updated_at),
+    };
+    Ok(listed::<T>(context, filters)?.iter().map(row).collect())
+}
+
+/// The objects that match the filters.
+pub(in crate::docker) fn listed<T: DataObject>(
+    context: &Context,
+    filters: &[Filter],
+) -> Result<Vec<Arc<T>>, Refusal> {
+    let known = ["id", "name", "names", "label"];
+    if let Some(unknown) = filters.iter().find(|f| !known.contains(&f.key.as_str())) {
+        let message = format!("invalid filter '{}'", unknown.key);
+        return Err(Refusal::invalid(message));
+    }
+    let passes = |object: &T| {
+        let is = |key: &str| filters.iter().any(|filter| filter.key == key);
+        let any = |key: &str, holds: &dyn Fn(&str) -> bool| {
+            !is(key) || filters.iter().any(|f| f.key == key && holds(&f.value))
+        };
+        let annotations = object.annotations();
+        any("id", &|value| {
+            context.ids.text(object.id()).starts_with(value)
+        }) && any("name", &|value| annotations.name.starts_with(value))
+            && any("names", &|value| annotations.name == value)
+            && filters
+                .iter()
+                .filter(|filter| filter.key == "label")
+                .all(|filter| find::has_label(&annotations.labels, &filter.value))
+    };
+    Ok(T::all(&context.store)
+        .filter(|object| passes(object))
+        .cloned()
+        .collect())
+}
+
+/// Resolves the secrets and configs that a service spec references by name only (docker/cli
+/// `cli/command/service/parse.go`).
+pub(crate) fn look_up_references(context: &Context, spec: &mut ServiceSpec) -> Result<(), Refusal> {
+    reference::<crate::state::model::Secret>(context, spec)?;
+    reference::<crate::state::model::Config>(context, spec)
+}
+
+fn reference<T: DataObject>(context: &Context, spec: &mut ServiceSpec) -> Result<(), Refusal> {
+    let references = T::references(&spec.task);
+    if references.iter().all(|reference| reference.id.is_some()) {
+        return Ok(());
+    }
+    let word = T::WORD;
+    let new: Vec<_> = references.iter().filter(|own| own.id.is_none()).collect();
+    for (index, reference) in new.iter().enumerate() {
+        if new[..index]
+            .iter()
+            .any(|other| other.target == reference.target)
+        {
+            let name = &reference.source;
+            return Err(Refusal::by_client(format!(
+                "duplicate {word} target for {name} not allowed"
+            )));
+        }
+    }
+    let task = Arc::make_mut(&mut spec.task);
+    for reference in T::references_mut(&mut task.container.runtime) {
+        if reference.id.is_some() {
+            continue;
+        }
+        let mut objects = T::all(&context.store);
+        let found = objects.find(|object| object.annotations().name == reference.source);
+        let Some(object) = found else {
+            let name = &reference.source;
+            return Err(Refusal::by_client(format!("{word} not found: {name}")));
+        };
+        reference.id = Some(object.id().into());
+    }
+    Ok(())
+}

@@ -1,0 +1,384 @@
+//! `docker info` and `docker version`.
+//!
+//! Upstream: docker/cli `cli/command/system/{info,version}.go`, moby `daemon/info.go`.
+//!
+//! Left out: fields that a simulated engine has no value for, such as its drivers, its kernel and its
+//! directories.
+
+use serde::Serialize;
+
+use super::inspect::{manager_address, tls};
+use crate::base::ids::{NodeId, engine_id};
+use crate::docker::cli::print::{
+    self, EngineInfo, LocalState, ServerVersion, SwarmInfo, SwarmManagerInfo,
+};
+use crate::docker::cli::{CLIENT_COMMIT, CLIENT_VERSION, EngineFormat, Outcome};
+use crate::manager::control::ControlError;
+use crate::state::api;
+use crate::state::context::Context;
+use crate::state::model::{Node, NodeDescription, NodeRole};
+use crate::swarm::Swarm;
+
+/// `docker info`
+pub(super) fn info(swarm: &Swarm, at: NodeId, format: &EngineFormat) -> Outcome {
+    if *format == EngineFormat::Text {
+        return print::info(&engine(swarm, at));
+    }
+    formatted(&api_info(swarm, at), format, "system.dockerInfo")
+}
+
+/// `docker info` at a manager that gets no answer from a leader (moby `daemon/cluster/swarm.go` Info).
+pub(in crate::docker) fn leaderless_info(
+    swarm: &Swarm,
+    at: NodeId,
+    format: &EngineFormat,
+    error: &ControlError,
+) -> Outcome {
+    if *format != EngineFormat::Text {
+        return formatted(
+            &leaderless_api_info(swarm, at, error),
+            format,
+            "system.dockerInfo",
+        );
+    }
+    let mut engine = engine(swarm, at);
+    if let Some(swarm) = &mut engine.swarm {
+        swarm.error = error.to_string();
+        swarm.manager = Some(SwarmManagerInfo::default());
+    }
+    print::info(&engine)
+}
+
+/// The response to `GET /info` of such a manager.
+pub(in crate::docker) fn leaderless_api_info(
+    swarm: &Swarm,
+    at: NodeId,
+    error: &ControlError,
+) -> api::Info {
+    let mut info = api_info(swarm, at);
+    info.swarm.error = error.to_string();
+    (info.swarm.nodes, info.swarm.managers) = (Some(0), Some(0));
+    info
+}
+
+/// Whether a node is a Raft member. A node can have the role of a manager without being one.
+fn is_member(context: &Context, node: &Node) -> bool {
+    if context.raft.is_empty() {
+        return node.role == NodeRole::Manager;
+    }
+    context.raft.hosts().any(|host| host == node.id)
+}
+
+/// The response to `GET /info`.
+pub(in crate::docker) fn api_info(swarm: &Swarm, at: NodeId) -> api::Info {
+    let (context, engine) = (&swarm.kernel, engine(swarm, at));
+    let node = context.store.node(at);
+    let description = node.and_then(|node| node.description.as_deref());
+    let known = description.and_then(|description| description.engine.as_ref());
+    let plugins = |kind: &str| -> Vec<String> {
+        let plugins = known.into_iter().flat_map(|engine| &engine.plugins);
+        let wanted = plugins.filter(|plugin| plugin.kind == kind);
+        wanted.map(|plugin| plugin.name.clone()).collect()
+    };
+    let resources = description.and_then(|description| description.resources.as_ref());
+    let generic = resources.map(|resources| resources.generic.clone());
+    let managers = context.store.nodes();
+    let managers = managers.filter(|node| is_member(context, node));
+    let managers: Vec<_> = managers
+        .map(|node| api::RemoteManager {
+            node_id: context.ids.text(node.id),
+            address: manager_address(node),
+        })
+        .collect();
+    let own = info_of_engine(&engine);
+    let cluster = own.swarm.control_available.then(|| {
+        let cluster = context.store.cluster();
+        let id = context.ids.cluster(cluster.generation);
+        api::Cluster::of(cluster, id, tls(context), None)
+    });
+    api::Info {
+        id: engine_id(context.settings.seed, &format!("engine {}", at.0)),
+        plugins: api::Plugins {
+            volume: plugins("Volume"),
+            network: plugins("Network"),
+            authorization: None,
+            log: plugins("Log"),
+        },
+        generic_resources: generic.filter(|generic| !generic.is_empty()),
+        swarm: api::SwarmStatus {
+            remote_managers: (!managers.is_empty() && engine.swarm.is_some()).then_some(managers),
+            cluster,
+            ..own.swarm
+        },
+        ..own
+    }
+}
+
+/// The response to `GET /info` of an engine outside of the swarm.
+pub(in crate::docker) fn api_info_outside(
+    description: &NodeDescription,
+    swarm: Option<SwarmInfo>,
+) -> api::Info {
+    info_of_engine(&EngineInfo {
+        swarm,
+        ..described(description)
+    })
+}
+
+/// `docker info` on an engine that is not a node of the swarm.
+pub(in crate::docker) fn info_outside(
+    description: &NodeDescription,
+    swarm: Option<SwarmInfo>,
+    format: &EngineFormat,
+) -> Outcome {
+    let engine = EngineInfo {
+        swarm,
+        ..described(description)
+    };
+    if *format == EngineFormat::Text {
+        return print::info(&engine);
+    }
+    formatted(&info_of_engine(&engine), format, "system.dockerInfo")
+}
+
+/// `docker version`
+pub(super) fn version(context: &Context, at: NodeId, format: &EngineFormat) -> Outcome {
+    let node = context.store.node(at);
+    version_of(node.and_then(|node| node.description.as_deref()), format)
+}
+
+/// The response to `GET /version`.
+pub(in crate::docker) fn api_version(description: Option<&NodeDescription>) -> api::Version {
+    version_of_server(server_of(description))
+}
+
+fn server_of(description: Option<&NodeDescription>) -> ServerVersion {
+    let mut server = ServerVersion::default();
+    if let Some(engine) = description.and_then(|description| description.engine.clone())
+        && !engine.engine_version.is_empty()
+    {
+        server.version = engine.engine_version;
+    }
+    server
+}
+
+fn version_of_server(server: ServerVersion) -> api::Version {
+    let details = [
+        ("ApiVersion", server.api_version.as_str()),
+        ("Arch", &server.arch),
+        ("BuildTime", &server.built),
+        ("Experimental", "false"),
+        ("GitCommit", &server.git_commit),
+        ("GoVersion", &server.go_version),
+        ("MinAPIVersion", &server.api_version_min),
+        ("Os", &server.os),
+    ];
+    let text = |(key, value): (&str, &str)| (key.to_owned(), value.to_owned());
+    let engine = api::ComponentVersion {
+        name: "Engine".to_owned(),
+        version: server.version.clone(),
+        details: details.into_iter().map(text).collect(),
+    };
+    let components = server
+        .components
+        .iter()
+        .map(|component| api::ComponentVersion {
+            name: component.name.clone(),
+            version: component.version.clone(),
+            details: [text(("GitCommit", &component.git_commit))]
+                .into_iter()
+                .collect(),
+        });
+    api::Version {
+        platform: api::Platform::default(),
+        components: std::iter::once(engine).chain(components).collect(),
+        version: server.version,
+        api_version: server.api_version,
+        min_api_version: server.api_version_min,
+        git_commit: server.git_commit,
+        go_version: server.go_version,
+        os: server.os,
+        arch: server.arch,
+        build_time: server.built,
+    }
+}
+
+/// `docker version` on an engine with this description.
+pub(in crate::docker) fn version_of(
+    description: Option<&NodeDescription>,
+    format: &EngineFormat,
+) -> Outcome {
+    let server = server_of(description);
+    if *format == EngineFormat::Text {
+        return Outcome::printed(print::version(&server));
+    }
+    let client = ServerVersion::default();
+    let versions = api::VersionInfo {
+        client: api::ClientVersion {
+            version: CLIENT_VERSION.to_owned(),
+            api_version: client.api_version.clone(),
+            default_api_version: client.api_version,
+            git_commit: CLIENT_COMMIT.to_owned(),
+            go_version: client.go_version,
+            os: client.os,
+            arch: client.arch,
+            build_time: client.built,
+            context: "default",
+        },
+        server: version_of_server(server),
+    };
+    formatted(&versions, format, "system.versionInfo")
+}
+
+fn formatted(object: &impl Serialize, format: &EngineFormat, type_name: &str) -> Outcome {
+    let json = print::json(object);
+    match format {
+        EngineFormat::Template(template) => match template.execute_on(&json, type_name) {
+            Ok(text) => Outcome::printed(format!("{text}\n")),
+            Err(message) => Outcome::refused(message),
+        },
+        EngineFormat::Text | EngineFormat::Json => Outcome::printed(json + "\n"),
+    }
+}
+
+fn engine(swarm: &Swarm, at: NodeId) -> EngineInfo {
+    let context = &swarm.kernel;
+    let Some(node) = context.store.node(at) else {
+        return EngineInfo {
+            server_version: CLIENT_VERSION.to_owned(),
+            ..EngineInfo::default()
+        };
+    };
+    let description = node.description.as_deref().cloned().unwrap_or_default();
+    let containers = || swarm.containers(at);
+    let running = containers().filter(|of| of.container.runs_at(context.now));
+    let running = running.count() as u64;
+    EngineInfo {
+        containers_running: running,
+        containers_stopped: containers().count() as u64 - running,
+        images: context.images.of(node.hostname(), context.now).images.len() as u64,
+        swarm: Some(swarm_of(context, node)),
+        ..described(&description)
+    }
+}
+
+/// The system information in the description of a machine.
+fn described(description: &NodeDescription) -> EngineInfo {
+    let platform = description.platform.clone().unwrap_or_default();
+    let resources = description.resources.clone().unwrap_or_default();
+    let engine = description.engine.clone().unwrap_or_default();
+    EngineInfo {
+        server_version: engine.engine_version,
+        name: description.hostname.clone(),
+        os: platform.os,
+        architecture: platform.architecture,
+        cpus: u64::try_from(resources.cpu_nano / 1_000_000_000).unwrap_or(0),
+        memory_bytes: u64::try_from(resources.memory_bytes).unwrap_or(0),
+        labels: engine
+            .labels
+            .iter()
+            .map(|(key, value)| format!("{key}={value}"))
+            .collect(),
+        ..EngineInfo::default()
+    }
+}
+
+fn swarm_of(context: &Context, node: &Node) -> SwarmInfo {
+    let managers = context
+        .store
+        .nodes()
+        .filter(|node| is_member(context, node));
+    if context.raft.awaited_key(node.id).is_some() {
+        return SwarmInfo {
+            state: LocalState::Locked,
+            ..SwarmInfo::default()
+        };
+    }
+    if let Some(&until) = context.expired.get(&node.id) {
+        let (until, now) = (until, context.now);
+        let error = format!(
+            "error while loading TLS certificate in /var/lib/docker/swarm/certificates/swarm-node.crt: \
+             certificate (1 - {}) not valid after {}, and it is currently {}: x509: certificate has \
+             expired or is not yet valid: current time {} is after {}",
+            context.ids.text(node.id),
+            until.to_rfc1123(),
+            now.to_rfc1123(),
+            now.to_rfc3339_seconds(),
+            until.to_rfc3339_seconds(),
+        );
+        return SwarmInfo {
+            state: LocalState::Error,
+            error,
+            node_address: node.status.addr.clone(),
+            ..SwarmInfo::default()
+        };
+    }
+    let cluster = context.store.cluster();
+    let spec = &cluster.spec;
+    let duration_ns = |duration_ns: i64| u64::try_from(duration_ns).unwrap_or(0);
+    let manager_addresses: Vec<String> = managers.map(|node| manager_address(node)).collect();
+    let manager = SwarmManagerInfo {
+        cluster_id: context.ids.cluster(cluster.generation),
+        managers: manager_addresses.len() as u64,
+        nodes: context.store.node_count() as u64,
+        founding: cluster.founding.clone(),
+        task_history_limit: spec.orchestration.task_history_retention_limit,
+        snapshot_interval: spec.raft.snapshot_interval,
+        old_snapshots: spec.raft.keep_old_snapshots,
+        heartbeat_tick: u64::from(spec.raft.heartbeat_tick),
+        election_tick: u64::from(spec.raft.election_tick),
+        dispatcher_heartbeat_ns: duration_ns(spec.dispatcher.heartbeat_period_ns),
+        certificate_expiry_ns: duration_ns(spec.ca_config.node_cert_expiry_ns),
+        force_rotate: spec.ca_config.force_rotate,
+        autolock: spec.encryption_config.auto_lock_managers,
+        root_rotation: cluster.root_ca.rotation.is_some(),
+    };
+    SwarmInfo {
+        state: LocalState::Active,
+        node_id: context.ids.text(node.id),
+        error: String::new(),
+        manager: super::is_manager(context, node.id).then_some(manager),
+        node_address: node.status.addr.clone(),
+        manager_addresses,
+    }
+}
+
+/// Converts the information about an engine to the response of `GET /info`.
+fn info_of_engine(engine: &EngineInfo) -> api::Info {
+    let swarm = engine.swarm.clone();
+    let manager = swarm.as_ref().and_then(|swarm| swarm.manager.as_ref());
+    let state = swarm
+        .as_ref()
+        .map_or("inactive", |swarm| swarm.state.as_str());
+    let (nodes, managers) = (
+        manager.map(|manager| manager.nodes),
+        manager.map(|manager| manager.managers),
+    );
+    let has_manager = manager.is_some();
+    let swarm = swarm.unwrap_or_default();
+    api::Info {
+        containers: engine.containers_running + engine.containers_stopped,
+        containers_running: engine.containers_running,
+        containers_stopped: engine.containers_stopped,
+        images: engine.images,
+        logging_driver: "json-file",
+        os_type: engine.os.clone(),
+        architecture: engine.architecture.clone(),
+        cpus: engine.cpus,
+        memory_bytes: engine.memory_bytes,
+        name: engine.name.clone(),
+        labels: engine.labels.clone(),
+        server_version: engine.server_version.clone(),
+        swarm: api::SwarmStatus {
+            node_id: swarm.node_id,
+            node_addr: swarm.node_address,
+            local_node_state: state,
+            control_available: has_manager,
+            error: swarm.error,
+            nodes,
+            managers,
+            ..api::SwarmStatus::default()
+        },
+        ..api::Info::default()
+    }
+}

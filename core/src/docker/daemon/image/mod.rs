@@ -1,0 +1,325 @@
+//! The commands for the images of an engine.
+//!
+//! Upstream: docker/cli `cli/command/image`; moby `daemon/images/{image,image_list,image_inspect,image_tag}.go`.
+//! `registry` pulls, pushes and logs in, `remove` removes and prunes, `pin` resolves the images of services.
+
+pub(crate) mod pin;
+mod registry;
+mod remove;
+
+pub(crate) use pin::{Lookup, pin};
+pub(crate) use registry::{pull, pull_progress, push};
+pub(crate) use remove::{prune, prune_text, remove};
+
+use super::{Execution, Wait, join};
+use crate::base::collections::Order as _;
+use crate::base::ids::NodeId;
+use crate::base::time::SimTime;
+use crate::docker::cli::image::ImageCommand;
+use crate::docker::cli::values::{Filter, parse_moment};
+use crate::docker::cli::{Outcome, print};
+use crate::manager::control::{Refusal, is_image_reference};
+use crate::node::agent::{CommandLine, ContainerOf};
+use crate::shell::matches_pattern;
+use crate::state::api;
+use crate::state::context::Context;
+use crate::state::engine::{LocalImage, image_id, split_name};
+use crate::state::registry::local_name;
+use crate::swarm::Swarm;
+
+/// The hostname of the machine at which a command or request runs.
+pub(in crate::docker) fn host(context: &Context, at: NodeId) -> String {
+    context.machine(at).hostname.clone()
+}
+
+/// The containers of a machine that were created from an image.
+pub(super) fn users<'s>(swarm: &'s Swarm, at: NodeId, image: &LocalImage) -> Vec<ContainerOf<'s>> {
+    let all = swarm.containers(at);
+    all.filter(|of| of.container.image.as_ref() == Some(&image.content.digest))
+        .collect()
+}
+
+/// Runs a command about images.
+pub(super) fn run(
+    swarm: &mut Swarm,
+    at: NodeId,
+    command: &ImageCommand,
+) -> Result<Execution, Outcome> {
+    let context = &mut swarm.kernel;
+    let host = &host(context, at);
+    let outcome = match command {
+        ImageCommand::Ls { filters, options } => Outcome::printed(print::image_ls(
+            &listed(context, host, filters)?,
+            options,
+            context.now,
+        )?),
+        ImageCommand::Inspect { images, format } => {
+            let (mut found, mut errors) = (Vec::new(), Outcome::default());
+            for name in images {
+                match inspected(context, host, name) {
+                    Ok(image) => found.push(image),
+                    Err(refusal) => errors.append(&refusal.into()),
+                }
+            }
+            join([Outcome::printed(print::inspect(&found, format)?), errors])
+        }
+        ImageCommand::Pull { image, quiet } => {
+            let (text, ready_at) = pull(context, host, image, None).map_err(|refusal| {
+                let notice =
+                    (refusal.is_not_found() && !quiet).then(|| registry::default_tag(image));
+                Outcome {
+                    stdout: notice.unwrap_or_default(),
+                    ..refusal.into()
+                }
+            })?;
+            let text = if *quiet {
+                String::new()
+            } else {
+                registry::default_tag(image) + &text
+            };
+            let printed = Outcome::printed(format!("{text}{}\n", registry::full_name(image)));
+            if ready_at > context.now {
+                return Ok(Execution::Waits(
+                    Outcome::default(),
+                    vec![Wait::pause(Some(ready_at), printed)],
+                ));
+            }
+            printed
+        }
+        ImageCommand::Push { image, quiet } => {
+            let progress = push(
+                context,
+                host,
+                image,
+                registry::has_login(context, host, image),
+            )?;
+            Outcome::printed(if *quiet {
+                registry::full_name(image) + "\n"
+            } else {
+                registry::default_tag(image) + &registry::text(&progress)
+            })
+        }
+        ImageCommand::Tag { source, target } => {
+            tag(context, host, source, target)?;
+            Outcome::default()
+        }
+        ImageCommand::Rm { images, force } => join(
+            images
+                .iter()
+                .map(|name| remove::rm(swarm, at, name, *force)),
+        ),
+        ImageCommand::Prune {
+            filters,
+            all,
+            force,
+        } => {
+            let question = if *force {
+                String::new()
+            } else {
+                remove::confirm(context, *all)?
+            };
+            let pruned = prune(swarm, at, *all, filters)?;
+            let size = print::decimal_size(pruned.space_reclaimed, 4);
+            Outcome::printed(format!(
+                "{question}{}Total reclaimed space: {size}\n",
+                prune_text(&pruned)
+            ))
+        }
+        ImageCommand::Login {
+            server,
+            has_user,
+            has_password,
+            password_stdin,
+        } => {
+            registry::check_credentials(context, *has_user, *has_password, *password_stdin)?;
+            registry::login(context, host, server, *has_password)
+        }
+        ImageCommand::Logout { server } => registry::logout(context, host, server),
+    };
+    Ok(outcome.into())
+}
+
+/// Validates a reference and returns its name in an image store.
+pub(in crate::docker) fn parse_name(reference: &str) -> Result<String, Refusal> {
+    if is_image_reference(reference) {
+        return Ok(local_name(reference));
+    }
+    Err(Refusal::by_client(
+        if is_image_reference(&reference.to_ascii_lowercase()) {
+            let (_, path) = registry::locate(reference);
+            format!("invalid reference format: repository name ({path}) must be lowercase")
+        } else {
+            "invalid reference format".to_owned()
+        },
+    ))
+}
+
+/// Finds an image of a machine by name, id or id prefix.
+pub(super) fn find(context: &Context, host: &str, text: &str) -> Result<LocalImage, Refusal> {
+    find_at(context, host, text, context.now)
+}
+
+/// The same among the images whose pull is complete at a time.
+pub(super) fn find_at(
+    context: &Context,
+    host: &str,
+    text: &str,
+    at: SimTime,
+) -> Result<LocalImage, Refusal> {
+    let name = parse_name(text).map_err(|it| Refusal::invalid(it.message))?;
+    let store = context.images.of(host, at);
+    let by_id = || {
+        let prefix = format!("sha256:{}", text.trim_start_matches("sha256:"));
+        let mut found = store
+            .images
+            .iter()
+            .filter(|it| it.id().starts_with(&prefix));
+        found.next().filter(|_| found.next().is_none())
+    };
+    let found = store.named(&name).or_else(by_id).cloned();
+    found.ok_or_else(|| Refusal::not_found(format!("No such image: {name}")))
+}
+
+/// The images that match the filters, newest first.
+pub(in crate::docker) fn listed(
+    context: &Context,
+    host: &str,
+    filters: &[Filter],
+) -> Result<Vec<api::ImageSummary>, Refusal> {
+    let keys = ["dangling", "label", "before", "since", "until", "reference"];
+    let mut images = filtered(context, host, filters, &keys)?;
+    if let Some(wanted) = dangling(filters)? {
+        images.retain(|it| it.tags().next().is_none() == wanted);
+    }
+    let patterns = || filters.iter().filter(|it| it.key == "reference");
+    if patterns().next().is_some() {
+        // As in Go's `path.Match`, no wildcard matches a slash.
+        let depth = |text: &str| text.matches('/').count();
+        let is_meant = |name: &str| {
+            patterns().any(|it| depth(&it.value) == depth(name) && matches_pattern(&it.value, name))
+        };
+        images.retain_mut(|image| {
+            image
+                .names
+                .retain(|name| is_meant(name) || is_meant(split_name(name).0));
+            !image.names.is_empty()
+        });
+    }
+    images.order_by(|a, b| b.content.created_at.cmp(&a.content.created_at));
+    let summary = |image: &LocalImage| api::ImageSummary {
+        containers: -1,
+        created: image.content.created_at,
+        id: image.id(),
+        repo_digests: image.digests().cloned().collect(),
+        repo_tags: image.tags().cloned().collect(),
+        shared_size: -1,
+        size: image.size_bytes,
+        ..api::ImageSummary::default()
+    };
+    Ok(images.iter().map(summary).collect())
+}
+
+/// The images that pass the filters on time and labels. `keys` are the valid filters.
+fn filtered(
+    context: &Context,
+    host: &str,
+    filters: &[Filter],
+    keys: &[&str],
+) -> Result<Vec<LocalImage>, Refusal> {
+    let mut images = context.images.of(host, context.now).images.clone();
+    for Filter { key, value } in filters {
+        let limit = match key.as_str() {
+            key if !keys.contains(&key) => {
+                return Err(Refusal::invalid(format!("invalid filter '{key}'")));
+            }
+            "before" | "since" => find(context, host, value)?.content.created_at,
+            "until" => parse_moment(value, context.now).map_err(Refusal::invalid)?,
+            // Simulated images have no labels.
+            "label" => {
+                images.clear();
+                continue;
+            }
+            _ => continue,
+        };
+        images.retain(|it| {
+            it.content.created_at != limit && (it.content.created_at > limit) == (key == "since")
+        });
+    }
+    Ok(images)
+}
+
+/// The value of the filter `dangling`.
+fn dangling(filters: &[Filter]) -> Result<Option<bool>, Refusal> {
+    let filter = filters.iter().find(|it| it.key == "dangling");
+    match filter.map(|it| it.value.as_str()) {
+        None => Ok(None),
+        Some("true" | "1") => Ok(Some(true)),
+        Some("false" | "0") => Ok(Some(false)),
+        Some(other) => Err(Refusal::invalid(format!(
+            "invalid filter 'dangling=[{other}]'"
+        ))),
+    }
+}
+
+/// An image as `inspect` shows it.
+pub(in crate::docker) fn inspected(
+    context: &Context,
+    host: &str,
+    name: &str,
+) -> Result<api::ImageInspect, Refusal> {
+    let image = find(context, host, name)?;
+    let line = CommandLine::of_image(&context.settings, &image.content.origin);
+    let or_null = |words: Vec<String>| (!words.is_empty()).then_some(words);
+    Ok(api::ImageInspect {
+        id: image.id(),
+        repo_tags: image.tags().cloned().collect(),
+        repo_digests: image.digests().cloned().collect(),
+        created: image.content.created_at.to_rfc3339(),
+        architecture: "amd64",
+        os: "linux",
+        size: image.size_bytes,
+        root_fs: api::RootFs {
+            kind: "layers",
+            layers: vec![layer_id(&image.content.digest)],
+        },
+        config: api::ImageConfig {
+            cmd: or_null(line.command),
+            entrypoint: or_null(line.entrypoint),
+            ..api::ImageConfig::default()
+        },
+        ..api::ImageInspect::default()
+    })
+}
+
+/// The id of the only layer of an image.
+fn layer_id(digest: &str) -> String {
+    image_id(&format!("layer {digest}"))
+}
+
+fn short(id: &str) -> &str {
+    print::short_id(id.trim_start_matches("sha256:"))
+}
+
+/// Gives an image another name.
+pub(in crate::docker) fn tag(
+    context: &mut Context,
+    host: &str,
+    source: &str,
+    target: &str,
+) -> Result<(), Refusal> {
+    let name = parse_name(target).map_err(|why| {
+        let why = why.message;
+        Refusal::by_client(format!(
+            "Error parsing reference: {target:?} is not a valid repository/tag: {why}"
+        ))
+    })?;
+    if name.contains('@') {
+        return Err(Refusal::by_client(
+            "refusing to create a tag with a digest reference",
+        ));
+    }
+    let mut image = find(context, host, source)?;
+    image.names.insert(name);
+    context.images.of_mut(host, context.now).add(image);
+    Ok(())
+}

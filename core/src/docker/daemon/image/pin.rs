@@ -1,0 +1,59 @@
+//! Pins the image of a service to a digest, and passes a login on to its nodes.
+//!
+//! Upstream: docker/cli `cli/command/service/{create,update}.go`, `cli/command/stack/swarm/deploy_composefile.go`;
+//! moby `client/service_create.go`, `daemon/cluster/services.go`.
+
+use std::sync::Arc;
+
+use super::registry::has_login;
+use crate::docker::cli::print;
+use crate::node::agent::{origin_of, resolve};
+use crate::state::context::Context;
+use crate::state::model::ServiceSpec;
+use crate::state::registry::local_name;
+
+/// What a client does about the image of a service.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Lookup {
+    /// Whether it asks the registry for the digest.
+    pub(crate) resolves: bool,
+    /// Whether it sends a login; none if it leaves the login of the service as it is.
+    pub(crate) login: Option<bool>,
+}
+
+impl Lookup {
+    /// The lookup of a typed command. Without `--with-registry-auth`, even the query for the digest is
+    /// anonymous.
+    pub(crate) fn of_client(
+        context: &Context,
+        spec: &ServiceSpec,
+        resolves: bool,
+        with_registry_auth: bool,
+    ) -> Self {
+        let (host, image) = (context.client.hostname(), &spec.task.container.image);
+        Self {
+            resolves,
+            login: with_registry_auth.then(|| has_login(context, host, image)),
+        }
+    }
+}
+
+/// Completes the image of a spec. Returns the client's warning, which is empty if all is well.
+pub(crate) fn pin(context: &Context, spec: &mut ServiceSpec, lookup: Lookup) -> String {
+    let container = &mut Arc::make_mut(&mut spec.task).container;
+    let reference = container.reference();
+    container.set_reference(&reference);
+    container.pull.has_login = lookup.login.unwrap_or(container.pull.has_login);
+    let mut warning = String::new();
+    if lookup.resolves && crate::manager::control::is_image_reference(&reference) {
+        match resolve(context, &reference, lookup.login == Some(true)) {
+            Ok(_) if reference.contains('@') => {}
+            Ok(content) => container.pull.digest = Some(content.digest),
+            Err(_) => warning = print::unresolved_image(&reference),
+        }
+    }
+    let name = local_name(&container.reference());
+    let pushed = context.images.pushed(&name).filter(|_| name.contains('@'));
+    container.pull.origin = pushed.and_then(|it| origin_of(context, &container.image, it));
+    warning
+}

@@ -1,0 +1,244 @@
+//! Pull, push, login and logout.
+//!
+//! Upstream: moby `distribution/{pull,pull_v2,push,push_v2,errors}.go`; docker/cli `cli/command/registry`.
+//! Registries accept any credentials, and need them only for images that the scenario calls `private`.
+
+use super::{layer_id, parse_name, short};
+use crate::base::time::SimTime;
+use crate::docker::cli::Outcome;
+use crate::manager::control::Refusal;
+use crate::node::agent::{self, PullError};
+use crate::state::api::Progress;
+use crate::state::context::Context;
+use crate::state::engine::split_name;
+use crate::state::registry;
+use crate::state::registry::{familiar, local_name};
+
+const HUB: &str = "docker.io";
+const DENIED: &str = "denied: requested access to the resource is denied";
+
+/// The registry of an image and the path of its repository there.
+pub(super) fn locate(reference: &str) -> (String, String) {
+    let name = familiar(reference);
+    let (repository, _) = split_name(&name);
+    match repository.split_once('/') {
+        Some((host, path)) if host == "localhost" || host.contains(['.', ':']) => {
+            (host.to_owned(), path.to_owned())
+        }
+        Some(_) => (HUB.to_owned(), repository.to_owned()),
+        None => (HUB.to_owned(), format!("library/{repository}")),
+    }
+}
+
+/// A reference with its registry and its tag or digest.
+pub(super) fn full_name(reference: &str) -> String {
+    let ((registry, path), name) = (locate(reference), local_name(reference));
+    format!("{registry}/{path}{}", &name[split_name(&name).0.len()..])
+}
+
+/// The client's notice about a reference without a tag.
+pub(super) fn default_tag(reference: &str) -> String {
+    let has_tag = reference
+        .rsplit('/')
+        .next()
+        .is_some_and(|last| last.contains(':'));
+    if has_tag {
+        ""
+    } else {
+        "Using default tag: latest\n"
+    }
+    .to_owned()
+}
+
+/// Whether the client of a machine is logged in to the registry of an image.
+pub(super) fn has_login(context: &Context, host: &str, reference: &str) -> bool {
+    context
+        .images
+        .of(host, context.now)
+        .logins
+        .contains(&locate(reference).0)
+}
+
+fn line(id: &str, status: impl Into<String>) -> Progress {
+    Progress {
+        status: status.into(),
+        id: id.to_owned(),
+    }
+}
+
+/// Progress as the client leaves it on a terminal.
+pub(super) fn text(progress: &[Progress]) -> String {
+    let line = |Progress { status, id }: &Progress| {
+        [
+            id.as_str(),
+            if id.is_empty() { "" } else { ": " },
+            status,
+            "\n",
+        ]
+        .concat()
+    };
+    progress.iter().map(line).collect()
+}
+
+/// Pulls an image, by default with the login of the machine's client. Returns what the client prints, and
+/// when the image is complete.
+pub(crate) fn pull(
+    context: &mut Context,
+    host: &str,
+    reference: &str,
+    login: Option<bool>,
+) -> Result<(String, SimTime), Refusal> {
+    let login = login.unwrap_or_else(|| has_login(context, host, reference));
+    let (progress, ready_at) = pull_progress(context, host, reference, login)?;
+    Ok((text(&progress), ready_at))
+}
+
+/// Pulls an image. Returns what the engine reports, and when the image is complete.
+pub(crate) fn pull_progress(
+    context: &mut Context,
+    host: &str,
+    reference: &str,
+    login: bool,
+) -> Result<(Vec<Progress>, SimTime), Refusal> {
+    let name = parse_name(reference)?;
+    let (repository, tag) = split_name(&name);
+    let before = context.images.of(host, context.now);
+    let (content, ready_at) = agent::pull(context, host, reference, login).map_err(|error| {
+        Refusal::not_found(match error {
+            PullError::Denied => format!(
+                "pull access denied for {repository}, repository does not exist or may require \
+                 'docker login': {DENIED}"
+            ),
+            PullError::UnknownManifest => {
+                format!("manifest for {name} not found: manifest unknown: manifest unknown")
+            }
+        })
+    })?;
+    let mut progress = vec![line(tag, format!("Pulling from {}", locate(reference).1))];
+    let known = before.with_digest(&content.digest);
+    if known.is_none() {
+        progress.push(line(short(&layer_id(&content.digest)), "Pull complete"));
+    }
+    let status = if known.is_some_and(|it| it.names.contains(&name)) {
+        "Image is up to date"
+    } else {
+        "Downloaded newer image"
+    };
+    progress.push(line("", format!("Digest: {}", content.digest)));
+    progress.push(line("", format!("Status: {status} for {name}")));
+    Ok((progress, ready_at))
+}
+
+/// Pushes an image of a machine. That takes no time.
+pub(crate) fn push(
+    context: &mut Context,
+    host: &str,
+    reference: &str,
+    login: bool,
+) -> Result<Vec<Progress>, Refusal> {
+    let name = parse_name(reference)?;
+    let (repository, tag) = split_name(&name);
+    if name.contains('@') {
+        return Err(Refusal::by_client("cannot push a digest reference"));
+    }
+    let store = context.images.of(host, context.now);
+    let Some(mut image) = store.named(&name).cloned() else {
+        let mut tags = store.images.iter().flat_map(|it| &it.names);
+        return Err(Refusal::by_client(
+            if tags.any(|it| split_name(it).0 == repository) {
+                format!("tag does not exist: {name}")
+            } else {
+                format!("An image does not exist locally with the tag: {repository}")
+            },
+        ));
+    };
+    if !login && registry::declared_image(&context.settings, reference).is_some_and(|it| it.private)
+    {
+        return Err(Refusal::by_client(DENIED));
+    }
+    let ((registry, path), digest) = (locate(reference), &image.content.digest);
+    let is_new = image.names.insert(format!("{repository}@{digest}"));
+    let progress = vec![
+        line(
+            "",
+            format!("The push refers to repository [{registry}/{path}]"),
+        ),
+        line(
+            short(&layer_id(digest)),
+            if is_new {
+                "Pushed"
+            } else {
+                "Layer already exists"
+            },
+        ),
+        line("", format!("{tag}: digest: {digest} size: 1000")),
+    ];
+    context.images.push(&name, image.content.clone());
+    context.images.of_mut(host, context.now).add(image);
+    Ok(progress)
+}
+
+/// The registry that the argument of `login` or `logout` names.
+fn registry_of(server: &str) -> &str {
+    let server = server.split_once("://").map_or(server, |(_, rest)| rest);
+    match server.split('/').next().unwrap_or_default() {
+        host if host.is_empty() || host.strip_prefix("index.") == Some(HUB) => HUB,
+        host => host,
+    }
+}
+
+/// Refuses a login without a user or a password. The simulated client does not prompt.
+pub(super) fn check_credentials(
+    context: &Context,
+    has_user: bool,
+    has_password: bool,
+    password_stdin: bool,
+) -> Result<(), Outcome> {
+    let is_piped = password_stdin
+        && context
+            .client
+            .input()
+            .is_some_and(|it| !it.trim().is_empty());
+    Err(if has_password && password_stdin {
+        Outcome::refused("conflicting options: cannot specify both --password and --password-stdin")
+    } else if password_stdin && !has_user {
+        Outcome::refused("the --password-stdin option requires --username to be set")
+    } else if has_user && (has_password || is_piped) {
+        return Ok(());
+    } else {
+        let hint = "any credentials work here: docker login -u USER -p PASSWORD";
+        Outcome::refused("Error: Cannot perform an interactive login from a non TTY device")
+            .with_hint(Some(hint.to_owned()))
+    })
+}
+
+/// `docker login`
+pub(super) fn login(context: &mut Context, host: &str, server: &str, warns: bool) -> Outcome {
+    context
+        .images
+        .of_mut(host, context.now)
+        .logins
+        .insert(registry_of(server).to_owned());
+    let mut outcome = Outcome::printed("Login Succeeded\n");
+    if warns {
+        outcome.stderr +=
+            "WARNING! Using --password via the CLI is insecure. Use --password-stdin.\n";
+    }
+    outcome
+}
+
+/// `docker logout`
+pub(super) fn logout(context: &mut Context, host: &str, server: &str) -> Outcome {
+    let registry = registry_of(server);
+    context
+        .images
+        .of_mut(host, context.now)
+        .logins
+        .remove(registry);
+    let shown = if server.is_empty() {
+        format!("https://index.{HUB}/v1/")
+    } else {
+        registry.to_owned()
+    };
+    Outcome::printed(format!("Removing login credentials for {shown}\n"))
+}

@@ -1,0 +1,17 @@
+//! The output of list commands.
+
+use crate::docker::cli::Outcome;
+use crate::docker::cli::print::Format;
+use crate::state::context::Context;
+
+/// Renders a list, unless the output is discarded. Templates are always executed, because they can fail.
+pub(super) fn print_list(
+    context: &Context,
+    format: &Format,
+    render: impl FnOnce() -> Result<String, Outcome>,
+) -> Outcome {
+    if context.discards_output && *format == Format::Table {
+        return Outcome::default();
+    }
+    render().map_or_else(|refusal| refusal, Outcome::printed)
+}

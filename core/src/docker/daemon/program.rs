@@ -1,0 +1,70 @@
+//! Runs programs that use the network, on machines and in containers.
+
+use super::Execution;
+use super::Wait;
+use crate::base::ids::{NodeId, TaskId};
+use crate::docker::cli::Outcome;
+use crate::docker::net_tools::fetch::{curl, wget};
+use crate::docker::net_tools::{look_up, ping};
+use crate::docker::wait_step::WaitStep;
+use crate::node::mesh::Asker;
+use crate::shell::{Call, Outside, not_found};
+use crate::state::network::ipv6;
+use crate::swarm::Swarm;
+
+/// Runs a program that uses the network, on a node or in one of its containers.
+pub fn ask_network(
+    swarm: &mut Swarm,
+    at: NodeId,
+    container: Option<TaskId>,
+    program: &Call,
+) -> Execution {
+    let asker = Asker {
+        node: at,
+        container,
+    };
+    let words: Vec<&str> = program.words.iter().map(String::as_str).collect();
+    let arguments = words.get(1..).unwrap_or_default();
+    let name = words.first().copied().unwrap_or_default();
+    let needs_ipv6 = |word: &&&str| {
+        let place = word.trim_start_matches("http://").split('/').next();
+        matches!(**word, "-6" | "--ipv6") || place.is_some_and(ipv6::is_address)
+    };
+    if matches!(
+        program.program,
+        Some(Outside::Curl | Outside::Wget | Outside::Ping)
+    ) && let Some(word) = arguments.iter().find(needs_ipv6)
+    {
+        return Outcome::not_simulated(ipv6::refusal(&format!("{name} {word}"))).into();
+    }
+    match program.program {
+        Some(Outside::Curl) => begin(curl::start(asker, arguments).map(Wait::fetch), swarm),
+        Some(Outside::Wget) => begin(wget::start(swarm, asker, arguments).map(Wait::fetch), swarm),
+        Some(Outside::Ping) => begin(ping::start(swarm, asker, arguments).map(Wait::ping), swarm),
+        Some(Outside::Nslookup | Outside::Getent) if container.is_none() => {
+            let why = "the names of services are known in containers: docker exec CONTAINER";
+            Outcome::not_simulated(format!("{name} is not simulated here; {why} {name} ...")).into()
+        }
+        Some(Outside::Nslookup) => look_up::nslookup(swarm, container, arguments).into(),
+        Some(Outside::Getent) => look_up::getent(swarm, container, arguments).into(),
+        Some(Outside::Top) => {
+            Outcome::not_simulated("top is not simulated: docker ps lists what runs").into()
+        }
+        Some(Outside::Docker) | None => Outcome {
+            stderr: not_found(name),
+            ..Outcome::not_simulated("").with_exit_code(127)
+        }
+        .into(),
+    }
+}
+
+/// Polls a program for the first time: it ends at once or blocks its terminal.
+fn begin(started: Result<Wait, Outcome>, swarm: &mut Swarm) -> Execution {
+    match started {
+        Ok(mut wait) => match wait.poll(swarm) {
+            WaitStep::Answered(outcome) => outcome.into(),
+            _ => Execution::Waits(Outcome::default(), vec![wait]),
+        },
+        Err(refusal) => refusal.into(),
+    }
+}

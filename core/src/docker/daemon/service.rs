@@ -1,0 +1,323 @@
+//! `docker service`.
+
+use std::fmt::Write as _;
+use std::sync::Arc;
+
+use super::data_object::look_up_references;
+use super::image::{Lookup, pin};
+use super::list::print_list;
+use super::tasks::{TaskFilters, task_row};
+use super::wait::Wait;
+use super::{Execution, find, join, network};
+use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::ids::{NodeId, ServiceId};
+use crate::docker::cli::Outcome;
+use crate::docker::cli::print::{self, ServiceRow};
+use crate::docker::cli::service::{
+    ServiceCreate, ServiceLs, ServicePs, ServiceRm, ServiceScale, scaled,
+};
+use crate::docker::cli::values::Filter;
+use crate::docker::compose::env_file;
+use crate::manager::control::{self, Refusal};
+use crate::shell::Client;
+use crate::state::context::Context;
+use crate::state::model::{Service, ServiceMode, ServiceSpec, Task, TaskState};
+
+/// `docker service create`
+pub(super) fn create(context: &mut Context, command: &ServiceCreate) -> Execution {
+    let mut spec = command.spec.clone();
+    complete_mounts(&context.client, &mut spec);
+    let env = &mut Arc::make_mut(&mut spec.task).container.env;
+    if let Err(refusal) = complete_environment(&context.client, env, &command.env_files) {
+        return refusal.into();
+    }
+    let mut networks = spec.task.networks.clone();
+    if let Err(refusal) = network::resolve(context, &mut networks) {
+        return refusal.into();
+    }
+    networks.order_by(|a, b| a.target.cmp(&b.target));
+    Arc::make_mut(&mut spec.task).networks = networks;
+    if spec.annotations.name.is_empty() {
+        spec.annotations.name = invented_name(context);
+    }
+    if let Err(refusal) = look_up_references(context, &mut spec) {
+        return refusal.into();
+    }
+    let lookup = Lookup::of_client(
+        context,
+        &spec,
+        !command.no_resolve_image,
+        command.with_registry_auth,
+    );
+    let notice = pin(context, &mut spec, lookup);
+    match control::create_service(context, spec) {
+        Ok(id) => {
+            let text = context.ids.text(id);
+            let mut printed = Outcome::printed(format!("{text}\n"));
+            printed.stderr = notice;
+            if command.detach {
+                return printed.into();
+            }
+            let wait = Wait::new(id, text, command.quiet);
+            Execution::Waits(printed, vec![wait])
+        }
+        Err(error) => Outcome::from(error).into(),
+    }
+}
+
+/// Adds the variables of env files before those of flags. A name without a value gets the value from the
+/// client's environment (docker/cli `opts/{env,parse}.go`).
+pub(super) fn complete_environment(
+    client: &Client,
+    env: &mut Vec<String>,
+    files: &[String],
+) -> Result<(), Outcome> {
+    let mut read: Vec<(String, Option<String>)> = Vec::new();
+    for name in files {
+        let refused = |why: String| Outcome::refused(why).as_mistake();
+        // Line by line, because the order of the file is kept.
+        for line in client.read(name).map_err(refused)?.lines() {
+            let mut variable = BTreeMap::new();
+            env_file(line, client, &mut variable).map_err(|why| {
+                let why = why.trim_start_matches("poorly formatted environment: ");
+                refused(format!("invalid env file ({name}): {why}"))
+            })?;
+            read.retain(|(name, _)| !variable.contains_key(name));
+            read.extend(variable);
+        }
+    }
+    for entry in &mut *env {
+        if let Some(value) = client.variable(entry) {
+            *entry = format!("{entry}={value}");
+        }
+        read.retain(|(name, _)| entry.split('=').next() != Some(name));
+    }
+    let read = read.into_iter();
+    let read = read.map(|(name, value)| format!("{name}={}", value.unwrap_or_default()));
+    env.splice(0..0, read);
+    Ok(())
+}
+
+/// Makes the sources of mounts absolute that start with a dot (docker/cli `opts/mount.go`).
+pub(super) fn complete_mounts(client: &Client, spec: &mut ServiceSpec) {
+    for mount in &mut Arc::make_mut(&mut spec.task).container.mounts {
+        if mount.source.starts_with('.') {
+            mount.source = client.path(&mount.source);
+        }
+    }
+}
+
+/// A generated name for a service without one, as the engine does it.
+pub(in crate::docker) fn invented_name(context: &Context) -> String {
+    let store = &context.store;
+    invent_name(store.service_count(), &|name| {
+        store.service_by_name(name).is_none()
+    })
+}
+
+/// The first free name in a fixed series, from a position on.
+pub(super) fn invent_name(mut attempt: usize, is_free: &dyn Fn(&str) -> bool) -> String {
+    const QUALITIES: [&str; 12] = [
+        "brave", "calm", "clever", "eager", "gentle", "keen", "lucid", "quiet", "sharp", "sunny",
+        "vivid", "wise",
+    ];
+    const PEOPLE: [&str; 12] = [
+        "babbage", "curie", "dijkstra", "euler", "gauss", "hopper", "knuth", "lamport", "lovelace",
+        "noether", "shannon", "turing",
+    ];
+    loop {
+        let quality = QUALITIES[attempt % QUALITIES.len()];
+        let person = PEOPLE[(attempt * 5 + attempt / QUALITIES.len()) % PEOPLE.len()];
+        let suffix = match attempt / (QUALITIES.len() * PEOPLE.len()) {
+            0 => String::new(),
+            round => round.to_string(),
+        };
+        let name = format!("{quality}_{person}{suffix}");
+        if is_free(&name) {
+            return name;
+        }
+        attempt += 1;
+    }
+}
+
+/// `docker service ls`
+pub(super) fn ls(context: &Context, command: &ServiceLs) -> Outcome {
+    let services = match listed(context, &command.filters) {
+        Ok(services) => services,
+        Err(refusal) => return refusal.into(),
+    };
+    print_list(context, &command.format, || {
+        let rows = services.map(|service| row(context, service)).collect();
+        print::service_ls(rows, &command.format, command.quiet)
+    })
+}
+
+/// The services that match the filters.
+pub(in crate::docker) fn listed<'k>(
+    context: &'k Context,
+    filters: &'k [Filter],
+) -> Result<impl Iterator<Item = &'k Arc<Service>>, Refusal> {
+    let known = ["id", "name", "label", "mode", "runtime"];
+    let is_known = |filter: &&Filter| known.contains(&filter.key.as_str());
+    if let Some(unknown) = filters.iter().find(|filter| !is_known(filter)) {
+        return Err(Refusal::invalid(format!(
+            "invalid filter '{}'",
+            unknown.key
+        )));
+    }
+    let services = context.store.services();
+    Ok(services.filter(|service| is_listed(context, service, filters)))
+}
+
+fn is_listed(context: &Context, service: &Service, filters: &[Filter]) -> bool {
+    let passes = |key: &str, holds: &dyn Fn(&str) -> bool| {
+        let mut values = filters.iter().filter(|filter| filter.key == key).peekable();
+        values.peek().is_none() || values.any(|filter| holds(&filter.value))
+    };
+    let has_label =
+        |filter: &Filter| find::has_label(&service.spec.annotations.labels, &filter.value);
+    // Only the container runtime is simulated.
+    passes("runtime", &|value| value == "container")
+        && passes("id", &|value| {
+            context.ids.text(service.id).starts_with(value)
+        })
+        && passes("name", &|value| service.name().starts_with(value))
+        && passes("mode", &|value| {
+            service.spec.mode.as_str().replace(' ', "-") == value
+        })
+        && filters
+            .iter()
+            .filter(|filter| filter.key == "label")
+            .all(has_label)
+}
+
+pub(in crate::docker) fn row(context: &Context, service: &Service) -> ServiceRow {
+    // Counted by observed state alone, so tasks that are being stopped and tasks on lost nodes count as well.
+    // Of a job, only the tasks of the current iteration count.
+    let iteration = service.job_status.map(|status| status.iteration);
+    let tasks = || {
+        let tasks = context.store.tasks_of_service(service.id);
+        tasks.filter(|task| iteration.is_none() || task.job_iteration == iteration)
+    };
+    let in_state = |state| tasks().filter(|task| task.status.state == state).count() as u64;
+    let running = in_state(TaskState::Running);
+    let desired = match service.spec.mode {
+        ServiceMode::Replicated { replicas } => replicas,
+        ServiceMode::ReplicatedJob { max_concurrent, .. } => max_concurrent,
+        ServiceMode::Global => {
+            let is_desired = |task: &&Arc<Task>| task.desired_state == TaskState::Running;
+            tasks().filter(is_desired).count() as u64
+        }
+        ServiceMode::GlobalJob => {
+            let is_open = |task: &&Arc<Task>| {
+                let (state, desired) = (task.status.state, task.desired_state);
+                desired == TaskState::Complete && state != TaskState::Complete
+            };
+            tasks().filter(is_open).count() as u64
+        }
+    };
+    ServiceRow {
+        id: context.ids.text(service.id),
+        name: service.name().to_owned(),
+        mode: service.spec.mode,
+        running,
+        desired,
+        completed: if service.spec.mode.is_job() {
+            in_state(TaskState::Complete)
+        } else {
+            0
+        },
+        max_per_node: service.spec.task.placement.max_replicas,
+        image: service.spec.task.container.image.clone(),
+        ports: service
+            .endpoint
+            .as_ref()
+            .map_or_else(Vec::new, |endpoint| endpoint.ports.clone()),
+    }
+}
+
+/// `docker service ps`
+pub(super) fn ps(context: &Context, at: NodeId, command: &ServicePs) -> Outcome {
+    let mut services: Vec<ServiceId> = Vec::new();
+    let mut missing = Vec::new();
+    for name in &command.services {
+        match find::service(context, name) {
+            Ok(service) => services.push(service.id),
+            Err(refusal) if !refusal.is_not_found() => {
+                return Outcome::refused(format!(
+                    "multiple services found with provided prefix: {name}"
+                ));
+            }
+            Err(_) => missing.push(Outcome::refused(format!("no such service: {name}"))),
+        }
+    }
+    if missing.len() == command.services.len() {
+        return join(missing);
+    }
+    let filters = match TaskFilters::read(context, at, &command.filters) {
+        Ok(filters) => filters,
+        Err(refusal) => return refusal.into(),
+    };
+    services.extend(filters.services());
+    services.order();
+    services.dedup();
+    let table = print_list(context, &command.options.format, || {
+        let mut rows = Vec::new();
+        for service in services {
+            let tasks = context.store.tasks_of_service(service);
+            let listed = tasks.filter(|task| filters.pass(context, task));
+            rows.extend(listed.map(|task| task_row(context, task, &command.options)));
+        }
+        print::task_ls(rows, &command.options)
+    });
+    join(std::iter::once(table).chain(missing))
+}
+
+/// `docker service scale`
+pub(super) fn scale(context: &mut Context, command: &ServiceScale) -> Execution {
+    let mut printed = Outcome::default();
+    let mut waits = Vec::new();
+    let mut errors = Vec::new();
+    for (name, count) in &command.services {
+        let result = count.clone().and_then(|count| {
+            scale_one(context, name, count)
+                .map_err(|why| format!("{name}: {why}"))
+                .map(|id| (id, count))
+        });
+        match result {
+            Ok((id, count)) => {
+                let _ = writeln!(printed.stdout, "{name} scaled to {count}");
+                waits.push(Wait::new(id, name.clone(), false));
+            }
+            Err(error) => errors.push(error),
+        }
+    }
+    if !errors.is_empty() {
+        printed.append(&Outcome::refused(errors.join("\n")));
+    }
+    if command.detach || waits.is_empty() {
+        return printed.into();
+    }
+    Execution::Waits(printed, waits)
+}
+
+fn scale_one(context: &mut Context, name: &str, count: u64) -> Result<ServiceId, String> {
+    let from_engine = |refusal: Refusal| format!("Error response from daemon: {}", refusal.message);
+    let service = find::service(context, name).map_err(from_engine)?;
+    let spec = scaled(&service.spec, count)?;
+    control::update_service(context, service.id, service.meta.version, spec)
+        .map_err(|error| from_engine(error.into()))?;
+    Ok(service.id)
+}
+
+/// `docker service rm`
+pub(super) fn rm(context: &mut Context, command: &ServiceRm) -> Outcome {
+    join(command.services.iter().map(|name| {
+        let removed = find::service(context, name)
+            .and_then(|service| Ok(control::remove_service(context, service.id)?));
+        match removed {
+            Ok(()) => Outcome::printed(format!("{name}\n")),
+            Err(refusal) => refusal.into(),
+        }
+    }))
+}

@@ -1,0 +1,307 @@
+//! `docker stack deploy`.
+//!
+//! Upstream: docker/cli `cli/command/stack/swarm/{deploy,deploy_composefile}.go`. If a step fails, the
+//! earlier ones remain. Where the client iterates over a Go map, this is sorted by name.
+
+use std::sync::Arc;
+
+use super::super::data_object::look_up_references;
+use super::super::image::{Lookup, pin};
+use super::super::wait::Wait;
+use super::super::{Execution, find, join, network, refuse_without_manager};
+use super::{refused, services_of};
+use crate::base::collections::BTreeSet;
+use crate::base::ids::{NodeId, ServiceId};
+use crate::docker::cli::Outcome;
+use crate::docker::cli::stack::StackDeploy;
+use crate::docker::compose::{
+    self, LABEL_IMAGE, Purpose, StackConfig, StackError, StackFile, StackNetwork, StackService,
+    scoped,
+};
+use crate::manager::control::{self, Code, DataObject};
+use crate::state::context::Context;
+use crate::state::message::service as message;
+use crate::state::model::{Config, IpamConfig, NetworkSpec, Secret};
+
+const NO_MANAGER: &str = "this node is not a swarm manager. Use \"docker swarm init\" or \"docker \
+                          swarm join\" to connect this node to swarm and try again";
+const DETACHED: &str = "Since --detach=false was not specified, tasks will be created in the \
+                        background.\nIn a future release, --detach=false will become the default.";
+
+/// `docker stack deploy`
+pub(super) fn deploy(context: &mut Context, at: NodeId, command: &StackDeploy) -> Execution {
+    let config = match compose::load(&context.client, &command.files, Purpose::Deploy) {
+        Ok(config) => config,
+        Err(error) => return refused(&error).into(),
+    };
+    let mut printed = Outcome {
+        stderr: format!("{}{}", config.notices, config.warnings),
+        ..Outcome::default()
+    };
+    if let Err(error) = compose::check_images(&config) {
+        return join([printed, refused(&error)]).into();
+    }
+    let resolve = command.resolve_image.as_str();
+    if !matches!(resolve, "always" | "changed" | "never") {
+        let message = format!("Invalid option {resolve} for flag --resolve-image");
+        return join([printed, Outcome::refused(message)]).into();
+    }
+    if command.detach.is_none() {
+        printed.stderr += DETACHED;
+        printed.stderr.push('\n');
+    }
+    if refuse_without_manager(context, at).is_some() {
+        return join([printed, Outcome::refused(NO_MANAGER)]).into();
+    }
+    let mut deployment = Deployment {
+        context,
+        at,
+        stack: &command.stack,
+        resolve,
+        with_registry_auth: command.with_registry_auth,
+        printed,
+    };
+    match deployment.all(&config, command.prune) {
+        Ok(services) if command.detach == Some(false) => {
+            let ids = &deployment.context.ids;
+            let waits = services
+                .into_iter()
+                .map(|id| Wait::new(id, ids.text(id), command.quiet).naming_its_service())
+                .collect();
+            Execution::Waits(deployment.printed, waits)
+        }
+        Ok(_) => deployment.printed.into(),
+        Err(refusal) => join([deployment.printed, refusal]).into(),
+    }
+}
+
+/// A running deployment.
+struct Deployment<'k> {
+    context: &'k mut Context,
+    at: NodeId,
+    stack: &'k str,
+    /// `--resolve-image`: when to query the registry for image digests.
+    resolve: &'k str,
+    with_registry_auth: bool,
+    printed: Outcome,
+}
+
+impl Deployment<'_> {
+    fn say(&mut self, line: &str) {
+        self.printed.stdout += line;
+        self.printed.stdout.push('\n');
+    }
+
+    /// Deploys everything in docker's order. Returns the services that were created or updated.
+    fn all(&mut self, config: &StackConfig, prune: bool) -> Result<Vec<ServiceId>, Outcome> {
+        if prune {
+            self.prune(config)?;
+        }
+        let networks = compose::networks(self.stack, config);
+        for name in &networks.external {
+            self.external_network(name)?;
+        }
+        for network in &networks.own {
+            self.network(network)?;
+        }
+        let secrets = compose::secrets(self.stack, config);
+        self.data::<Secret>(&secrets)?;
+        let configs = compose::configs(self.stack, config);
+        self.data::<Config>(&configs)?;
+        let mut services = Vec::new();
+        for service in &config.services {
+            let mut converted =
+                compose::service(self.stack, service, config).map_err(|error| refused(&error))?;
+            look_up_references(self.context, &mut converted.spec).map_err(|refusal| {
+                let message = format!("service {}: {}", service.name, refusal.message);
+                refused(&StackError::at(service.span, message).in_file(&service.file))
+            })?;
+            services.push(converted);
+        }
+        services
+            .into_iter()
+            .map(|service| self.service(service))
+            .collect()
+    }
+
+    fn prune(&mut self, config: &StackConfig) -> Result<(), Outcome> {
+        let names = config.services.iter();
+        let names: BTreeSet<String> = names
+            .map(|service| scoped(self.stack, &service.name))
+            .collect();
+        let gone: Vec<_> = services_of(self.context, self.stack)
+            .into_iter()
+            .filter(|service| !names.contains(service.name()))
+            .collect();
+        for service in gone {
+            self.say(&format!("Removing service {}", service.name()));
+            control::remove_service(self.context, service.id)?;
+        }
+        Ok(())
+    }
+
+    /// Checks that an external network exists. Predefined networks are not looked up.
+    fn external_network(&self, name: &str) -> Result<(), Outcome> {
+        if ["bridge", "default", "host", "nat", "none"].contains(&name) {
+            return Ok(());
+        }
+        if find::network(self.context, name).is_ok() {
+            return Ok(());
+        }
+        Err(Outcome::refused(
+            if network::local::name_of(self.context, name).is_some() {
+                format!(
+                    "network {name:?} is declared as external, but it is not in the right scope: \
+                 \"local\" instead of \"swarm\""
+                )
+            } else {
+                format!(
+                    "network {name:?} is declared as external, but could not be found. You need to \
+                 create a swarm-scoped network before the stack is deployed"
+                )
+            },
+        ))
+    }
+
+    /// Creates a network, unless the stack already has it.
+    fn network(&mut self, network: &StackNetwork) -> Result<(), Outcome> {
+        let name = &network.annotations.name;
+        let mut all = network::of_swarm(self.context, self.at).into_iter();
+        if all.any(|other| {
+            other.name() == name && super::belongs(&other.spec.annotations.labels, self.stack)
+        }) {
+            return Ok(());
+        }
+        drop(all);
+        self.say(&format!("Creating network {name}"));
+        let subnets = network.subnets.iter().map(|subnet| IpamConfig {
+            subnet: subnet.clone(),
+            ..IpamConfig::default()
+        });
+        let spec = NetworkSpec {
+            annotations: network.annotations.clone(),
+            driver_name: network.driver.clone(),
+            driver_options: network.driver_opts.clone(),
+            ipam: subnets.collect(),
+            internal: network.internal,
+            attachable: network.attachable,
+            ingress: false,
+        };
+        let created = network::create_one(self.context, self.at, &spec, "");
+        created.map(|_| ()).map_err(|refusal| {
+            Outcome::from(refusal).after(&format!("failed to create network {name}: "))
+        })
+    }
+
+    /// Creates secrets or configs. Existing ones are updated, which the manager refuses if the data differs.
+    fn data<T: DataObject>(&mut self, files: &[StackFile]) -> Result<(), Outcome> {
+        let word = T::WORD;
+        let mut objects = Vec::new();
+        for file in files {
+            let name = &file.annotations.name;
+            if !file.driver.is_empty() {
+                return Err(Outcome::not_simulated(format!(
+                    "{word} {name}: a {word} that a driver provides is not simulated yet"
+                )));
+            }
+            let content = self
+                .context
+                .client
+                .read(&file.file)
+                .map_err(Outcome::refused)?;
+            let data = Arc::from(crate::shell::file_bytes(content));
+            objects.push(T::new(
+                file.annotations.clone(),
+                data,
+                file.template_driver.clone(),
+            ));
+        }
+        for object in objects {
+            let name = object.annotations().name.clone();
+            let present = T::all(&self.context.store);
+            let present = present
+                .filter(|other| other.annotations().name == name)
+                .map(|other| (other.id(), other.meta().version))
+                .next();
+            let (what, done) = match present {
+                Some((id, seen)) => {
+                    let (annotations, data) = (object.annotations(), object.data());
+                    let done = control::update_data::<T>(self.context, id, seen, annotations, data);
+                    ("update", done)
+                }
+                None => {
+                    self.say(&format!("Creating {word} {name}"));
+                    let done = control::create_data(self.context, object).map(|_| ());
+                    ("create", done)
+                }
+            };
+            done.map_err(|error| {
+                let is_changed = what == "update" && error.code == Code::InvalidArgument;
+                let hint = is_changed.then(|| message::data_never_changes(word).to_string());
+                let refusal = Outcome::refused(format!(
+                    "failed to {what} {word} {name}: Error response from daemon: {error}"
+                ));
+                refusal.with_hint(hint)
+            })?;
+        }
+        Ok(())
+    }
+
+    fn service(&mut self, service: StackService) -> Result<ServiceId, Outcome> {
+        let StackService {
+            mut spec, refusal, ..
+        } = service;
+        let name = spec.annotations.name.clone();
+        let known = self.context.store.service_by_name(&name);
+        let known = known
+            .filter(|other| super::belongs(&other.spec.annotations.labels, self.stack))
+            .cloned();
+        let what = match &known {
+            Some(service) => {
+                let id = self.context.ids.text(service.id);
+                self.say(&format!("Updating service {name} (id: {id})"));
+                "update"
+            }
+            None => {
+                self.say(&format!("Creating service {name}"));
+                "create"
+            }
+        };
+        let failed =
+            |why: &str| Outcome::refused(format!("failed to {what} service {name}: {why}"));
+        if let Some(why) = refusal {
+            return Err(failed(&format!("Error response from daemon: {why}")));
+        }
+        let task = Arc::make_mut(&mut spec.task);
+        network::resolve(self.context, &mut task.networks).map_err(|refusal| {
+            failed(&format!("Error response from daemon: {}", refusal.message))
+        })?;
+        let mut resolves = self.resolve != "never";
+        if let Some(service) = &known {
+            let (old, new) = (&service.spec.task.container, &mut task.container);
+            let is_same = service.spec.annotations.labels.get(LABEL_IMAGE)
+                == spec.annotations.labels.get(LABEL_IMAGE);
+            if is_same && self.resolve != "always" {
+                resolves = false;
+                new.set_reference(&old.reference());
+            }
+            new.pull.has_login = old.pull.has_login;
+            task.force_update = service.spec.task.force_update;
+        }
+        let lookup = Lookup::of_client(self.context, &spec, resolves, self.with_registry_auth);
+        let notice = pin(self.context, &mut spec, lookup);
+        let done = match &known {
+            Some(service) => {
+                let (id, seen) = (service.id, service.meta.version);
+                control::update_service(self.context, id, seen, spec).map(|()| id)
+            }
+            None => control::create_service(self.context, spec),
+        };
+        let done = done.map_err(|error| failed(&format!("Error response from daemon: {error}")))?;
+        // The client drops the warnings about new services.
+        if known.is_some() {
+            self.printed.stderr += &notice;
+        }
+        Ok(done)
+    }
+}

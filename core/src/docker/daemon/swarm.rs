@@ -1,0 +1,160 @@
+//! The commands of `docker swarm` that a manager answers: settings, tokens, keys, the root certificate.
+//!
+//! Upstream: docker/cli `cli/command/swarm`, moby `daemon/cluster/swarm.go`. `init`, `join` and `leave` are
+//! in `simulation::membership`, because they concern machines.
+
+use crate::base::ids::NodeId;
+use crate::docker::cli::Outcome;
+use crate::docker::cli::print;
+use crate::docker::cli::swarm::{
+    SwarmCa, SwarmCommand, SwarmJoinToken, SwarmUnlockKey, SwarmUpdate,
+};
+use crate::manager::control::{self, Rotation};
+use crate::state::ca;
+use crate::state::context::Context;
+use crate::state::model::{ClusterSpec, NodeRole};
+
+use super::inspect::manager_address;
+use super::{Execution, Wait};
+
+/// Runs a command of the group at a manager.
+pub(super) fn run(context: &mut Context, at: NodeId, command: &SwarmCommand) -> Execution {
+    if let SwarmCommand::Ca(ca) = command {
+        return self::ca(context, ca);
+    }
+    answer(context, at, command).into()
+}
+
+/// Runs a command that ends at once.
+fn answer(context: &mut Context, at: NodeId, command: &SwarmCommand) -> Outcome {
+    match command {
+        SwarmCommand::JoinToken(token) => join_token(context, at, *token),
+        SwarmCommand::UnlockKey(key) => unlock_key(context, *key),
+        SwarmCommand::Update(update) => self::update(context, update),
+        SwarmCommand::Unlock => Outcome::refused("Error: swarm is not locked"),
+        SwarmCommand::Ca(_)
+        | SwarmCommand::Init(_)
+        | SwarmCommand::Join(_)
+        | SwarmCommand::Leave(_) => {
+            Outcome::not_simulated("this line is not simulated here: it needs a machine")
+        }
+    }
+}
+
+/// Sends the settings with a change back to the manager, as the client does.
+fn send(
+    context: &mut Context,
+    rotation: Rotation,
+    change: impl FnOnce(&mut ClusterSpec),
+) -> Result<(), Outcome> {
+    let cluster = context.store.cluster();
+    let (seen, mut spec) = (cluster.meta.version, cluster.spec.clone());
+    change(&mut spec);
+    Ok(control::update_cluster(context, seen, spec, rotation)?)
+}
+
+/// `docker swarm update`
+fn update(context: &mut Context, command: &SwarmUpdate) -> Outcome {
+    let is_locked = |context: &Context| {
+        let spec = &context.store.cluster().spec;
+        spec.encryption_config.auto_lock_managers
+    };
+    let was_locked = is_locked(context);
+    let sent = send(context, Rotation::default(), |spec| {
+        command.settings.apply(spec);
+    });
+    if let Err(refusal) = sent {
+        return refusal;
+    }
+    let mut printed = "Swarm updated.\n".to_owned();
+    if is_locked(context) && !was_locked {
+        printed += &print::unlock_command(&unlock_key_text(context));
+    }
+    Outcome::printed(printed)
+}
+
+/// `docker swarm join-token`
+fn join_token(context: &mut Context, at: NodeId, command: SwarmJoinToken) -> Outcome {
+    let role = command.role;
+    let mut printed = String::new();
+    if command.rotate {
+        let rotation = Rotation {
+            worker_token: role == NodeRole::Worker,
+            manager_token: role == NodeRole::Manager,
+            ..Rotation::default()
+        };
+        if let Err(refusal) = send(context, rotation, |_| ()) {
+            return refusal;
+        }
+        if !command.quiet {
+            printed = format!("Successfully rotated {role} join token.\n\n");
+        }
+    }
+    let token = ca::join_token(context.settings.seed, context.store.cluster(), role);
+    if command.quiet {
+        return Outcome::printed(format!("{token}\n"));
+    }
+    if let Some(node) = context.store.node(at) {
+        printed += &print::join_command(role, &token, &manager_address(node));
+    }
+    Outcome::printed(printed)
+}
+
+/// `docker swarm unlock-key`
+fn unlock_key(context: &mut Context, command: SwarmUnlockKey) -> Outcome {
+    let mut printed = String::new();
+    if command.rotate {
+        let spec = &context.store.cluster().spec;
+        if !spec.encryption_config.auto_lock_managers {
+            return Outcome::refused("cannot rotate because autolock is not turned on");
+        }
+        let rotation = Rotation {
+            manager_unlock_key: true,
+            ..Rotation::default()
+        };
+        if let Err(refusal) = send(context, rotation, |_| ()) {
+            return refusal;
+        }
+        if !command.quiet {
+            "Successfully rotated manager unlock key.\n".clone_into(&mut printed);
+        }
+    }
+    let key = unlock_key_text(context);
+    if key.is_empty() {
+        return Outcome::refused("no unlock key is set");
+    }
+    Outcome::printed(if command.quiet {
+        format!("{key}\n")
+    } else {
+        printed + &print::unlock_command(&key)
+    })
+}
+
+/// The key that unlocks managers; empty if they are not locked.
+pub(in crate::docker) fn unlock_key_text(context: &Context) -> String {
+    let key = context.store.cluster().unlock_key;
+    key.map_or_else(String::new, |key| {
+        ca::unlock_key(context.settings.seed, key)
+    })
+}
+
+/// `docker swarm ca`
+fn ca(context: &mut Context, command: &SwarmCa) -> Execution {
+    if let Err(refusal) = command.check() {
+        return refusal.into();
+    }
+    if !command.rotate {
+        let root = context.store.cluster().root_ca.root;
+        let text = ca::root_certificate(context.settings.seed, root);
+        return Outcome::printed(text).into();
+    }
+    let sent = send(context, Rotation::default(), |spec| {
+        command.settings.apply(spec);
+        spec.ca_config.force_rotate += 1;
+    });
+    match sent {
+        Err(refusal) => refusal.into(),
+        Ok(()) if command.detach => Outcome::default().into(),
+        Ok(()) => Execution::Waits(Outcome::default(), vec![Wait::roots(command.quiet)]),
+    }
+}

@@ -1,0 +1,112 @@
+//! `docker volume` for cluster volumes, which storage plugins (CSI) provide.
+//!
+//! Upstream: moby `daemon/cluster/volumes.go`, `daemon/cluster/convert/volume.go`.
+
+use std::sync::Arc;
+
+use super::super::{is_manager, refuse_without_manager};
+use crate::base::go_template::Template;
+use crate::base::ids::{NodeId, VolumeId};
+use crate::docker::cli::Outcome;
+use crate::docker::cli::print::{self, AnyVolume, Format};
+use crate::docker::cli::volume::{ClusterVolume, VolumeCreate};
+use crate::manager::control;
+use crate::manager::csi;
+use crate::state::context::Context;
+use crate::state::model::{
+    Annotations, Meta, Volume, VolumeAccess, VolumeAvailability, VolumeScope, VolumeSharing,
+};
+
+/// The columns of `docker volume ls --cluster`, which ignores `--format`.
+const COLUMNS: &str = "{{.Name}}\t{{.Group}}\t{{.Driver}}\t{{.Availability}}\t{{.Status}}";
+
+/// Creates a cluster volume. An unknown scope, sharing or availability counts as the default.
+pub(super) fn create(
+    context: &mut Context,
+    at: NodeId,
+    create: &VolumeCreate,
+    of_cluster: &ClusterVolume,
+) -> Outcome {
+    if let Some(refusal) = refuse_without_manager(context, at) {
+        return refusal.into();
+    }
+    if !matches!(of_cluster.access_type.as_str(), "mount" | "block") {
+        return Outcome::refused_by_daemon(
+            "rpc error: code = InvalidArgument desc = Volume AccessMode must specify either Mount \
+             or Block access type",
+        );
+    }
+    let volume = Volume {
+        id: VolumeId(0),
+        meta: Meta::default(),
+        annotations: Annotations {
+            name: create.name.clone(),
+            labels: create.labels.clone(),
+        },
+        group: of_cluster.group.clone(),
+        driver: create.driver.clone(),
+        access: VolumeAccess {
+            scope: VolumeScope::parse(&of_cluster.scope).unwrap_or_default(),
+            sharing: VolumeSharing::parse(&of_cluster.sharing).unwrap_or_default(),
+        },
+        availability: VolumeAvailability::parse(&of_cluster.availability).unwrap_or_default(),
+        plugin_volume_id: String::new(),
+        accessible_topology: Vec::new(),
+        publish_status: Vec::new(),
+        request: of_cluster.request.clone(),
+        pending_delete: false,
+    };
+    let name = &create.name;
+    match control::create_volume(context, volume) {
+        Ok(_) => {
+            Outcome::printed(format!("{name}\n")).with_hint(no_plugin(context, &create.driver))
+        }
+        Err(error) => error.into(),
+    }
+}
+
+/// A hint if no node has the plugin: the volume would stay pending forever.
+fn no_plugin(context: &Context, driver: &str) -> Option<String> {
+    let is_there = csi::is_there(&context.store, driver);
+    (!is_there).then(|| {
+        format!(
+            "no node has the storage plugin {driver}, so the volume stays pending; a scenario gives \
+             it to a node by `plugins: [CSI/{driver}]`"
+        )
+    })
+}
+
+/// All cluster volumes. Only managers know them.
+pub(super) fn all(context: &Context, at: NodeId) -> Vec<AnyVolume> {
+    if !is_manager(context, at) {
+        return Vec::new();
+    }
+    let volumes = context.store.volumes().cloned();
+    volumes.map(AnyVolume::Cluster).collect()
+}
+
+/// `docker volume ls --cluster`
+pub(super) fn ls(mut volumes: Vec<AnyVolume>, quiet: bool) -> Outcome {
+    volumes.retain(|volume| matches!(volume, AnyVolume::Cluster(_)));
+    let columns = Template::parse(COLUMNS).map_err(Outcome::refused);
+    let format = match columns {
+        Ok(_) if quiet => Format::Table,
+        Ok(columns) => Format::TableOf(columns),
+        Err(refusal) => return refusal,
+    };
+    print::volume_ls(volumes, &format, quiet).map_or_else(|refusal| refusal, Outcome::printed)
+}
+
+/// `docker volume update`
+pub(super) fn update(
+    context: &mut Context,
+    volume: &Arc<Volume>,
+    availability: Option<&str>,
+) -> Outcome {
+    let wanted = availability.and_then(VolumeAvailability::parse);
+    let wanted = wanted.unwrap_or(volume.availability);
+    match control::update_volume(context, volume.id, wanted) {
+        Ok(()) => Outcome::default(),
+        Err(error) => error.into(),
+    }
+}

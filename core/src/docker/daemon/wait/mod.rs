@@ -1,0 +1,602 @@
+//! A terminal that waits: for a service to converge, as the client does without `--detach`, or for more
+//! output.
+//!
+//! Upstream: docker/cli `cli/command/service/progress/progress.go`. The client polls every 200 ms. Here it
+//! polls at the same moments, but only when something has changed or a timeout has passed, so a terminal
+//! that waits forever costs nothing. `replicated`, `global` and `jobs` have the progress of each kind of
+//! service.
+
+mod global;
+mod gone;
+mod jobs;
+mod replicated;
+mod roots;
+
+use global::GlobalProgress;
+use gone::{Gone, Removal};
+use jobs::JobProgress;
+use replicated::ReplicatedProgress;
+use roots::RootRotation;
+
+use super::container::attach::Attached;
+use super::events::Watch;
+use super::logs::Follow;
+use crate::base::collections::BTreeMap;
+use crate::base::ids::{NodeId, ServiceId};
+use crate::base::time::{MILLISECOND, SECOND, SimTime};
+use crate::docker::cli::Outcome;
+use crate::docker::cli::print::{Message, Screen};
+use crate::docker::net_tools::fetch::Program;
+use crate::docker::net_tools::ping::Ping;
+use crate::docker::wait_step::WaitStep;
+use crate::manager::orchestrator::dirty::is_task_dirty;
+use crate::state::context::Context;
+use crate::state::model::{
+    NodeState, Service, ServiceMode, Task, TaskState, UpdateState, UpdateStatus,
+};
+use crate::swarm::Swarm;
+
+/// The polling interval of the client.
+pub const POLL_INTERVAL_NS: u64 = 200 * MILLISECOND;
+/// How long a converged service is monitored, unless its update config has another value.
+const MONITOR_DEFAULT_NS: u64 = 5 * SECOND;
+/// Services with more tasks than this show a summary.
+const BAR_COUNT_MAX: u64 = 20;
+
+/// A wait that blocks a terminal.
+#[derive(Clone, Debug)]
+pub struct Wait(Kind);
+
+#[derive(Clone, Debug)]
+enum Kind {
+    Convergence(Box<Convergence>),
+    Logs(Box<Follow>),
+    Events(Box<Watch>),
+    Pause(Box<Pause>),
+    Fetch(Box<Program>),
+    Ping(Box<Ping>),
+    Gone(Gone),
+    Removal(Box<Removal>),
+    Roots(Box<RootRotation>),
+    Attached(Box<Attached>),
+}
+
+/// A command that ends at a known time with a known outcome.
+#[derive(Clone, Debug)]
+struct Pause {
+    until: Option<SimTime>,
+    /// Whether a run may end before it.
+    in_background: bool,
+    outcome: Outcome,
+    /// Standard error that is printed at once.
+    notice: String,
+}
+
+/// A service that has to converge.
+#[derive(Clone, Debug)]
+struct Convergence {
+    service: ServiceId,
+    /// The service as the last line names it.
+    reference: String,
+    quiet: bool,
+    /// Whether errors start with the name of the service.
+    names_service: bool,
+    screen: Screen,
+    progress: Option<Progress>,
+    converged_at: Option<SimTime>,
+    /// When the monitoring after convergence ends.
+    watched_until: Option<SimTime>,
+    /// Whether the update was rolled back.
+    is_rolling_back: bool,
+    /// The message about the rollback, shown at the end.
+    closing: Option<Message>,
+}
+
+/// The progress output for each mode of a service.
+#[derive(Clone, Debug)]
+enum Progress {
+    Replicated(ReplicatedProgress),
+    Global(GlobalProgress),
+    Job(JobProgress),
+}
+
+impl Wait {
+    /// Waits for a service to converge.
+    pub fn new(service: ServiceId, reference: String, quiet: bool) -> Self {
+        let convergence = Convergence::new(service, reference, quiet);
+        Self(Kind::Convergence(Box::new(convergence)))
+    }
+
+    /// The same, with errors that start with the service, for commands that wait for several.
+    #[must_use]
+    pub fn naming_its_service(mut self) -> Self {
+        if let Kind::Convergence(wait) = &mut self.0 {
+            wait.names_service = true;
+        }
+        self
+    }
+
+    /// Follows the output of containers.
+    pub(super) fn logs(follow: Follow) -> Self {
+        Self(Kind::Logs(Box::new(follow)))
+    }
+
+    /// Follows a container.
+    pub(super) fn attached(attached: Attached) -> Self {
+        Self(Kind::Attached(Box::new(attached)))
+    }
+
+    /// Whether a change of a container concerns it, even if the store does not change.
+    pub fn watches_containers(&self) -> bool {
+        matches!(self.0, Kind::Attached(_) | Kind::Events(_))
+    }
+
+    /// Passes Ctrl-C on to the container that it is attached to.
+    pub fn forward_interrupt(&self, swarm: &mut Swarm) {
+        if let Kind::Attached(attached) = &self.0 {
+            attached.interrupt(swarm);
+        }
+    }
+
+    /// Follows the events of an engine.
+    pub(super) fn events(watch: Watch) -> Self {
+        Self(Kind::Events(Box::new(watch)))
+    }
+
+    /// Whether it shows output until it is interrupted: `logs --follow`, `watch`.
+    pub fn follows_output(&self) -> bool {
+        match &self.0 {
+            Kind::Logs(_) => true,
+            Kind::Attached(attached) => attached.is_endless,
+            Kind::Pause(pause) => pause.in_background,
+            _ => false,
+        }
+    }
+
+    /// Blocks the terminal until a time, or forever, and then ends with the outcome.
+    pub(super) fn pause(until: Option<SimTime>, outcome: Outcome) -> Self {
+        Self(Kind::Pause(Box::new(Pause {
+            until,
+            in_background: false,
+            notice: String::new(),
+            outcome,
+        })))
+    }
+
+    /// Prints on standard error, ahead of the output of the waits that follow.
+    pub(super) fn notice(notice: String) -> Self {
+        Self(Kind::Pause(Box::new(Pause {
+            until: Some(SimTime::ZERO),
+            in_background: false,
+            outcome: Outcome::default(),
+            notice,
+        })))
+    }
+
+    /// The standard error since the last call.
+    pub fn take_errors(&mut self) -> String {
+        match &mut self.0 {
+            Kind::Pause(pause) => std::mem::take(&mut pause.notice),
+            Kind::Attached(attached) => attached.take_errors(),
+            _ => String::new(),
+        }
+    }
+
+    /// Lets a shell sleep until a time, or forever.
+    pub fn sleep(until: Option<SimTime>) -> Self {
+        Self::pause(until, Outcome::default())
+    }
+
+    /// The same for the next round of a `watch`, which keeps no run going.
+    pub fn next_round(until: SimTime) -> Self {
+        Self(Kind::Pause(Box::new(Pause {
+            until: Some(until),
+            in_background: true,
+            notice: String::new(),
+            outcome: Outcome::default(),
+        })))
+    }
+
+    /// A response that has not arrived yet.
+    pub(super) fn fetch(program: Program) -> Self {
+        Self(Kind::Fetch(Box::new(program)))
+    }
+
+    /// A running `ping`.
+    pub(super) fn ping(ping: Ping) -> Self {
+        Self(Kind::Ping(Box::new(ping)))
+    }
+
+    /// Waits until the tasks of a removed stack have ended.
+    pub(super) fn gone(services: Vec<ServiceId>) -> Self {
+        Self(Kind::Gone(Gone { services }))
+    }
+
+    /// Removes a stack after the previous one, and waits until its tasks have ended.
+    pub(super) fn removal(at: NodeId, stack: String) -> Self {
+        Self(Kind::Removal(Box::new(Removal::new(at, stack))))
+    }
+
+    /// Waits until all nodes use the new root certificate.
+    pub(super) fn roots(quiet: bool) -> Self {
+        Self(Kind::Roots(Box::new(RootRotation::new(quiet))))
+    }
+
+    /// The progress that the terminal shows below the output.
+    pub fn text(&self, columns: u16) -> String {
+        match &self.0 {
+            Kind::Convergence(wait) => wait.text(columns),
+            Kind::Roots(wait) => wait.text(columns),
+            Kind::Ping(ping) => ping.summary(),
+            Kind::Logs(_)
+            | Kind::Attached(_)
+            | Kind::Events(_)
+            | Kind::Pause(_)
+            | Kind::Fetch(_)
+            | Kind::Gone(_)
+            | Kind::Removal(_) => String::new(),
+        }
+    }
+
+    /// The same at a given time, with the seconds that the client counts down.
+    pub fn text_at(&self, columns: u16, now: SimTime) -> String {
+        match &self.0 {
+            Kind::Convergence(wait) => wait.at(now).text(columns),
+            _ => self.text(columns),
+        }
+    }
+
+    /// The service that it waits for: only a change of this service, or of something other than a
+    /// service or task, can end the wait. `None` if any change can.
+    pub fn service(&self) -> Option<ServiceId> {
+        match &self.0 {
+            Kind::Convergence(wait) => Some(wait.service),
+            _ => None,
+        }
+    }
+
+    /// Whether it waits for a condition. Others end at a known time, or run until they are interrupted.
+    pub fn hopes(&self) -> bool {
+        matches!(
+            self.0,
+            Kind::Convergence(_) | Kind::Gone(_) | Kind::Roots(_)
+        )
+    }
+
+    /// The final output since the last call.
+    pub fn take_printed(&mut self) -> String {
+        match &mut self.0 {
+            Kind::Convergence(_)
+            | Kind::Pause(_)
+            | Kind::Fetch(_)
+            | Kind::Gone(_)
+            | Kind::Removal(_)
+            | Kind::Roots(_) => String::new(),
+            Kind::Logs(follow) => follow.take_fresh(),
+            Kind::Attached(attached) => attached.take_fresh(),
+            Kind::Events(watch) => watch.take_fresh(),
+            Kind::Ping(ping) => ping.take_fresh(),
+        }
+    }
+
+    /// Ctrl-C ends the wait, not the operation. Returns the exit code.
+    pub fn interrupt(&mut self) -> u8 {
+        /// 128 and the number of the signal.
+        const INTERRUPTED: u8 = 130;
+        match &mut self.0 {
+            Kind::Convergence(wait) => {
+                wait.interrupt();
+                0
+            }
+            Kind::Roots(wait) => {
+                wait.interrupt();
+                0
+            }
+            Kind::Ping(ping) => ping.interrupt(),
+            Kind::Logs(_)
+            | Kind::Attached(_)
+            | Kind::Events(_)
+            | Kind::Pause(_)
+            | Kind::Fetch(_)
+            | Kind::Gone(_)
+            | Kind::Removal(_) => INTERRUPTED,
+        }
+    }
+
+    /// Polls.
+    pub fn poll(&mut self, swarm: &mut Swarm) -> WaitStep {
+        match &mut self.0 {
+            Kind::Fetch(program) => program.poll(swarm),
+            Kind::Ping(ping) => ping.poll(swarm),
+            Kind::Convergence(wait) => wait.poll(&swarm.kernel),
+            Kind::Logs(follow) => follow.poll(swarm),
+            Kind::Attached(attached) => attached.poll(swarm),
+            Kind::Events(watch) => watch.poll(swarm),
+            Kind::Roots(wait) => wait.poll(&swarm.kernel),
+            Kind::Pause(pause) if pause.until.is_some_and(|until| until <= swarm.kernel.now) => {
+                WaitStep::Answered(std::mem::take(&mut pause.outcome))
+            }
+            Kind::Pause(pause) if pause.in_background => WaitStep::Background(pause.until),
+            Kind::Pause(pause) => WaitStep::At(pause.until),
+            Kind::Gone(gone) => gone.poll(&swarm.kernel),
+            Kind::Removal(removal) => removal.poll(swarm),
+        }
+    }
+}
+
+impl Convergence {
+    fn new(service: ServiceId, reference: String, quiet: bool) -> Self {
+        Self {
+            service,
+            reference,
+            quiet,
+            names_service: false,
+            screen: Screen::default(),
+            progress: None,
+            converged_at: None,
+            watched_until: None,
+            is_rolling_back: false,
+            closing: None,
+        }
+    }
+
+    /// The progress at a time between two polls.
+    fn at(&self, now: SimTime) -> Self {
+        let mut shown = self.clone();
+        if let Some(until) = self.watched_until.filter(|until| *until > now) {
+            shown.screen.show(Message::verifying(until.since(now)));
+        }
+        shown
+    }
+
+    fn text(&self, columns: u16) -> String {
+        if self.quiet {
+            String::new()
+        } else {
+            self.screen.terminal(columns)
+        }
+    }
+
+    fn interrupt(&mut self) {
+        if self.converged_at.is_none() {
+            self.screen.show(Message::in_background());
+            self.screen.show(Message::where_to_look(&self.reference));
+        }
+    }
+
+    fn poll(&mut self, context: &Context) -> WaitStep {
+        match self.look(context) {
+            WaitStep::Failed(error) if self.names_service => {
+                WaitStep::Failed(format!("{}: {error}", self.reference))
+            }
+            step => step,
+        }
+    }
+
+    fn look(&mut self, context: &Context) -> WaitStep {
+        let Some(service) = context.store.service(self.service) else {
+            return WaitStep::Failed(format!(
+                "Error response from daemon: service {} not found",
+                self.reference
+            ));
+        };
+        let monitor_ns = match service.spec.update.map(|update| update.monitor_ns) {
+            Some(monitor_ns) if monitor_ns != 0 => monitor_ns,
+            _ => MONITOR_DEFAULT_NS,
+        };
+        if let Some(status) = &service.update_status
+            && let Some(end) = self.follow_update(status)
+        {
+            return end;
+        }
+        let was_converged = self.converged_at;
+        if let Some(converged_at) = was_converged
+            && context.now.since(converged_at) >= monitor_ns
+        {
+            self.screen.show(Message::converged(&self.reference));
+            if let Some(message) = self.closing.take() {
+                self.screen.show(message);
+            }
+            return WaitStep::Done;
+        }
+        if !self.show_progress(context, service) {
+            self.converged_at = None;
+            self.watched_until = None;
+            if was_converged.is_some() {
+                self.screen.show(Message::detected_failure());
+            }
+            return WaitStep::Again(None);
+        }
+        // A job that is done stays done.
+        if service.spec.mode.is_job() {
+            self.screen.show(Message::job_complete());
+            return WaitStep::Done;
+        }
+        let converged_at = *self.converged_at.get_or_insert(context.now);
+        let over_at = converged_at + monitor_ns;
+        self.watched_until = Some(over_at);
+        self.screen
+            .show(Message::verifying(over_at.since(context.now)));
+        WaitStep::Again(Some(over_at))
+    }
+
+    /// Handles the state of an update: it may end the wait or add a message.
+    fn follow_update(&mut self, status: &UpdateStatus) -> Option<WaitStep> {
+        let message = &status.message;
+        let has_converged = self.converged_at.is_some();
+        match status.state {
+            UpdateState::Updating => self.is_rolling_back = false,
+            UpdateState::Completed if !has_converged => return Some(WaitStep::Done),
+            UpdateState::Completed => {}
+            UpdateState::Paused => {
+                let error = format!("service update paused: {message}");
+                return Some(WaitStep::Failed(error));
+            }
+            UpdateState::RollbackPaused => {
+                let error = format!("service rollback paused: {message}");
+                return Some(WaitStep::Failed(error));
+            }
+            UpdateState::RollbackStarted => {
+                if !self.is_rolling_back && !message.is_empty() {
+                    self.screen.show(Message::rollback(message));
+                }
+                self.is_rolling_back = true;
+            }
+            UpdateState::RollbackCompleted => {
+                if !has_converged {
+                    self.closing = Some(Message::rolled_back(message));
+                }
+                self.is_rolling_back = true;
+            }
+        }
+        None
+    }
+
+    /// Updates the progress. Returns whether all tasks have the desired state.
+    fn show_progress(&mut self, context: &Context, service: &Service) -> bool {
+        let screen = &mut self.screen;
+        let progress = self
+            .progress
+            .get_or_insert_with(|| match service.spec.mode {
+                ServiceMode::Replicated { .. } => {
+                    Progress::Replicated(ReplicatedProgress::default())
+                }
+                ServiceMode::Global => Progress::Global(GlobalProgress::default()),
+                ServiceMode::ReplicatedJob { .. } | ServiceMode::GlobalJob => {
+                    Progress::Job(JobProgress::default())
+                }
+            });
+        match progress {
+            Progress::Replicated(progress) => {
+                progress.update(context, service, screen, self.is_rolling_back)
+            }
+            Progress::Global(progress) => {
+                progress.update(context, service, screen, self.is_rolling_back)
+            }
+            Progress::Job(progress) => progress.update(context, service, screen),
+        }
+    }
+}
+
+/// The tasks that match the current spec of the service (`manager/controlapi/task.go`, the filter that the
+/// client uses).
+fn up_to_date_tasks<'k>(
+    context: &'k Context,
+    service: &'k Service,
+) -> impl Iterator<Item = &'k Task> {
+    let tasks = context.store.tasks_of_service(service.id);
+    tasks
+        .map(|task| &**task)
+        .filter(|task| !is_task_dirty(&context.store, &context.ids, service, task))
+}
+
+/// Whether the client knows the state.
+fn is_known(state: TaskState) -> bool {
+    !matches!(state, TaskState::Remove | TaskState::Orphaned)
+}
+
+/// One task for each slot or node: the one with the lowest key.
+fn lowest<'t, P: Ord, K: Ord>(
+    tasks: impl Iterator<Item = &'t Task>,
+    place: impl Fn(&Task) -> P,
+    key: impl Fn(&Task) -> K,
+) -> BTreeMap<P, &'t Task> {
+    let mut chosen: BTreeMap<P, &Task> = BTreeMap::new();
+    for task in tasks {
+        let best = chosen.entry(place(task)).or_insert(task);
+        if key(task) < key(best) {
+            *best = task;
+        }
+    }
+    chosen
+}
+
+/// The sort key for the tasks of long-running services.
+fn service_key(task: &Task) -> (TaskState, TaskState) {
+    (task.desired_state, task.status.state)
+}
+
+/// Whether the client counts the node of a task as up. A task without a node passes.
+fn is_node_up(context: &Context, task: &Task) -> bool {
+    let node = task.node_id.map(|node| context.store.node(node));
+    node.is_none_or(|node| node.is_some_and(|node| node.status.state != NodeState::Down))
+}
+
+/// Whether a task counts as running.
+fn runs(task: &Task) -> bool {
+    task.status.state == TaskState::Running && task.desired_state <= TaskState::Running
+}
+
+/// The progress row of a task of a long-running service. `None` once the task is being stopped or has ended.
+fn service_row(label: &str, task: &Task) -> Option<Message> {
+    if !task.status.err.is_empty() {
+        return Some(Message::error_row(label, &task.status.err));
+    }
+    let is_under_way = task.status.state.max(task.desired_state) <= TaskState::Running;
+    is_under_way.then(|| Message::state_row(label, task.status.state, false))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::state::context::Settings;
+    use crate::state::model::{Service, ServiceSpec};
+
+    /// A service without replicas converges at once.
+    fn empty_service(context: &mut Context) -> ServiceId {
+        let spec = ServiceSpec {
+            mode: ServiceMode::Replicated { replicas: 0 },
+            ..ServiceSpec::default()
+        };
+        let service = Service::new(spec);
+        let written = context
+            .store
+            .update(context.now, |tx| Ok::<_, ()>(tx.create_service(service)));
+        written.expect("nothing refuses it")
+    }
+
+    fn set(context: &mut Context, id: ServiceId, state: UpdateState) {
+        let status = UpdateStatus {
+            state,
+            started_at: None,
+            completed_at: None,
+            message: "why".into(),
+        };
+        let written = context.store.update(context.now, |tx| {
+            Ok::<_, ()>(tx.update_service(id, |service| service.update_status = Some(status)))
+        });
+        assert_eq!(written, Ok(true));
+    }
+
+    #[test]
+    fn an_update_ends_the_wait_or_turns_round() {
+        let mut context = Context::new(Settings::default());
+        let id = empty_service(&mut context);
+        for (state, expected) in [
+            (UpdateState::Completed, WaitStep::Done),
+            (
+                UpdateState::Paused,
+                WaitStep::Failed("service update paused: why".to_owned()),
+            ),
+            (
+                UpdateState::RollbackPaused,
+                WaitStep::Failed("service rollback paused: why".to_owned()),
+            ),
+        ] {
+            set(&mut context, id, state);
+            let mut wait = Convergence::new(id, "web".to_owned(), false);
+            assert_eq!(wait.poll(&context), expected);
+        }
+        set(&mut context, id, UpdateState::RollbackStarted);
+        let mut wait = Convergence::new(id, "web".to_owned(), false);
+        assert!(matches!(wait.poll(&context), WaitStep::Again(Some(_))));
+        set(&mut context, id, UpdateState::RollbackCompleted);
+        context.now = context.now + MONITOR_DEFAULT_NS;
+        assert_eq!(wait.poll(&context), WaitStep::Done);
+        assert_eq!(
+            wait.text(80),
+            "rollback: why \noverall progress: rolling back update: 0 out of 0 tasks \n\
+             verify: Service web converged \n"
+        );
+    }
+}

@@ -1,0 +1,181 @@
+//! `wget` in a container: its options, and what it prints.
+//!
+//! Upstream: busybox 1.35 `networking/wget.c`, which was run against servers that answer, refuse and close
+//! the connection. The error texts are those of musl, as in images based on Alpine.
+//!
+//! Left out: all but the common options for checking a service.
+
+use std::fmt::Write as _;
+
+use super::{BadUrl, Fetch, Fetched, Program, Url, seconds, write_file};
+use crate::base::time::{SECOND, SimTime};
+use crate::docker::cli::Outcome;
+use crate::node::mesh::{Answer, Asker};
+use crate::swarm::Swarm;
+
+/// The default timeout of wget.
+const TIMEOUT_NS: u64 = 900 * SECOND;
+
+/// A running `wget` command.
+#[derive(Clone, Debug)]
+pub(in crate::docker) struct Wget {
+    fetch: Fetch,
+    is_quiet: bool,
+    /// `--spider`: only checks that the page exists.
+    is_spider: bool,
+    /// The output file; `-` is the terminal.
+    output: Option<String>,
+    /// Whether it has printed the address that it connects to.
+    has_begun: bool,
+    printed: Outcome,
+}
+
+fn failed(text: &str) -> Outcome {
+    Outcome::refused(format!("wget: {text}"))
+}
+
+/// Starts a `wget` command.
+pub(in crate::docker) fn start(
+    swarm: &Swarm,
+    asker: Asker,
+    arguments: &[&str],
+) -> Result<Program, Outcome> {
+    let (mut is_quiet, mut is_spider, mut output) = (false, false, None);
+    let (mut timeout_ns, mut url) = (TIMEOUT_NS, None);
+    let mut arguments = arguments.iter().copied();
+    while let Some(argument) = arguments.next() {
+        let Some(mut letters) = argument.strip_prefix('-').filter(|it| !it.is_empty()) else {
+            url = Some(argument);
+            continue;
+        };
+        if argument == "--spider" {
+            is_spider = true;
+            continue;
+        }
+        while let Some(letter) = letters.chars().next() {
+            letters = &letters[letter.len_utf8()..];
+            let mut value = || match std::mem::take(&mut letters) {
+                "" => arguments.next().unwrap_or_default(),
+                behind => behind,
+            };
+            match letter {
+                'q' => is_quiet = true,
+                'O' => output = Some(value().to_owned()),
+                'T' => match seconds(value()) {
+                    Some(ns) => timeout_ns = ns,
+                    None => return Err(failed("invalid number")),
+                },
+                _ => {
+                    let text = format!("wget {argument} is not simulated yet");
+                    return Err(Outcome::refused(text));
+                }
+            }
+        }
+    }
+    let Some(url) = url else {
+        return Err(failed(
+            "no address is given; usage: wget [-q] [-O FILE] [-T SEC] [--spider] URL",
+        ));
+    };
+    let url = match Url::parse(url) {
+        Ok(url) => url,
+        Err(BadUrl::Port(port)) => return Err(failed(&format!("bad port '{port}'"))),
+        Err(BadUrl::Scheme(scheme)) => {
+            return Err(failed(&format!("{scheme} is not simulated yet")));
+        }
+    };
+    let fetch = Fetch::new(swarm, asker, url, (timeout_ns, u64::MAX));
+    let wget = Wget {
+        fetch: Fetch {
+            tries_all: false,
+            ..fetch
+        },
+        is_quiet,
+        is_spider,
+        output,
+        has_begun: false,
+        printed: Outcome::default(),
+    };
+    Ok(Program::Wget(wget))
+}
+
+impl Wget {
+    /// Continues as far as possible at the current time. Returns the outcome or the time of the next poll.
+    pub(super) fn poll(&mut self, swarm: &mut Swarm) -> Result<Outcome, SimTime> {
+        let fetched = self.fetch.poll(swarm);
+        let address = self.fetch.addresses.front().map(|(address, _)| *address);
+        let Url { host, port, path } = self.fetch.url.clone();
+        if let Some(address) = address
+            && !std::mem::replace(&mut self.has_begun, true)
+        {
+            let with_port = if port == 80 {
+                host.clone()
+            } else {
+                format!("{host}:{port}")
+            };
+            self.say(&format!("Connecting to {with_port} ({address}:{port})"));
+        }
+        let address = address.map_or_else(String::new, |address| address.to_string());
+        let refused = match fetched? {
+            Fetched::Page(page) if page.status >= 400 => {
+                let status = format!("{} {}", page.status, page.reason());
+                format!("server returned error: HTTP/1.1 {status}")
+            }
+            Fetched::Page(page) => {
+                self.keep(swarm, &path, &page.body);
+                self.printed.stderr += &page.note;
+                return Ok(std::mem::take(&mut self.printed));
+            }
+            Fetched::Nameless => format!("bad address '{host}'"),
+            Fetched::Closed(Answer::Unreachable) => {
+                format!("can't connect to remote host ({address}): Host is unreachable")
+            }
+            Fetched::Closed(_) => {
+                format!("can't connect to remote host ({address}): Connection refused")
+            }
+            Fetched::Silent => {
+                format!("can't connect to remote host ({address}): Operation timed out")
+            }
+            Fetched::NoConnection | Fetched::Late(_) => "download timed out".to_owned(),
+            Fetched::Dropped => "error getting response".to_owned(),
+        };
+        let _ = writeln!(self.printed.stderr, "wget: {refused}");
+        self.printed.exit_code = 1;
+        Ok(std::mem::take(&mut self.printed))
+    }
+
+    fn say(&mut self, text: &str) {
+        if !self.is_quiet {
+            let _ = writeln!(self.printed.stderr, "{text}");
+        }
+    }
+
+    /// Writes the page to the output file or the terminal.
+    fn keep(&mut self, swarm: &mut Swarm, path: &str, page: &str) {
+        if self.is_spider {
+            return self.say("remote file exists");
+        }
+        let own = path.rsplit('/').next().filter(|name| !name.is_empty());
+        let own = own.unwrap_or("index.html").to_owned();
+        let name = self.output.take().unwrap_or(own);
+        let is_terminal = name == "-";
+        if is_terminal {
+            self.say("writing to stdout");
+            self.printed.stdout.push_str(page);
+        } else {
+            self.say(&format!("saving to '{name}'"));
+            if let Err(why) = write_file(swarm, self.fetch.asker, &name, page) {
+                return self
+                    .printed
+                    .append(&Outcome::refused(format!("wget: can't open {why}")));
+            }
+        }
+        let (bar, count) = ("*".repeat(32), page.len());
+        self.say(&format!("{name:<20} 100% |{bar}| {count:>5}  0:00:00 ETA"));
+        self.say(&if is_terminal {
+            "written to stdout".to_owned()
+        } else {
+            format!("'{name}' saved")
+        });
+    }
+}

@@ -1,0 +1,57 @@
+//! `nslookup` and `getent hosts`: names as a container resolves them.
+//!
+//! Upstream: busybox `networking/nslookup.c`, glibc `nss/getent.c`. Left out: `nslookup` of addresses and
+//! with options, and IPv6 (the answer is empty).
+
+use crate::base::ids::TaskId;
+use crate::docker::cli::Outcome;
+use crate::swarm::Swarm;
+
+/// The address of docker's embedded DNS server, the resolver of every container on a swarm network.
+const RESOLVER: &str = "127.0.0.11";
+
+/// `nslookup` sends two queries, for IPv4 and IPv6 addresses, and prints both answers.
+pub(in crate::docker) fn nslookup(
+    swarm: &mut Swarm,
+    task: Option<TaskId>,
+    arguments: &[&str],
+) -> Outcome {
+    let (Some(task), [name] | [name, RESOLVER]) = (task, arguments) else {
+        return Outcome::refused(
+            "usage: nslookup NAME; other servers and options are not simulated",
+        );
+    };
+    let head = format!("Server:\t\t{RESOLVER}\nAddress:\t{RESOLVER}:53\n\n");
+    match swarm.data_plane().resolve(task, name) {
+        Some(addresses) => {
+            let answer = "Non-authoritative answer:\n";
+            let names = addresses
+                .iter()
+                .map(|address| format!("Name:\t{name}\nAddress: {address}\n"));
+            let names: String = names.collect();
+            Outcome::printed(format!("{head}{answer}{names}\n{answer}\n"))
+        }
+        None => {
+            let nothing = format!("** server can't find {name}: NXDOMAIN\n\n");
+            Outcome::printed(format!("{head}{nothing}{nothing}")).with_exit_code(1)
+        }
+    }
+}
+
+pub(in crate::docker) fn getent(
+    swarm: &mut Swarm,
+    task: Option<TaskId>,
+    arguments: &[&str],
+) -> Outcome {
+    let (Some(task), ["hosts", name]) = (task, arguments) else {
+        return Outcome::refused("usage: getent hosts NAME; other databases are not simulated");
+    };
+    match swarm.data_plane().resolve_host(task, name) {
+        Some(addresses) => {
+            let lines = addresses.iter();
+            let lines = lines.map(|address| format!("{:<15} {name}\n", address.to_string()));
+            Outcome::printed(lines.collect::<String>())
+        }
+        None => Outcome::default().with_exit_code(2),
+    }
+}

@@ -1,0 +1,113 @@
+//! The responses of web servers in containers: nginx serves its files, the visualizer a page with the nodes
+//! and their tasks, other images what the scenario declares.
+
+use std::fmt::Write as _;
+
+use crate::base::collections::Order as _;
+use crate::base::escape::html;
+use crate::base::ids::TaskId;
+use crate::docker::container_fs::{NGINX_ROOT, hostname, image_of, read};
+use crate::state::model::{NodeRole, TaskState};
+use crate::swarm::Swarm;
+
+/// The page of nginx for a missing file.
+const NGINX_NOT_FOUND: &str = "<html>\r\n<head><title>404 Not Found</title></head>\r\n<body>\r\n\
+    <center><h1>404 Not Found</h1></center>\r\n<hr><center>nginx</center>\r\n</body>\r\n</html>\r\n";
+
+/// The response of a web server.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Page {
+    /// The HTTP status code.
+    pub(super) status: u16,
+    pub(super) body: String,
+    /// A note from the simulator: a whole line, or empty.
+    pub(super) note: String,
+}
+
+impl Page {
+    fn found(body: impl Into<String>) -> Self {
+        Self {
+            status: 200,
+            body: body.into(),
+            note: String::new(),
+        }
+    }
+
+    /// The HTTP reason phrase.
+    pub(super) fn reason(&self) -> &'static str {
+        match self.status {
+            404 => "Not Found",
+            _ => "OK",
+        }
+    }
+}
+
+/// The response of a container: the one in the scenario, or else the page that its image is known for.
+pub(super) fn served(swarm: &Swarm, task: TaskId, path: &str) -> Page {
+    let stored = swarm.task_of(task);
+    let declared = stored
+        .and_then(|task| crate::state::registry::image_of(&swarm.kernel.settings, &task.spec));
+    if let Some(answer) = declared.and_then(|image| image.serving.answer.as_ref()) {
+        let node = stored.and_then(|task| swarm.kernel.store.node(task.node_id?));
+        let name = swarm.standalones().get(task).map(|it| it.name.clone());
+        let name = name.or_else(|| stored.map(|task| swarm.kernel.store.task_name(task)));
+        let text = answer
+            .replace("{hostname}", &hostname(swarm, task))
+            .replace("{task}", &name.unwrap_or_default())
+            .replace("{node}", node.map_or("", |node| node.hostname()));
+        return Page::found(format!("{}\n", text.trim_end_matches('\n')));
+    }
+    let image = image_of(swarm, task);
+    let path = path.split(['?', '#']).next().unwrap_or("/");
+    match image.as_str() {
+        "nginx" => {
+            let name = if path.ends_with('/') {
+                format!("{path}index.html")
+            } else {
+                path.to_owned()
+            };
+            match read(swarm, task, &format!("{NGINX_ROOT}{name}")) {
+                Some(file) => Page::found(file.as_ref()),
+                None => Page {
+                    status: 404,
+                    ..Page::found(NGINX_NOT_FOUND)
+                },
+            }
+        }
+        "dockersamples/visualizer" => Page::found(visualizer(swarm)),
+        "traefik/whoami" | "containous/whoami" => {
+            Page::found(format!("Hostname: {}\n", hostname(swarm, task)))
+        }
+        image => Page {
+            note: format!(
+                "(a container of {image} has answered; what it says is known if the scenario \
+                 gives the image an `answer`)\n"
+            ),
+            ..Page::found("")
+        },
+    }
+}
+
+/// The page of the visualizer: each node with the tasks that are on it now.
+fn visualizer(swarm: &Swarm) -> String {
+    let store = &swarm.kernel.store;
+    let mut page =
+        "<!DOCTYPE html>\n<html>\n<head>\n<title>Visualizer</title>\n</head>\n<body>\n".to_owned();
+    let mut nodes: Vec<_> = store.nodes().collect();
+    nodes.order_by_key(|node| (node.role != NodeRole::Manager, node.hostname().to_owned()));
+    for node in nodes {
+        let name = html(node.hostname());
+        let _ = writeln!(page, "<h2>{name} ({})</h2>\n<ul>", node.role);
+        let tasks = store.tasks_of_node(node.id).filter(|task| {
+            task.desired_state == TaskState::Running && task.status.state <= TaskState::Running
+        });
+        for task in tasks {
+            let name = crate::state::naming::task_name(&swarm.kernel, task);
+            let (state, image) = (task.status.state, &task.spec.container.image);
+            let (name, image) = (html(&name), html(image));
+            let _ = writeln!(page, "<li>{name} {image} {state}</li>");
+        }
+        page += "</ul>\n";
+    }
+    page + "</body>\n</html>\n"
+}

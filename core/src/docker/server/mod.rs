@@ -1,0 +1,171 @@
+//! The Engine API, which docker clients use.
+//!
+//! Upstream: moby `daemon/server/router`, `daemon/cluster`. A [`Request`] enters the simulation as a value,
+//! waits for a manager like a typed command, and is answered by an [`Answer`]. A user can send one with
+//! `curl --unix-socket /var/run/docker.sock http://localhost/nodes`; a saved session writes the requests of
+//! programs in this form.
+//!
+//! `read` has the read-only requests, `write` the changes, `membership` those that concern the machine and
+//! not its node. `routes` lists what is not simulated.
+
+mod containers;
+mod images;
+mod membership;
+mod read;
+mod routes;
+mod write;
+
+pub use membership::Membership;
+pub(super) use read::ask_outside;
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::base::ids::NodeId;
+use crate::docker::cli::values::Filter;
+use crate::docker::daemon::refuse_without_manager;
+use crate::docker::http::{Answer, Request, Response, Target, VERSION};
+use crate::manager::control::Refusal;
+use crate::state::api::{BodyError, from_body};
+use crate::swarm::Swarm;
+
+/// The oldest supported version of the API.
+const VERSION_MIN: (u32, u32) = (1, 24);
+
+impl From<BodyError> for Refusal {
+    fn from(error: BodyError) -> Self {
+        Self::invalid(error.to_string())
+    }
+}
+
+/// A request with its target parsed.
+struct Asked<'r> {
+    at: NodeId,
+    target: Target,
+    body: &'r str,
+    login: Option<bool>,
+}
+
+impl<'r> Asked<'r> {
+    /// Parses a request and validates what all requests have in common.
+    fn of(swarm: &Swarm, at: NodeId, request: &'r Request) -> Result<Self, Refusal> {
+        let target = Target::read(&request.target);
+        if let Some(version) = &target.version {
+            check_version(version)?;
+        }
+        let media_type = request.content_type.split(';').next().unwrap_or_default();
+        let is_json = media_type.trim().eq_ignore_ascii_case("application/json");
+        if !request.body.is_empty() && !is_json {
+            return Err(Refusal::invalid(format!(
+                "unsupported Content-Type header ({}): must be 'application/json'",
+                request.content_type
+            )));
+        }
+        let is_about_swarm = matches!(
+            target.path().first(),
+            Some(&("swarm" | "nodes" | "services" | "tasks" | "secrets" | "configs"))
+        );
+        if is_about_swarm && let Some(refusal) = refuse_without_manager(&swarm.kernel, at) {
+            return Err(refusal);
+        }
+        Ok(Self {
+            at,
+            target,
+            body: &request.body,
+            login: request.login,
+        })
+    }
+
+    /// The filters of a list: `{"name":{"web":true}}`, or `{"name":["web"]}`.
+    fn filters(&self) -> Result<Vec<Filter>, Refusal> {
+        let text = self.target.value("filters");
+        if text.is_empty() {
+            return Ok(Vec::new());
+        }
+        let wrong = || Refusal::invalid("invalid filter");
+        let read: serde_json::Value = serde_json::from_str(text).map_err(|_| wrong())?;
+        let mut filters = Vec::new();
+        for (key, values) in read.as_object().ok_or_else(wrong)? {
+            let values: Vec<String> = match values {
+                serde_json::Value::Object(values) => values.keys().cloned().collect(),
+                serde_json::Value::Array(values) => {
+                    let texts = values.iter().map(|value| value.as_str().map(str::to_owned));
+                    texts.collect::<Option<_>>().ok_or_else(wrong)?
+                }
+                _ => return Err(wrong()),
+            };
+            filters.extend(values.into_iter().map(|value| Filter {
+                key: key.clone(),
+                value,
+            }));
+        }
+        Ok(filters)
+    }
+
+    /// Parses the body.
+    fn decode<T: DeserializeOwned>(&self) -> Result<T, Refusal> {
+        Ok(from_body(self.body)?)
+    }
+
+    /// The version of an object that the client has seen.
+    fn seen(&self, kind: &str) -> Result<crate::state::model::Version, Refusal> {
+        let text = self.target.value("version");
+        let index = text.parse().map_err(|_| {
+            let why = format!("strconv.ParseUint: parsing {text:?}: invalid syntax");
+            Refusal::invalid(format!("invalid {kind} version '{text}': {why}"))
+        })?;
+        Ok(crate::state::model::Version { index })
+    }
+}
+
+/// Answers a read-only request at a node.
+pub fn look(swarm: &Swarm, at: NodeId, request: &Request) -> Response {
+    let asked = Asked::of(swarm, at, request);
+    let answer = asked.and_then(|asked| read::answer(swarm, &asked));
+    answer.unwrap_or_else(Response::from)
+}
+
+/// Answers a request at a node.
+pub(super) fn ask(swarm: &mut Swarm, at: NodeId, request: &Request) -> Answer {
+    let asked = Asked::of(swarm, at, request);
+    let answer = asked.and_then(|asked| {
+        if request.is_question() {
+            read::answer(swarm, &asked).map(Answer::from)
+        } else {
+            write::answer(swarm, &asked, &request.method)
+        }
+    });
+    answer.unwrap_or_else(Answer::from)
+}
+
+/// Refuses unsupported versions of the API.
+fn check_version(text: &str) -> Result<(), Refusal> {
+    let numbers = text[1..].split_once('.');
+    let numbers = numbers.and_then(|(a, b)| Some((a.parse().ok()?, b.parse().ok()?)));
+    let version: (u32, u32) = numbers.ok_or_else(|| Refusal::not_found("page not found"))?;
+    let shown = |(major, minor): (u32, u32)| format!("{major}.{minor}");
+    if version > VERSION {
+        return Err(Refusal::invalid(format!(
+            "client version {} is too new. Maximum supported API version is {}",
+            shown(version),
+            shown(VERSION)
+        )));
+    }
+    if version < VERSION_MIN {
+        return Err(Refusal::invalid(format!(
+            "client version {} is too old. Minimum supported API version is {}, please upgrade \
+                 your client to a newer version",
+            shown(version),
+            shown(VERSION_MIN)
+        )));
+    }
+    Ok(())
+}
+
+fn found<T: Serialize>(object: &T) -> Response {
+    Response::json(200, object)
+}
+
+fn list<T: Serialize>(objects: impl IntoIterator<Item = T>) -> Response {
+    Response::json(200, &objects.into_iter().collect::<Vec<T>>())
+}

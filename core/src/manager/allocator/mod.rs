@@ -1,0 +1,489 @@
+//! The allocator: assigns subnets, ports and addresses.
+//!
+//! Upstream: `manager/allocator/network.go`. Networks get subnets; services get published ports and
+//! virtual IPs; nodes get a load balancer address in each of their networks; new tasks get
+//! addresses and become PENDING. Assignments are in the store, but the position of the next free
+//! address is only in memory, so a new leader starts at the lowest free one.
+//!
+//! Where upstream iterates over Go maps, tasks are processed by slot and ID. Not modelled: plugins,
+//! and containers that are attached to a network without being tasks.
+
+mod addresses;
+mod ports;
+mod ranges;
+mod serial;
+mod service;
+mod waiting;
+
+use std::sync::Arc;
+
+use addresses::Addresses;
+use ports::Ports;
+use waiting::{Key, Obstacle, Waiting};
+
+use crate::base::collections::{BTreeMap, BTreeSet, FlatSet, Order as _};
+use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
+use crate::base::time::{MINUTE, SimTime};
+use crate::state::context::Context;
+use crate::state::model::{
+    Cidr, Endpoint, Network, NetworkAttachment, Node, Service, Task, TaskSpec, TaskState, Text,
+};
+use crate::state::store::{Change, Delta, Store};
+
+const MESSAGE_PENDING: Text = Text::constant("pending task scheduling");
+
+/// Interval after which failed allocations are retried even if nothing was freed.
+const RETRY_INTERVAL_NS: u64 = 5 * MINUTE;
+
+/// The leader's allocator.
+#[derive(Clone, Debug)]
+pub struct Allocator {
+    addresses: Addresses,
+    ports: Ports,
+    /// The ingress network.
+    ingress: Option<NetworkId>,
+    /// Networks by ID text, which specs may use instead of names.
+    networks_by_text: BTreeMap<String, NetworkId>,
+    /// Changes since the last commit.
+    work: Vec<Work>,
+    /// Tasks waiting for allocation.
+    waiting: Waiting,
+    /// Tasks with addresses that have to be freed later.
+    holders: BTreeSet<TaskId>,
+    unallocated_networks: BTreeSet<NetworkId>,
+    unallocated_services: BTreeSet<ServiceId>,
+    /// Something was freed, so failed allocations may now succeed.
+    is_freed: bool,
+    /// Something was allocated that tasks may be waiting for.
+    is_ready: bool,
+    last_retry: SimTime,
+}
+
+/// Work for the next commit.
+#[derive(Clone, Debug)]
+enum Work {
+    NetworkCreated(NetworkId),
+    NetworkGone(NetworkId),
+    Service(ServiceId),
+    ServiceGone(Arc<Service>),
+    Node(NodeId),
+    NodeGone(Arc<Node>),
+}
+
+impl Allocator {
+    /// Takes over the cluster in the store. Called when a leader starts.
+    pub fn start(context: &mut Context) -> Self {
+        let mut allocator = Self {
+            addresses: Addresses::new(&context.store.cluster().founding),
+            ports: Ports::default(),
+            ingress: None,
+            networks_by_text: BTreeMap::new(),
+            work: Vec::new(),
+            waiting: Waiting::default(),
+            holders: BTreeSet::new(),
+            unallocated_networks: BTreeSet::new(),
+            unallocated_services: BTreeSet::new(),
+            is_freed: false,
+            is_ready: true,
+            last_retry: context.now,
+        };
+        allocator.restore(context);
+        allocator.on_commit(context);
+        allocator
+    }
+
+    /// Restores existing allocations from the store and notes what is missing. The ingress network
+    /// comes first.
+    fn restore(&mut self, context: &Context) {
+        let store = &context.store;
+        let mut networks: Vec<&Arc<Network>> = store.networks().collect();
+        networks.order_by_key(|network| (!network.spec.ingress, network.id));
+        for network in networks {
+            self.know(context, network);
+            if network.driver_state_name.is_empty() {
+                self.work.push(Work::NetworkCreated(network.id));
+            } else {
+                self.addresses.allocate(network);
+            }
+        }
+        for node in store.nodes() {
+            self.take_all(&node.attachments);
+            self.work.push(Work::Node(node.id));
+        }
+        for service in store.services() {
+            let endpoint = service.endpoint.as_deref();
+            if let Some(endpoint) = endpoint {
+                self.ports.restore(&endpoint.ports);
+                for vip in &endpoint.virtual_ips {
+                    if let Some(address) = vip.address {
+                        self.addresses.take(vip.network, address);
+                    }
+                }
+            }
+            self.work.push(Work::Service(service.id));
+        }
+        for task in store.tasks() {
+            if task.status.state == TaskState::New {
+                self.waiting.insert(task);
+            } else if task.status.state <= TaskState::Running && !task.networks.is_empty() {
+                self.take_all(&task.networks);
+                self.holders.insert(task.id);
+            }
+        }
+    }
+
+    fn know(&mut self, context: &Context, network: &Network) {
+        let text = context.ids.text(network.id);
+        self.networks_by_text.insert(text, network.id);
+        self.waiting.retry_all();
+        if network.spec.ingress {
+            self.ingress = Some(network.id);
+        }
+    }
+
+    fn take_all(&mut self, attachments: &[NetworkAttachment]) {
+        for attachment in attachments {
+            if let Some(address) = attachment.address {
+                self.addresses.take(attachment.network.id, address);
+            }
+        }
+    }
+
+    fn free_all(&mut self, attachments: &[NetworkAttachment]) {
+        for attachment in attachments {
+            if let Some(address) = attachment.address {
+                self.addresses.free(attachment.network.id, address);
+                self.is_freed = true;
+            }
+        }
+    }
+
+    /// Handles a change in the store.
+    #[inline]
+    pub fn on_change(&mut self, change: &Change) {
+        match change {
+            Change::Task(delta) => self.on_task(delta),
+            Change::Cluster(delta) => self.addresses.set_pools(&delta.object().founding),
+            Change::Network(Delta::Created(network)) => {
+                self.work.push(Work::NetworkCreated(network.id));
+            }
+            Change::Network(Delta::Deleted(network)) => {
+                self.work.push(Work::NetworkGone(network.id));
+            }
+            Change::Service(Delta::Deleted(service)) => {
+                self.work.push(Work::ServiceGone(Arc::clone(service)));
+            }
+            Change::Service(delta) => self.work.push(Work::Service(delta.object().id)),
+            Change::Node(Delta::Created(node)) => self.work.push(Work::Node(node.id)),
+            Change::Node(Delta::Deleted(node)) => {
+                self.work.push(Work::NodeGone(Arc::clone(node)));
+            }
+            _ => {}
+        }
+    }
+
+    fn on_task(&mut self, delta: &Delta<Task>) {
+        let task = delta.object();
+        let is_over = task.status.state > TaskState::Running;
+        if is_over || delta.present().is_none() {
+            self.waiting.remove(task);
+            if self.holders.remove(&task.id) {
+                self.free_all(&task.networks);
+                if let Some(node) = task.node_id.filter(|_| self.is_on_user_network(task)) {
+                    self.work.push(Work::Node(node));
+                }
+            }
+            return;
+        }
+        if task.status.state == TaskState::New {
+            self.waiting.insert(task);
+            self.is_ready = true;
+        }
+        // A node gets a load balancer address in a network with its first task there.
+        let is_news = delta.before().is_none_or(|before| {
+            (before.node_id, before.networks.len()) != (task.node_id, task.networks.len())
+        });
+        if is_news
+            && let Some(node) = task.node_id
+            && self.is_on_user_network(task)
+        {
+            self.work.push(Work::Node(node));
+        }
+    }
+
+    /// Whether a task has an address in a network other than the ingress network.
+    fn is_on_user_network(&self, task: &Task) -> bool {
+        task.networks.iter().any(|attachment| {
+            let id = attachment.network.id;
+            Some(id) != self.ingress && self.addresses.gives_in(id)
+        })
+    }
+
+    /// Handles the end of a transaction.
+    pub fn on_commit(&mut self, context: &mut Context) {
+        for work in std::mem::take(&mut self.work) {
+            match work {
+                Work::NetworkCreated(id) => self.allocate_network(context, id),
+                Work::NetworkGone(id) => {
+                    self.addresses.free_network(id);
+                    self.unallocated_networks.remove(&id);
+                    self.networks_by_text.remove(&context.ids.text(id));
+                    self.waiting.retry_all();
+                    self.is_freed = true;
+                    if self.ingress == Some(id) {
+                        self.ingress = None;
+                    }
+                }
+                Work::Service(id) => self.allocate_service(context, id),
+                Work::ServiceGone(service) => self.free_service(&service),
+                Work::Node(id) => self.allocate_node(context, id),
+                Work::NodeGone(node) => self.free_all(&node.attachments),
+            }
+        }
+        self.allocate_tasks(context);
+        let has_failed =
+            !self.unallocated_networks.is_empty() || !self.unallocated_services.is_empty();
+        let is_due = self.is_freed || context.now.since(self.last_retry) > RETRY_INTERVAL_NS;
+        if has_failed && is_due {
+            self.last_retry = context.now;
+            for id in std::mem::take(&mut self.unallocated_networks) {
+                self.allocate_network(context, id);
+            }
+            for id in std::mem::take(&mut self.unallocated_services) {
+                self.allocate_service(context, id);
+            }
+        }
+        self.is_ready |= std::mem::take(&mut self.is_freed);
+    }
+
+    fn allocate_network(&mut self, context: &mut Context, id: NetworkId) {
+        let Some(network) = context.store.network(id).cloned() else {
+            return;
+        };
+        self.know(context, &network);
+        if self.addresses.is_allocated(id) {
+            return;
+        }
+        let Some(state) = self.addresses.allocate(&network) else {
+            self.unallocated_networks.insert(id);
+            return;
+        };
+        self.is_ready = true;
+        let now = context.now;
+        write(context, now, |tx| {
+            tx.update_network(id, |network| {
+                network.driver_state_name = network.driver().to_owned();
+                network.driver_state_options = state.options;
+                network.ipam = state.ipam;
+            });
+        });
+        if network.spec.ingress {
+            // All nodes are part of the ingress network.
+            let nodes: Vec<NodeId> = context.store.nodes().map(|node| node.id).collect();
+            for node in nodes {
+                self.allocate_node(context, node);
+            }
+        }
+    }
+
+    /// Assigns load balancer addresses to a node, and frees those in networks where it has no tasks
+    /// left.
+    fn allocate_node(&mut self, context: &mut Context, id: NodeId) {
+        let Some(node) = context.store.node(id) else {
+            return;
+        };
+        let mut wanted: Vec<NetworkId> = Vec::new();
+        let mut want = |network: Option<&Arc<Network>>| {
+            if let Some(network) = network
+                && self.addresses.gives_in(network.id)
+            {
+                wanted.push(network.id);
+            }
+        };
+        for task in context.store.tasks_of_node(id) {
+            if task.status.state > TaskState::Running {
+                continue;
+            }
+            let networks = task.networks.iter().map(|attachment| attachment.network.id);
+            for network in networks.filter(|network| Some(*network) != self.ingress) {
+                want(context.store.network(network));
+            }
+        }
+        want(
+            self.ingress
+                .and_then(|ingress| context.store.network(ingress)),
+        );
+        let mut missing: FlatSet<NetworkId> = wanted.iter().copied().collect();
+        let is_wanted = |attachment: &NetworkAttachment| missing.contains(&attachment.network.id);
+        if missing.len() == node.attachments.len() && node.attachments.iter().all(is_wanted) {
+            return;
+        }
+        let mut attachments = node.attachments.clone();
+        attachments.retain(|attachment| {
+            let stays = missing.remove(&attachment.network.id);
+            if !stays && let Some(address) = attachment.address {
+                self.addresses.free(attachment.network.id, address);
+                self.is_freed = true;
+            }
+            stays
+        });
+        wanted.retain(|network| missing.remove(network));
+        for network in wanted.iter().filter_map(|&id| context.store.network(id)) {
+            // Without a free address the node is left out of the network until the next change of
+            // the node.
+            if let Some(address) = self.addresses.give(network.id) {
+                attachments.push(NetworkAttachment {
+                    address: Some(address),
+                    ..NetworkAttachment::new(Arc::clone(network))
+                });
+            }
+        }
+        if attachments == node.attachments {
+            return;
+        }
+        let now = context.now;
+        write(context, now, |tx| {
+            tx.update_node(id, |node| node.attachments = attachments);
+        });
+    }
+
+    /// Allocates waiting tasks.
+    fn allocate_tasks(&mut self, context: &mut Context) {
+        if self.waiting.is_empty() || !std::mem::take(&mut self.is_ready) {
+            return;
+        }
+        let mut waiting = std::mem::take(&mut self.waiting);
+        let hopeful = waiting.take_hopeful(&context.store, &self.addresses);
+        let mut skipped = waiting.skipped();
+        let mut failed: Vec<(Option<Obstacle>, Key)> = Vec::new();
+        let mut last_failure: Option<(Arc<TaskSpec>, Obstacle)> = None;
+        let now = context.now;
+        let mut batch = context.store.batch(now);
+        for &key in &hopeful {
+            batch.update(|tx| {
+                let Some(task) = tx.store().task(key.1) else {
+                    return;
+                };
+                if task.status.state != TaskState::New {
+                    return;
+                }
+                skipped.catch_up(&mut self.addresses, Some(key));
+                // Nothing is freed in this loop, so the next task with the same spec fails in the
+                // same way.
+                if let Some((spec, obstacle)) = &last_failure
+                    && Arc::ptr_eq(spec, &task.spec)
+                    && obstacle.service.map(|(id, _)| id) == task.service_id
+                {
+                    let is_same = obstacle.repeat(&mut self.addresses, 1);
+                    return failed.push((is_same.then(|| obstacle.clone()), key));
+                }
+                let (endpoint, networks) = match self.needs_of(tx.store(), task) {
+                    Ok(needs) => needs,
+                    Err(obstacle) => {
+                        let spec = Arc::clone(&task.spec);
+                        last_failure = obstacle.clone().map(|obstacle| (spec, obstacle));
+                        return failed.push((obstacle, key));
+                    }
+                };
+                if !networks.is_empty() {
+                    self.holders.insert(key.1);
+                }
+                tx.update_task(key.1, |task| {
+                    if endpoint.is_some() {
+                        task.endpoint = endpoint;
+                    }
+                    task.networks = networks;
+                    task.status.state = TaskState::Pending;
+                    task.status.message = MESSAGE_PENDING;
+                    task.status.timestamp = now;
+                });
+            });
+        }
+        batch.commit();
+        skipped.catch_up(&mut self.addresses, None);
+        waiting.block(failed);
+        self.waiting = waiting;
+    }
+
+    /// The endpoint of a task's service and an address in each of its networks; as an error, the
+    /// obstacle, if known.
+    fn needs_of(&mut self, store: &Store, task: &Task) -> Result<Needs, Option<Obstacle>> {
+        let service = task.service_id.map(|id| store.service(id));
+        // The service may be deleted before its tasks.
+        let service = service.map(|service| service.ok_or(None)).transpose()?;
+        let not_allocated = || Obstacle {
+            service: service.map(|service| (service.id, service.meta.version)),
+            full: None,
+            before: Vec::new(),
+        };
+        if service.is_some_and(|service| !self.is_service_allocated(service)) {
+            return Err(Some(not_allocated()));
+        }
+        let networks = self.networks_of(store, service, task);
+        let networks = networks.ok_or_else(|| Some(not_allocated()))?;
+        match self.give_all(networks) {
+            Ok(networks) => Ok((
+                service.and_then(|service| service.endpoint.clone()),
+                networks,
+            )),
+            Err(Full { network, before }) => {
+                Err(self.addresses.is_full(network).then(|| Obstacle {
+                    full: Some(network),
+                    before,
+                    ..not_allocated()
+                }))
+            }
+        }
+    }
+
+    /// Assigns an address in each network, or in none.
+    fn give_all(
+        &mut self,
+        mut networks: Vec<NetworkAttachment>,
+    ) -> Result<Vec<NetworkAttachment>, Full> {
+        for place in 0..networks.len() {
+            let id = networks[place].network.id;
+            if !self.addresses.gives_in(id) {
+                continue;
+            }
+            let address: Option<Cidr> = self.addresses.give(id);
+            if address.is_none() {
+                let mut before = Vec::new();
+                for attachment in &networks {
+                    if let Some(address) = attachment.address {
+                        self.addresses.free(attachment.network.id, address);
+                        before.push(attachment.network.id);
+                    }
+                }
+                return Err(Full {
+                    network: id,
+                    before,
+                });
+            }
+            networks[place].address = address;
+        }
+        Ok(networks)
+    }
+}
+
+/// What is allocated for a task.
+type Needs = (Option<Arc<Endpoint>>, Vec<NetworkAttachment>);
+
+/// A network without a free address.
+struct Full {
+    network: NetworkId,
+    /// The networks that had one.
+    before: Vec<NetworkId>,
+}
+
+/// Runs one transaction.
+fn write(
+    context: &mut Context,
+    now: SimTime,
+    write: impl FnOnce(&mut crate::state::store::Transaction<'_>),
+) {
+    let Ok(()) = context.store.update(now, |tx| {
+        write(tx);
+        Ok::<_, std::convert::Infallible>(())
+    });
+}

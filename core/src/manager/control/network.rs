@@ -1,0 +1,156 @@
+//! Networks: create, remove (`manager/controlapi/network.go`).
+//!
+//! Left out: IPAM plugins, and drivers other than the built-in ones.
+
+use std::sync::Arc;
+
+use super::error::{Code, ControlError};
+use super::validate;
+use crate::base::ids::NetworkId;
+use crate::state::context::Context;
+use crate::state::model::{
+    Cidr, EndpointSpec, IpamConfig, Network, NetworkSpec, OVERLAY, PREDEFINED_LABEL, PublishMode,
+    Service, Task, TaskState,
+};
+
+/// Creates a network. The allocator assigns its addresses.
+pub fn create_network(context: &mut Context, spec: NetworkSpec) -> Result<NetworkId, ControlError> {
+    check(&spec)?;
+    let store = &context.store;
+    if spec.ingress
+        && let Some(present) = store.ingress_network()
+    {
+        let id = context.ids.text(present.id);
+        let message = format!("ingress network ({id}) is already present");
+        return Err(ControlError::new(Code::AlreadyExists, message));
+    }
+    let name = &spec.annotations.name;
+    // Names are compared ignoring case.
+    if store.networks_by_name(name).next().is_some() {
+        return Err(ControlError::new(
+            Code::Unknown,
+            "name conflicts with an existing object",
+        ));
+    }
+    context
+        .store
+        .update(context.now, |tx| Ok(tx.create_network(Network::new(spec))))
+}
+
+fn check(spec: &NetworkSpec) -> Result<(), ControlError> {
+    if spec.ingress && spec.attachable {
+        return Err(ControlError::invalid(
+            "ingress network cannot be attachable",
+        ));
+    }
+    validate::name(&spec.annotations.name)?;
+    if spec.annotations.labels.contains_key(PREDEFINED_LABEL) {
+        let message = format!(
+            "label {PREDEFINED_LABEL} is for internally created predefined networks and cannot be \
+             applied by users"
+        );
+        return Err(ControlError::new(Code::PermissionDenied, message));
+    }
+    let driver = &spec.driver_name;
+    if !driver.is_empty() && driver != OVERLAY {
+        let message = format!("plugin {driver} not found");
+        return Err(ControlError::invalid(message));
+    }
+    spec.ipam.iter().try_for_each(check_range)
+}
+
+fn check_range(config: &IpamConfig) -> Result<(), ControlError> {
+    let IpamConfig {
+        subnet,
+        range,
+        gateway,
+    } = config;
+    let refuse = |message: String| {
+        Err(ControlError::invalid(format!(
+            "ipam configuration: {message}"
+        )))
+    };
+    let Ok(whole) = subnet.parse::<Cidr>() else {
+        return refuse(format!("invalid subnet {subnet}"));
+    };
+    if !range.is_empty() {
+        match range.parse::<Cidr>() {
+            Err(_) => return refuse(format!("invalid range {range}")),
+            Ok(part) if !whole.contains(part.address) => {
+                return refuse(format!("subnet {subnet} does not contain range {range}"));
+            }
+            Ok(_) => {}
+        }
+    }
+    if !gateway.is_empty() {
+        match gateway.parse() {
+            Err(_) => return refuse(format!("invalid gateway {gateway}")),
+            Ok(address) if !whole.contains(address) => {
+                return refuse(format!(
+                    "subnet {subnet} does not contain gateway {gateway}"
+                ));
+            }
+            Ok(_) => {}
+        }
+    }
+    Ok(())
+}
+
+/// Removes a network, if nothing uses it any more.
+pub fn remove_network(context: &mut Context, id: NetworkId) -> Result<(), ControlError> {
+    let text = context.ids.text(id);
+    let store = &context.store;
+    let Some(network) = store.network(id) else {
+        let message = format!("network {text} not found");
+        return Err(ControlError::new(Code::NotFound, message));
+    };
+    let refuse = |message: String| Err(ControlError::new(Code::FailedPrecondition, message));
+    if network.is_predefined() {
+        return refuse(format!(
+            "network {} ({text}) is a swarm predefined network and cannot be removed",
+            network.name()
+        ));
+    }
+    if network.spec.ingress {
+        if let Some(service) = store
+            .services()
+            .find(|service| needs_ingress(service.spec.endpoint.as_deref()))
+        {
+            return refuse(format!(
+                "ingress network cannot be removed because service {} depends on it",
+                context.ids.text(service.id)
+            ));
+        }
+    } else {
+        let names_it = |service: &&Arc<Service>| {
+            let mut networks = service.spec.task.networks.iter();
+            networks.any(|wish| wish.target == text)
+        };
+        if let Some(service) = store.services().find(names_it) {
+            let service = context.ids.text(service.id);
+            return refuse(format!("network {text} is in use by service {service}"));
+        }
+        let uses_it = |task: &&Arc<Task>| {
+            task.desired_state <= TaskState::Running
+                && task.status.state <= TaskState::Running
+                && task
+                    .networks
+                    .iter()
+                    .any(|attachment| attachment.network.id == id)
+        };
+        if let Some(task) = store.tasks().find(uses_it) {
+            let task = context.ids.text(task.id);
+            return refuse(format!("network {text} is in use by task {task}"));
+        }
+    }
+    context.store.update(context.now, |tx| {
+        tx.delete_network(id);
+        Ok(())
+    })
+}
+
+/// Whether a port is published through the routing mesh.
+pub(super) fn needs_ingress(endpoint: Option<&EndpointSpec>) -> bool {
+    let mut ports = endpoint.into_iter().flat_map(|spec| &spec.ports);
+    ports.any(|port| port.publish_mode == PublishMode::Ingress)
+}

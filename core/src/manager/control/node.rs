@@ -1,0 +1,102 @@
+//! Nodes: update, remove (`manager/controlapi/node.go`).
+//!
+//! A change of role only writes the desired role; the managers do the rest ([`crate::swarm`]).
+
+use super::error::{Code, ControlError};
+use crate::base::ids::NodeId;
+use crate::state::context::Context;
+use crate::state::model::{
+    Node, NodeRole, NodeSpec, NodeState, TaskState, TaskStatus, Text, Version,
+};
+
+/// Updates the spec of a node, if the client has seen its latest version.
+pub fn update_node(
+    context: &mut Context,
+    id: NodeId,
+    seen: Version,
+    spec: NodeSpec,
+) -> Result<(), ControlError> {
+    let Some(node) = context.store.node(id) else {
+        let message = format!("node {} not found", context.ids.text(id));
+        return Err(ControlError::new(Code::NotFound, message));
+    };
+    if seen != node.meta.version {
+        return Err(ControlError::new(Code::Unknown, "update out of sequence"));
+    }
+    context.store.update(context.now, |tx| {
+        tx.update_node(id, |node| node.spec = spec);
+        Ok(())
+    })
+}
+
+const MESSAGE_ORPHANED: Text = Text::constant("Task belonged to a node that has been deleted");
+
+/// Refuses to demote the last manager, or one without which the others would lose their quorum.
+pub fn check_demotion(context: &Context, node: &Node, spec: &NodeSpec) -> Result<(), ControlError> {
+    let is_demoted =
+        node.spec.desired_role == NodeRole::Manager && spec.desired_role == NodeRole::Worker;
+    let managers = context
+        .store
+        .nodes()
+        .filter(|node| node.role == NodeRole::Manager);
+    if !is_demoted {
+        return Ok(());
+    }
+    if managers.count() == 1 {
+        let message = "attempting to demote the last manager of the swarm";
+        return Err(ControlError::new(Code::FailedPrecondition, message));
+    }
+    if context.raft.is_empty() {
+        return Ok(());
+    }
+    let Some(member) = context.raft.membership_of(node.id) else {
+        let message = "can't find manager in raft memberlist";
+        return Err(ControlError::new(Code::NotFound, message));
+    };
+    if !context.raft.can_remove(member, context.now) {
+        let message = "can't remove member from the raft: this would result in a loss of quorum";
+        return Err(ControlError::new(Code::FailedPrecondition, message));
+    }
+    Ok(())
+}
+
+/// Removes a node, and orphans its tasks in the same transaction.
+pub fn remove_node(context: &mut Context, id: NodeId, force: bool) -> Result<(), ControlError> {
+    let text = context.ids.text(id);
+    let Some(node) = context.store.node(id) else {
+        let message = format!("node {text} not found");
+        return Err(ControlError::new(Code::NotFound, message));
+    };
+    let refuse = |message: String| Err(ControlError::new(Code::FailedPrecondition, message));
+    let is_member = context.raft.is_empty() || context.raft.is_member(id);
+    if node.spec.desired_role == NodeRole::Manager && is_member {
+        return refuse(format!(
+            "node {text} is a cluster manager and is a member of the raft cluster. It must be \
+             demoted to worker before removal"
+        ));
+    }
+    if !force && node.status.state == NodeState::Ready {
+        return refuse(format!("node {text} is not down and can't be removed"));
+    }
+    let lost: Vec<_> = context
+        .store
+        .tasks_of_node(id)
+        .filter(|task| task.status.state < TaskState::Complete)
+        .map(|task| task.id)
+        .collect();
+    let now = context.now;
+    context.store.update(now, |tx| {
+        for task in lost {
+            tx.update_task(task, |task| {
+                task.status = TaskStatus {
+                    timestamp: now,
+                    state: TaskState::Orphaned,
+                    message: MESSAGE_ORPHANED,
+                    ..TaskStatus::default()
+                };
+            });
+        }
+        tx.delete_node(id);
+        Ok(())
+    })
+}

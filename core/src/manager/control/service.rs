@@ -1,0 +1,171 @@
+//! Services: create, update, roll back, remove (`manager/controlapi/service.go`).
+
+use std::mem::discriminant;
+use std::sync::Arc;
+
+use super::amendment::amend;
+use super::error::{Code, ControlError};
+use super::network::needs_ingress;
+use super::{data_object, validate};
+use crate::base::ids::ServiceId;
+use crate::state::context::Context;
+use crate::state::model::{
+    JobIteration, JobStatus, Service, ServiceSpec, Text, UpdateState, UpdateStatus, Version,
+};
+
+/// Creates a service.
+pub fn create_service(context: &mut Context, spec: ServiceSpec) -> Result<ServiceId, ControlError> {
+    let spec = amend(&context.settings, spec);
+    validate::spec(&spec)?;
+    networks(context, &spec)?;
+    validate::ports(&context.store, &context.ids, &spec, None)?;
+    ingress(context, &spec)?;
+    data_object::check_existence(&context.store, &spec.task)?;
+    let (now, is_job) = (context.now, spec.mode.is_job());
+    context.store.update(now, |tx| {
+        let name = &spec.annotations.name;
+        if tx.store().has_service_named(name) {
+            let message =
+                format!("name conflicts with an existing object: service {name} already exists");
+            return Err(ControlError::new(Code::AlreadyExists, message));
+        }
+        Ok(tx.create_service(Service {
+            job_status: is_job.then_some(JobStatus {
+                iteration: JobIteration::default(),
+                last_execution: now,
+            }),
+            ..Service::new(spec)
+        }))
+    })
+}
+
+/// The ingress network cannot be attached explicitly (`validateNetworks`).
+fn networks(context: &Context, spec: &ServiceSpec) -> Result<(), ControlError> {
+    if spec.task.networks.is_empty() {
+        return Ok(());
+    }
+    if let Some(network) = context.store.ingress_network() {
+        let id = context.ids.text(network.id);
+        if spec.task.networks.iter().any(|wish| wish.target == id) {
+            return Err(ControlError::invalid(format!(
+                "Service cannot be explicitly attached to the ingress network {:?}",
+                network.name()
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// Ports that are published through the routing mesh need the ingress network.
+fn ingress(context: &Context, spec: &ServiceSpec) -> Result<(), ControlError> {
+    let has_ingress = || context.store.ingress_network().is_some();
+    if needs_ingress(spec.endpoint.as_deref()) && !has_ingress() {
+        let message = "service needs ingress network, but no ingress network is present";
+        return Err(ControlError::new(Code::FailedPrecondition, message));
+    }
+    Ok(())
+}
+
+/// Updates the spec of a service, if the client has seen its latest version.
+pub fn update_service(
+    context: &mut Context,
+    id: ServiceId,
+    seen: Version,
+    spec: ServiceSpec,
+) -> Result<(), ControlError> {
+    let spec = amend(&context.settings, spec);
+    validate::spec(&spec)?;
+    let Some(current) = context.store.service(id).cloned() else {
+        let message = format!("service {} not found", context.ids.text(id));
+        return Err(ControlError::new(Code::NotFound, message));
+    };
+    networks(context, &spec)?;
+    if spec.endpoint.is_some() && spec.endpoint != current.spec.endpoint {
+        validate::ports(&context.store, &context.ids, &spec, Some(&current))?;
+    }
+    data_object::check_existence(&context.store, &spec.task)?;
+    let refuse = |message: &str| Err(ControlError::new(Code::Unimplemented, message));
+    if discriminant(&spec.mode) != discriminant(&current.spec.mode) {
+        return refuse("service mode change is not allowed");
+    }
+    if spec.annotations.name != current.name() {
+        return refuse("renaming services is not supported");
+    }
+    if seen != current.meta.version {
+        return Err(ControlError::new(Code::Unknown, "update out of sequence"));
+    }
+    ingress(context, &spec)?;
+    let now = context.now;
+    context.store.update(now, |tx| {
+        tx.update_service(id, |service| {
+            service.previous_spec = Some(Arc::clone(&service.spec));
+            service.previous_spec_version = Some(service.spec_version);
+            service.spec = Arc::new(spec);
+            service.spec_version = seen;
+            service.update_status = None;
+            // Every update runs the job once more, whatever it changes.
+            if let Some(status) = &mut service.job_status {
+                status.iteration.0 += 1;
+                status.last_execution = now;
+            }
+        });
+        Ok(())
+    })
+}
+
+/// Restores the previous spec of a service, if the client has seen its latest version. The two specs are
+/// swapped, so a second rollback undoes the first.
+pub fn rollback_service(
+    context: &mut Context,
+    id: ServiceId,
+    seen: Version,
+) -> Result<(), ControlError> {
+    let Some(current) = context.store.service(id) else {
+        let message = format!("service {} not found", context.ids.text(id));
+        return Err(ControlError::new(Code::NotFound, message));
+    };
+    let Some(previous) = current.previous_spec.clone() else {
+        let message = format!(
+            "service {} does not have a previous spec",
+            context.ids.text(id)
+        );
+        return Err(ControlError::new(Code::FailedPrecondition, message));
+    };
+    if seen != current.meta.version {
+        return Err(ControlError::new(Code::Unknown, "update out of sequence"));
+    }
+    let now = context.now;
+    context.store.update(now, |tx| {
+        tx.update_service(id, |service| {
+            let previous_version = service.previous_spec_version.unwrap_or_default();
+            service.previous_spec = Some(std::mem::replace(&mut service.spec, previous));
+            service.previous_spec_version = Some(service.spec_version);
+            service.spec_version = previous_version;
+            service.update_status = Some(UpdateStatus {
+                state: UpdateState::RollbackStarted,
+                started_at: Some(now),
+                completed_at: None,
+                message: Text::constant("manually requested rollback"),
+            });
+            if let Some(status) = &mut service.job_status {
+                status.iteration.0 += 1;
+                status.last_execution = now;
+            }
+        });
+        Ok(())
+    })
+}
+
+/// Removes a service. The orchestrator removes its tasks.
+pub fn remove_service(context: &mut Context, id: ServiceId) -> Result<(), ControlError> {
+    let is_known = context
+        .store
+        .update(context.now, |tx| Ok::<_, ()>(tx.delete_service(id)));
+    match is_known {
+        Ok(true) => Ok(()),
+        _ => {
+            let message = format!("service {} not found", context.ids.text(id));
+            Err(ControlError::new(Code::NotFound, message))
+        }
+    }
+}

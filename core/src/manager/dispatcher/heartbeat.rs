@@ -1,0 +1,133 @@
+//! Node heartbeats, computed instead of being events (`manager/dispatcher/period.go`).
+//!
+//! With each heartbeat, a node is told the period until the next one. When it goes silent, its last
+//! period and the elapsed part of it are drawn at random. A changed period applies from the next
+//! heartbeat on, so a node can fail while it still uses the old one.
+
+use crate::base::rng::Stream;
+use crate::base::time::{MILLISECOND, SimTime};
+use crate::state::model::DispatcherConfig;
+
+/// Random variation of the period in both directions (`defaultHeartBeatEpsilon`).
+const JITTER_NS: u64 = 500 * MILLISECOND;
+/// A node is marked DOWN after this many periods without a heartbeat
+/// (`defaultGracePeriodMultiplier`).
+const GRACE_PERIODS: u64 = 3;
+/// The same for nodes that a new leader has not heard from yet.
+const GRACE_PERIODS_UNKNOWN: u64 = 6;
+
+/// The heartbeat settings.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Heartbeat {
+    period_ns: u64,
+    /// The previous period, and until when nodes were told to use it.
+    before: Option<(u64, SimTime)>,
+}
+
+impl Heartbeat {
+    /// Heartbeats as configured.
+    pub(super) fn of(config: &DispatcherConfig) -> Self {
+        Self {
+            period_ns: u64::try_from(config.heartbeat_period_ns).unwrap_or(0),
+            before: None,
+        }
+    }
+
+    /// Applies changed settings. A period of 0 keeps the current one.
+    pub(super) fn set(&mut self, config: &DispatcherConfig, now: SimTime) {
+        let period_ns = u64::try_from(config.heartbeat_period_ns).unwrap_or(0);
+        if period_ns != 0 && period_ns != self.period_ns {
+            self.before = Some((self.period_ns, now));
+            self.period_ns = period_ns;
+        }
+    }
+
+    /// The time until a node that goes silent now is marked DOWN. Heartbeats are sent one period
+    /// after the previous answer, which takes a round trip.
+    pub(super) fn grace_ns(self, stream: &mut Stream, now: SimTime, round_trip_ns: u64) -> u64 {
+        if let Some((old_ns, changed_at)) = self.before {
+            let since_ns = now.since(changed_at);
+            if since_ns < old_ns.saturating_add(JITTER_NS) {
+                let (period_ns, elapsed_ns) = draw(stream, old_ns, round_trip_ns);
+                // The node has not been told the new period yet.
+                if elapsed_ns.saturating_add(since_ns) < period_ns {
+                    return period_ns.saturating_mul(GRACE_PERIODS) - elapsed_ns - since_ns;
+                }
+            }
+        }
+        let (period_ns, elapsed_ns) = draw(stream, self.period_ns, round_trip_ns);
+        let grace_ns = period_ns.saturating_mul(GRACE_PERIODS);
+        grace_ns.saturating_sub(elapsed_ns)
+    }
+
+    /// How long a new leader waits for a node to start a session.
+    pub(super) fn grace_of_unknown_ns(self, stream: &mut Stream) -> u64 {
+        let (period_ns, _) = draw(stream, self.period_ns, 0);
+        period_ns.saturating_mul(GRACE_PERIODS_UNKNOWN)
+    }
+
+    /// Whether a new leader can mark a node DOWN after this long.
+    pub(super) fn is_possible_unknown(self, grace_ns: u64) -> bool {
+        let jitter_ns = JITTER_NS.min(self.period_ns / 2);
+        let shortest_ns = (self.period_ns - jitter_ns).saturating_mul(GRACE_PERIODS_UNKNOWN);
+        let longest_ns =
+            (self.period_ns.saturating_add(jitter_ns)).saturating_mul(GRACE_PERIODS_UNKNOWN);
+        (shortest_ns..=longest_ns).contains(&grace_ns)
+    }
+
+    /// Whether a silent node can be marked DOWN after this long.
+    pub(super) fn is_possible(self, grace_ns: u64) -> bool {
+        let jitter_ns = JITTER_NS.min(self.period_ns / 2);
+        let shortest_ns = (self.period_ns - jitter_ns).saturating_mul(GRACE_PERIODS - 1);
+        let longest_ns = (self.period_ns.saturating_add(jitter_ns)).saturating_mul(GRACE_PERIODS);
+        (shortest_ns..=longest_ns).contains(&grace_ns)
+    }
+}
+
+/// A random period and the elapsed part of the time between two heartbeats.
+fn draw(stream: &mut Stream, mean_ns: u64, round_trip_ns: u64) -> (u64, u64) {
+    let jitter_ns = JITTER_NS.min(mean_ns / 2);
+    let period_ns = (mean_ns - jitter_ns).saturating_add(stream.below(2 * jitter_ns + 1));
+    (
+        period_ns,
+        stream.below(period_ns.saturating_add(round_trip_ns)),
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::base::time::SECOND;
+
+    fn config(period_ns: u64) -> DispatcherConfig {
+        DispatcherConfig {
+            heartbeat_period_ns: i64::try_from(period_ns).expect("a short period"),
+        }
+    }
+
+    #[test]
+    fn a_silent_node_is_given_up_after_two_to_three_periods() {
+        let heartbeat = Heartbeat::of(&config(5 * SECOND));
+        let mut stream = Stream::new(1, "test");
+        let all: Vec<u64> = (0..1000)
+            .map(|_| heartbeat.grace_ns(&mut stream, SimTime::from_secs(60), 0))
+            .collect();
+        let (least, most) = (all.iter().min().copied(), all.iter().max().copied());
+        assert!(least.is_some_and(|ns| (9 * SECOND..10 * SECOND).contains(&ns)));
+        assert!(most.is_some_and(|ns| (16 * SECOND..=16_500 * MILLISECOND).contains(&ns)));
+    }
+
+    #[test]
+    fn a_new_period_counts_from_the_next_beat_on() {
+        let mut heartbeat = Heartbeat::of(&config(60 * SECOND));
+        heartbeat.set(&config(0), SimTime::from_secs(50));
+        heartbeat.set(&config(SECOND), SimTime::from_secs(100));
+        let mut stream = Stream::new(1, "test");
+        let mut lost = |at: u64| heartbeat.grace_ns(&mut stream, SimTime::from_secs(at), 0);
+        // Right after the change, most nodes still use the old period.
+        let early: Vec<u64> = (0..100).map(|_| lost(101)).collect();
+        assert!(early.iter().filter(|&&ns| ns > 100 * SECOND).count() > 90);
+        // Later all nodes use the new one.
+        assert!((0..100).all(|_| lost(170) <= 5 * SECOND));
+    }
+}

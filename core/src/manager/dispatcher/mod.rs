@@ -1,0 +1,364 @@
+//! The dispatcher: sends assignments to agents and writes their status reports to the store.
+//!
+//! Upstream: `manager/dispatcher/dispatcher.go`, `manager/dispatcher/assignments.go`. Assignment
+//! changes for a node are sent when no more have come for a moment, or when there are many. Status
+//! reports are collected, keeping the latest per task, and written at fixed intervals.
+//!
+//! Heartbeats are not events. When a node goes silent, the time of its last heartbeat is drawn at
+//! random, which determines when it is marked DOWN.
+//!
+//! A new leader does not know the state of the nodes (`markNodesUnknown`): they are UNKNOWN until
+//! they start a session with it, and DOWN if that takes too long.
+
+mod heartbeat;
+
+use heartbeat::Heartbeat;
+
+use crate::base::collections::{BTreeMap, DenseMap, SortedList};
+use crate::base::ids::{NodeId, TaskId};
+use crate::base::kernel::Timer;
+use crate::base::time::{HOUR, MILLISECOND, SECOND, SimTime};
+use crate::state::context::{Context, Event};
+use crate::state::engine::{Assignments, Report};
+use crate::state::model::{NodeState, TaskState, TaskStatus, Text};
+use crate::state::store::{Change, Delta};
+
+/// Assignment changes are sent when there have been no more for this long (`batchingWaitTime`).
+pub const ASSIGNMENT_BATCH_WAIT_NS: u64 = 100 * MILLISECOND;
+/// A larger number of changes is sent immediately (`modificationBatchLimit`).
+pub const ASSIGNMENT_BATCH_MAX: usize = 100;
+/// Interval at which reports are written (`maxBatchInterval`).
+pub const REPORT_BATCH_INTERVAL_NS: u64 = 100 * MILLISECOND;
+/// A larger number of reports is written immediately (`maxBatchItems`).
+pub const REPORT_BATCH_MAX: usize = 10_000;
+const MESSAGE_UNKNOWN: &str = "Node moved to \"unknown\" state due to leadership change in cluster";
+const MESSAGE_UNKNOWN_DOWN: &str = "heartbeat failure for node in \"unknown\" state";
+/// The report delay of a run that follows a recording. Recorded durations already include the time
+/// until reports were written; reports written together are collected for this long.
+pub const FOLLOWED_REPORT_NS: u64 = 20 * MILLISECOND;
+/// Tasks of a node that is DOWN for this long are marked ORPHANED (`defaultNodeDownPeriod`).
+const ORPHAN_AFTER_NS: u64 = 24 * HOUR;
+
+/// The leader's dispatcher.
+#[derive(Clone, Debug, Default)]
+pub struct Dispatcher {
+    /// When the leader started; reports are written at multiples of the interval since then.
+    started_at: SimTime,
+    /// The latest report of each task.
+    reports: DenseMap<(NodeId, TaskStatus)>,
+    is_armed: bool,
+    outgoing: BTreeMap<NodeId, Outgoing>,
+    /// The timers of silent nodes: first until the node is DOWN, then until its tasks are ORPHANED.
+    silent: BTreeMap<NodeId, Timer>,
+    heartbeat: Heartbeat,
+}
+
+/// Assignment changes that have not been sent to a node yet, and when they are due.
+#[derive(Clone, Debug, Default)]
+struct Outgoing {
+    changed: SortedList<TaskId>,
+    withdrawn: SortedList<TaskId>,
+    due_at: SimTime,
+}
+
+impl Dispatcher {
+    /// The dispatcher of a new leader.
+    pub fn start(context: &Context) -> Self {
+        Self {
+            started_at: context.now,
+            heartbeat: Heartbeat::of(&context.store.cluster().spec.dispatcher),
+            ..Self::default()
+        }
+    }
+
+    /// Handles a change in the store.
+    pub fn on_change(&mut self, context: &mut Context, change: &Change) {
+        if let Change::Cluster(Delta::Updated { new, .. }) = change {
+            self.heartbeat.set(&new.spec.dispatcher, context.now);
+        }
+        let Change::Task(delta) = change else { return };
+        match delta {
+            Delta::Created(task) => {
+                if let Some(node) = task.node_id
+                    && task.status.state >= TaskState::Assigned
+                {
+                    self.note(context, node, |outgoing| {
+                        outgoing.changed.insert(task.id);
+                    });
+                }
+            }
+            Delta::Updated { old, new } => {
+                let Some(node) = new.node_id else { return };
+                // Agents already know the status that they reported; only changes by managers are
+                // sent.
+                let is_news = new.status.state == TaskState::Assigned
+                    || old.desired_state != new.desired_state
+                    || old.node_id != new.node_id;
+                if new.status.state >= TaskState::Assigned && is_news {
+                    self.note(context, node, |outgoing| {
+                        outgoing.changed.insert(new.id);
+                    });
+                }
+            }
+            Delta::Deleted(task) => {
+                if let Some(node) = task.node_id {
+                    self.note(context, node, |outgoing| {
+                        outgoing.changed.remove(&task.id);
+                        outgoing.withdrawn.insert(task.id);
+                    });
+                }
+            }
+        }
+    }
+
+    fn note(&mut self, context: &mut Context, node: NodeId, note: impl FnOnce(&mut Outgoing)) {
+        let is_armed = self.outgoing.contains_key(&node);
+        let outgoing = self.outgoing.entry(node).or_default();
+        note(outgoing);
+        let is_full = outgoing.changed.len() + outgoing.withdrawn.len() >= ASSIGNMENT_BATCH_MAX;
+        let wait_ns = if is_full { 0 } else { ASSIGNMENT_BATCH_WAIT_NS };
+        outgoing.due_at = context.now + wait_ns;
+        // One timer per node is enough: if it fires too early it is set again.
+        if !is_armed || is_full {
+            context.after(wait_ns, Event::SendAssignments { node });
+        }
+    }
+
+    /// The assignment changes for a node, if they are due.
+    pub fn take_assignments(&mut self, context: &mut Context, node: NodeId) -> Option<Assignments> {
+        let outgoing = self.outgoing.get(&node)?;
+        if context.now < outgoing.due_at {
+            context
+                .queue
+                .push(outgoing.due_at, Event::SendAssignments { node });
+            return None;
+        }
+        let outgoing = self.outgoing.remove(&node)?;
+        let changed = outgoing
+            .changed
+            .iter()
+            .filter_map(|&id| context.store.task(id));
+        let changed = changed
+            .filter(|task| task.node_id == Some(node))
+            .cloned()
+            .collect();
+        Some(Assignments {
+            changed,
+            withdrawn: outgoing.withdrawn.iter().copied().collect(),
+        })
+    }
+
+    /// Starts the timeout of a node that went silent. The managers only notice missing heartbeats.
+    /// `round_trip_ns` is the extra latency of its link.
+    pub fn lose(&mut self, context: &mut Context, node: NodeId, round_trip_ns: u64) {
+        let stream = &mut context.streams.heartbeats;
+        let grace_ns = self.heartbeat.grace_ns(stream, context.now, round_trip_ns);
+        // Its last message is still in transit.
+        let grace_ns = grace_ns + round_trip_ns / 2;
+        let recorded_ns = Self::recorded_grace_ns(context, node);
+        let recorded_ns = recorded_ns.filter(|&grace_ns| self.heartbeat.is_possible(grace_ns));
+        // In the recording, the node may have been back before its time was up.
+        let came_ns = context
+            .recorded_session(node)
+            .map(|at| at.since(context.now) + SECOND);
+        let came_ns = came_ns.filter(|&grace_ns| self.heartbeat.is_possible(grace_ns));
+        let grace_ns = recorded_ns.unwrap_or(grace_ns.max(came_ns.unwrap_or(0)));
+        self.stop_waiting(context, node);
+        let timer = context.after(grace_ns, Event::NodeSilent { node });
+        self.silent.insert(node, timer);
+    }
+
+    /// Marks a node DOWN when its heartbeat timeout is over.
+    pub fn on_silent(&mut self, context: &mut Context, node: NodeId) {
+        if self.silent.remove(&node).is_none() || context.store.node(node).is_none() {
+            return;
+        }
+        let state = context.store.node(node).map(|node| node.status.state);
+        let message = match state {
+            Some(NodeState::Unknown) => MESSAGE_UNKNOWN_DOWN,
+            _ => "heartbeat failure",
+        };
+        set_state(context, node, NodeState::Down, message);
+        self.await_orphans(context, node);
+    }
+
+    fn await_orphans(&mut self, context: &mut Context, node: NodeId) {
+        let at = context.now + ORPHAN_AFTER_NS;
+        let event = Event::OrphanTasks { node };
+        let timer = context.queue.push_background(at, event);
+        self.silent.insert(node, timer);
+    }
+
+    /// Cancels the timeout of a node that is back. False if it is already DOWN or not being waited
+    /// for.
+    pub fn resume(&mut self, context: &mut Context, node: NodeId) -> bool {
+        let state = context.store.node(node).map(|node| node.status.state);
+        let is_waited_for = state.is_some_and(|state| state == NodeState::Ready);
+        if is_waited_for {
+            self.stop_waiting(context, node);
+        }
+        is_waited_for
+    }
+
+    /// Marks nodes UNKNOWN after a leader election and starts their timeouts.
+    pub fn take_over(&mut self, context: &mut Context) {
+        let nodes: Vec<(NodeId, NodeState)> = context
+            .store
+            .nodes()
+            .map(|node| (node.id, node.status.state))
+            .collect();
+        for &(node, state) in &nodes {
+            if state == NodeState::Down {
+                self.await_orphans(context, node);
+            } else {
+                let stream = &mut context.streams.heartbeats;
+                let drawn_ns = self.heartbeat.grace_of_unknown_ns(stream);
+                let recorded_ns = Self::recorded_grace_ns(context, node);
+                let recorded_ns =
+                    recorded_ns.filter(|&grace_ns| self.heartbeat.is_possible_unknown(grace_ns));
+                // In the recording, the leader may have waited for this node until it reconnected.
+                let came_ns = context.recorded_session(node);
+                let came_ns = came_ns.map(|at| at.since(context.now) + SECOND);
+                let came_ns =
+                    came_ns.filter(|&grace_ns| self.heartbeat.is_possible_unknown(grace_ns));
+                let drawn_ns = drawn_ns.max(came_ns.unwrap_or(0));
+                let grace_ns = recorded_ns.unwrap_or(drawn_ns);
+                let timer = context.after(grace_ns, Event::NodeSilent { node });
+                self.silent.insert(node, timer);
+            }
+        }
+        let now = context.now;
+        let mut batch = context.store.batch(now);
+        for (node, state) in nodes {
+            if state != NodeState::Down {
+                batch.update(|tx| {
+                    tx.update_node(node, |node| {
+                        node.status.state = NodeState::Unknown;
+                        node.status.message = Text::constant(MESSAGE_UNKNOWN);
+                    });
+                });
+            }
+        }
+        batch.commit();
+    }
+
+    /// Marks the tasks of a node that has been DOWN for too long as ORPHANED
+    /// (`moveTasksToOrphaned`).
+    pub fn on_orphan_timeout(&mut self, context: &mut Context, node: NodeId) {
+        self.silent.remove(&node);
+        let now = context.now;
+        let tasks: Vec<TaskId> = context
+            .store
+            .tasks_of_node(node)
+            .map(|task| task.id)
+            .collect();
+        let mut batch = context.store.batch(now);
+        for id in tasks {
+            batch.update(|tx| {
+                let state = tx.store().task(id).map(|task| task.status.state);
+                let is_open = |state| (TaskState::Assigned..=TaskState::Running).contains(&state);
+                if state.is_some_and(is_open) {
+                    tx.update_task(id, |task| task.status.state = TaskState::Orphaned);
+                }
+            });
+        }
+        batch.commit();
+    }
+
+    /// How long a silent node was waited for in the recording.
+    fn recorded_grace_ns(context: &Context, node: NodeId) -> Option<u64> {
+        let hostname = context.store.node(node)?.hostname();
+        let down_at = context
+            .followed
+            .as_ref()?
+            .down_after(hostname, context.now)?;
+        Some(down_at.since(context.now))
+    }
+
+    fn stop_waiting(&mut self, context: &mut Context, node: NodeId) {
+        if let Some(timer) = self.silent.remove(&node) {
+            context.queue.cancel(timer);
+        }
+    }
+
+    /// Starts a node's session: marks it READY and returns its full assignment set.
+    pub fn register(&mut self, context: &mut Context, node: NodeId) -> Assignments {
+        self.stop_waiting(context, node);
+        self.outgoing.remove(&node);
+        set_state(context, node, NodeState::Ready, "");
+        let tasks = context.store.tasks_of_node(node);
+        Assignments {
+            changed: tasks
+                .filter(|task| task.status.state >= TaskState::Assigned)
+                .cloned()
+                .collect(),
+            withdrawn: Vec::new(),
+        }
+    }
+
+    /// Collects status reports from an agent.
+    pub fn report(&mut self, context: &mut Context, reports: Vec<Report>) {
+        if reports.is_empty() {
+            return;
+        }
+        for report in reports {
+            self.reports
+                .insert(report.task.0, (report.node, report.status));
+        }
+        if self.reports.len() >= REPORT_BATCH_MAX {
+            self.apply_reports(context);
+        } else if !self.is_armed {
+            self.is_armed = true;
+            let elapsed_ns = context.now.since(self.started_at);
+            let delay_ns = if context.followed.is_some() {
+                FOLLOWED_REPORT_NS
+            } else {
+                REPORT_BATCH_INTERVAL_NS - elapsed_ns % REPORT_BATCH_INTERVAL_NS
+            };
+            context.after(delay_ns, Event::ApplyReports);
+        }
+    }
+
+    /// Writes the collected reports.
+    pub fn on_timer(&mut self, context: &mut Context) {
+        self.is_armed = false;
+        self.apply_reports(context);
+    }
+
+    fn apply_reports(&mut self, context: &mut Context) {
+        let now = context.now;
+        let mut batch = context.store.batch(now);
+        self.reports.drain(|id, (node, status)| {
+            let id = TaskId(id);
+            batch.update(|tx| {
+                let Some(task) = tx.store().task(id) else {
+                    return;
+                };
+                // The observed state never moves backwards, and only the task's own node may
+                // report.
+                if task.node_id != Some(node) || task.status.state > status.state {
+                    return;
+                }
+                tx.update_task(id, |task| {
+                    task.status = status;
+                    task.status.applied_at = Some(now);
+                });
+            });
+        });
+        batch.commit();
+    }
+}
+
+fn set_state(context: &mut Context, node: NodeId, state: NodeState, message: &'static str) {
+    let now = context.now;
+    let Ok(()) = context.store.update(now, |tx| {
+        let current = tx.store().node(node).map(|node| node.status.clone());
+        if current.is_some_and(|status| status.state != state || status.message != message) {
+            tx.update_node(node, |node| {
+                node.status.state = state;
+                node.status.message = Text::constant(message);
+            });
+        }
+        Ok::<_, std::convert::Infallible>(())
+    });
+}

@@ -1,0 +1,241 @@
+//! The global orchestrator: keeps one task of each global service on every eligible node.
+//!
+//! Upstream: `manager/orchestrator/global`. Its tasks have a node from the start; the scheduler
+//! only confirms it. Tasks on a node that comes back are updated at once, without the updater.
+//!
+//! Differences: services and nodes are read from the store instead of being cached, and upstream's
+//! bug of judging the tasks of one service by the status of another is not reproduced.
+
+use std::sync::Arc;
+
+use super::dirty::is_task_dirty;
+use super::restart::RestartSupervisor;
+use super::service::remove_tasks_of_service;
+use super::slot::{Slot, updatable_tasks};
+use super::task::{is_invalid_node, new_task, node_meets, parse_constraints, shut_down};
+use super::task_init::check_tasks;
+use super::update::{SlotOrder, UpdateSupervisor};
+use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::ids::{NodeId, ServiceId, TaskId};
+use crate::state::context::Context;
+use crate::state::model::{Availability, Node, Service, ServiceMode, SlotKey, Task, TaskState};
+use crate::state::store::{Change, Delta, Store};
+
+/// The leader's orchestrator of global services.
+#[derive(Clone, Debug, Default)]
+pub struct GlobalOrchestrator {
+    /// Replaces tasks that ended.
+    pub restart: RestartSupervisor,
+    /// Runs rolling updates.
+    pub updates: UpdateSupervisor,
+    restart_tasks: BTreeSet<TaskId>,
+}
+
+fn is_global(service: &Service) -> bool {
+    matches!(service.spec.mode, ServiceMode::Global)
+}
+
+fn global_services(store: &Store) -> Vec<Arc<Service>> {
+    let services = store.services();
+    services
+        .filter(|service| is_global(service))
+        .cloned()
+        .collect()
+}
+
+/// The service of a task, if it is global.
+fn service_of(store: &Store, task: &Task) -> Option<Arc<Service>> {
+    let service = store.service(task.service_id?)?;
+    is_global(service).then(|| Arc::clone(service))
+}
+
+impl GlobalOrchestrator {
+    /// Takes over the global services in the store. Called when a leader starts.
+    pub fn start(context: &mut Context) -> Self {
+        let mut orchestrator = Self::default();
+        let Self {
+            restart,
+            restart_tasks,
+            ..
+        } = &mut orchestrator;
+        check_tasks(context, restart, is_global, |tx, task| {
+            if task.desired_state > TaskState::Running {
+                return;
+            }
+            let node = task.node_id.and_then(|node| tx.store().node(node));
+            if is_invalid_node(node) {
+                shut_down(tx, task.id);
+            } else if task.status.state > TaskState::Running {
+                restart_tasks.insert(task.id);
+            }
+        });
+        orchestrator.tick_tasks(context);
+        for service in global_services(&context.store) {
+            orchestrator.reconcile_service(context, &service);
+        }
+        orchestrator
+    }
+
+    /// Handles a change in the store.
+    #[inline]
+    pub fn on_change(&mut self, context: &mut Context, change: &Change) {
+        self.restart.on_change(context, change);
+        match change {
+            Change::Service(delta) if is_global(delta.object()) => {
+                self.service_changed(context, delta.object().id);
+            }
+            Change::Node(Delta::Deleted(node)) => delete_tasks_of_node(context, node.id),
+            Change::Node(delta) => self.reconcile_node(context, delta.object().id),
+            Change::Task(Delta::Updated { new, .. })
+                if new.desired_state <= TaskState::Running
+                    && new.status.state > TaskState::Running
+                    && service_of(&context.store, new).is_some() =>
+            {
+                self.restart_tasks.insert(new.id);
+            }
+            Change::Task(Delta::Deleted(task)) => self.restart.cancel(&mut context.queue, task.id),
+            _ => {}
+        }
+        self.tick_tasks(context);
+    }
+
+    /// Lets updates react to a transaction, after the tasks that ended in it have been replaced.
+    pub fn watch_updates(&mut self, context: &mut Context, changes: &[Change]) {
+        self.updates.on_commit(context, &mut self.restart, changes);
+    }
+
+    fn service_changed(&mut self, context: &mut Context, id: ServiceId) {
+        if let Some(service) = context.store.service(id).cloned() {
+            self.reconcile_service(context, &service);
+        } else {
+            remove_tasks_of_service(context, id);
+            self.restart.forget_service(id);
+        }
+    }
+
+    /// Reconciles the tasks of one service on all nodes.
+    fn reconcile_service(&mut self, context: &mut Context, service: &Arc<Service>) {
+        let constraints = parse_constraints(&service.spec.task.placement.constraints);
+        let Context {
+            store, now, ids, ..
+        } = context;
+        let (now, cluster) = (*now, Arc::clone(store.cluster()));
+        let mut by_node: BTreeMap<NodeId, Vec<Arc<Task>>> = BTreeMap::new();
+        for task in store.tasks_of_service(service.id) {
+            if let Some(node) = task.node_id {
+                by_node.entry(node).or_default().push(Arc::clone(task));
+            }
+        }
+        let nodes = store.nodes().filter(|node| !is_invalid_node(Some(*node)));
+        let nodes: Vec<Arc<Node>> = nodes.cloned().collect();
+        let mut slots = Vec::new();
+        let mut batch = store.batch(now);
+        for node in nodes {
+            let tasks = by_node.remove(&node.id).unwrap_or_default();
+            let tasks = updatable_tasks(&self.restart, service, &tasks);
+            if !node_meets(&constraints, &node, ids) {
+                for task in tasks {
+                    batch.update(|tx| shut_down(tx, task.id));
+                }
+            } else if node.spec.availability == Availability::Pause {
+                // Tasks on a paused node are left alone.
+            } else if tasks.is_empty() {
+                let task = new_task(&cluster, service, 0, Some(node.id), now);
+                batch.update(|tx| tx.create_task(task));
+            } else {
+                let key = SlotKey::Node(node.id);
+                slots.push(Slot { key, tasks });
+            }
+        }
+        // The remaining tasks are on nodes that may not run any.
+        for tasks in by_node.into_values() {
+            for task in updatable_tasks(&self.restart, service, &tasks) {
+                batch.update(|tx| shut_down(tx, task.id));
+            }
+        }
+        batch.commit();
+        if !slots.is_empty() {
+            let (updates, restart) = (&mut self.updates, &mut self.restart);
+            updates.update(context, restart, service, slots, SlotOrder::Any);
+        }
+    }
+
+    /// Reconciles the tasks of all global services on one node.
+    fn reconcile_node(&mut self, context: &mut Context, id: NodeId) {
+        let Some(node) = context.store.node(id).cloned() else {
+            return;
+        };
+        let services = global_services(&context.store);
+        let Context {
+            store, now, ids, ..
+        } = context;
+        let (now, cluster) = (*now, Arc::clone(store.cluster()));
+        let mut batch = store.batch(now);
+        for service in services {
+            let constraints = parse_constraints(&service.spec.task.placement.constraints);
+            batch.update(|tx| {
+                let tasks = tx.store().tasks_of_slot(service.id, SlotKey::Node(id));
+                let tasks: Vec<Arc<Task>> = tasks.cloned().collect();
+                if is_invalid_node(Some(&node)) {
+                    for task in tasks {
+                        shut_down(tx, task.id);
+                    }
+                    return;
+                }
+                // If constraints no longer match, the constraint enforcer acts.
+                if node.spec.availability == Availability::Pause
+                    || !node_meets(&constraints, &node, ids)
+                {
+                    return;
+                }
+                let mut keeps_one = false;
+                for task in updatable_tasks(&self.restart, &service, &tasks) {
+                    if keeps_one || is_task_dirty(tx.store(), ids, &service, &task) {
+                        shut_down(tx, task.id);
+                    } else {
+                        keeps_one = true;
+                    }
+                }
+                if !keeps_one {
+                    tx.create_task(new_task(&cluster, &service, 0, Some(id), now));
+                }
+            });
+        }
+        batch.commit();
+    }
+
+    fn tick_tasks(&mut self, context: &mut Context) {
+        if self.restart_tasks.is_empty() {
+            return;
+        }
+        let tasks = std::mem::take(&mut self.restart_tasks);
+        self.restart.restart_all(context, tasks, |tx, ids, task| {
+            let service = service_of(tx.store(), task)?;
+            let node = tx.store().node(task.node_id?)?.clone();
+            if is_invalid_node(Some(&node)) {
+                return None;
+            }
+            let constraints = parse_constraints(&service.spec.task.placement.constraints);
+            if node.spec.availability == Availability::Pause
+                || !node_meets(&constraints, &node, ids)
+            {
+                shut_down(tx, task.id);
+                return None;
+            }
+            Some(service)
+        });
+    }
+}
+
+/// Deletes the tasks of a removed node.
+fn delete_tasks_of_node(context: &mut Context, node: NodeId) {
+    let store = &context.store;
+    let tasks = store.tasks_of_node(node);
+    let tasks = tasks.filter(|task| service_of(store, task).is_some());
+    let tasks: Vec<TaskId> = tasks.map(|task| task.id).collect();
+    let mut batch = context.store.batch(context.now);
+    for id in tasks {
+        batch.update(|tx| tx.delete_task(id));
+    }
+    batch.commit();
+}

@@ -1,0 +1,101 @@
+//! Global jobs: one task on every eligible node.
+//!
+//! Upstream: `manager/orchestrator/jobs/global/reconciler.go`. Nodes are only evaluated when the
+//! job is reconciled; a node that joins later gets no task until the next reconciliation.
+
+use std::sync::Arc;
+
+use super::{iteration, raise_desired_state, restart_tasks};
+use crate::base::collections::BTreeMap;
+use crate::base::ids::{NodeId, TaskId};
+use crate::manager::orchestrator::restart::RestartSupervisor;
+use crate::manager::orchestrator::task::{
+    is_invalid_node, new_task, node_meets, parse_constraints, shut_down,
+};
+use crate::state::context::Context;
+use crate::state::model::{Availability, NodeState, Service, Task, TaskState};
+use crate::state::store::Transaction;
+
+/// The nodes that satisfy the constraints of a service.
+struct Nodes {
+    /// Nodes that can run a task.
+    candidates: Vec<NodeId>,
+    /// Nodes that are DOWN or drained.
+    invalid: Vec<NodeId>,
+}
+
+fn matching_nodes(context: &Context, service: &Service) -> Nodes {
+    let constraints = parse_constraints(&service.spec.task.placement.constraints);
+    let (mut candidates, mut invalid) = (Vec::new(), Vec::new());
+    for node in context.store.nodes() {
+        if !node_meets(&constraints, node, &context.ids) {
+            continue;
+        }
+        if is_invalid_node(Some(node)) {
+            invalid.push(node.id);
+        } else if node.spec.availability == Availability::Active
+            && node.status.state == NodeState::Ready
+        {
+            candidates.push(node.id);
+        }
+    }
+    Nodes {
+        candidates,
+        invalid,
+    }
+}
+
+/// Creates missing tasks, replaces failed ones, removes those of earlier iterations, and shuts down
+/// those on DOWN or drained nodes.
+pub fn reconcile(context: &mut Context, restart: &mut RestartSupervisor, service: &Service) {
+    let nodes = matching_nodes(context, service);
+    let iteration = iteration(service);
+    let mut task_of_node: BTreeMap<NodeId, (TaskId, TaskState)> = BTreeMap::new();
+    let (mut failed, mut outdated) = (Vec::new(), Vec::new());
+    for task in context.store.tasks_of_global_job(service.id, iteration) {
+        match task.job_iteration {
+            Some(own) if own != iteration => outdated.push(task.id),
+            Some(_) if task.is_wanted() => {
+                if task.status.state > TaskState::Complete {
+                    failed.push(task.id);
+                }
+                if let Some(node) = task.node_id {
+                    task_of_node.insert(node, (task.id, task.status.state));
+                }
+            }
+            _ => {}
+        }
+    }
+    let missing = nodes.candidates.iter();
+    let missing = missing.filter(|node| !task_of_node.contains_key(node));
+    let stopping: Vec<TaskId> = nodes
+        .invalid
+        .iter()
+        .filter_map(|node| task_of_node.get(node))
+        .filter(|&&(_, state)| state <= TaskState::Running)
+        .map(|&(task, _)| task)
+        .collect();
+    let Context {
+        store, queue, now, ..
+    } = context;
+    let (now, cluster) = (*now, Arc::clone(store.cluster()));
+    let mut batch = store.batch(now);
+    for &node in missing {
+        let mut task = new_task(&cluster, service, 0, Some(node), now);
+        task.desired_state = TaskState::Complete;
+        batch.update(|tx| tx.create_task(task));
+    }
+    restart_tasks(&mut batch, queue, restart, service, &failed);
+    raise_desired_state(&mut batch, &outdated, TaskState::Remove);
+    raise_desired_state(&mut batch, &stopping, TaskState::Shutdown);
+    batch.commit();
+}
+
+/// Shuts down a task on a DOWN or drained node when a leader starts. This includes completed tasks,
+/// so the node runs the job again when it is back.
+pub fn shut_down_if_misplaced(tx: &mut Transaction<'_>, task: &Task) {
+    let node = task.node_id.and_then(|node| tx.store().node(node));
+    if task.is_wanted() && is_invalid_node(node) {
+        shut_down(tx, task.id);
+    }
+}

@@ -1,0 +1,467 @@
+//! The restart supervisor: replaces tasks that ended or lost their node.
+//!
+//! Upstream: `manager/orchestrator/restart/restart.go`. A task is never restarted: a new task takes
+//! its slot. The replacement is created with desired state READY, so the agent can prepare it. It
+//! is set to RUNNING when the restart delay is over and the old task has stopped or a minute has
+//! passed.
+
+use std::sync::Arc;
+
+use super::task::{new_task, restart_policy};
+use crate::base::collections::{BTreeMap, BTreeSet, DenseMap, Order as _, VecDeque};
+use crate::base::ids::{IdTexts, ServiceId, TaskId};
+use crate::base::kernel::{EventQueue, Timer};
+use crate::base::time::{MINUTE, SimTime};
+use crate::state::context::{Context, Event};
+use crate::state::model::{
+    Availability, NodeState, RestartCondition, Service, ServiceMode, SlotKey, Task, TaskState,
+    Version,
+};
+use crate::state::store::{Change, Delta, Transaction};
+
+/// Maximum time that a replacement waits for the old task to stop.
+pub const OLD_TASK_TIMEOUT_NS: u64 = MINUTE;
+
+/// Replaces the tasks of one orchestrator.
+#[derive(Clone, Debug, Default)]
+pub struct RestartSupervisor {
+    /// By task.
+    delays: DenseMap<DelayedStart>,
+    /// Old tasks that have to stop first, each with the replacement that waits for it.
+    awaited: BTreeSet<(TaskId, TaskId)>,
+    history: BTreeMap<ServiceId, BTreeMap<SlotKey, History>>,
+    generation: u32,
+    ended_starts: u64,
+    /// Delayed tasks that updates wait for, with their service.
+    watched: DenseMap<ServiceId>,
+    /// Those whose delayed start is over.
+    ended: BTreeMap<ServiceId, Vec<TaskId>>,
+}
+
+/// A replacement that is not allowed to run yet.
+#[derive(Clone, Debug)]
+struct DelayedStart {
+    generation: u32,
+    /// The restart delay; none once it is over.
+    delay_timer: Option<Timer>,
+    /// The old task that has to stop first.
+    waits_for: Option<TaskId>,
+    /// Timeout of that wait.
+    timeout_timer: Option<Timer>,
+    /// The replacement itself ended and has to be replaced when its delay is over.
+    restart_when_over: bool,
+}
+
+impl DelayedStart {
+    /// Cancels its timers.
+    fn disarm(self, queue: &mut EventQueue<Event>) {
+        for timer in [self.delay_timer, self.timeout_timer].into_iter().flatten() {
+            queue.cancel(timer);
+        }
+    }
+}
+
+/// The restart history of a slot.
+#[derive(Clone, Debug, Default)]
+struct History {
+    spec_version: Option<Version>,
+    total_restarts: u64,
+    /// The times of the restarts, kept only for policies with a window.
+    instants: VecDeque<SimTime>,
+}
+
+impl RestartSupervisor {
+    /// Shuts down a task and creates a replacement if its restart policy allows one.
+    pub fn restart(
+        &mut self,
+        tx: &mut Transaction<'_>,
+        queue: &mut EventQueue<Event>,
+        service: &Service,
+        task: &Task,
+    ) {
+        if let Some(delay) = self.delays.get_mut(task.id.0) {
+            delay.restart_when_over = true;
+            return;
+        }
+        if !task.is_wanted() {
+            return;
+        }
+        tx.update_task(task.id, |task| task.desired_state = TaskState::Shutdown);
+        if !self.should_restart(task, service) {
+            return;
+        }
+        let now = tx.now();
+        let cluster = tx.store().cluster().clone();
+        // The first slot of a replicated job is 0, so the service mode has to tell slots from
+        // nodes.
+        let node = match place_of(service, task) {
+            SlotKey::Node(node) => Some(node),
+            SlotKey::Slot(_) => None,
+        };
+        let mut replacement = new_task(&cluster, service, task.slot, node, now);
+        replacement.desired_state = TaskState::Ready;
+        let old_node = task.node_id.and_then(|node| tx.store().node(node));
+        let is_drained = old_node.is_some_and(|node| node.spec.availability == Availability::Drain);
+        let is_down = old_node.is_some_and(|node| node.status.state == NodeState::Down);
+        let delay_ns = if is_drained {
+            0
+        } else {
+            restart_policy(task).delay_ns
+        };
+        let has_stopped = task.status.state > TaskState::Running;
+        let waits_for = (!is_down && !has_stopped).then_some(task.id);
+        self.record(service, &replacement, now);
+        let replacement = tx.create_task(replacement);
+        self.delay_start(queue, now, replacement, delay_ns, waits_for);
+    }
+
+    /// Replaces several tasks in one batch. Skips tasks that should no longer run and those for
+    /// which `service_of`, which may write, returns none.
+    pub fn restart_all(
+        &mut self,
+        context: &mut Context,
+        tasks: BTreeSet<TaskId>,
+        mut service_of: impl FnMut(&mut Transaction<'_>, &IdTexts, &Task) -> Option<Arc<Service>>,
+    ) {
+        if tasks.is_empty() {
+            return;
+        }
+        let Context {
+            store,
+            queue,
+            now,
+            ids,
+            ..
+        } = context;
+        let mut batch = store.batch(*now);
+        for id in tasks {
+            batch.update(|tx| {
+                let task = tx.store().task(id).cloned();
+                if let Some(task) = task.filter(|task| task.desired_state <= TaskState::Running)
+                    && let Some(service) = service_of(tx, ids, &task)
+                {
+                    self.restart(tx, queue, &service, &task);
+                }
+            });
+        }
+        batch.commit();
+    }
+
+    /// Delays the start of a task until the delay is over and the old task has stopped
+    /// (`DelayStart`).
+    pub fn delay_start(
+        &mut self,
+        queue: &mut EventQueue<Event>,
+        now: SimTime,
+        task: TaskId,
+        delay_ns: u64,
+        waits_for: Option<TaskId>,
+    ) {
+        self.cancel(queue, task);
+        self.generation += 1;
+        let generation = self.generation;
+        let delay_over = Event::RestartDelayOver { task, generation };
+        let delay_timer = queue.push(now + delay_ns, delay_over);
+        let timeout_timer = waits_for.map(|_| {
+            // The timeout starts now, not at the end of the delay.
+            let at = now + OLD_TASK_TIMEOUT_NS.max(delay_ns);
+            queue.push(at, Event::OldTaskTimeout { task, generation })
+        });
+        let start = DelayedStart {
+            generation,
+            delay_timer: Some(delay_timer),
+            waits_for,
+            timeout_timer,
+            restart_when_over: false,
+        };
+        self.awaited.extend(waits_for.map(|old| (old, task)));
+        self.delays.insert(task.0, start);
+    }
+
+    /// Removes a delayed start without cancelling its timers.
+    fn remove(&mut self, task: TaskId) -> Option<DelayedStart> {
+        let delay = self.delays.remove(task.0)?;
+        self.ended_starts += 1;
+        if let Some(service) = self.watched.remove(task.0) {
+            self.ended.entry(service).or_default().push(task);
+        }
+        if let Some(old) = delay.waits_for {
+            self.awaited.remove(&(old, task));
+        }
+        Some(delay)
+    }
+
+    /// Cancels a delayed start and its timers.
+    pub fn cancel(&mut self, queue: &mut EventQueue<Event>, task: TaskId) {
+        if let Some(delay) = self.remove(task) {
+            delay.disarm(queue);
+        }
+    }
+
+    /// Whether the start of a task is still delayed.
+    pub fn is_delayed(&self, task: TaskId) -> bool {
+        self.delays.contains(task.0)
+    }
+
+    /// The number of delayed starts that are over. While it is unchanged, nothing that waits for
+    /// one can continue.
+    pub fn ended_starts(&self) -> u64 {
+        self.ended_starts
+    }
+
+    /// Notes that an update of a service waits until the start of a task is no longer delayed.
+    pub(super) fn watch(&mut self, task: TaskId, service: ServiceId) {
+        if self.is_delayed(task) {
+            self.watched.insert(task.0, service);
+        }
+    }
+
+    /// The services with watched tasks whose delayed start is over.
+    pub(super) fn ended_services(&self) -> impl ExactSizeIterator<Item = ServiceId> {
+        self.ended.keys().copied()
+    }
+
+    /// The watched tasks of a service whose delayed start is over, each only once.
+    pub(super) fn take_ended(&mut self, service: ServiceId) -> Vec<TaskId> {
+        self.ended.remove(&service).unwrap_or_default()
+    }
+
+    /// Cancels all delayed starts. Called when the leader stops.
+    pub fn stop(&mut self, queue: &mut EventQueue<Event>) {
+        self.awaited.clear();
+        self.delays.drain(|_, delay| delay.disarm(queue));
+    }
+
+    /// Drops the restart history of a deleted service.
+    pub fn forget_service(&mut self, service: ServiceId) {
+        self.history.remove(&service);
+    }
+
+    /// Handles the end of a restart delay.
+    pub fn on_delay_over(&mut self, context: &mut Context, task: TaskId, generation: u32) {
+        if let Some(delay) = self.delays.get_mut(task.0)
+            && delay.generation == generation
+        {
+            delay.delay_timer = None;
+            if delay.waits_for.is_none() {
+                self.start(context, task);
+            }
+        }
+    }
+
+    /// Handles the timeout of waiting for an old task.
+    pub fn on_old_task_timeout(&mut self, context: &mut Context, task: TaskId, generation: u32) {
+        if let Some(delay) = self.delays.get_mut(task.0)
+            && delay.generation == generation
+        {
+            let is_due = delay.delay_timer.is_none();
+            if let Some(old) = delay.waits_for.take() {
+                self.awaited.remove(&(old, task));
+            }
+            if is_due {
+                self.start(context, task);
+            }
+        }
+    }
+
+    /// Notices old tasks that have stopped or whose node is lost.
+    #[inline]
+    pub fn on_change(&mut self, context: &mut Context, change: &Change) {
+        if !self.awaited.is_empty() {
+            self.check_awaited(context, change);
+        }
+    }
+
+    fn check_awaited(&mut self, context: &mut Context, change: &Change) {
+        match change {
+            Change::Task(Delta::Updated { new, .. }) if new.status.state > TaskState::Running => {
+                let of_task = (new.id, TaskId(0))..=(new.id, TaskId(u32::MAX));
+                let stopped = self.awaited.range(of_task).copied().collect();
+                self.stopped(context, stopped);
+            }
+            Change::Node(delta) => {
+                let node = delta.object().id;
+                let is_lost = delta
+                    .present()
+                    .is_none_or(|node| node.status.state == NodeState::Down);
+                if is_lost {
+                    let store = &context.store;
+                    let has_stopped = |old| {
+                        let old = store.task(old);
+                        old.is_none_or(|old| old.node_id == Some(node))
+                    };
+                    let awaited = self.awaited.iter().copied();
+                    let stopped = awaited.filter(|&(old, _)| has_stopped(old)).collect();
+                    self.stopped(context, stopped);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Ends the wait of replacements for old tasks that have stopped.
+    fn stopped(&mut self, context: &mut Context, mut stopped: Vec<(TaskId, TaskId)>) {
+        stopped.order_by_key(|&(_, replacement)| replacement);
+        let mut ready = Vec::new();
+        for waiting in stopped {
+            self.awaited.remove(&waiting);
+            let (_, replacement) = waiting;
+            let Some(delay) = self.delays.get_mut(replacement.0) else {
+                continue;
+            };
+            delay.waits_for = None;
+            if let Some(timer) = delay.timeout_timer.take() {
+                context.queue.cancel(timer);
+            }
+            if delay.delay_timer.is_none() {
+                ready.push(replacement);
+            }
+        }
+        for task in ready {
+            self.start(context, task);
+        }
+    }
+
+    /// Starts a delayed task (`StartNow`).
+    fn start(&mut self, context: &mut Context, id: TaskId) {
+        let Some(delay) = self.remove(id) else {
+            return;
+        };
+        let Context {
+            store, queue, now, ..
+        } = context;
+        let restart_when_over = delay.restart_when_over;
+        delay.disarm(queue);
+        let mut batch = store.batch(*now);
+        batch.update(|tx| start_now(tx, id));
+        batch.commit();
+        if restart_when_over {
+            let mut batch = store.batch(*now);
+            batch.update(|tx| {
+                let Some(task) = tx.store().task(id).cloned() else {
+                    return;
+                };
+                let service = task
+                    .service_id
+                    .and_then(|id| tx.store().service(id))
+                    .cloned();
+                if let Some(service) = service
+                    && task.desired_state <= TaskState::Running
+                {
+                    self.restart(tx, queue, &service, &task);
+                }
+            });
+            batch.commit();
+        }
+    }
+
+    /// The number of recorded restarts of a task's slot. Only policies with a limit record them.
+    pub fn restarts(&self, task: &Task, service: &Service) -> u64 {
+        let slots = self.history.get(&service.id);
+        let history = slots.and_then(|slots| slots.get(&place_of(service, task)));
+        let history = history.filter(|history| history.spec_version == task.spec_version);
+        history.map_or(0, |history| history.total_restarts)
+    }
+
+    /// Whether the restart policy allows a replacement for a task that ended.
+    pub fn should_restart(&self, task: &Task, service: &Service) -> bool {
+        let policy = restart_policy(task);
+        let is_complete = task.status.state == TaskState::Complete;
+        let may = match policy.condition {
+            RestartCondition::None => false,
+            RestartCondition::OnFailure => !is_complete,
+            RestartCondition::Any => !(service.spec.mode.is_job() && is_complete),
+        };
+        if !may || policy.max_attempts == 0 {
+            return may;
+        }
+        let Some(history) = self
+            .history
+            .get(&service.id)
+            // As upstream: global jobs record restarts by node and look them up by slot, so their
+            // limit never applies.
+            .filter(|_| service.spec.mode != ServiceMode::GlobalJob)
+            .and_then(|slots| slots.get(&place_of(service, task)))
+        else {
+            return true;
+        };
+        if history.spec_version != task.spec_version {
+            return true;
+        }
+        if policy.window_ns == 0 {
+            return history.total_restarts < policy.max_attempts;
+        }
+        let ended_at = task.status_time();
+        let recent = history
+            .instants
+            .iter()
+            .filter(|&&instant| {
+                !has_left(instant, policy.window_ns, ended_at) && instant < ended_at
+            })
+            .count();
+        (recent as u64) < policy.max_attempts
+    }
+
+    /// Records a restart, if the policy has a limit.
+    pub(super) fn record(&mut self, service: &Service, replacement: &Task, now: SimTime) {
+        let policy = restart_policy(replacement);
+        if policy.max_attempts == 0 {
+            return;
+        }
+        let slots = self.history.entry(service.id).or_default();
+        let history = slots.entry(place_of(service, replacement)).or_default();
+        if history.spec_version != replacement.spec_version {
+            *history = History {
+                spec_version: replacement.spec_version,
+                ..History::default()
+            };
+        }
+        history.total_restarts += 1;
+        if policy.window_ns > 0 {
+            while history
+                .instants
+                .front()
+                .is_some_and(|&instant| has_left(instant, policy.window_ns, now))
+            {
+                history.instants.pop_front();
+            }
+            history.instants.push_back(now);
+        }
+    }
+}
+
+/// The place of a task in its service: a slot, or a node for global services.
+pub(super) fn place_of(service: &Service, task: &Task) -> SlotKey {
+    match (service.spec.mode, task.node_id) {
+        (ServiceMode::Global | ServiceMode::GlobalJob, Some(node)) => SlotKey::Node(node),
+        _ => SlotKey::Slot(task.slot),
+    }
+}
+
+/// Whether an instant is before the window that ends at `end`. Avoids subtraction, since the window
+/// can start before the simulation does.
+fn has_left(instant: SimTime, window_ns: u64, end: SimTime) -> bool {
+    instant.0.saturating_add(window_ns) <= end.0
+}
+
+/// Allows a task to run, if it is waiting for that (`StartNow`).
+pub fn start_now(tx: &mut Transaction<'_>, id: TaskId) {
+    let Some(task) = tx.store().task(id) else {
+        return;
+    };
+    let goal = goal_of(tx.store(), task);
+    if task.desired_state < goal {
+        tx.update_task(id, |task| task.desired_state = goal);
+    }
+}
+
+/// The desired state of a started task.
+fn goal_of(store: &crate::state::store::Store, task: &Task) -> TaskState {
+    let service = task.service_id.and_then(|id| store.service(id));
+    let is_job = service.is_some_and(|service| service.spec.mode.is_job());
+    if is_job {
+        TaskState::Complete
+    } else {
+        TaskState::Running
+    }
+}

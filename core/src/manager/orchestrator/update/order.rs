@@ -1,0 +1,35 @@
+//! The order in which an update processes slots.
+//!
+//! Upstream takes them from a Go map, so the order is random. The exception is a service that is
+//! scaled down at the same time: its slots are sorted.
+
+use crate::base::collections::Order as _;
+use crate::base::time::SimTime;
+use crate::manager::orchestrator::slot::Slot;
+use crate::state::context::{Context, Ties};
+
+/// Whether the slots are sorted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SlotOrder {
+    /// The order does not matter; slots are passed in ascending order.
+    Any,
+    /// The order has to be kept.
+    Given,
+}
+
+/// Orders the slots of an update. Nothing else decides this order.
+pub(super) fn hand_out_order(context: &mut Context, slots: &mut [Slot], order: SlotOrder) {
+    if order == SlotOrder::Given {
+        return;
+    }
+    if context.settings.ties == Ties::Seeded {
+        context.streams.ties.shuffle(slots);
+    }
+    if let Some(followed) = &context.followed {
+        slots.order_by_key(|slot| {
+            let task = slot.tasks.first();
+            let next_at = task.and_then(|task| followed.next_created_at(&context.store, task));
+            next_at.unwrap_or(SimTime::MAX)
+        });
+    }
+}

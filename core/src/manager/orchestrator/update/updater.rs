@@ -1,0 +1,403 @@
+//! One update of one service: workers update its slots, then the new tasks are monitored, then the
+//! update is complete. Too many failed tasks end it early.
+
+use std::sync::Arc;
+
+use super::Progress;
+use super::order::{SlotOrder, hand_out_order};
+use super::status::{self, Consequence};
+use super::worker::{self, Worker};
+use crate::base::collections::{BTreeMap, BTreeSet, VecDeque};
+use crate::base::ids::{ServiceId, TaskId};
+use crate::base::kernel::{EventQueue, Timer};
+use crate::base::time::{SECOND, SimTime};
+use crate::manager::orchestrator::dirty::is_task_dirty;
+use crate::manager::orchestrator::restart::RestartSupervisor;
+use crate::manager::orchestrator::slot::Slot;
+use crate::state::context::{Context, Event};
+use crate::state::model::{
+    FailureAction, Service, ServiceSpec, Task, TaskState, UpdateConfig, UpdateOrder, UpdateState,
+};
+
+/// A running update.
+#[derive(Clone, Debug)]
+pub(super) struct Updater {
+    /// The service when the update started.
+    service: Arc<Service>,
+    config: UpdateConfig,
+    /// The number of slots to update; the failure ratio is relative to it.
+    dirty_count: u32,
+    /// Slots that no worker has taken yet.
+    queue: VecDeque<Slot>,
+    workers: Vec<Worker>,
+    /// The number of workers that are not idle.
+    busy_count: usize,
+    /// Workers that may be able to continue, by index.
+    due: BTreeSet<usize>,
+    /// The workers that wait for a task.
+    waiting: BTreeMap<TaskId, usize>,
+    /// Tasks created by this update.
+    created: BTreeMap<TaskId, Created>,
+    failure_count: u32,
+    /// Tasks that failed after the last slot was taken; they are counted when monitoring starts.
+    uncounted: Vec<TaskId>,
+    /// The end of the monitoring period, once all workers are done.
+    monitor_timer: Option<Timer>,
+    /// The update was paused or rolled back, so it must not be marked as completed.
+    is_stopped: bool,
+}
+
+/// The state of a task created by an update.
+#[derive(Clone, Copy, Debug, Default)]
+struct Created {
+    /// The first state that was seen, from RUNNING on.
+    seen: Option<TaskState>,
+    /// When its worker saw that state.
+    started_at: Option<SimTime>,
+    /// Its failure has been counted.
+    is_counted: bool,
+}
+
+impl Updater {
+    /// Starts an update of the slots that do not match the service. None if all match, or if the
+    /// update is paused.
+    pub(super) fn start(
+        context: &mut Context,
+        service: &Arc<Service>,
+        slots: Vec<Slot>,
+        order: SlotOrder,
+    ) -> Option<Self> {
+        let state = service.update_status.as_ref().map(|status| status.state);
+        if matches!(
+            state,
+            Some(UpdateState::Paused | UpdateState::RollbackPaused)
+        ) {
+            return None;
+        }
+        let is_dirty = |slot: &Slot| match &slot.tasks[..] {
+            [task] => is_task_dirty(&context.store, &context.ids, service, task),
+            tasks => !tasks.is_empty(),
+        };
+        let mut dirty: Vec<Slot> = slots.into_iter().filter(is_dirty).collect();
+        if dirty.is_empty() {
+            if matches!(
+                state,
+                Some(UpdateState::Updating | UpdateState::RollbackStarted)
+            ) {
+                status::complete(context, service.id);
+            }
+            return None;
+        }
+        if state.is_none() {
+            status::start(context, service.id);
+        }
+        hand_out_order(context, &mut dirty, order);
+        let spec = &service.spec;
+        let is_rollback = state == Some(UpdateState::RollbackStarted);
+        let config = if is_rollback {
+            spec.rollback
+        } else {
+            spec.update
+        };
+        let mut config = config.unwrap_or_default();
+        if config.monitor_ns == 0 {
+            config.monitor_ns = UpdateConfig::default().monitor_ns;
+        }
+        // More workers than slots would stay idle.
+        let worker_count = match usize::try_from(config.parallelism) {
+            Ok(0) | Err(_) => dirty.len(),
+            Ok(parallelism) => parallelism.min(dirty.len()),
+        };
+        Some(Self {
+            service: Arc::clone(service),
+            config,
+            dirty_count: u32::try_from(dirty.len()).unwrap_or(u32::MAX),
+            queue: dirty.into(),
+            workers: vec![Worker::Idle; worker_count],
+            busy_count: 0,
+            due: (0..worker_count).collect(),
+            waiting: BTreeMap::new(),
+            created: BTreeMap::new(),
+            failure_count: 0,
+            uncounted: Vec::new(),
+            monitor_timer: None,
+            is_stopped: false,
+        })
+    }
+
+    pub(super) fn service_id(&self) -> ServiceId {
+        self.service.id
+    }
+
+    /// The new tasks that workers wait for.
+    pub(super) fn awaited(&self) -> impl Iterator<Item = TaskId> {
+        self.workers.iter().filter_map(|worker| match worker {
+            Worker::Replacing { task, .. } => Some(*task),
+            _ => None,
+        })
+    }
+
+    /// Whether this update is for the given spec.
+    pub(super) fn is_for(&self, spec: &Arc<ServiceSpec>) -> bool {
+        self.service.spec == *spec
+    }
+
+    /// Cancels its timers.
+    pub(super) fn disarm(self, queue: &mut EventQueue<Event>) {
+        for worker in self.workers {
+            if let Worker::Resting { timer } = worker {
+                queue.cancel(timer);
+            }
+        }
+        if let Some(timer) = self.monitor_timer {
+            queue.cancel(timer);
+        }
+    }
+
+    /// Completes the update.
+    pub(super) fn complete(self, context: &mut Context) {
+        status::complete(context, self.service.id);
+        self.disarm(&mut context.queue);
+    }
+
+    /// Resumes a worker after its delay.
+    pub(super) fn wake(&mut self, worker: u32) {
+        let index = worker as usize;
+        if let Some(worker) = self.workers.get_mut(index)
+            && matches!(worker, Worker::Resting { .. })
+        {
+            *worker = Worker::Idle;
+            self.busy_count -= 1;
+            self.due.insert(index);
+        }
+    }
+
+    /// Notes that a new task is running or has ended. Returns whether a worker may have waited for
+    /// that.
+    pub(super) fn task_arrived(&mut self, task: &Task) -> bool {
+        match self.created.get_mut(&task.id) {
+            Some(created) if created.seen.is_none() => {
+                created.seen = Some(task.status.state);
+                self.due.extend(self.waiting.get(&task.id));
+                true
+            }
+            _ => false,
+        }
+    }
+
+    /// Handles the failure of a task.
+    pub(super) fn task_failed(&mut self, context: &mut Context, task: TaskId) -> Progress {
+        let is_watching = self.config.failure_action != FailureAction::Continue;
+        if !is_watching || !self.created.contains_key(&task) {
+            return Progress::Waiting;
+        }
+        if self.monitor_timer.is_some() {
+            if !self.count_failure(context, task) {
+                return Progress::Waiting;
+            }
+            if !self.is_stopped {
+                status::complete(context, self.service.id);
+            }
+            return Progress::Done;
+        }
+        if self.queue.is_empty() {
+            self.uncounted.push(task);
+        } else if self.count_failure(context, task) {
+            self.queue.clear();
+        }
+        Progress::Waiting
+    }
+
+    /// Counts a failure if it happened within the monitoring period. If there are too many, applies
+    /// the failure action and returns true.
+    fn count_failure(&mut self, context: &mut Context, task: TaskId) -> bool {
+        let Some(created) = self.created.get_mut(&task) else {
+            return false;
+        };
+        let is_late = created
+            .started_at
+            .is_some_and(|start| context.now.0.saturating_sub(start.0) > self.config.monitor_ns);
+        if created.is_counted || is_late {
+            return false;
+        }
+        created.is_counted = true;
+        self.failure_count += 1;
+        if !self.is_ratio_exceeded() {
+            return false;
+        }
+        let status = self.service.update_status.as_ref();
+        let is_rollback = status.is_some_and(|s| s.state == UpdateState::RollbackStarted);
+        let consequence = match self.config.failure_action {
+            FailureAction::Continue => return false,
+            FailureAction::Pause => Consequence::Pause,
+            FailureAction::Rollback if is_rollback => Consequence::PauseRollback,
+            FailureAction::Rollback => Consequence::RollBack,
+        };
+        // As upstream, a rollback that fails is not stopped and ends up marked as completed.
+        self.is_stopped = consequence != Consequence::PauseRollback;
+        status::fail(context, self.service.id, task, consequence);
+        true
+    }
+
+    #[expect(
+        clippy::cast_precision_loss,
+        reason = "upstream compares 32-bit floats"
+    )]
+    fn is_ratio_exceeded(&self) -> bool {
+        self.failure_count as f32 / self.dirty_count as f32 > self.config.max_failure_ratio
+    }
+
+    /// Lets all workers continue as far as they can, then starts monitoring.
+    pub(super) fn advance(
+        &mut self,
+        context: &mut Context,
+        restart: &mut RestartSupervisor,
+    ) -> Progress {
+        if self.monitor_timer.is_some() {
+            return Progress::Waiting;
+        }
+        let mut next = 0;
+        loop {
+            let ended = restart.take_ended(self.service.id);
+            let woken = ended.iter().filter_map(|task| self.waiting.get(task));
+            self.due.extend(woken);
+            // Workers before the current one continue the next time.
+            let Some(&index) = self.due.range(next..).next() else {
+                break;
+            };
+            self.due.remove(&index);
+            next = index + 1;
+            self.busy_count -= usize::from(self.is_busy(index));
+            self.advance_worker(context, restart, index);
+            self.busy_count += usize::from(self.is_busy(index));
+        }
+        if self.busy_count > 0 {
+            return Progress::Waiting;
+        }
+        if self.is_stopped {
+            return Progress::Done;
+        }
+        self.monitor(context)
+    }
+
+    /// Starts the monitoring period after all workers are done.
+    fn monitor(&mut self, context: &mut Context) -> Progress {
+        let config = &mut self.config;
+        if config.delay_ns >= config.monitor_ns {
+            config.monitor_ns = config.delay_ns.saturating_add(SECOND);
+        }
+        for task in std::mem::take(&mut self.uncounted) {
+            if self.count_failure(context, task) {
+                if !self.is_stopped {
+                    status::complete(context, self.service.id);
+                }
+                return Progress::Done;
+            }
+        }
+        let service = self.service.id;
+        let over = Event::UpdateMonitorOver { service };
+        self.monitor_timer = Some(context.after(self.config.monitor_ns, over));
+        Progress::Waiting
+    }
+
+    /// Whether a worker may be able to continue already.
+    pub(super) fn is_due(&self) -> bool {
+        !self.due.is_empty()
+    }
+
+    fn is_busy(&self, worker: usize) -> bool {
+        !matches!(self.workers[worker], Worker::Idle)
+    }
+
+    /// Runs a worker until it has to wait.
+    fn advance_worker(
+        &mut self,
+        context: &mut Context,
+        restart: &mut RestartSupervisor,
+        index: usize,
+    ) {
+        loop {
+            let worker = std::mem::take(&mut self.workers[index]);
+            if !self.may_go_on(restart, &worker) {
+                if let Some(task) = worker.task() {
+                    self.waiting.insert(task, index);
+                    restart.watch(task, self.service.id);
+                }
+                self.workers[index] = worker;
+                return;
+            }
+            if let Some(task) = worker.task() {
+                self.waiting.remove(&task);
+            }
+            let next = match worker {
+                Worker::Idle => {
+                    let Some(slot) = self.queue.pop_front() else {
+                        return;
+                    };
+                    self.begin(context, restart, slot)
+                }
+                Worker::Replacing { task, slot } => {
+                    self.arrived(context, task, &slot);
+                    Worker::Idle
+                }
+                Worker::Keeping { .. } | Worker::Resting { .. } => Worker::Idle,
+            };
+            self.workers[index] = match next {
+                Worker::Idle => self.rest(context, index),
+                next => next,
+            };
+        }
+    }
+
+    /// Whether what a worker waits for has happened.
+    fn may_go_on(&self, restart: &RestartSupervisor, worker: &Worker) -> bool {
+        match worker {
+            Worker::Idle => true,
+            Worker::Keeping { task } => !restart.is_delayed(*task),
+            Worker::Replacing { task, .. } => {
+                // There is no timeout: a new task that fits on no node blocks its worker forever.
+                let created = self.created.get(task);
+                !restart.is_delayed(*task) && created.is_some_and(|task| task.seen.is_some())
+            }
+            Worker::Resting { .. } => false,
+        }
+    }
+
+    fn begin(
+        &mut self,
+        context: &mut Context,
+        restart: &mut RestartSupervisor,
+        slot: Slot,
+    ) -> Worker {
+        let worker = worker::begin(context, restart, &self.service, self.config.order, slot);
+        if let Worker::Replacing { task, .. } = &worker {
+            self.created.insert(*task, Created::default());
+        }
+        worker
+    }
+
+    /// Handles a new task that is running or has ended.
+    fn arrived(&mut self, context: &mut Context, task: TaskId, slot: &Slot) {
+        let Some(created) = self.created.get_mut(&task) else {
+            return;
+        };
+        created.started_at = Some(context.now);
+        let is_running = created.seen == Some(TaskState::Running);
+        if self.config.order == UpdateOrder::StartFirst && is_running {
+            worker::stop_old(context, slot);
+        }
+    }
+
+    /// Starts the delay after a slot. It also applies after the last one.
+    fn rest(&self, context: &mut Context, index: usize) -> Worker {
+        if self.config.delay_ns == 0 {
+            return Worker::Idle;
+        }
+        let over = Event::UpdateDelayOver {
+            service: self.service.id,
+            worker: u32::try_from(index).unwrap_or(u32::MAX),
+        };
+        let timer = context.after(self.config.delay_ns, over);
+        Worker::Resting { timer }
+    }
+}

@@ -1,0 +1,219 @@
+//! Explains why a task was placed on its node, or why it cannot be placed.
+//!
+//! Explanations are computed on demand: a copy of the scheduler repeats the decision with an
+//! [`Observer`] that records it. The scheduler itself pays nothing for this, and the two cannot
+//! disagree. The result is data: a matrix of nodes and filters with both sides of every comparison,
+//! the ranked candidates, the branches of the spread tree, SwarmKit's error text, and the smallest
+//! changes that would make an unplaceable task fit. [`text`] renders it.
+
+mod recorder;
+pub mod remedy;
+pub mod text;
+
+use serde::Serialize;
+
+use super::Scheduler;
+use super::filters::{FilterKind, Finding};
+use super::placement::Turn;
+use crate::base::ids::{NodeId, TaskId};
+use crate::state::context::{Context, Ties};
+use recorder::Recorder;
+use remedy::Remedy;
+
+/// A scheduling decision and its reasons.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Explanation {
+    /// The task.
+    pub task: TaskId,
+    /// The decision.
+    pub verdict: Verdict,
+    /// The result of every filter for every node, in node order.
+    pub matrix: Vec<NodeReport>,
+    /// The nodes that passed all filters, best first: candidates, then the others.
+    pub ranking: Vec<Ranked>,
+    /// The branches of the spread tree that were asked to take tasks, in order.
+    pub branches: Vec<BranchReport>,
+    /// Changes that would make an unplaceable task fit, smallest first.
+    pub remedies: Vec<Remedy>,
+    /// For an unplaceable task: whether it would fit if other tasks were elsewhere.
+    #[serde(skip)]
+    pub fits_without_others: bool,
+}
+
+/// The decision about a task.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case", tag = "verdict")]
+pub enum Verdict {
+    /// It is assigned to a node.
+    Placed {
+        /// The node.
+        node: NodeId,
+        /// Its hostname.
+        hostname: String,
+        /// Why this candidate was chosen.
+        turn: Turn,
+    },
+    /// The task already has a node, and the node can run it.
+    Confirmed {
+        /// The node.
+        node: NodeId,
+        /// Its hostname.
+        hostname: String,
+    },
+    /// It stays pending.
+    Unplaced {
+        /// SwarmKit's error text.
+        err: String,
+    },
+}
+
+/// The filter results for one node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct NodeReport {
+    /// The node.
+    pub node: NodeId,
+    /// Its hostname.
+    pub hostname: String,
+    /// Every filter that applies to the task, with the comparisons that failed.
+    pub filters: Vec<FilterReport>,
+}
+
+impl NodeReport {
+    /// Whether the node passes all filters.
+    pub fn passes(&self) -> bool {
+        self.filters.iter().all(|report| report.failed.is_empty())
+    }
+
+    /// The filter under which SwarmKit's error text counts the node.
+    pub fn first_failure(&self) -> Option<FilterKind> {
+        self.filters
+            .iter()
+            .find(|report| !report.failed.is_empty())
+            .map(|report| report.filter)
+    }
+}
+
+/// The result of one filter for one node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct FilterReport {
+    /// The filter.
+    pub filter: FilterKind,
+    /// The comparisons that failed; empty if the node passes.
+    pub failed: Vec<Finding>,
+}
+
+/// A node that passed all filters, with its sort keys.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Ranked {
+    /// The node.
+    pub node: NodeId,
+    /// Its hostname.
+    pub hostname: String,
+    /// Recent failures of the service on the node; 0 below the limit from which they count.
+    pub failures: u32,
+    /// Active tasks of the service on the node.
+    pub service_tasks: u32,
+    /// Active tasks on the node.
+    pub active_tasks: u32,
+    /// The tie-breaker.
+    pub rank: u32,
+    /// Whether the node was a candidate. Others are in another branch of the spread tree, or were
+    /// cut off: each leaf keeps only as many candidates as the group has tasks.
+    pub is_candidate: bool,
+    /// Whether the task was assigned to this node.
+    pub is_chosen: bool,
+}
+
+/// A branch of the spread tree that was asked to take tasks.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct BranchReport {
+    /// 0 for the first spread preference.
+    pub level: usize,
+    /// The label value.
+    pub value: String,
+    /// Tasks of the service in the branch when the round started.
+    pub tasks: i64,
+    /// The even share of each branch.
+    pub target: i64,
+    /// How many tasks it was asked to take.
+    pub asked: i64,
+    /// How many it took.
+    pub took: i64,
+    /// Whether the explained task is one of them.
+    pub has_task: bool,
+}
+
+impl Scheduler {
+    /// Explains what the scheduler would decide about a task if a round started now. None if the
+    /// task is not waiting for a decision.
+    pub fn explain(&self, context: &Context, task: TaskId) -> Option<Explanation> {
+        let mut scheduler = self.clone();
+        if scheduler.pre_pending.contains(&task) {
+            return scheduler.explain_preassigned(context, task);
+        }
+        if !scheduler.queue.contains(task) {
+            return None;
+        }
+        // As in a real round, preassigned tasks are handled first and use up resources.
+        let mut before: Vec<TaskId> = scheduler.pre_pending.iter().copied().collect();
+        let mut ties = context.streams.ties.clone();
+        let is_seeded = context.settings.ties == Ties::Seeded;
+        if is_seeded && !before.is_empty() {
+            ties.shuffle(&mut before);
+        }
+        for id in before {
+            if let Some(other) = scheduler.view.known_task(id).cloned() {
+                scheduler.try_preassigned(context, &other);
+            }
+        }
+        let mut recorder = Recorder::new(task, &context.ids, context.now);
+        let stream = is_seeded.then_some(&mut ties);
+        scheduler.decide(
+            &context.store,
+            &context.ids,
+            stream,
+            context.followed.as_ref(),
+            context.now,
+            &mut recorder,
+        );
+        recorder.into_explanation()
+    }
+
+    fn explain_preassigned(&mut self, context: &Context, id: TaskId) -> Option<Explanation> {
+        let task = self.view.known_task(id).cloned()?;
+        let node = task.node_id?;
+        let pipeline = super::filters::Pipeline::new(&task);
+        let info = self.view.node(node)?;
+        let report = recorder::node_report(&pipeline, &self.view, info, &context.ids);
+        let hostname = report.hostname.clone();
+        let remedies = if report.passes() {
+            Vec::new()
+        } else {
+            remedy::find(&task, &self.view, &context.ids, Some(node))
+        };
+        let fits_without_others =
+            remedy::fits_without_others(&task, &self.view, &context.ids, Some(node));
+        let verdict = match report.first_failure() {
+            None => Verdict::Confirmed { node, hostname },
+            Some(kind) => Verdict::Unplaced {
+                err: kind.explain(1),
+            },
+        };
+        let (ranking, branches) = (Vec::new(), Vec::new());
+        Some(Explanation {
+            task: id,
+            verdict,
+            matrix: vec![report],
+            ranking,
+            branches,
+            remedies,
+            fits_without_others,
+        })
+    }
+}

@@ -1,0 +1,136 @@
+//! Finds the smallest changes that would make an unplaceable task fit.
+//!
+//! For every node, each failed comparison is turned into possible changes of the node or the
+//! service, and the shortest combinations are tried first. Each one is applied to copies of the
+//! task and the node and checked with the same filters, so every suggestion is known to satisfy
+//! them. How to free a CPU, for example, is left to the user.
+
+use std::sync::Arc;
+
+use serde::Serialize;
+
+use crate::base::collections::Order as _;
+use crate::base::ids::{IdTexts, NodeId};
+use crate::manager::scheduler::filters::{AnyChange, Change as _, Finding, Pipeline, Trial};
+use crate::manager::scheduler::view::{NodeInfo, View};
+use crate::state::message::{Message, joined, placement as message};
+use crate::state::model::Task;
+
+/// Maximum number of suggestions.
+const REMEDY_COUNT_MAX: usize = 5;
+
+/// A set of changes that makes the task fit.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Remedy {
+    /// The changes.
+    pub changes: Vec<AnyChange>,
+    /// The node that could then run the task.
+    pub node: NodeId,
+    /// Its hostname.
+    pub hostname: String,
+}
+
+impl Remedy {
+    /// The changes in words.
+    pub fn message(&self) -> Message {
+        let changes = self.changes.iter();
+        let changes = changes.map(|change| change.describe(&self.hostname));
+        joined(changes, message::changes).expect("a remedy has changes")
+    }
+}
+
+/// Finds the smallest changes that let a task run on a given node, or on any.
+pub fn find(task: &Arc<Task>, view: &View, ids: &IdTexts, only: Option<NodeId>) -> Vec<Remedy> {
+    let pipeline = Pipeline::new(task);
+    let mut found: Vec<(usize, u32, usize, Remedy)> = Vec::new();
+    let order = view.ordered_nodes();
+    let nodes = order
+        .into_iter()
+        .filter(|&node| only.is_none_or(|only| only == node));
+    for (place, info) in nodes.filter_map(|node| view.node(node)).enumerate() {
+        let findings: Vec<Finding> = pipeline
+            .findings(view, info, ids)
+            .into_iter()
+            .flat_map(|(_, findings)| findings)
+            .collect();
+        for changes in combinations(&findings, task, info) {
+            let effort = changes.iter().map(AnyChange::effort).sum();
+            let remedy = Remedy {
+                changes,
+                node: info.node.id,
+                hostname: info.node.hostname().to_owned(),
+            };
+            found.push((remedy.changes.len(), effort, place, remedy));
+        }
+    }
+    found.order_by_key(|&(count, effort, place, _)| (count, effort, place));
+    let mut remedies: Vec<Remedy> = Vec::new();
+    for (_, _, _, remedy) in found {
+        // A change of the service alone gives the same suggestion for every node.
+        let is_known = remedies
+            .iter()
+            .any(|known| known.message() == remedy.message());
+        if !is_known && works(task, view, ids, &remedy) {
+            remedies.push(remedy);
+            if remedies.len() == REMEDY_COUNT_MAX {
+                break;
+            }
+        }
+    }
+    remedies
+}
+
+/// Whether a given node, or any, lacks nothing for a task but what other tasks hold there.
+pub fn fits_without_others(task: &Task, view: &View, ids: &IdTexts, only: Option<NodeId>) -> bool {
+    let pipeline = Pipeline::new(task);
+    let nodes = view.ordered_nodes().into_iter();
+    let mut nodes = nodes.filter(|&node| only.is_none_or(|only| only == node));
+    nodes.any(|node| {
+        view.node(node).is_some_and(|info| {
+            let findings = pipeline.findings(view, info, ids);
+            let mut findings = findings.into_iter().flat_map(|(_, findings)| findings);
+            findings.all(|finding| {
+                let changes = finding.changes(task, info);
+                changes.iter().any(AnyChange::moves_others)
+            })
+        })
+    })
+}
+
+/// All combinations of changes that fix every failed comparison of a node.
+fn combinations(findings: &[Finding], task: &Task, info: &NodeInfo) -> Vec<Vec<AnyChange>> {
+    let mut lists: Vec<Vec<AnyChange>> = vec![Vec::new()];
+    for finding in findings {
+        let ways = finding.changes(task, info);
+        let longer = lists.iter().flat_map(|list| {
+            ways.iter().map(move |way| {
+                let mut list = list.clone();
+                if !list.contains(way) {
+                    list.push(way.clone());
+                }
+                list
+            })
+        });
+        lists = longer.collect();
+        // A limit for nodes that fail many comparisons, where longer lists are useless.
+        lists.truncate(64);
+    }
+    lists.retain(|list| !list.is_empty());
+    lists
+}
+
+/// Whether the changes make the node pass all filters.
+fn works(task: &Arc<Task>, view: &View, ids: &IdTexts, remedy: &Remedy) -> bool {
+    let Some(info) = view.node(remedy.node) else {
+        return false;
+    };
+    let mut trial = Trial::new(task, info);
+    for change in &remedy.changes {
+        change.apply(&mut trial);
+    }
+    let (task, info) = trial.finish();
+    Pipeline::new(&task)
+        .first_failure(view, &info, ids)
+        .is_none()
+}

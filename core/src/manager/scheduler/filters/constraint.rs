@@ -1,0 +1,189 @@
+//! All placement constraints have to match.
+
+use serde::Serialize;
+use std::borrow::Cow;
+
+use super::{Change, Context, Evidence, Filter, Trial, UpdateFlag, on_nodes};
+use crate::manager::scheduler::view::NodeInfo;
+use crate::state::constraint::{
+    self, Constraint, ENGINE_LABEL_PREFIX, NODE_LABEL_PREFIX, NodeProperties, Operator,
+    strip_prefix_fold,
+};
+use crate::state::message::{Message, placement as message};
+use crate::state::model::Task;
+
+/// Upstream: `ConstraintFilter`.
+#[derive(Clone, Debug)]
+pub struct ConstraintFilter {
+    constraints: Vec<Constraint>,
+    needs_id: bool,
+}
+
+/// A constraint that does not match.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(tag = "kind", rename = "constraint")]
+pub struct ConstraintFails {
+    /// The constraint.
+    pub expression: String,
+    /// The node's value; `None` if the constraint's key does not exist.
+    pub actual: Option<String>,
+}
+
+/// A change that makes a constraint match.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case", tag = "change")]
+pub enum ConstraintChange {
+    SetNodeLabel { label: String, value: String },
+    RemoveNodeLabel { label: String },
+    SetEngineLabel { label: String, value: String },
+    RemoveEngineLabel { label: String },
+    DropConstraint { expression: String },
+}
+
+impl Filter for ConstraintFilter {
+    type Finding = ConstraintFails;
+    type Change = ConstraintChange;
+
+    const DEPENDS_ON_TASKS: bool = false;
+
+    fn title() -> Message {
+        message::filter_constraints()
+    }
+
+    fn explain(nodes: u32) -> String {
+        on_nodes("scheduling constraints not satisfied", nodes)
+    }
+
+    fn compile(task: &Task) -> Option<Self> {
+        let expressions = &task.spec.placement.constraints;
+        if expressions.is_empty() {
+            return None;
+        }
+        // Invalid expressions disable the filter. The control API rejects them earlier.
+        let constraints = constraint::parse_all(expressions).ok()?;
+        let needs_id = constraints.iter().any(Constraint::needs_id);
+        Some(Self {
+            constraints,
+            needs_id,
+        })
+    }
+
+    fn check<E: Evidence>(&self, context: &Context<'_>, evidence: &mut E) -> bool {
+        let node = &context.info.node;
+        let id = if self.needs_id {
+            context.ids.text(node.id)
+        } else {
+            String::new()
+        };
+        let properties = NodeProperties { node, id: &id };
+        let mut holds = true;
+        for constraint in &self.constraints {
+            if !constraint.matches(properties) {
+                evidence.failed(|| ConstraintFails {
+                    expression: constraint.to_string(),
+                    actual: constraint.actual(properties).map(Cow::into_owned),
+                });
+                holds = false;
+                if !E::WANTS_ALL {
+                    break;
+                }
+            }
+        }
+        holds
+    }
+
+    fn describe(finding: &ConstraintFails) -> Message {
+        let constraint = &finding.expression;
+        match finding.actual.as_deref() {
+            None => message::constraint_unknown(constraint),
+            Some("") => message::constraint_unset(constraint),
+            Some(actual) => message::constraint_fails(constraint, actual),
+        }
+    }
+
+    /// Suggests setting the label that the constraint asks for, or dropping the constraint.
+    fn changes(finding: &ConstraintFails, _: &Task, _: &NodeInfo) -> Vec<ConstraintChange> {
+        let expression = finding.expression.clone();
+        let constraint = Constraint::parse(&expression).ok();
+        let label = constraint.as_ref().and_then(label_change);
+        let drop = ConstraintChange::DropConstraint { expression };
+        label.into_iter().chain([drop]).collect()
+    }
+}
+
+fn label_change(constraint: &Constraint) -> Option<ConstraintChange> {
+    let value = constraint.value().to_owned();
+    let node_label = strip_prefix_fold(constraint.key(), NODE_LABEL_PREFIX).map(str::to_owned);
+    let engine_label = strip_prefix_fold(constraint.key(), ENGINE_LABEL_PREFIX).map(str::to_owned);
+    Some(match (constraint.operator(), node_label, engine_label) {
+        (Operator::Equal, Some(label), _) => ConstraintChange::SetNodeLabel { label, value },
+        (Operator::NotEqual, Some(label), _) => ConstraintChange::RemoveNodeLabel { label },
+        (Operator::Equal, None, Some(label)) => ConstraintChange::SetEngineLabel { label, value },
+        (Operator::NotEqual, None, Some(label)) => ConstraintChange::RemoveEngineLabel { label },
+        _ => return None,
+    })
+}
+
+impl Change for ConstraintChange {
+    fn effort(&self) -> u32 {
+        match self {
+            Self::SetNodeLabel { .. } | Self::RemoveNodeLabel { .. } => 1,
+            Self::DropConstraint { .. } => 3,
+            Self::SetEngineLabel { .. } | Self::RemoveEngineLabel { .. } => 5,
+        }
+    }
+
+    fn describe(&self, node: &str) -> Message {
+        match self {
+            Self::SetNodeLabel { label, value } => {
+                message::add_label(node, &format!("{label}={value}"))
+            }
+            Self::RemoveNodeLabel { label } => message::remove_label(label, node),
+            Self::SetEngineLabel { label, value } => {
+                message::add_engine_label(node, &format!("{label}={value}"))
+            }
+            Self::RemoveEngineLabel { label } => message::remove_engine_label(label, node),
+            Self::DropConstraint { expression } => message::drop_constraint(expression),
+        }
+    }
+
+    fn apply(&self, trial: &mut Trial) {
+        let node_labels = &mut trial.node.spec.annotations.labels;
+        match self {
+            Self::SetNodeLabel { label, value } => {
+                node_labels.insert(label.clone(), value.clone());
+            }
+            Self::RemoveNodeLabel { label } => {
+                node_labels.remove(label);
+            }
+            Self::SetEngineLabel { label, value } => {
+                let labels = &mut trial.engine().labels;
+                labels.insert(label.clone(), value.clone());
+            }
+            Self::RemoveEngineLabel { label } => {
+                trial.engine().labels.remove(label);
+            }
+            Self::DropConstraint { expression } => {
+                let is_other = |other: &String| {
+                    Constraint::parse(other).map_or(true, |other| other.to_string() != *expression)
+                };
+                trial.spec.placement.constraints.retain(is_other);
+            }
+        }
+    }
+
+    fn flag(&self) -> Option<UpdateFlag> {
+        match self {
+            Self::SetNodeLabel { label, value } => {
+                Some(UpdateFlag::node("label-add", &format!("{label}={value}")))
+            }
+            Self::RemoveNodeLabel { label } => Some(UpdateFlag::node("label-rm", label)),
+            Self::DropConstraint { expression } => {
+                Some(UpdateFlag::service("constraint-rm", expression))
+            }
+            Self::SetEngineLabel { .. } | Self::RemoveEngineLabel { .. } => None,
+        }
+    }
+}

@@ -1,0 +1,288 @@
+//! The filter pipeline: decides which nodes can run a task.
+//!
+//! Upstream: `manager/scheduler/filter.go`, `manager/scheduler/pipeline.go`. Each filter has one
+//! file with its check, the description of a failed comparison, and the changes that would fix it.
+//! The list below sets the order, which is upstream's. Filters are compiled once per group of equal
+//! tasks and then applied to many nodes. A node is counted under the first filter that it fails; as
+//! upstream, a node that passes resets all counters.
+//!
+//! There is one implementation of each check: with [`Silent`] evidence it only returns whether the
+//! node passes, with [`Findings`] it also collects the failed comparisons. So an explanation cannot
+//! disagree with the decision.
+
+mod constraint;
+mod host_port;
+#[macro_use]
+mod list;
+mod max_replicas;
+mod platform;
+mod plugin;
+mod ready;
+mod resource;
+mod trial;
+mod volumes;
+
+use std::fmt::{self, Write as _};
+
+use serde::Serialize;
+
+use super::view::{NodeInfo, View};
+use crate::base::collections::Order as _;
+use crate::base::ids::IdTexts;
+use crate::state::message::Message;
+use crate::state::model::Task;
+pub use trial::Trial;
+
+filters! {
+    Ready = ready::ReadyFilter,
+    Resource = resource::ResourceFilter,
+    Plugin = plugin::PluginFilter,
+    Constraint = constraint::ConstraintFilter,
+    Platform = platform::PlatformFilter,
+    HostPort = host_port::HostPortFilter,
+    MaxReplicas = max_replicas::MaxReplicasFilter,
+    Volumes = volumes::VolumesFilter,
+}
+
+/// A filter of the pipeline.
+pub trait Filter: Sized {
+    /// A failed comparison, with both sides.
+    type Finding;
+    /// A change that would make a failed comparison succeed.
+    type Change: Change;
+
+    /// Whether placing tasks can change the result. If not, a node is checked once per group.
+    const DEPENDS_ON_TASKS: bool = true;
+
+    /// A short name for tables.
+    fn title() -> Message;
+
+    /// SwarmKit's error text for a number of nodes that fail this filter.
+    fn explain(nodes: u32) -> String;
+
+    /// Compiles the filter for a task; `None` if it does not apply.
+    fn compile(task: &Task) -> Option<Self>;
+
+    /// Whether a node passes.
+    fn check<E: Evidence>(&self, context: &Context<'_>, evidence: &mut E) -> bool;
+
+    /// Describes a failed comparison.
+    fn describe(finding: &Self::Finding) -> Message;
+
+    /// Changes that would each make a failed comparison succeed.
+    fn changes(finding: &Self::Finding, task: &Task, info: &NodeInfo) -> Vec<Self::Change>;
+}
+
+/// A change of a node or a service that makes a node pass.
+pub trait Change {
+    /// The effort it takes, from 1 for a label to 7 for new hardware.
+    fn effort(&self) -> u32;
+
+    /// Describes the change.
+    fn describe(&self, node: &str) -> Message;
+
+    /// Applies the change to copies.
+    fn apply(&self, trial: &mut Trial);
+
+    /// Whether it only takes back what other tasks hold on the node.
+    fn moves_others(&self) -> bool {
+        false
+    }
+
+    /// The flag of a docker command that makes the change, if there is one.
+    fn flag(&self) -> Option<UpdateFlag> {
+        None
+    }
+}
+
+/// A flag of `docker node update` or `docker service update`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct UpdateFlag {
+    /// `node` or `service`.
+    pub subject: &'static str,
+    /// The name without dashes.
+    pub name: &'static str,
+    /// The value.
+    pub value: String,
+}
+
+impl UpdateFlag {
+    fn node(name: &'static str, value: &str) -> Self {
+        let (subject, value) = ("node", value.to_owned());
+        Self {
+            subject,
+            name,
+            value,
+        }
+    }
+
+    fn service(name: &'static str, value: &impl ToString) -> Self {
+        let (subject, value) = ("service", value.to_string());
+        Self {
+            subject,
+            name,
+            value,
+        }
+    }
+}
+
+/// For filters that no single change of a node or a service can satisfy.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub enum NoChange {}
+
+impl Change for NoChange {
+    fn effort(&self) -> u32 {
+        match *self {}
+    }
+
+    fn describe(&self, _node: &str) -> Message {
+        match *self {}
+    }
+
+    fn apply(&self, _trial: &mut Trial) {
+        match *self {}
+    }
+}
+
+/// Upstream's usual form: `<what> on 1 node`, `<what> on 3 nodes`.
+fn on_nodes(what: &str, nodes: u32) -> String {
+    let plural = if nodes == 1 { "" } else { "s" };
+    format!("{what} on {nodes} node{plural}")
+}
+
+/// Collects or ignores the failed comparisons of a check.
+pub trait Evidence {
+    /// Whether to continue after the first failed comparison.
+    const WANTS_ALL: bool;
+
+    /// Called for each failed comparison.
+    fn failed<F: Into<Finding>>(&mut self, finding: impl FnOnce() -> F);
+}
+
+/// Ignores them; used by the scheduler.
+#[derive(Debug)]
+pub struct Silent;
+
+impl Evidence for Silent {
+    const WANTS_ALL: bool = false;
+
+    #[inline]
+    fn failed<F: Into<Finding>>(&mut self, _finding: impl FnOnce() -> F) {}
+}
+
+/// Collects them; used by explanations.
+#[derive(Debug, Default)]
+pub struct Findings(pub Vec<Finding>);
+
+impl Evidence for Findings {
+    const WANTS_ALL: bool = true;
+
+    fn failed<F: Into<Finding>>(&mut self, finding: impl FnOnce() -> F) {
+        self.0.push(finding().into());
+    }
+}
+
+/// The node to check, and the state that filters need.
+#[derive(Debug)]
+pub struct Context<'v> {
+    view: &'v View,
+    info: &'v NodeInfo,
+    ids: &'v IdTexts,
+}
+
+/// The filters that apply to a group of equal tasks, with upstream's failure counters.
+#[derive(Clone, Debug)]
+pub struct Pipeline {
+    filters: Vec<Compiled>,
+    failures: [u32; FILTER_COUNT],
+}
+
+impl Pipeline {
+    /// Compiles the filters for a task.
+    pub fn new(task: &Task) -> Self {
+        Self {
+            filters: Compiled::all(task),
+            failures: [0; FILTER_COUNT],
+        }
+    }
+
+    /// Checks a node and updates the counters.
+    #[inline]
+    pub fn process(&mut self, view: &View, info: &NodeInfo, ids: &IdTexts) -> bool {
+        self.count(self.first_failure(view, info, ids))
+    }
+
+    /// As [`Self::process`], for a node that has passed before in this round.
+    #[inline]
+    pub fn process_again(&mut self, view: &View, info: &NodeInfo, ids: &IdTexts) -> bool {
+        let context = Context { view, info, ids };
+        let mut filters = self
+            .filters
+            .iter()
+            .filter(|filter| filter.depends_on_tasks());
+        let failed = filters.find(|filter| !filter.check(&context, &mut Silent));
+        self.count(failed.map(Compiled::kind))
+    }
+
+    fn count(&mut self, failure: Option<FilterKind>) -> bool {
+        match failure {
+            None => {
+                self.failures = [0; FILTER_COUNT];
+                true
+            }
+            Some(kind) => {
+                self.failures[kind as usize] += 1;
+                false
+            }
+        }
+    }
+
+    /// The first filter that a node fails. Does not change the counters.
+    #[inline]
+    pub fn first_failure(&self, view: &View, info: &NodeInfo, ids: &IdTexts) -> Option<FilterKind> {
+        let context = Context { view, info, ids };
+        let mut filters = self.filters.iter();
+        let failed = filters.find(|filter| !filter.check(&context, &mut Silent));
+        failed.map(Compiled::kind)
+    }
+
+    /// The failed comparisons of each filter for a node; empty where the node passes.
+    pub fn findings(
+        &self,
+        view: &View,
+        info: &NodeInfo,
+        ids: &IdTexts,
+    ) -> Vec<(FilterKind, Vec<Finding>)> {
+        let context = Context { view, info, ids };
+        self.filters
+            .iter()
+            .map(|filter| {
+                let mut findings = Findings::default();
+                filter.check(&context, &mut findings);
+                (filter.kind(), findings.0)
+            })
+            .collect()
+    }
+
+    /// Whether a filter applies to this task.
+    pub fn is_enabled(&self, kind: FilterKind) -> bool {
+        self.filters.iter().any(|filter| filter.kind() == kind)
+    }
+
+    /// Upstream's error text from the counters: highest count first, ties in pipeline order.
+    pub fn explain(&self) -> String {
+        let mut failed: Vec<(FilterKind, u32)> = FilterKind::ALL
+            .into_iter()
+            .zip(self.failures)
+            .filter(|&(_, nodes)| nodes > 0)
+            .collect();
+        failed.order_by_key(|&(_, nodes)| std::cmp::Reverse(nodes));
+        let mut text = String::new();
+        for (index, (kind, nodes)) in failed.into_iter().enumerate() {
+            let separator = if index == 0 { "" } else { "; " };
+            let _ = write!(text, "{separator}{}", kind.explain(nodes));
+        }
+        text
+    }
+}

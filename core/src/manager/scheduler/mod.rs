@@ -1,0 +1,513 @@
+//! The scheduler: assigns pending tasks to nodes, or records why it cannot.
+//!
+//! Upstream: `manager/scheduler/scheduler.go`. Store events keep its [`view`] of the cluster up to
+//! date and tell when another attempt is worthwhile. After a commit it waits a moment for more
+//! (debouncing), then runs a round.
+//!
+//! - [`view`]: its view of nodes and tasks. [`order`]: compares nodes. [`filters`]: which nodes can
+//!   run a task. `tree` and [`placement`]: distribute a group of tasks. `one_off`: tasks without a
+//!   group.
+//! - [`generic`], [`volumes`]: accounting of generic resources and cluster volumes.
+//! - `decisions`: writes to the store. [`explain`]: explains decisions.
+//!
+//! Where upstream iterates over Go maps in random order, [`Ties`] decides the order: by name or by
+//! seed.
+//!
+//! Difference: upstream keeps deleted tasks in its queue, where they can briefly take up resources;
+//! here they are removed.
+
+pub mod explain;
+pub mod filters;
+pub mod generic;
+pub mod order;
+pub mod placement;
+pub mod view;
+pub mod volumes;
+
+mod counts;
+mod decisions;
+mod one_off;
+mod queue;
+mod recorded_ties;
+mod tree;
+
+use std::sync::Arc;
+
+use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::ids::{IdTexts, ServiceId, TaskId};
+use crate::base::rng::Stream;
+use crate::base::time::{MILLISECOND, SECOND, SimTime};
+use crate::state::context::{Context, Event, Followed, Ties};
+use crate::state::model::{Node, Task, TaskState, Text, Volume};
+use crate::state::store::{Change, Delta, Store};
+use decisions::Decision;
+use one_off::OneOffs;
+use placement::{Observer, Placement, Unobserved};
+use queue::TaskQueue;
+use view::View;
+
+/// Commits closer together than this are handled in one round (`commitDebounceGap`).
+pub const COMMIT_DEBOUNCE_GAP_NS: u64 = 50 * MILLISECOND;
+/// The maximum debounce time (`maxLatency`).
+pub const LATENCY_MAX_NS: u64 = SECOND;
+
+const MESSAGE_ASSIGNED: Text = Text::constant("scheduler assigned task to node");
+const MESSAGE_CONFIRMED: Text =
+    Text::constant("scheduler confirmed task can run on preassigned node");
+
+/// The leader's scheduler.
+#[derive(Clone, Debug, Default)]
+pub struct Scheduler {
+    view: View,
+    /// Tasks without a node, waiting for the next round (`unassignedTasks`).
+    queue: TaskQueue,
+    /// Pending tasks that already have a node, waiting to be confirmed (`pendingPreassignedTasks`).
+    pre_pending: BTreeSet<TaskId>,
+    /// Tasks that have ever been preassigned (`preassignedTasks`).
+    pre_ever: BTreeSet<TaskId>,
+    is_tick_required: bool,
+    debounce: Option<Debounce>,
+    is_timer_armed: bool,
+}
+
+/// A running debounce period.
+#[derive(Clone, Copy, Debug)]
+struct Debounce {
+    started_at: SimTime,
+    due_at: SimTime,
+}
+
+impl Scheduler {
+    /// Takes over the cluster in the store (`setupTasksList`) and runs a first round.
+    pub fn start(context: &mut Context) -> Self {
+        let mut scheduler = Self::observing(&context.store);
+        scheduler.process_preassigned(context);
+        scheduler.tick(context);
+        scheduler
+    }
+
+    /// Creates a scheduler with a view of the store, without deciding anything.
+    pub fn observing(store: &Store) -> Self {
+        let mut scheduler = Self::default();
+        for volume in store.volumes() {
+            scheduler.view.volumes_mut().add(volume);
+        }
+        for node in store.nodes() {
+            scheduler.view.set_node(node);
+        }
+        for task in store.tasks() {
+            let state = task.status.state;
+            let is_over = state < TaskState::Pending || state > TaskState::Running;
+            if is_over || (state == TaskState::Pending && !task.is_wanted()) {
+                continue;
+            }
+            scheduler.view.remember_task(Arc::clone(task));
+            match task.node_id {
+                None => {
+                    scheduler.queue.insert(task.id);
+                }
+                Some(_) if state == TaskState::Pending => {
+                    scheduler.pre_ever.insert(task.id);
+                    scheduler.pre_pending.insert(task.id);
+                }
+                Some(node) => {
+                    scheduler.view.add_task(node, task);
+                    scheduler.view.volumes_mut().reserve(task, node);
+                }
+            }
+        }
+        scheduler
+    }
+
+    /// The scheduler's view of the cluster.
+    pub fn view(&self) -> &View {
+        &self.view
+    }
+
+    /// Adds an earlier task failure to the view, to set up a situation.
+    pub fn remember_failure(
+        &mut self,
+        service: Option<ServiceId>,
+        spec_version: u64,
+        node: crate::base::ids::NodeId,
+        at: SimTime,
+    ) {
+        self.view.record_failure((service, spec_version), node, at);
+    }
+
+    /// Tasks waiting for a node.
+    pub fn queued(&self) -> impl Iterator<Item = TaskId> {
+        self.queue.to_vec().into_iter()
+    }
+
+    /// Whether a task is waiting for a node. A pending task that is not is never retried: no node
+    /// fitted it after its service had been updated (upstream's `noSuitableNode`).
+    pub fn is_queued(&self, task: TaskId) -> bool {
+        self.queue.contains(task)
+    }
+
+    /// Handles a change in the store.
+    #[inline]
+    pub fn on_change(&mut self, change: &Change, now: SimTime) {
+        match change {
+            Change::Task(delta) => {
+                self.is_tick_required |= match delta {
+                    Delta::Created(task) => self.task_created(task),
+                    Delta::Updated { new, .. } => self.task_updated(new, now),
+                    Delta::Deleted(task) => self.task_deleted(task),
+                };
+            }
+            Change::Node(delta) => self.node_changed(delta),
+            Change::Volume(delta) => self.volume_changed(delta),
+            _ => {}
+        }
+    }
+
+    /// Handles the end of a transaction: debounces, or runs a round.
+    pub fn on_commit(&mut self, context: &mut Context) {
+        let started_at = self
+            .debounce
+            .map_or(context.now, |debounce| debounce.started_at);
+        if context.now.since(started_at) > LATENCY_MAX_NS {
+            self.debounce = None;
+            self.round(context);
+            return;
+        }
+        self.debounce = Some(Debounce {
+            started_at,
+            due_at: context.now + COMMIT_DEBOUNCE_GAP_NS,
+        });
+        // One timer is enough: if it fires too early it is set again.
+        if !self.is_timer_armed {
+            self.is_timer_armed = true;
+            context.after(COMMIT_DEBOUNCE_GAP_NS, Event::SchedulerRound);
+        }
+    }
+
+    /// Runs a round if the debounce period is over.
+    pub fn on_timer(&mut self, context: &mut Context) {
+        self.is_timer_armed = false;
+        let Some(debounce) = self.debounce else {
+            return;
+        };
+        if context.now < debounce.due_at {
+            self.is_timer_armed = true;
+            context.queue.push(debounce.due_at, Event::SchedulerRound);
+            return;
+        }
+        self.debounce = None;
+        self.round(context);
+    }
+
+    fn round(&mut self, context: &mut Context) {
+        self.process_preassigned(context);
+        if self.is_tick_required {
+            self.is_tick_required = false;
+            self.tick(context);
+        }
+    }
+}
+
+/// Store events. Each handler returns whether another attempt is worthwhile.
+impl Scheduler {
+    fn task_created(&mut self, task: &Arc<Task>) -> bool {
+        let state = task.status.state;
+        if state < TaskState::Pending || state > TaskState::Running {
+            return false;
+        }
+        self.view.remember_task(Arc::clone(task));
+        self.register(task)
+    }
+
+    /// Queues a task or counts it on its node, depending on its node and state.
+    fn register(&mut self, task: &Arc<Task>) -> bool {
+        match task.node_id {
+            None => {
+                self.queue.insert(task.id);
+                true
+            }
+            Some(_) if task.status.state == TaskState::Pending => {
+                self.pre_ever.insert(task.id);
+                self.pre_pending.insert(task.id);
+                false
+            }
+            Some(node) => {
+                self.view.add_task(node, task);
+                false
+            }
+        }
+    }
+
+    fn task_updated(&mut self, task: &Arc<Task>, now: SimTime) -> bool {
+        let state = task.status.state;
+        if state < TaskState::Pending {
+            return false;
+        }
+        if state > TaskState::Running {
+            let Some(old) = self.view.known_task(task.id).cloned() else {
+                return false;
+            };
+            let is_failure = matches!(state, TaskState::Failed | TaskState::Rejected);
+            if is_failure
+                && old.status.state != state
+                && !self.pre_ever.contains(&task.id)
+                && let Some(node) = task.node_id
+            {
+                let version = task.spec_version.map_or(0, |version| version.index);
+                self.view
+                    .record_failure((task.service_id, version), node, now);
+            }
+            self.forget(&old);
+            return true;
+        }
+        let is_waiting = task.node_id.is_none() || state == TaskState::Pending;
+        if is_waiting && let Some(old) = self.view.known_task(task.id).cloned() {
+            self.forget(&old);
+        }
+        self.view.remember_task(Arc::clone(task));
+        self.register(task)
+    }
+
+    fn task_deleted(&mut self, task: &Arc<Task>) -> bool {
+        let last = self.view.known_task(task.id).cloned();
+        self.queue.remove(task.id);
+        self.forget(last.as_ref().unwrap_or(task))
+    }
+
+    /// Removes a task from the view and frees its resources. Returns whether it held any.
+    fn forget(&mut self, task: &Arc<Task>) -> bool {
+        self.view.forget_task(task.id);
+        self.pre_ever.remove(&task.id);
+        self.pre_pending.remove(&task.id);
+        if !task.volumes.is_empty() {
+            self.view.volumes_mut().release(task);
+        }
+        self.view.remove_task(task)
+    }
+
+    fn node_changed(&mut self, delta: &Delta<Node>) {
+        match delta {
+            Delta::Created(node) | Delta::Updated { new: node, .. } => {
+                self.view.set_node(node);
+                self.is_tick_required = true;
+            }
+            Delta::Deleted(node) => self.view.remove_node(node.id),
+        }
+    }
+
+    fn volume_changed(&mut self, delta: &Delta<Volume>) {
+        if let Delta::Updated { new, .. } = delta {
+            self.is_tick_required |= self.view.volumes_mut().add(new);
+        }
+    }
+}
+
+/// Scheduling rounds: preassigned tasks first, then all others.
+impl Scheduler {
+    /// Confirms tasks that already have a node, if the node can run them.
+    fn process_preassigned(&mut self, context: &mut Context) {
+        if self.pre_pending.is_empty() {
+            return;
+        }
+        let mut order: Vec<TaskId> = self.pre_pending.iter().copied().collect();
+        if context.settings.ties == Ties::Seeded {
+            context.streams.ties.shuffle(&mut order);
+        }
+        let decisions: Vec<Decision> = order
+            .into_iter()
+            .filter_map(|id| {
+                let task = self.view.known_task(id).cloned()?;
+                self.try_preassigned(context, &task)
+            })
+            .collect();
+        let confirmed = decisions::apply(context, &mut self.view, decisions);
+        for id in confirmed.assigned {
+            self.pre_pending.remove(&id);
+        }
+        for decision in confirmed.dropped.into_iter().chain(confirmed.failed) {
+            decisions::undo(&mut self.view, &decision);
+        }
+        for task in confirmed.missing {
+            self.forget(&task);
+        }
+    }
+
+    fn try_preassigned(&mut self, context: &Context, task: &Arc<Task>) -> Option<Decision> {
+        let node = task.node_id?;
+        // The node is not known yet: no decision, and no error.
+        let info = self.view.node(node)?;
+        let mut pipeline = filters::Pipeline::new(task);
+        if !pipeline.process(&self.view, info, &context.ids) {
+            return Some(Decision::failed(task, pipeline.explain().into()));
+        }
+        let volumes = match self.view.volumes().choose(task, &info.node) {
+            Ok(volumes) => volumes,
+            Err(error) => return Some(Decision::failed(task, error.into())),
+        };
+        let generic = self.view.add_task(node, task).unwrap_or_default();
+        Some(Decision::confirmed(task, node, generic, volumes))
+    }
+
+    /// Tries to place all waiting tasks (`tick`).
+    fn tick(&mut self, context: &mut Context) {
+        let Context {
+            store,
+            ids,
+            streams,
+            settings,
+            followed,
+            now,
+            ..
+        } = context;
+        let ties = (settings.ties == Ties::Seeded).then_some(&mut streams.ties);
+        let decisions = self.decide(store, ids, ties, followed.as_ref(), *now, &mut Unobserved);
+        let outcome = decisions::apply(context, &mut self.view, decisions);
+        decisions::release_unused_volumes(context, &self.view);
+        for task in outcome.missing {
+            self.forget(&task);
+        }
+        for decision in outcome.failed {
+            decisions::undo(&mut self.view, &decision);
+            self.queue.insert(decision.task.id);
+        }
+    }
+
+    /// Decides about all waiting tasks. Placements are applied to the view, but nothing is written
+    /// to the store.
+    fn decide(
+        &mut self,
+        store: &Store,
+        ids: &IdTexts,
+        mut ties: Option<&mut Stream>,
+        followed: Option<&Followed>,
+        now: SimTime,
+        observer: &mut impl Observer,
+    ) -> Vec<Decision> {
+        let (mut groups, mut one_offs) = self.drain_queue();
+        if let Some(stream) = &mut ties {
+            stream.shuffle(&mut groups);
+            stream.shuffle(&mut one_offs);
+        }
+        let mut decisions = Vec::with_capacity(one_offs.len());
+        let mut placement = Placement {
+            view: &mut self.view,
+            ids,
+            ties,
+            followed,
+            now,
+            observer,
+        };
+        for mut group in groups {
+            match &mut placement.ties {
+                Some(stream) => stream.shuffle(&mut group),
+                None if group.is_sorted_by_key(|task| (task.slot, task.id)) => {}
+                None => group.order_by_key(|task| (task.slot, task.id)),
+            }
+            decide_group(
+                &mut placement,
+                store,
+                &mut self.queue,
+                group,
+                &mut decisions,
+            );
+        }
+        let mut shapes = OneOffs::default();
+        for task in one_offs {
+            if !placement::spreads_of(&task).is_empty() {
+                decide_group(
+                    &mut placement,
+                    store,
+                    &mut self.queue,
+                    vec![task],
+                    &mut decisions,
+                );
+                continue;
+            }
+            match shapes.place(&mut placement, &task) {
+                Ok(placed) => decisions.push(Decision::assigned(placed)),
+                Err(why) => {
+                    decisions.extend(no_suitable_node(store, &mut self.queue, &task, &why));
+                }
+            }
+        }
+        decisions
+    }
+
+    /// Empties the queue. Tasks with a spec version are grouped by service and version; the others
+    /// are returned by age.
+    fn drain_queue(&mut self) -> (Vec<Vec<Arc<Task>>>, Vec<Arc<Task>>) {
+        let mut groups: BTreeMap<(Option<ServiceId>, u64), Vec<Arc<Task>>> = BTreeMap::new();
+        let mut one_offs = Vec::new();
+        for id in self.queue.take() {
+            let Some(task) = self.view.known_task(id) else {
+                continue;
+            };
+            if task.node_id.is_some() {
+                continue;
+            }
+            match task.spec_version {
+                Some(version) => {
+                    let key = (task.service_id, version.index);
+                    groups.entry(key).or_default().push(Arc::clone(task));
+                }
+                None => one_offs.push(Arc::clone(task)),
+            }
+        }
+        (groups.into_values().collect(), one_offs)
+    }
+}
+
+/// Places as many tasks of a group as possible and records why the rest do not fit.
+fn decide_group<O: Observer>(
+    placement: &mut Placement<'_, O>,
+    store: &Store,
+    queue: &mut TaskQueue,
+    group: Vec<Arc<Task>>,
+    decisions: &mut Vec<Decision>,
+) {
+    let outcome = placement.place_group(group);
+    decisions.extend(outcome.placed.into_iter().map(Decision::assigned));
+    if outcome.left_over.is_empty() {
+        return;
+    }
+    placement
+        .observer
+        .left_over(&outcome.left_over, placement.view, &outcome.pipeline);
+    let why = outcome.pipeline.explain();
+    let left_over = outcome.left_over.iter();
+    decisions.extend(left_over.filter_map(|task| no_suitable_node(store, queue, task, &why)));
+}
+
+/// Handles a task that fits on no node (`noSuitableNode`).
+fn no_suitable_node(
+    store: &Store,
+    queue: &mut TaskQueue,
+    task: &Arc<Task>,
+    explanation: &str,
+) -> Option<Decision> {
+    // A task without a service is dropped.
+    let service = store.service(task.service_id?)?;
+    let is_outdated = task
+        .spec_version
+        .is_some_and(|version| service.spec_version.index > version.index);
+    if is_outdated {
+        // It waits for the updater, or is shut down here if it is no longer wanted.
+        let ends =
+            task.status.state == TaskState::Pending && task.desired_state >= TaskState::Shutdown;
+        return ends.then(|| Decision::shut_down(task));
+    }
+    queue.insert(task.id);
+    Some(Decision::failed(
+        task,
+        no_suitable_node_text(explanation).into(),
+    ))
+}
+
+/// The error of a task that fits on no node.
+fn no_suitable_node_text(explanation: &str) -> String {
+    if explanation.is_empty() {
+        "no suitable node".to_owned()
+    } else {
+        format!("no suitable node ({explanation})")
+    }
+}

@@ -1,0 +1,503 @@
+//! Places one group of equal tasks.
+//!
+//! Upstream: `manager/scheduler/scheduler.go` scheduleTaskGroup, scheduleNTasksOnSubtree,
+//! scheduleNTasksOnNodes. Followed exactly, including its quirks: a batch of tasks does not level
+//! an uneven cluster, the second pass over the branches uses the counts of the first, and an inner
+//! branch can take more than its share.
+
+use std::sync::Arc;
+
+use super::filters::Pipeline;
+use super::order::OrderKey;
+use super::recorded_ties::RecordedTies;
+use super::tree::{Candidates, DecisionTree, Spread};
+use super::view::View;
+use crate::base::collections::Order as _;
+use crate::base::ids::{IdTexts, NodeId};
+use crate::base::rng::Stream;
+use crate::base::time::SimTime;
+use crate::state::context::Followed;
+use crate::state::model::{GenericResource, Task, VolumeAttachment};
+
+/// A placed task.
+#[derive(Clone, Debug)]
+pub struct Placed {
+    /// The task before it was placed.
+    pub task: Arc<Task>,
+    /// Its node.
+    pub node: NodeId,
+    /// What it gets on that node.
+    pub claims: Option<Box<Claims>>,
+}
+
+/// The named resources of a placed task. Few tasks have any, so they are kept out of line.
+#[derive(Clone, Debug)]
+pub struct Claims {
+    /// Generic resources.
+    pub generic: Vec<GenericResource>,
+    /// Cluster volumes.
+    pub volumes: Vec<VolumeAttachment>,
+}
+
+impl Claims {
+    pub(super) fn new(
+        generic: Vec<GenericResource>,
+        volumes: Vec<VolumeAttachment>,
+    ) -> Option<Box<Self>> {
+        let has_any = !generic.is_empty() || !volumes.is_empty();
+        has_any.then(|| Box::new(Self { generic, volumes }))
+    }
+}
+
+/// Observes how a group is placed. The default methods do nothing.
+pub trait Observer {
+    /// A new group is started.
+    fn group_begins(&mut self) {}
+
+    /// A branch is asked to take tasks.
+    fn branch_asked(&mut self, _asked: &BranchAsked<'_>) {}
+
+    /// The innermost branch that was asked has taken this many.
+    fn branch_took(&mut self, _count: i64) {}
+
+    /// A task is about to be placed.
+    fn placing(&mut self, _placing: &Placing<'_>) {}
+
+    /// These tasks of the group fit nowhere.
+    fn left_over(&mut self, _tasks: &[Arc<Task>], _view: &View, _pipeline: &Pipeline) {}
+}
+
+/// An observer that does nothing.
+#[derive(Debug)]
+pub struct Unobserved;
+
+impl Observer for Unobserved {}
+
+/// A task that is about to be placed, and the state before that.
+#[derive(Clone, Copy, Debug)]
+pub struct Placing<'p> {
+    /// The task.
+    pub task: &'p Task,
+    /// The node that it is assigned to.
+    pub node: NodeId,
+    /// Why this candidate was chosen.
+    pub turn: Turn,
+    /// The sort keys of the candidates, in the order in which they are used. Empty for tasks placed
+    /// one by one, which get the best node of all.
+    pub candidates: &'p [OrderKey],
+    /// The nodes, indexed by the rank in those keys.
+    pub ranked: &'p [NodeId],
+    /// The scheduler's view.
+    pub view: &'p View,
+    /// The filters.
+    pub pipeline: &'p Pipeline,
+}
+
+/// Why a task of a group is placed on this candidate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum Turn {
+    /// It is the best of all.
+    Best,
+    /// The previous node got a task, and now this one is better.
+    NextIsBetter,
+    /// It got the previous task, and the next candidate is still not better.
+    Stay,
+    /// Every candidate has had its share; now they take turns.
+    InTurn,
+    /// The candidates before it have no room left.
+    OthersAreFull,
+}
+
+/// A request to a branch of the spread tree.
+#[derive(Clone, Copy, Debug)]
+pub struct BranchAsked<'b> {
+    /// 0 for the first spread preference.
+    pub level: usize,
+    /// The label value of the branch.
+    pub value: &'b str,
+    /// Tasks of the service in it when the tree was built.
+    pub tasks: i64,
+    /// The even share of each branch.
+    pub target: i64,
+    /// How many tasks it is asked to take.
+    pub asked: i64,
+}
+
+/// The shared state while tasks are placed.
+pub(super) struct Placement<'p, O> {
+    pub(super) view: &'p mut View,
+    pub(super) ids: &'p IdTexts,
+    /// Breaks ties at random; if absent, by name.
+    pub(super) ties: Option<&'p mut Stream>,
+    /// Breaks ties as a recorded swarm did.
+    pub(super) followed: Option<&'p Followed>,
+    pub(super) now: SimTime,
+    pub(super) observer: &'p mut O,
+}
+
+/// The result of placing a group.
+pub(super) struct GroupOutcome {
+    pub(super) placed: Vec<Placed>,
+    pub(super) left_over: Vec<Arc<Task>>,
+    /// The filters with their counters, for the error text of the remaining tasks.
+    pub(super) pipeline: Pipeline,
+}
+
+impl<O: Observer> Placement<'_, O> {
+    /// Places as many tasks of a group as possible, in the given order. They have to be equal for
+    /// all filters.
+    pub(super) fn place_group(&mut self, members: Vec<Arc<Task>>) -> GroupOutcome {
+        self.observer.group_begins();
+        let mut pipeline = Pipeline::new(&members[0]);
+        let spreads = spreads_of(&members[0]);
+        let mut ranked = self.ranked_nodes();
+        let mut recorded_ties = self
+            .followed
+            .map(|followed| RecordedTies::new(followed, self.view, &ranked, &members));
+        if let Some(recorded_ties) = &recorded_ties {
+            let service = members[0].service_id;
+            recorded_ties.rank(&mut ranked, |node| {
+                let info = self.view.node(node)?;
+                if pipeline.first_failure(self.view, info, self.ids).is_some() {
+                    return None;
+                }
+                let leaf: Vec<&str> = spreads.iter().map(|it| it.value(&info.node)).collect();
+                Some((leaf, self.view.active_tasks_of_service(service, node)))
+            });
+        }
+        let tree = self.build_tree(
+            &members,
+            &spreads,
+            &ranked,
+            &mut pipeline,
+            recorded_ties.as_mut(),
+        );
+        let wanted = i64::try_from(members.len()).unwrap_or(i64::MAX);
+        let capacity = members.len();
+        let mut descent = Descent {
+            placement: self,
+            tree,
+            ranked,
+            pipeline,
+            members: members.into_iter(),
+            recorded_ties,
+            placed: Vec::with_capacity(capacity),
+        };
+        descent.place_on_subtree(0, 0, wanted);
+        GroupOutcome {
+            left_over: descent.members.collect(),
+            placed: descent.placed,
+            pipeline: descent.pipeline,
+        }
+    }
+
+    /// The nodes in the order that stands for upstream's iteration over a Go map.
+    pub(super) fn ranked_nodes(&mut self) -> Vec<NodeId> {
+        let mut ranked = self.view.order().to_vec();
+        if let Some(stream) = &mut self.ties {
+            stream.shuffle(&mut ranked);
+        }
+        ranked
+    }
+
+    fn build_tree(
+        &mut self,
+        members: &[Arc<Task>],
+        spreads: &[Spread],
+        ranked: &[NodeId],
+        pipeline: &mut Pipeline,
+        mut recorded_ties: Option<&mut RecordedTies>,
+    ) -> DecisionTree {
+        let keys = Keys::new(self.view, &members[0], self.now);
+        let mut tree = DecisionTree::new();
+        for (rank, &node) in ranked.iter().enumerate() {
+            let Some(info) = self.view.node(node) else {
+                continue;
+            };
+            let key = keys.key(self.view, node, rank);
+            let leaf = tree.descend(&info.node, spreads, key.service_tasks());
+            if let Some(recorded_ties) = &mut recorded_ties {
+                recorded_ties.note_leaf(node, leaf);
+            }
+            let passes = || pipeline.process(self.view, info, self.ids);
+            tree.offer(leaf, key, members.len(), passes);
+        }
+        tree
+    }
+}
+
+/// The supported spread preferences of a task.
+pub(super) fn spreads_of(task: &Task) -> Vec<Spread> {
+    task.spec
+        .placement
+        .preferences
+        .iter()
+        .filter_map(|text| Spread::parse(text))
+        .collect()
+}
+
+/// Computes the sort keys of nodes for one kind of task.
+pub(super) struct Keys {
+    service: Option<crate::base::ids::ServiceId>,
+    /// Recent failures by node; only nodes that have any.
+    failures: Vec<(NodeId, u32)>,
+}
+
+impl Keys {
+    pub(super) fn new(view: &View, task: &Task, now: SimTime) -> Self {
+        let version = task.spec_version.map_or(0, |version| version.index);
+        let failures = view
+            .recent_failures((task.service_id, version), now)
+            .collect();
+        Self {
+            service: task.service_id,
+            failures,
+        }
+    }
+
+    #[inline]
+    pub(super) fn key(&self, view: &View, node: NodeId, rank: usize) -> OrderKey {
+        let failures = if self.failures.is_empty() {
+            0
+        } else {
+            let found = self.failures.binary_search_by_key(&node, |&(node, _)| node);
+            found.map_or(0, |index| self.failures[index].1)
+        };
+        let service_tasks = view.active_tasks_of_service(self.service, node);
+        let active_tasks = view.node(node).map_or(0, |info| info.active_tasks);
+        let rank = u32::try_from(rank).expect("fewer than 2^32 nodes");
+        OrderKey::new(failures, service_tasks, active_tasks, rank)
+    }
+}
+
+/// Walks down the tree and assigns the tasks of a group.
+struct Descent<'d, 'p, O> {
+    placement: &'d mut Placement<'p, O>,
+    tree: DecisionTree,
+    ranked: Vec<NodeId>,
+    pipeline: Pipeline,
+    members: std::vec::IntoIter<Arc<Task>>,
+    /// The nodes that a recorded swarm gave to these tasks.
+    recorded_ties: Option<RecordedTies>,
+    placed: Vec<Placed>,
+}
+
+impl<O: Observer> Descent<'_, '_, O> {
+    /// Distributes `wanted` tasks over the branches of a vertex as evenly as the counts from the
+    /// building of the tree allow. Returns how many were placed, which can be more than wanted.
+    fn place_on_subtree(&mut self, vertex: usize, level: usize, wanted: i64) -> i64 {
+        if self.tree.vertices[vertex].branches.is_empty() {
+            let candidates = self.ordered_candidates(vertex);
+            if candidates.is_empty() {
+                self.tree.vertices[vertex].candidates = Candidates::Ordered(candidates);
+                return 0;
+            }
+            return self.place_on_nodes(vertex, candidates, wanted);
+        }
+        let branches: Vec<(Box<str>, usize)> = self.tree.vertices[vertex]
+            .branches
+            .iter()
+            .map(|(value, &branch)| (value.clone(), branch))
+            .collect();
+        let mut has_room = vec![true; branches.len()];
+        let mut room_count = i64::try_from(branches.len()).unwrap_or(i64::MAX);
+        let mut tasks_in_usable_branches = self.tree.vertices[vertex].tasks;
+        let mut placed = 0;
+        let mut is_converging = true;
+        while placed != wanted && room_count > 0 && is_converging {
+            let total = tasks_in_usable_branches + wanted - placed;
+            let target = total / room_count;
+            let mut remainder = total % room_count;
+            is_converging = false;
+            let mut visits: Vec<usize> = (0..branches.len()).filter(|&i| has_room[i]).collect();
+            if let Some(stream) = &mut self.placement.ties {
+                stream.shuffle(&mut visits);
+            }
+            if let Some(recorded_ties) = &self.recorded_ties {
+                let spare = |&visit: &usize| {
+                    let branch = branches[visit].1;
+                    let tasks = self.tree.vertices[branch].tasks;
+                    recorded_ties.below(&self.tree, branch) - (target - tasks)
+                };
+                visits.order_by_key(|visit| std::cmp::Reverse(spare(visit)));
+            }
+            for visit in visits {
+                let (value, branch) = &branches[visit];
+                let tasks = self.tree.vertices[*branch].tasks;
+                if tasks > target || (tasks == target && remainder <= 0) {
+                    continue;
+                }
+                let asked = target - tasks + i64::from(remainder > 0);
+                let question = BranchAsked {
+                    level,
+                    value,
+                    tasks,
+                    target,
+                    asked,
+                };
+                self.placement.observer.branch_asked(&question);
+                let took = self.place_on_subtree(*branch, level + 1, asked);
+                self.placement.observer.branch_took(took);
+                if took < asked {
+                    has_room[visit] = false;
+                    room_count -= 1;
+                    tasks_in_usable_branches -= tasks;
+                } else if remainder > 0 {
+                    remainder -= 1;
+                }
+                placed += took;
+                is_converging = true;
+            }
+        }
+        placed
+    }
+
+    /// The candidates of a leaf, best first. On later visits, those that no longer pass are removed
+    /// for good and the rest are sorted again.
+    fn ordered_candidates(&mut self, leaf: usize) -> Vec<OrderKey> {
+        let candidates = std::mem::take(&mut self.tree.vertices[leaf].candidates);
+        match candidates {
+            Candidates::Few(mut ordered) => {
+                ordered.order();
+                ordered
+            }
+            Candidates::Heap(heap) => {
+                let mut ordered = heap.into_vec();
+                ordered.order();
+                ordered
+            }
+            Candidates::Ordered(mut ordered) => {
+                // As upstream, a removed entry is replaced by the last one: the order of checks
+                // affects the counters.
+                let mut index = 0;
+                while index < ordered.len() {
+                    if self.passes(ordered[index]) {
+                        index += 1;
+                    } else {
+                        ordered.swap_remove(index);
+                    }
+                }
+                ordered.order();
+                ordered
+            }
+        }
+    }
+
+    #[inline]
+    fn passes(&mut self, key: OrderKey) -> bool {
+        let node = self.ranked[key.rank() as usize];
+        let view = &*self.placement.view;
+        let info = view.node(node);
+        info.is_some_and(|info| self.pipeline.process_again(view, info, self.placement.ids))
+    }
+
+    /// Places up to `wanted` tasks on the nodes of a leaf. The first pass stays on a node until the
+    /// next one is strictly better; after that, nodes take turns.
+    fn place_on_nodes(&mut self, leaf: usize, mut nodes: Vec<OrderKey>, wanted: i64) -> i64 {
+        let count = nodes.len();
+        let mut is_dead = vec![false; count];
+        // The position in the list, and whether the first pass is over.
+        let mut position = 0;
+        let mut takes_turns = false;
+        let mut placed = 0;
+        let mut turn = Turn::Best;
+        'tasks: while let Some(task) = self.next_member(nodes[position]) {
+            let key = nodes[position];
+            let counts = task.is_wanted();
+            self.assign(task, key, turn, &nodes);
+            if let Some(recorded_ties) = &mut self.recorded_ties {
+                recorded_ties.note_placed(leaf);
+            }
+            // A task that should be removed does not count on its node.
+            let key = if counts { key.with_one_more() } else { key };
+            nodes[position] = key;
+            placed += 1;
+            if placed == wanted {
+                break;
+            }
+            if !takes_turns && position + 1 < count {
+                turn = Turn::Stay;
+                if nodes[position + 1].is_better_than(key) {
+                    position += 1;
+                    turn = Turn::NextIsBetter;
+                }
+            } else {
+                takes_turns = true;
+                turn = Turn::InTurn;
+                position = (position + 1) % count;
+            }
+            let mut tried = 0;
+            while is_dead[position] || !self.passes(nodes[position]) {
+                is_dead[position] = true;
+                turn = Turn::OthersAreFull;
+                // Skipping past the last position also ends the first pass.
+                takes_turns |= position + 1 >= count;
+                position = (position + 1) % count;
+                tried += 1;
+                if tried == count {
+                    break 'tasks;
+                }
+            }
+        }
+        self.tree.vertices[leaf].candidates = Candidates::Ordered(nodes);
+        placed
+    }
+
+    /// The next task for a candidate's node.
+    #[inline]
+    fn next_member(&mut self, key: OrderKey) -> Option<Arc<Task>> {
+        if let Some(recorded_ties) = &mut self.recorded_ties {
+            recorded_ties.bring_forward(
+                self.ranked[key.rank() as usize],
+                self.members.as_mut_slice(),
+            );
+        }
+        self.members.next()
+    }
+
+    #[inline]
+    fn assign(&mut self, task: Arc<Task>, key: OrderKey, turn: Turn, candidates: &[OrderKey]) {
+        let node = self.ranked[key.rank() as usize];
+        let placement = &mut *self.placement;
+        placement.observer.placing(&Placing {
+            task: &task,
+            node,
+            turn,
+            candidates,
+            ranked: &self.ranked,
+            view: placement.view,
+            pipeline: &self.pipeline,
+        });
+        self.placed.push(place_task(placement.view, task, node));
+    }
+}
+
+/// Applies a placement to the view.
+pub(super) fn place_task(view: &mut View, task: Arc<Task>, node: NodeId) -> Placed {
+    let volumes = choose_volumes(view, &task, node);
+    let generic = view.add_task(node, &task).unwrap_or_default();
+    Placed {
+        task,
+        node,
+        claims: Claims::new(generic, volumes),
+    }
+}
+
+/// Chooses volumes for a placed task. As upstream, it gets none if one is unavailable.
+fn choose_volumes(view: &mut View, task: &Task, node: NodeId) -> Vec<VolumeAttachment> {
+    if view.volumes().is_empty() {
+        return Vec::new();
+    }
+    let Some(info) = view.node(node) else {
+        return Vec::new();
+    };
+    let chosen = view.volumes().choose(task, &info.node).unwrap_or_default();
+    if !chosen.is_empty() {
+        let mut user = task.clone();
+        user.volumes.clone_from(&chosen);
+        view.volumes_mut().reserve(&user, node);
+    }
+    chosen
+}

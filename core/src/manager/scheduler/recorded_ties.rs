@@ -1,0 +1,158 @@
+//! Breaks ties as a recorded swarm did.
+//!
+//! Among equal nodes, those that got more tasks of the group in the recording come first. Branches
+//! that got more than their even share are visited first. Each node gets the task that it had in
+//! the recording. Everything else is decided as usual, so the scheduler never makes an invalid
+//! choice.
+
+use std::sync::Arc;
+
+use super::tree::DecisionTree;
+use super::view::View;
+use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::ids::{NodeId, TaskId};
+use crate::state::context::Followed;
+use crate::state::model::{NodeState, Task};
+
+/// The recorded placement of a group.
+#[derive(Clone, Debug)]
+pub(super) struct RecordedTies {
+    nodes: BTreeMap<TaskId, NodeId>,
+    /// The number of tasks that each node got.
+    counts: BTreeMap<NodeId, i64>,
+    /// The number of tasks that the nodes of each leaf got.
+    by_leaf: BTreeMap<usize, i64>,
+}
+
+impl RecordedTies {
+    pub(super) fn new(
+        followed: &Followed,
+        view: &View,
+        nodes: &[NodeId],
+        members: &[Arc<Task>],
+    ) -> Self {
+        let ids: BTreeMap<&str, NodeId> = nodes
+            .iter()
+            .filter_map(|&node| view.node(node))
+            // A machine that rejoined has two nodes with the same name; only one is ready.
+            .filter(|info| info.node.status.state == NodeState::Ready)
+            .map(|info| (info.node.hostname(), info.node.id))
+            .collect();
+        let mut recorded_ties = Self {
+            nodes: BTreeMap::new(),
+            counts: BTreeMap::new(),
+            by_leaf: BTreeMap::new(),
+        };
+        for member in members {
+            let choice = followed.of(member.id);
+            let name = choice.and_then(|choice| choice.node.as_deref());
+            if let Some(&node) = name.and_then(|name| ids.get(name)) {
+                recorded_ties.nodes.insert(member.id, node);
+                *recorded_ties.counts.entry(node).or_default() += 1;
+            }
+        }
+        recorded_ties
+    }
+
+    /// Sorts nodes by their recorded number of tasks, highest first. One exception: if candidates
+    /// with more tasks follow, the scheduler fills up the last of several equal nodes until it
+    /// matches them, so the node with the most recorded tasks has to be the last. `place` returns
+    /// the leaf of a candidate and its number of tasks of the service, or none if it fails a
+    /// filter.
+    pub(super) fn rank<L: Ord>(
+        &self,
+        nodes: &mut [NodeId],
+        place: impl Fn(NodeId) -> Option<(L, u32)>,
+    ) {
+        let count = |node: &NodeId| self.counts.get(node).copied().unwrap_or(0);
+        let mut equals: BTreeMap<(L, u32), Vec<NodeId>> = BTreeMap::new();
+        for &node in &*nodes {
+            if let Some(place) = place(node) {
+                equals.entry(place).or_default().push(node);
+            }
+        }
+        let mut last = Vec::new();
+        let mut groups = equals.iter().peekable();
+        while let Some(((leaf, _), group)) = groups.next() {
+            let is_followed = groups.peek().is_some_and(|((next, _), _)| next == leaf);
+            let most = group.iter().map(count).max().unwrap_or(0);
+            // Each of the equal nodes gets one task before the last one is filled up.
+            let all_got_one = group.iter().all(|node| count(node) > 0);
+            let mut with_most = group.iter().filter(|node| count(node) == most);
+            if is_followed
+                && all_got_one
+                && let (Some(&node), None) = (with_most.next(), with_most.next())
+            {
+                last.push(node);
+            }
+        }
+        nodes.order_by_key(|node| (last.contains(node), std::cmp::Reverse(count(node))));
+    }
+
+    /// Notes which leaf of the tree a node belongs to.
+    pub(super) fn note_leaf(&mut self, node: NodeId, leaf: usize) {
+        if let Some(count) = self.counts.get(&node) {
+            *self.by_leaf.entry(leaf).or_default() += count;
+        }
+    }
+
+    /// Notes that a task was placed in a leaf.
+    pub(super) fn note_placed(&mut self, leaf: usize) {
+        if let Some(count) = self.by_leaf.get_mut(&leaf) {
+            *count -= 1;
+        }
+    }
+
+    /// How many tasks the nodes below a vertex should still get.
+    pub(super) fn below(&self, tree: &DecisionTree, vertex: usize) -> i64 {
+        let branches = tree.vertices[vertex].branches.values();
+        let own = self.by_leaf.get(&vertex).copied().unwrap_or(0);
+        own + branches
+            .map(|&branch| self.below(tree, branch))
+            .sum::<i64>()
+    }
+
+    /// Moves the task that this node had in the recording to the front of the remaining ones.
+    pub(super) fn bring_forward(&self, node: NodeId, members: &mut [Arc<Task>]) {
+        let found = members
+            .iter()
+            .position(|member| self.nodes.get(&member.id) == Some(&node));
+        // Otherwise one that no node had.
+        let found = found.or_else(|| {
+            let mut members = members.iter();
+            members.position(|member| !self.nodes.contains_key(&member.id))
+        });
+        if let Some(found) = found {
+            members[..=found].rotate_right(1);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_last_of_equals_is_filled_up_to_those_that_follow() {
+        // Each node's current and recorded number of tasks; none if it fails a filter.
+        let cases = [
+            (&[(Some(0), 1), (Some(0), 2)][..], [1, 0].to_vec()),
+            (&[(Some(0), 2), (Some(0), 1), (Some(2), 0)], vec![1, 2, 0]),
+            (&[(Some(0), 1), (Some(0), 2), (None, 0)], vec![1, 0, 2]),
+            // A single task goes to the first node.
+            (&[(Some(0), 0), (Some(0), 1), (Some(1), 0)], vec![1, 0, 2]),
+        ];
+        for (nodes, expected) in cases {
+            let ids = || (0..nodes.len()).map(NodeId::from_index);
+            let ties = RecordedTies {
+                nodes: BTreeMap::new(),
+                counts: ids().zip(nodes.iter().map(|(_, gets)| *gets)).collect(),
+                by_leaf: BTreeMap::new(),
+            };
+            let mut ranked: Vec<NodeId> = ids().collect();
+            ties.rank(&mut ranked, |node| Some(((), nodes[node.index()].0?)));
+            let ranked: Vec<usize> = ranked.into_iter().map(NodeId::index).collect();
+            assert_eq!(ranked, expected, "{nodes:?}");
+        }
+    }
+}

@@ -1,0 +1,209 @@
+//! The command line of a container, from its service, its image, or both.
+//!
+//! Upstream: moby `daemon/commit.go` (`merge`), and the Dockerfiles of popular images. The command
+//! line of an image that is neither listed here nor declared by the scenario is unknown and shown
+//! as empty.
+
+use crate::state::context::Settings;
+use crate::state::model::TaskSpec;
+use crate::state::registry;
+
+/// Entrypoint and command of popular images by familiar name, sorted by name.
+const IMAGES: &[(&str, &[&str], &[&str])] = &[
+    (
+        "adminer",
+        &["entrypoint.sh", "docker-php-entrypoint"],
+        &["php", "-S", "[::]:8080", "-t", "/var/www/html"],
+    ),
+    ("alpine", &[], &["/bin/sh"]),
+    ("bash", &["docker-entrypoint.sh"], &["bash"]),
+    ("busybox", &[], &["sh"]),
+    (
+        "caddy",
+        &[],
+        &[
+            "caddy",
+            "run",
+            "--config",
+            "/etc/caddy/Caddyfile",
+            "--adapter",
+            "caddyfile",
+        ],
+    ),
+    ("debian", &[], &["bash"]),
+    ("dockersamples/visualizer", &[], &["npm", "start"]),
+    ("fedora", &[], &["/bin/bash"]),
+    ("golang", &[], &["bash"]),
+    ("grafana/grafana", &["/run.sh"], &[]),
+    (
+        "haproxy",
+        &["docker-entrypoint.sh"],
+        &["haproxy", "-f", "/usr/local/etc/haproxy/haproxy.cfg"],
+    ),
+    ("hello-world", &[], &["/hello"]),
+    ("httpd", &[], &["httpd-foreground"]),
+    ("mariadb", &["docker-entrypoint.sh"], &["mariadbd"]),
+    ("memcached", &["docker-entrypoint.sh"], &["memcached"]),
+    ("mongo", &["docker-entrypoint.sh"], &["mongod"]),
+    ("mysql", &["docker-entrypoint.sh"], &["mysqld"]),
+    (
+        "nginx",
+        &["/docker-entrypoint.sh"],
+        &["nginx", "-g", "daemon off;"],
+    ),
+    ("node", &["docker-entrypoint.sh"], &["node"]),
+    ("portainer/agent", &["./agent"], &[]),
+    ("portainer/portainer-ce", &["/portainer"], &[]),
+    ("postgres", &["docker-entrypoint.sh"], &["postgres"]),
+    ("prom/node-exporter", &["/bin/node_exporter"], &[]),
+    (
+        "prom/prometheus",
+        &["/bin/prometheus"],
+        &[
+            "--config.file=/etc/prometheus/prometheus.yml",
+            "--storage.tsdb.path=/prometheus",
+        ],
+    ),
+    ("python", &[], &["python3"]),
+    ("rabbitmq", &["docker-entrypoint.sh"], &["rabbitmq-server"]),
+    ("redis", &["docker-entrypoint.sh"], &["redis-server"]),
+    (
+        "registry",
+        &["/entrypoint.sh"],
+        &["/etc/docker/registry/config.yml"],
+    ),
+    ("traefik", &["/entrypoint.sh"], &["traefik"]),
+    ("traefik/whoami", &["/whoami"], &[]),
+    ("ubuntu", &[], &["/bin/bash"]),
+    (
+        "wordpress",
+        &["docker-entrypoint.sh"],
+        &["apache2-foreground"],
+    ),
+];
+
+/// The command line of a container.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct CommandLine {
+    /// The entrypoint, if there is one.
+    pub entrypoint: Vec<String>,
+    /// The arguments of the entrypoint; without one, the whole command line.
+    pub command: Vec<String>,
+}
+
+impl CommandLine {
+    /// The command line of a task's container. A service's entrypoint replaces both parts of the
+    /// image's; service arguments replace only the command.
+    pub fn of(settings: &Settings, spec: &TaskSpec) -> Self {
+        let own = &spec.container;
+        if !own.command.is_empty() {
+            return Self {
+                entrypoint: own.command.clone(),
+                command: own.args.clone(),
+            };
+        }
+        let image = Self::of_image(settings, own.origin());
+        Self {
+            command: match own.args.as_slice() {
+                [] => image.command,
+                args => args.to_vec(),
+            },
+            ..image
+        }
+    }
+
+    /// The command line of an image. The scenario's setting takes precedence.
+    pub(crate) fn of_image(settings: &Settings, reference: &str) -> Self {
+        let declared = registry::declared_image(settings, reference);
+        let declared = declared.and_then(|image| image.command.as_deref());
+        if let Some(words) = declared.and_then(|line| crate::shell::split(line).ok()) {
+            return Self {
+                entrypoint: Vec::new(),
+                command: words,
+            };
+        }
+        let owned = |words: &[&str]| words.iter().map(|&word| word.to_owned()).collect();
+        let known = well_known(reference).unwrap_or_default();
+        Self {
+            entrypoint: owned(known.0),
+            command: owned(known.1),
+        }
+    }
+
+    /// All words.
+    pub fn words(self) -> Vec<String> {
+        [self.entrypoint, self.command].concat()
+    }
+}
+
+/// Entrypoint and command of a popular image, ignoring the tag.
+pub(super) fn well_known(
+    reference: &str,
+) -> Option<(&'static [&'static str], &'static [&'static str])> {
+    let name = reference.split('@').next().unwrap_or_default();
+    let name = name.strip_prefix("docker.io/").unwrap_or(name);
+    let name = name.strip_prefix("library/").unwrap_or(name);
+    let name = name.split(':').next().unwrap_or_default();
+    let found = IMAGES.binary_search_by_key(&name, |(known, ..)| known);
+    found.ok().map(|at| (IMAGES[at].1, IMAGES[at].2))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fmt::Write as _;
+
+    use expect_test::expect;
+
+    use super::*;
+
+    #[test]
+    fn the_images_are_in_order() {
+        assert!(IMAGES.is_sorted_by(|a, b| a.0 < b.0));
+    }
+
+    #[test]
+    fn the_command_comes_from_the_service_or_the_image() {
+        let declared = crate::state::engine::Image {
+            command: Some("serve --port '8 0'".to_owned()),
+            ..crate::state::engine::Image::default()
+        };
+        let settings = Settings {
+            images: [("own:1".to_owned(), declared)].into_iter().collect(),
+            ..Settings::default()
+        };
+        let mut text = String::new();
+        for (image, command, args) in [
+            ("nginx:1.27", "", ""),
+            ("docker.io/library/nginx@sha256:ab", "", "nginx-debug"),
+            ("nginx", "sh", ""),
+            ("nginx", "sh", "-x"),
+            ("alpine", "", ""),
+            ("alpine", "", "ping"),
+            ("own:1", "", ""),
+            ("own:1", "", "stop"),
+            ("own:2", "", ""),
+            ("host:5000/nginx", "", ""),
+        ] {
+            let owned = |words: &str| words.split_whitespace().map(str::to_owned).collect();
+            let mut spec = TaskSpec::default();
+            spec.container.image = image.to_owned();
+            spec.container.command = owned(command);
+            spec.container.args = owned(args);
+            let words = CommandLine::of(&settings, &spec).words();
+            let _ = writeln!(text, "{image} {words:?}");
+        }
+        expect![[r#"
+            nginx:1.27 ["/docker-entrypoint.sh", "nginx", "-g", "daemon off;"]
+            docker.io/library/nginx@sha256:ab ["/docker-entrypoint.sh", "nginx-debug"]
+            nginx ["sh"]
+            nginx ["sh", "-x"]
+            alpine ["/bin/sh"]
+            alpine ["ping"]
+            own:1 ["serve", "--port", "8 0"]
+            own:1 ["stop"]
+            own:2 []
+            host:5000/nginx []
+        "#]]
+        .assert_eq(&text);
+    }
+}

@@ -1,0 +1,443 @@
+//! Containers: lifetime, exit and output of their processes.
+//!
+//! When a process will exit by itself is computed when it starts; a stop or kill changes that.
+//! Random crashes are drawn per task ID, so that an additional task elsewhere does not affect the
+//! others.
+
+use super::container_events::Signalled;
+use super::health::{self, HealthPlan};
+use super::pause::Pause;
+use super::process::Process;
+use super::signal::{KILL, TERM, signal_number};
+use super::timing;
+use crate::base::collections::BTreeMap;
+use crate::base::ids::TaskId;
+use crate::base::rng::Stream;
+use crate::base::time::{SECOND, SimTime};
+use crate::state::context::Settings;
+use crate::state::engine::{Behaviour, OnSigterm, Output, Serving};
+use crate::state::model::{ContainerStatus, Task, TaskSpec, TaskState};
+
+/// Exit code of a killed process.
+pub(crate) const KILLED: i32 = 137;
+/// Exit code that an engine reports if it did not see the process exit.
+pub(crate) const UNSEEN: i32 = 255;
+/// The engine's default grace period.
+const GRACE_NS: u64 = 10 * SECOND;
+/// Maximum number of output lines returned.
+const OUTPUT_LINES_MAX: usize = 10_000;
+
+/// A container.
+#[derive(Clone, Debug, Default)]
+pub struct Container {
+    /// When it was created.
+    pub created_at: SimTime,
+    /// The digest of its image.
+    pub image: Option<std::sync::Arc<str>>,
+    /// When its process starts; can be in the future.
+    pub started_at: Option<SimTime>,
+    /// When its process exits and with which code, if known; can be in the future.
+    pub end: Option<(SimTime, i32)>,
+    /// When its health status changes.
+    pub(super) health: Option<HealthPlan>,
+    /// Whether it is being stopped because it is unhealthy.
+    pub(super) is_unhealthy: bool,
+    /// Whether it was removed by a command; its task is not told.
+    pub(super) is_removed: bool,
+    /// When its process handles the stop signal, unless it ignores it.
+    pub(super) heeds_at: Option<SimTime>,
+    /// The first signal that was sent to end its process.
+    pub(super) signalled: Option<Signalled>,
+    /// When its node started to route new connections elsewhere.
+    pub leaves_at: Option<SimTime>,
+    /// Whether it was running before the simulation began, so that it is ready from the start.
+    pub(super) is_older: bool,
+    /// When its process was frozen.
+    pub(super) pauses: Vec<Pause>,
+}
+
+/// When a process accepts and answers requests.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Reception {
+    /// When it starts.
+    pub starts_at: SimTime,
+    /// When it starts to accept connections.
+    pub listens_at: SimTime,
+    /// When it stops accepting connections.
+    pub closes_at: SimTime,
+    /// When it drops open requests.
+    pub cuts_at: SimTime,
+    /// When it exits.
+    pub ends_at: SimTime,
+}
+
+/// The health status of a container.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the variants are docker's words")]
+pub enum HealthState {
+    Starting,
+    Healthy,
+    Unhealthy,
+}
+
+/// How a process is asked to exit.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Ending<'s> {
+    /// The signal's name or number; SIGTERM if empty.
+    pub(super) signal: &'s str,
+    /// The time until it is killed; `None` for never.
+    pub(super) grace_ns: Option<u64>,
+}
+
+impl<'s> Ending<'s> {
+    /// The stop signal and grace period of the service.
+    pub(super) fn of(spec: &'s TaskSpec) -> Self {
+        let grace_ns = spec.container.stop_grace_period_ns;
+        Self {
+            signal: &spec.container.stop_signal,
+            // The engine is only told whole seconds.
+            grace_ns: Some(grace_ns.map_or(GRACE_NS, |grace_ns| grace_ns / SECOND * SECOND)),
+        }
+    }
+}
+
+impl Container {
+    /// When its node starts to route connections to it: when it is running, or healthy if it has a
+    /// health check. None if it exits before.
+    pub fn serves_from(&self) -> Option<SimTime> {
+        let started_at = self.started_at?;
+        let serves_at = match self.health {
+            Some(plan) => started_at + plan.healthy_ns?,
+            None => started_at,
+        };
+        self.end
+            .is_none_or(|(end, _)| end > serves_at)
+            .then_some(serves_at)
+    }
+
+    /// Starts the process, which will be running at `at`.
+    pub(super) fn start(
+        &mut self,
+        settings: &Settings,
+        task: TaskId,
+        spec: &TaskSpec,
+        at: SimTime,
+    ) {
+        self.started_at = Some(at);
+        self.health = health::plan_of(settings, spec);
+        self.end = match Process::of(settings, spec, task).behaviour {
+            Behaviour::Forever => None,
+            Behaviour::Exits { code, after } => Some((at + after.0, i32::from(code))),
+            Behaviour::Crashes {
+                probability,
+                code,
+                after,
+            } => {
+                let draw = Stream::new(settings.seed, "crashes of containers").block_at(task.0);
+                // With 128 random bits the bias is negligible.
+                let crashes = draw % 1_000_000 < u128::from(probability.0);
+                crashes.then(|| (at + after.0, i32::from(code)))
+            }
+        };
+    }
+
+    /// The container of a task that was running, or had run to completion, before the simulation
+    /// began.
+    pub(super) fn of_old(settings: &Settings, task: &Task, spec: &TaskSpec, now: SimTime) -> Self {
+        let mut container = Self {
+            created_at: now,
+            is_older: true,
+            ..Self::default()
+        };
+        container.start(settings, task.id, spec, now);
+        if task.status.state == TaskState::Complete {
+            container.end = Some((now, 0));
+        }
+        // Its health check has passed, or the task would not be running.
+        container.health = container.health.map(|plan| HealthPlan {
+            healthy_ns: Some(0),
+            unhealthy_ns: plan.unhealthy_ns.filter(|_| plan.healthy_ns.is_some()),
+        });
+        container
+    }
+
+    /// Reverts a start that had not completed when the engine ended.
+    pub(super) fn forget_start(&mut self, now: SimTime) {
+        if self.started_at.is_some_and(|at| at > now) {
+            *self = Self {
+                created_at: self.created_at,
+                image: self.image.take(),
+                ..Self::default()
+            };
+        }
+    }
+
+    /// Whether the process is running.
+    pub fn runs_at(&self, now: SimTime) -> bool {
+        self.started_at.is_some_and(|at| at <= now) && self.exit_code_at(now).is_none()
+    }
+
+    /// The exit code, if the process has exited.
+    pub fn exit_code_at(&self, now: SimTime) -> Option<i32> {
+        self.end.filter(|(at, _)| *at <= now).map(|(_, code)| code)
+    }
+
+    /// Makes the process exit at a time, unless it exits earlier.
+    pub(super) fn end_by(&mut self, at: SimTime, code: i32) {
+        if self.started_at.is_some() && self.end.is_none_or(|(end, _)| end > at) {
+            self.end = Some((at, code));
+        }
+    }
+
+    /// Sends a stop signal at `at`, followed by SIGKILL after the grace period.
+    pub(super) fn stop(
+        &mut self,
+        settings: &Settings,
+        task: TaskId,
+        spec: &TaskSpec,
+        at: SimTime,
+        ending: &Ending<'_>,
+    ) {
+        // The engine thaws a process so that it can handle the signal.
+        self.unpause(at);
+        let signal = signal_number(ending.signal).unwrap_or(TERM);
+        self.signalled.get_or_insert(Signalled {
+            at,
+            signal,
+            is_stop: ending.grace_ns.is_some(),
+        });
+        let ignores = Process::of(settings, spec, task).ignores_sigterm;
+        let stop_ns = timing::stop_ns(settings, spec);
+        let limit_ns = ending.grace_ns.unwrap_or(u64::MAX);
+        if signal == KILL {
+            self.end_by(at, KILLED);
+        } else if !ignores && stop_ns <= limit_ns {
+            self.heeds_at.get_or_insert(at);
+            self.end_by(at + stop_ns, 0);
+        } else if let Some(grace_ns) = ending.grace_ns {
+            if !ignores {
+                self.heeds_at.get_or_insert(at);
+            }
+            self.end_by(at + grace_ns, KILLED);
+        }
+    }
+
+    /// When its process answers requests. None before it is started.
+    pub fn reception(&self, serving: Option<&Serving>) -> Option<Reception> {
+        let starts_at = self.started_at?;
+        let warm_up = serving.and_then(|serving| serving.warm_up);
+        let warm_up = warm_up.filter(|_| !self.is_older);
+        let ends_at = self.end.map_or(SimTime::MAX, |(at, _)| at);
+        let closes_at = self.heeds_at.map_or(ends_at, |at| at.min(ends_at));
+        let drops = serving.is_some_and(|serving| serving.on_sigterm == OnSigterm::Drop);
+        Some(Reception {
+            starts_at,
+            listens_at: starts_at + warm_up.map_or(0, |warm_up| warm_up.0),
+            closes_at,
+            cuts_at: if drops { closes_at } else { ends_at },
+            ends_at,
+        })
+    }
+
+    /// Whether it is being stopped because it is unhealthy.
+    pub const fn is_unhealthy(&self) -> bool {
+        self.is_unhealthy
+    }
+
+    /// Whether its process was sent SIGINT.
+    pub(crate) fn is_interrupted(&self) -> bool {
+        self.signalled.is_some_and(|it| it.signal == 2)
+    }
+
+    /// Its health status at a time, if it has a health check.
+    pub fn health_at(&self, now: SimTime) -> Option<HealthState> {
+        let plan = self.health?;
+        let started_at = self.started_at?;
+        let has_come = |age_ns: Option<u64>| age_ns.is_some_and(|age| started_at + age <= now);
+        Some(if has_come(plan.unhealthy_ns) {
+            HealthState::Unhealthy
+        } else if has_come(plan.healthy_ns) {
+            HealthState::Healthy
+        } else {
+            HealthState::Starting
+        })
+    }
+
+    /// The next time after `now` at which its health changes or it exits.
+    pub(super) fn next_change(&self, now: SimTime) -> Option<SimTime> {
+        let started_at = self.started_at?;
+        let health = self.health.unwrap_or_default();
+        let ages = [health.healthy_ns, health.unhealthy_ns];
+        let changes = ages.into_iter().flatten().map(|age_ns| started_at + age_ns);
+        let end = self.end.map(|(at, _)| at);
+        changes.chain(end).filter(|at| *at > now).min()
+    }
+
+    /// The next time after `now` at which its process or health status changes.
+    pub(crate) fn next_state_at(&self, now: SimTime) -> Option<SimTime> {
+        let start = self.started_at.filter(|at| *at > now);
+        start.into_iter().chain(self.next_change(now)).min()
+    }
+
+    /// The PID of its process; 0 if none is running.
+    pub(super) fn pid_at(&self, task: TaskId, now: SimTime) -> u32 {
+        if self.runs_at(now) {
+            2_000 + task.0 % 30_000
+        } else {
+            0
+        }
+    }
+
+    /// The container status in a task's report.
+    pub(super) fn status(&self, task: TaskId, now: SimTime) -> ContainerStatus {
+        ContainerStatus {
+            pid: self.pid_at(task, now),
+            exit_code: self.exit_code_at(now).unwrap_or(0),
+            ports: None,
+        }
+    }
+
+    /// Its output in a period, limits included, in order of time. If there is too much, only the
+    /// latest lines.
+    pub fn output_between(
+        &self,
+        output: &[Output],
+        from: SimTime,
+        now: SimTime,
+    ) -> Vec<(SimTime, String)> {
+        let Some(started_at) = self.started_at else {
+            return Vec::new();
+        };
+        let ended_at = self.end.map_or(now, |(at, _)| at.min(now));
+        let mut lines: BTreeMap<(SimTime, usize), String> = BTreeMap::new();
+        for (index, output) in output.iter().enumerate() {
+            let first = started_at + output.after.0;
+            if first > ended_at {
+                continue;
+            }
+            let step_ns = output.every.map_or(0, |every| every.0);
+            let repeats = ended_at.since(first).checked_div(step_ns).unwrap_or(0);
+            // The first repetition that is not before `from`; a line that is not repeated has only
+            // one.
+            let Some(early) = from.since(first).checked_next_multiple_of(step_ns.max(1)) else {
+                continue;
+            };
+            let early = match early.checked_div(step_ns) {
+                Some(repeat) => repeat,
+                None => u64::from(early > 0),
+            };
+            let skipped = repeats
+                .saturating_sub(OUTPUT_LINES_MAX as u64 - 1)
+                .max(early);
+            for repeat in skipped..=repeats {
+                lines.insert((first + repeat * step_ns, index), output.line.clone());
+            }
+        }
+        let skipped = lines.len().saturating_sub(OUTPUT_LINES_MAX);
+        lines
+            .into_iter()
+            .skip(skipped)
+            .filter(|((at, _), _)| {
+                !self
+                    .pauses
+                    .iter()
+                    .any(|pause| pause.from < *at && pause.until.is_none_or(|until| *at < until))
+            })
+            .map(|((at, _), line)| (at, line))
+            .collect()
+    }
+
+    /// The time of its next line of output, if nothing else happens to it.
+    pub fn next_output(&self, output: &[Output], now: SimTime) -> Option<SimTime> {
+        let started_at = self.started_at?;
+        let next = |output: &Output| {
+            let first = started_at + output.after.0;
+            if first > now {
+                return Some(first);
+            }
+            let step_ns = output.every.map_or(0, |every| every.0);
+            let repeats = now.since(first).checked_div(step_ns)?;
+            Some(first + (repeats + 1) * step_ns)
+        };
+        let at = output.iter().filter_map(next).min()?;
+        self.end.is_none_or(|(end, _)| at <= end).then_some(at)
+    }
+}
+
+/// The hostname inside a container: set by the service, or the first twelve digits of the container
+/// ID.
+pub fn hostname_of(spec: &TaskSpec, seed: u64, task: TaskId) -> String {
+    match spec.container.hostname.as_str() {
+        "" => container_id(seed, task)[..12].to_owned(),
+        name => name.to_owned(),
+    }
+}
+
+/// The container ID of a task: 64 hexadecimal digits.
+pub fn container_id(seed: u64, task: TaskId) -> String {
+    let mut stream = Stream::new(seed, &format!("container {}", task.0));
+    let [a, b, c, d] = std::array::from_fn(|_| stream.next_u64());
+    format!("{a:016x}{b:016x}{c:016x}{d:016x}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::base::units::Duration;
+    use crate::state::engine::Image;
+
+    #[test]
+    fn output_depends_only_on_start_and_end() {
+        let line = |line: &str, after, every: Option<u64>| Output {
+            line: line.to_owned(),
+            after: Duration(after * SECOND),
+            every: every.map(|every| Duration(every * SECOND)),
+        };
+        let image = Image {
+            output: vec![line("hello", 0, None), line("tick", 1, Some(2))],
+            ..Image::default()
+        };
+        let container = Container {
+            started_at: Some(SimTime(10 * SECOND)),
+            end: Some((SimTime(14 * SECOND), 0)),
+            ..Container::default()
+        };
+        let told = |now| {
+            let lines =
+                container.output_between(&image.output, SimTime::ZERO, SimTime(now * SECOND));
+            let lines: Vec<String> = lines
+                .iter()
+                .map(|(at, line)| format!("{at} {line}"))
+                .collect();
+            lines.join(", ")
+        };
+        assert_eq!(told(9), "");
+        assert_eq!(told(11), "10.000s hello, 11.000s tick");
+        assert_eq!(told(99), "10.000s hello, 11.000s tick, 13.000s tick");
+        let from = |from| {
+            let lines = container.output_between(&image.output, SimTime(from), SimTime::MAX);
+            lines.len()
+        };
+        let counts = [0, 10, 11, 12, 13, 14].map(|second| from(second * SECOND));
+        assert_eq!(counts, [3, 3, 2, 1, 1, 0]);
+        assert_eq!(from(11 * SECOND + 1), 1);
+        let next = |now| container.next_output(&image.output, SimTime(now * SECOND));
+        let moments = [9, 10, 11, 12, 13].map(|now| next(now).map(|at| at.0 / SECOND));
+        assert_eq!(moments, [Some(10), Some(11), Some(13), Some(13), None]);
+    }
+
+    #[test]
+    fn a_process_that_is_stopped_does_not_end_later_than_by_itself() {
+        let settings = Settings::default();
+        let spec = TaskSpec::default();
+        let mut container = Container::default();
+        container.start(&settings, TaskId(1), &spec, SimTime(SECOND));
+        container.end_by(SimTime(2 * SECOND), 3);
+        let ending = Ending::of(&spec);
+        let at = SimTime(5 * SECOND);
+        container.stop(&settings, TaskId(1), &spec, at, &ending);
+        assert_eq!(container.end, Some((SimTime(2 * SECOND), 3)));
+        assert_eq!(container_id(1, TaskId(1)).len(), 64);
+        assert_ne!(container_id(1, TaskId(1)), container_id(2, TaskId(1)));
+    }
+}

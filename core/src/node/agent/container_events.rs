@@ -1,0 +1,131 @@
+//! Container events, as shown by `docker events`.
+//!
+//! Upstream: moby `daemon/{create,start,kill,stop,delete,monitor,health}.go`, wherever they log an
+//! event. All events except the removal can be derived from the container's state, so nothing is
+//! recorded while it exists. Removed containers are kept for a while.
+
+use super::container::{Container, KILLED};
+use super::controller::Controller;
+use super::signal::KILL;
+use super::{ContainerOf, HealthState};
+use crate::base::collections::{Order as _, VecDeque};
+use crate::base::time::{SECOND, SimTime};
+
+/// Maximum number of removed containers kept; moby keeps the same number of events.
+const REMOVED_COUNT_MAX: usize = 256;
+
+/// A container event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Happening {
+    /// It was created.
+    Created,
+    /// Its process was started.
+    Started,
+    /// Its health status changed.
+    Health(HealthState),
+    /// This signal was sent to its process.
+    Signalled(u32),
+    /// The engine stopped it.
+    Stopped,
+    /// Its process exited.
+    Died {
+        /// The exit code.
+        code: i32,
+        /// How many seconds it ran.
+        ran_s: u64,
+    },
+    /// It was removed.
+    Removed,
+    /// Its process was frozen.
+    Paused,
+    /// Its process was thawed.
+    Unpaused,
+    /// `docker restart` has started it again.
+    Restarted,
+    /// It got another name.
+    Renamed,
+    /// Its limits or its restart policy were changed.
+    Updated,
+}
+
+/// A signal that was sent to end a process.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Signalled {
+    pub(super) at: SimTime,
+    pub(super) signal: u32,
+    /// Whether it belongs to a stop, after which the engine kills the process if necessary.
+    pub(super) is_stop: bool,
+}
+
+impl Container {
+    /// All events up to a time, in order.
+    pub fn past(&self, now: SimTime) -> Vec<(SimTime, Happening)> {
+        let mut past = vec![(self.created_at, Happening::Created)];
+        let Some(started_at) = self.started_at else {
+            return past;
+        };
+        past.push((started_at, Happening::Started));
+        for pause in &self.pauses {
+            past.push((pause.from, Happening::Paused));
+            past.extend(pause.until.map(|at| (at, Happening::Unpaused)));
+        }
+        let end = self.end;
+        let health = self.health.unwrap_or_default();
+        for (age_ns, state) in [
+            (health.healthy_ns, HealthState::Healthy),
+            (health.unhealthy_ns, HealthState::Unhealthy),
+        ] {
+            let at = age_ns.map(|age_ns| started_at + age_ns);
+            let at = at.filter(|at| end.is_none_or(|(end, _)| *at < end));
+            past.extend(at.map(|at| (at, Happening::Health(state))));
+        }
+        let signalled = self
+            .signalled
+            .filter(|it| end.is_none_or(|(end, _)| it.at <= end));
+        past.extend(signalled.map(|it| (it.at, Happening::Signalled(it.signal))));
+        if let Some((end, code)) = end {
+            if let Some(signalled) = signalled {
+                if code == KILLED && signalled.signal != KILL {
+                    past.push((end, Happening::Signalled(KILL)));
+                }
+                if signalled.is_stop {
+                    past.push((end, Happening::Stopped));
+                }
+            }
+            let ran_s = end.since(started_at) / SECOND;
+            past.push((end, Happening::Died { code, ran_s }));
+        }
+        past.retain(|(at, _)| *at <= now);
+        past.order_by_key(|(at, _)| *at);
+        past
+    }
+}
+
+/// The most recently removed containers of an engine.
+#[derive(Clone, Debug, Default)]
+pub(super) struct RemovedContainers(VecDeque<(SimTime, Controller)>);
+
+impl RemovedContainers {
+    pub(super) fn add(&mut self, at: SimTime, controller: Controller) {
+        if controller.container_of().is_none() {
+            return;
+        }
+        if self.0.len() == REMOVED_COUNT_MAX {
+            self.0.pop_front();
+        }
+        self.0.push_back((at, controller));
+    }
+
+    /// Those whose removal is not complete.
+    pub(super) fn lingering(&self, now: SimTime) -> impl Iterator<Item = ContainerOf<'_>> {
+        self.0
+            .iter()
+            .filter(move |(_, it)| it.lingers_until > now)
+            .filter_map(|(_, it)| it.container_of())
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = (SimTime, ContainerOf<'_>)> {
+        let removed = self.0.iter();
+        removed.filter_map(|(at, controller)| Some((*at, controller.container_of()?)))
+    }
+}

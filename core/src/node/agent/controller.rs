@@ -1,0 +1,370 @@
+//! The engine's work for one task: prepare, start, wait, stop.
+//!
+//! Upstream: `moby daemon/cluster/executor/container/controller.go`. Not modelled: waiting for
+//! volumes.
+
+use super::container::{Container, Ending, UNSEEN};
+use super::health;
+use super::timing;
+use super::{ContainerOf, EngineEnd};
+use super::{pull, use_image, volume};
+use crate::base::ids::{NodeId, ServiceId, TaskId, engine_id};
+use crate::base::time::{SECOND, SimTime};
+use crate::state::context::Context;
+use crate::state::engine::{self, BoundPort};
+use crate::state::model::{
+    ContainerStatus, Endpoint, NodeDescription, PortConfig, PublishMode, Task, TaskSpec, Text,
+};
+use crate::state::naming::container_name;
+use crate::state::registry::familiar;
+use crate::state::template;
+use std::sync::Arc;
+
+/// Delay between removing a container from load balancing and stopping it.
+const NETWORK_PAUSE_NS: u64 = 2 * SECOND;
+/// The exit code of a container that could not be started.
+const NOT_STARTED: i32 = 128;
+
+/// The engine's side of a task.
+#[derive(Clone, Debug)]
+pub(super) struct Controller {
+    pub(super) node: NodeId,
+    pub(super) task: TaskId,
+    /// The task's spec with its templates expanded.
+    pub(super) spec: Arc<TaskSpec>,
+    /// Why the agent does not accept the task.
+    pub(super) refusal: Option<String>,
+    pub(super) owner: Owner,
+    /// Whether it is attached to a network other than the node's own.
+    is_on_network: bool,
+    /// Whether it shares the network of its machine, or why its networks conflict.
+    is_host_network: Result<bool, &'static str>,
+    pub(super) machine: Arc<NodeDescription>,
+    /// Its ports after the start, if some are in host mode.
+    ports: Option<Arc<Vec<PortConfig>>>,
+    pub(super) container: Option<Container>,
+    /// Whether `docker restart` has started the container again, which resets its exit code.
+    pub(super) is_restarted: bool,
+    /// Until when the container is listed after its task was deleted.
+    pub(super) lingers_until: SimTime,
+}
+
+/// The service and endpoint of the task, as they were when it was assigned.
+#[derive(Clone, Debug)]
+pub(super) struct Owner {
+    pub(super) service: Option<ServiceId>,
+    pub(super) service_name: Text,
+    pub(super) slot: u64,
+    pub(super) endpoint: Option<Arc<Endpoint>>,
+}
+
+impl Owner {
+    fn of(context: &Context, task: &Task) -> Self {
+        let service = task.service_id.and_then(|id| context.store.service(id));
+        let name = service.map(|service| Text::from(service.name().to_owned()));
+        Self {
+            service: task.service_id,
+            service_name: name.unwrap_or_default(),
+            slot: task.slot,
+            endpoint: task.endpoint.clone(),
+        }
+    }
+}
+
+fn is_host(port: &PortConfig) -> bool {
+    port.publish_mode == PublishMode::Host
+}
+
+impl Controller {
+    pub(super) fn new(context: &Context, node: NodeId, task: &Task) -> Self {
+        let ports = task.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
+        let is_published = ports
+            .into_iter()
+            .any(|port| port.publish_mode == PublishMode::Ingress);
+        let mut networks = task.networks.iter();
+        let is_attached = networks.any(|attachment| attachment.network.name() != "bridge");
+        let machine = context
+            .store
+            .node(node)
+            .and_then(|it| it.description.clone())
+            .unwrap_or_default();
+        let checked = engine::check_task(&task.spec, &machine);
+        let (spec, refusal) = match checked.and_then(|()| template::fill_in(context, node, task)) {
+            Ok(spec) => (spec, None),
+            Err(why) => (Arc::clone(&task.spec), Some(why)),
+        };
+        Self {
+            node,
+            task: task.id,
+            spec,
+            refusal,
+            owner: Owner::of(context, task),
+            is_on_network: is_published || is_attached,
+            is_host_network: engine::check_networks(&task.networks),
+            machine,
+            ports: None,
+            container: None,
+            is_restarted: false,
+            lingers_until: SimTime::ZERO,
+        }
+    }
+
+    /// The container with its owner, unless it was removed.
+    pub(super) fn container_of(&self) -> Option<ContainerOf<'_>> {
+        let owner = &self.owner;
+        let container = self.container.as_ref();
+        Some(ContainerOf {
+            task: self.task,
+            service: owner.service,
+            service_name: &owner.service_name,
+            slot: owner.slot,
+            spec: &self.spec,
+            ports: self
+                .ports
+                .as_deref()
+                .map_or(self.wanted_ports(), Vec::as_slice),
+            container: container.filter(|it| !it.is_removed)?,
+            standalone: None,
+        })
+    }
+
+    /// The container's name.
+    pub(super) fn name(&self, context: &Context) -> String {
+        let service = (self.owner.service_name.as_str(), self.owner.service);
+        container_name(&context.ids, self.node, self.task, service, self.owner.slot)
+    }
+
+    /// Whether the node has an address in every network in which the task has one.
+    pub(super) fn has_addresses(&self, context: &Context) -> bool {
+        let (task, node) = (context.store.task(self.task), context.store.node(self.node));
+        let (Some(task), Some(node)) = (task, node) else {
+            return true;
+        };
+        let mut given = task.networks.iter().filter(|it| it.address.is_some());
+        given.all(|it| {
+            let mut own = node.attachments.iter();
+            own.any(|own| own.network.id == it.network.id)
+        })
+    }
+
+    /// When the container can be created, or its image turns out to be missing.
+    pub(super) fn prepare(&self, context: &mut Context) -> SimTime {
+        let image_at = pull::demand(context, &self.machine.hostname, &self.spec.container);
+        match (timing::failure(context, self.task, false), image_at) {
+            (Some(failure), _) => context.now + failure.after_ns,
+            (None, Ok(at)) => at + timing::create_ns(context, self.task),
+            (None, Err(at)) => at,
+        }
+    }
+
+    /// Creates the container.
+    pub(super) fn create(&mut self, context: &mut Context) -> Result<(), String> {
+        engine::check_create(&self.spec, &self.machine)?;
+        if let Some(err) = timing::failure(context, self.task, false).and_then(|it| it.err.clone())
+        {
+            return Err(err);
+        }
+        let image = use_image(context, &self.machine.hostname, &mut self.spec);
+        if image.is_none() {
+            let reference = self.spec.container.reference();
+            let digest = reference.find('@').map_or("", |at| &reference[at..]);
+            return Err(format!("No such image: {}{digest}", familiar(&reference)));
+        }
+        volume::mount(context, self.node, self.task, &self.spec)?;
+        self.container = Some(Container {
+            created_at: context.now,
+            image,
+            ..Container::default()
+        });
+        // The container exists when it is connected to its networks, and stays.
+        self.is_host_network?;
+        Ok(())
+    }
+
+    /// Creates the container of a task that was there before the simulation began.
+    pub(super) fn adopt(&mut self, context: &mut Context, task: &Task) {
+        let host = &self.machine.hostname;
+        pull::adopt(context, host, &self.spec.container);
+        self.container = Some(Container {
+            image: use_image(context, host, &mut self.spec),
+            ..Container::of_old(&context.settings, task, &self.spec, context.now)
+        });
+        if self.has_host_ports() {
+            // It runs already, even if the scenario says that its port is taken.
+            let _ = self.bind(context, &[]);
+        }
+    }
+
+    /// The container status in the task's report.
+    pub(super) fn status(&self, now: SimTime) -> Option<ContainerStatus> {
+        let status = self.container.as_ref()?.status(self.task, now);
+        Some(ContainerStatus {
+            ports: self.ports.clone(),
+            ..status
+        })
+    }
+
+    fn wanted_ports(&self) -> &[PortConfig] {
+        self.owner.endpoint.as_ref().map_or(&[], |it| &it.ports)
+    }
+
+    pub(super) fn has_host_ports(&self) -> bool {
+        self.wanted_ports().iter().any(is_host)
+    }
+
+    /// The ports of the machine that the container holds.
+    pub(super) fn bound_ports(&self, now: SimTime) -> impl Iterator<Item = BoundPort> {
+        let runs = self.container.as_ref().is_some_and(|it| it.runs_at(now));
+        let ports = self.ports.as_deref().filter(|_| runs).into_iter().flatten();
+        ports.copied().filter(is_host).map(BoundPort::from)
+    }
+
+    /// Binds the ports in host mode. The host network ignores them, and of several for one target only the
+    /// last counts (`portBindings`).
+    fn bind(&mut self, context: &mut Context, busy: &[BoundPort]) -> Result<(), String> {
+        let (mut ports, mut wanted) = (Vec::new(), Vec::<BoundPort>::new());
+        for &port in self.wanted_ports() {
+            if !is_host(&port) {
+                ports.push(port);
+            } else if self.is_host_network != Ok(true) {
+                wanted.retain(|it| {
+                    (it.port.target_port, it.port.protocol) != (port.target_port, port.protocol)
+                });
+                wanted.push(port.into());
+            }
+        }
+        let host = &self.machine.hostname;
+        let bound = context.ports.allocate(host, &wanted, busy).map_err(|why| {
+            let name = self.name(context);
+            engine::endpoint_error(&name, &engine_id(context.settings.seed, &name), &why)
+        })?;
+        context.ports.advance(host, &bound);
+        ports.extend(bound.iter().map(|it| it.port));
+        self.ports = Some(Arc::new(ports));
+        Ok(())
+    }
+
+    /// Completes the start, or leaves the container without a process. `busy` are the ports of other tasks.
+    pub(super) fn finish_start(
+        &mut self,
+        context: &mut Context,
+        busy: &[BoundPort],
+    ) -> Result<(), String> {
+        let bound = if self.has_host_ports() {
+            self.bind(context, busy)
+        } else {
+            Ok(())
+        };
+        let checked =
+            bound.and_then(|()| engine::check_start(&self.spec, self.is_host_network == Ok(true)));
+        if let (Err(why), Some(container)) = (checked, &mut self.container) {
+            container.started_at = None;
+            container.end = Some((context.now, NOT_STARTED));
+            return Err(format!("starting container failed: {why}"));
+        }
+        match timing::failure(context, self.task, true) {
+            Some(failure) => Err(failure.err.clone().unwrap_or_default()),
+            None => Ok(()),
+        }
+    }
+
+    /// Starts the container. Returns when its process will be running, and whether it had already
+    /// been started.
+    pub(super) fn start(&mut self, context: &Context) -> (SimTime, bool) {
+        let settings = &context.settings;
+        let container = self.container.get_or_insert_default();
+        if let Some(at) = container.started_at {
+            return (at.max(context.now), true);
+        }
+        if let Some(failure) = timing::failure(context, self.task, true) {
+            let at = context.now + failure.after_ns;
+            container.end = Some((at, failure.code));
+            return (at, false);
+        }
+        let at = context.now + timing::start_ns(context, self.task, &self.spec);
+        container.start(settings, self.task, &self.spec, at);
+        let health = context.choice(self.task).and_then(|choice| choice.health);
+        if let Some(health) = health {
+            container.health = Some(health::plan_recorded(&self.spec, health));
+        }
+        if let Some((after_ns, code)) = context.choice(self.task).and_then(|choice| choice.end) {
+            container.end = Some((at + after_ns, code));
+        }
+        (at, false)
+    }
+
+    /// Stops the container. Returns when it will have stopped.
+    pub(super) fn shutdown(&mut self, context: &Context) -> SimTime {
+        let pause_ns = if self.is_on_network {
+            NETWORK_PAUSE_NS
+        } else {
+            0
+        };
+        let stop_at = context.now + pause_ns;
+        let Some(container) = &mut self.container else {
+            return stop_at;
+        };
+        container.leaves_at.get_or_insert(context.now);
+        // A process that is still starting is stopped once it is running.
+        let stop_at = container.started_at.map_or(stop_at, |at| at.max(stop_at));
+        let choice = context.choice(self.task);
+        match choice.map(|choice| (choice.stop, choice.end)) {
+            // The recorded duration includes the network delay.
+            Some((Some((after_ns, code)), _)) => {
+                container.end_by(stop_at.max(context.now + after_ns), code);
+            }
+            // The recorded exit applies anyway.
+            Some((None, Some(_))) => {}
+            _ => {
+                let ending = Ending::of(&self.spec);
+                container.stop(&context.settings, self.task, &self.spec, stop_at, &ending);
+            }
+        }
+        container.end.map_or(stop_at, |(at, _)| at.max(stop_at))
+    }
+
+    /// Removes the container. That begins with another shutdown, including its delay (`Remove`).
+    pub(super) fn remove(&mut self, now: SimTime) {
+        let has_exited = self
+            .container
+            .as_ref()
+            .is_some_and(|it| it.started_at.is_none() || it.exit_code_at(now).is_some());
+        if self.is_on_network && has_exited {
+            self.lingers_until = now + NETWORK_PAUSE_NS;
+        }
+    }
+
+    /// Sends a stop signal to the process. Returns when it will exit, if known.
+    pub(super) fn stop_now(&mut self, context: &Context, ending: &Ending<'_>) -> Option<SimTime> {
+        let container = self.container.as_mut()?;
+        let settings = &context.settings;
+        container.stop(settings, self.task, &self.spec, context.now, ending);
+        container.end.map(|(at, _)| at)
+    }
+
+    /// Handles the end of the engine while the machine stays on.
+    pub(super) fn end_engine(&mut self, context: &Context, how: EngineEnd) {
+        let Some(container) = &mut self.container else {
+            return;
+        };
+        container.forget_start(context.now);
+        if how == EngineEnd::Stopped {
+            let ending = Ending::of(&self.spec);
+            container.stop(
+                &context.settings,
+                self.task,
+                &self.spec,
+                context.now,
+                &ending,
+            );
+        }
+    }
+
+    /// Handles a power loss of the machine.
+    pub(super) fn crash(&mut self, now: SimTime) {
+        if let Some(container) = &mut self.container {
+            container.forget_start(now);
+            container.end_by(now, UNSEEN);
+        }
+    }
+}

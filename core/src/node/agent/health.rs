@@ -1,0 +1,289 @@
+//! Health checks: when a container becomes healthy or unhealthy.
+//!
+//! Upstream: `moby daemon/health.go`. The results of all probes are known when a container starts,
+//! so the times at which its status changes are computed and probes are not events. A probe takes
+//! as long as the image declares; the next one starts one interval after it ends.
+
+use crate::base::time::SECOND;
+use crate::base::units::Duration;
+use crate::state::context::Settings;
+use crate::state::engine::Health;
+use crate::state::model::{HealthConfig, TaskSpec};
+
+use super::probe::Probes;
+use crate::state::registry;
+
+const INTERVAL_NS: u64 = 30 * SECOND;
+const START_INTERVAL_NS: u64 = 5 * SECOND;
+const TIMEOUT_NS: u64 = 30 * SECOND;
+const RETRIES: u64 = 3;
+
+/// The ages of a container at which its health status changes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct HealthPlan {
+    /// When it becomes healthy, in nanoseconds since its start.
+    pub(super) healthy_ns: Option<u64>,
+    /// When it becomes unhealthy, in nanoseconds since its start.
+    pub(super) unhealthy_ns: Option<u64>,
+}
+
+/// The health status changes of a task's container; none without a health check. The scenario's `health`
+/// takes precedence over the check's command.
+pub(super) fn plan_of(settings: &Settings, spec: &TaskSpec) -> Option<HealthPlan> {
+    let image = registry::image_of(settings, spec);
+    let declared = image.and_then(|image| image.health);
+    let config = spec.container.healthcheck.as_ref();
+    let kind = config.and_then(|config| config.test.first());
+    if kind.is_some_and(|kind| kind == "NONE") || (kind.is_none() && declared.is_none()) {
+        return None;
+    }
+    let takes_ns = image
+        .and_then(|image| image.probe)
+        .map_or(0, |takes| takes.0);
+    if let Some(health) = declared {
+        return Some(plan_with(spec, health, takes_ns));
+    }
+    let probes = Probes::of(settings, spec);
+    let plan = |health| plan_with(spec, health, probes.takes_ns);
+    let Some(passes_ns) = probes.passes_ns else {
+        return Some(plan(Health::Never));
+    };
+    // The check fails until the process listens.
+    let warm_up_ns = image
+        .and_then(|image| image.serving.warm_up)
+        .map_or(0, |it| it.0);
+    let passing = plan(Health::PassesAfter(Duration(passes_ns.max(warm_up_ns))));
+    Some(match (passing.healthy_ns, probes.fails_ns) {
+        (Some(healthy_ns), Some(fails_ns)) if healthy_ns < fails_ns => HealthPlan {
+            healthy_ns: Some(healthy_ns),
+            ..plan(Health::FailsAfter(Duration(fails_ns)))
+        },
+        (_, Some(_)) => plan(Health::Never),
+        (_, None) => passing,
+    })
+}
+
+/// A health check that stops a container before its process is ready.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct EarlyStop {
+    /// The time from its start to the stop, in nanoseconds.
+    pub stopped_after_ns: u64,
+    /// The time until the process would have been ready, if ever.
+    pub ready_after_ns: Option<u64>,
+}
+
+/// Whether the health check of a task stops every container before it becomes healthy.
+pub fn early_stop(settings: &Settings, spec: &TaskSpec) -> Option<EarlyStop> {
+    let plan = plan_of(settings, spec)?;
+    let stopped_after_ns = plan.unhealthy_ns.filter(|_| plan.healthy_ns.is_none())?;
+    let image = registry::image_of(settings, spec);
+    let ready_after_ns = match image.and_then(|image| image.health) {
+        Some(Health::PassesAfter(age)) => Some(age.0),
+        Some(Health::FailsAfter(_) | Health::Never) => None,
+        None => image
+            .and_then(|image| image.serving.warm_up)
+            .map(|age| age.0),
+    };
+    Some(EarlyStop {
+        stopped_after_ns,
+        ready_after_ns,
+    })
+}
+
+/// The health status changes for a check with a given result and duration.
+pub(super) fn plan_with(spec: &TaskSpec, health: Health, takes_ns: u64) -> HealthPlan {
+    let default = HealthConfig::default();
+    let config = spec.container.healthcheck.as_ref().unwrap_or(&default);
+    plan(config, health, takes_ns)
+}
+
+/// The health status changes of a recorded container, at exactly the recorded times, since its
+/// engine's probes were not aligned with those of the model.
+pub(super) fn plan_recorded(spec: &TaskSpec, health: Health) -> HealthPlan {
+    match health {
+        Health::PassesAfter(age) => HealthPlan {
+            healthy_ns: Some(age.0),
+            unhealthy_ns: None,
+        },
+        other => plan_with(spec, other, 0),
+    }
+}
+
+fn plan(config: &HealthConfig, health: Health, takes_ns: u64) -> HealthPlan {
+    let or = |value, default| if value == 0 { default } else { value };
+    let interval_ns = or(config.interval_ns, INTERVAL_NS);
+    let start_interval_ns = or(config.start_interval_ns, START_INTERVAL_NS);
+    let timeout_ns = or(config.timeout_ns, TIMEOUT_NS);
+    let more_failures = or(config.retries, RETRIES) - 1;
+    // A probe that exceeds its timeout fails at the timeout.
+    let (health, takes_ns) = if takes_ns > timeout_ns {
+        (Health::Never, timeout_ns)
+    } else {
+        (health, takes_ns)
+    };
+    let step_ns = interval_ns.saturating_add(takes_ns);
+    let start_step_ns = start_interval_ns.saturating_add(takes_ns);
+    // The number of probes in the start period, which come at shorter intervals.
+    let start_probes = config.start_period_ns.div_ceil(start_step_ns);
+    let last_of_start_ns = start_probes
+        .saturating_mul(start_step_ns)
+        .saturating_sub(takes_ns);
+    // The last of them may start after the start period and then counts as a normal probe.
+    let first_counted_ns = if start_probes > 0 && last_of_start_ns >= config.start_period_ns {
+        last_of_start_ns
+    } else {
+        start_probes
+            .saturating_mul(start_step_ns)
+            .saturating_add(interval_ns)
+    };
+    let first_ns = if start_probes == 0 {
+        interval_ns
+    } else {
+        start_interval_ns
+    };
+    // The first probe at or after an age, in a series that starts at `from_ns`.
+    let probe = |from_ns: u64, step_ns: u64, age_ns: u64| {
+        let steps = age_ns.saturating_sub(from_ns).div_ceil(step_ns);
+        from_ns.saturating_add(steps.saturating_mul(step_ns))
+    };
+    let ended = |probe_ns: u64| Some(probe_ns.saturating_add(takes_ns));
+    let gives_up_ns = first_counted_ns.saturating_add(more_failures.saturating_mul(step_ns));
+    let never = HealthPlan {
+        healthy_ns: None,
+        unhealthy_ns: ended(gives_up_ns),
+    };
+    match health {
+        Health::PassesAfter(age) => {
+            let passes_ns = if start_probes > 0 && age.0 <= last_of_start_ns {
+                probe(first_ns, start_step_ns, age.0)
+            } else {
+                probe(first_counted_ns, step_ns, age.0)
+            };
+            if passes_ns > gives_up_ns {
+                return never;
+            }
+            HealthPlan {
+                healthy_ns: ended(passes_ns),
+                unhealthy_ns: None,
+            }
+        }
+        Health::FailsAfter(age) if first_ns < age.0 => {
+            let fails_ns = probe(first_ns, step_ns, age.0);
+            let unhealthy_ns = fails_ns.saturating_add(more_failures.saturating_mul(step_ns));
+            HealthPlan {
+                healthy_ns: ended(first_ns),
+                unhealthy_ns: ended(unhealthy_ns),
+            }
+        }
+        Health::FailsAfter(_) | Health::Never => never,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fmt::Write as _;
+
+    use expect_test::expect;
+
+    use super::*;
+
+    #[test]
+    fn status_changes_follow_the_probes() {
+        // Interval, start period, start interval, retries in seconds; behaviour.
+        let s = |seconds: u64| Duration(seconds * SECOND);
+        let cases = [
+            ((0, 0, 0, 0), Health::PassesAfter(s(0))),
+            ((0, 0, 0, 0), Health::Never),
+            ((1, 0, 0, 3), Health::PassesAfter(s(3))),
+            ((1, 0, 0, 3), Health::PassesAfter(s(4))),
+            ((1, 20, 0, 3), Health::PassesAfter(s(4))),
+            ((10, 20, 1, 3), Health::PassesAfter(s(4))),
+            ((10, 20, 1, 3), Health::PassesAfter(s(31))),
+            ((10, 20, 1, 3), Health::Never),
+            ((10, 0, 0, 2), Health::FailsAfter(s(35))),
+            ((10, 0, 0, 2), Health::FailsAfter(s(5))),
+            ((10, 20, 1, 2), Health::FailsAfter(s(5))),
+        ];
+        let mut told = String::new();
+        for ((interval, start_period, start_interval, retries), health) in cases {
+            let config = HealthConfig {
+                interval_ns: interval * SECOND,
+                start_period_ns: start_period * SECOND,
+                start_interval_ns: start_interval * SECOND,
+                retries,
+                ..HealthConfig::default()
+            };
+            let plan = plan(&config, health, 0);
+            let show =
+                |age: Option<u64>| age.map_or("-".to_owned(), |age| (age / SECOND).to_string());
+            let _ = writeln!(
+                told,
+                "{interval}/{start_period}/{start_interval}/{retries} {health:?}: healthy {}, unhealthy {}",
+                show(plan.healthy_ns),
+                show(plan.unhealthy_ns)
+            );
+        }
+        expect![[r#"
+            0/0/0/0 PassesAfter(Duration(0)): healthy 30, unhealthy -
+            0/0/0/0 Never: healthy -, unhealthy 90
+            1/0/0/3 PassesAfter(Duration(3000000000)): healthy 3, unhealthy -
+            1/0/0/3 PassesAfter(Duration(4000000000)): healthy -, unhealthy 3
+            1/20/0/3 PassesAfter(Duration(4000000000)): healthy 5, unhealthy -
+            10/20/1/3 PassesAfter(Duration(4000000000)): healthy 4, unhealthy -
+            10/20/1/3 PassesAfter(Duration(31000000000)): healthy 40, unhealthy -
+            10/20/1/3 Never: healthy -, unhealthy 40
+            10/0/0/2 FailsAfter(Duration(35000000000)): healthy 10, unhealthy 50
+            10/0/0/2 FailsAfter(Duration(5000000000)): healthy -, unhealthy 20
+            10/20/1/2 FailsAfter(Duration(5000000000)): healthy 1, unhealthy 21
+        "#]]
+        .assert_eq(&told);
+    }
+
+    #[test]
+    fn a_probe_takes_its_time_and_no_more_than_it_may() {
+        let s = |seconds: u64| seconds * SECOND;
+        // Interval, start period, start interval, timeout, duration of a probe; behaviour.
+        let cases = [
+            ((10, 0, 0, 0, 3), Health::PassesAfter(Duration(0))),
+            ((10, 0, 0, 3, 3), Health::PassesAfter(Duration(s(11)))),
+            ((10, 0, 0, 2, 3), Health::PassesAfter(Duration(0))),
+            ((10, 0, 0, 0, 99), Health::PassesAfter(Duration(0))),
+            ((10, 20, 4, 0, 1), Health::PassesAfter(Duration(s(5)))),
+            ((10, 20, 4, 0, 1), Health::PassesAfter(Duration(s(20)))),
+            ((10, 20, 4, 0, 1), Health::Never),
+            ((10, 19, 4, 0, 1), Health::Never),
+            ((10, 20, 4, 0, 1), Health::FailsAfter(Duration(s(5)))),
+        ];
+        let mut told = String::new();
+        for ((interval, start_period, start_interval, timeout, takes), health) in cases {
+            let config = HealthConfig {
+                interval_ns: s(interval),
+                start_period_ns: s(start_period),
+                start_interval_ns: s(start_interval),
+                timeout_ns: s(timeout),
+                ..HealthConfig::default()
+            };
+            let plan = plan(&config, health, s(takes));
+            let show =
+                |age: Option<u64>| age.map_or("-".to_owned(), |age| (age / SECOND).to_string());
+            let _ = writeln!(
+                told,
+                "{interval}/{start_period}/{start_interval}/{timeout} {takes} {health:?}: healthy {}, unhealthy {}",
+                show(plan.healthy_ns),
+                show(plan.unhealthy_ns)
+            );
+        }
+        expect![[r#"
+            10/0/0/0 3 PassesAfter(Duration(0)): healthy 13, unhealthy -
+            10/0/0/3 3 PassesAfter(Duration(11000000000)): healthy 26, unhealthy -
+            10/0/0/2 3 PassesAfter(Duration(0)): healthy -, unhealthy 36
+            10/0/0/0 99 PassesAfter(Duration(0)): healthy -, unhealthy 120
+            10/20/4/0 1 PassesAfter(Duration(5000000000)): healthy 10, unhealthy -
+            10/20/4/0 1 PassesAfter(Duration(20000000000)): healthy 31, unhealthy -
+            10/20/4/0 1 Never: healthy -, unhealthy 53
+            10/19/4/0 1 Never: healthy -, unhealthy 42
+            10/20/4/0 1 FailsAfter(Duration(5000000000)): healthy 5, unhealthy 38
+        "#]]
+        .assert_eq(&told);
+    }
+}

@@ -1,0 +1,496 @@
+//! Agents: run the tasks assigned to a node.
+//!
+//! Upstream: `agent/worker.go`, and Docker's executor. `task_manager` moves a task through its
+//! states, `controller` does the engine's work, `container` holds the state of a container,
+//! `health` and `registry` compute when its health changes and which images exist, `timing` says
+//! how long operations take.
+
+mod command_line;
+mod container;
+mod container_events;
+mod controller;
+mod health;
+mod main_process;
+mod pause;
+mod port;
+mod probe;
+mod process;
+mod program;
+mod pull;
+mod standalone;
+mod task_manager;
+#[cfg(test)]
+mod tests;
+mod timing;
+mod volume;
+
+pub use command_line::CommandLine;
+use container::Ending;
+pub use container::{Container, HealthState, Reception, container_id, hostname_of};
+pub(crate) use container::{KILLED, UNSEEN};
+pub use container_events::Happening;
+use container_events::RemovedContainers;
+pub use health::{EarlyStop, early_stop};
+pub(crate) use main_process::{is_base_image, is_endless, script_of};
+pub(crate) use port::Listening;
+pub(crate) use process::Process;
+pub(crate) use pull::{PullError, origin_of, pull, resolve, use_image};
+pub use signal::{KILL, TERM, signal_number};
+pub use standalone::LogLine;
+pub(crate) use standalone::{Phase, Standalone, Standalones};
+use timing::boot_ns;
+pub use volume::LOCAL;
+pub(crate) use volume::check_path;
+
+use crate::state::engine::{BoundPort, Report};
+use crate::state::registry::familiar;
+
+use std::sync::Arc;
+
+use task_manager::TaskManager;
+
+use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::ids::{NodeId, ServiceId, TaskId};
+use crate::base::kernel::Timer;
+use crate::base::time::SimTime;
+use crate::state::context::{Context, Event};
+use crate::state::engine::signal;
+use crate::state::model::{ContainerStatus, NodeState, PortConfig, Task, TaskSpec, TaskState};
+
+/// The agent of a node, with the engine and machine that it runs on.
+#[derive(Clone, Debug, Default)]
+pub struct Agent {
+    /// Boxed: the nodes of a tree that is filled in order are half empty.
+    tasks: BTreeMap<TaskId, Box<TaskManager>>,
+    power: Power,
+    /// The timer of a running boot.
+    boot: Option<Timer>,
+    /// How the engine ended, if it ended while the machine stayed on and has not restarted.
+    engine_end: Option<EngineEnd>,
+    removed: RemovedContainers,
+}
+
+/// The agents of all nodes.
+#[derive(Clone, Debug, Default)]
+pub struct Agents {
+    by_node: Vec<Agent>,
+    /// The containers that no agent manages.
+    pub(crate) standalones: Standalones,
+}
+
+impl Agents {
+    /// The agent of a node, if it has ever been used.
+    pub fn get(&self, node: NodeId) -> Option<&Agent> {
+        self.by_node.get(node.index())
+    }
+
+    /// The agent of a node; created if necessary.
+    pub(crate) fn get_mut(&mut self, node: NodeId) -> &mut Agent {
+        let index = node.index();
+        if index >= self.by_node.len() {
+            self.by_node.resize_with(index + 1, Agent::default);
+        }
+        &mut self.by_node[index]
+    }
+
+    /// Whether the machine of a node is powered on; its engine may be stopped.
+    pub fn has_power(&self, node: NodeId) -> bool {
+        self.get(node).is_none_or(Agent::has_power)
+    }
+}
+
+/// The power state of a machine.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Power {
+    #[default]
+    On,
+    Booting,
+    Off,
+    /// The machine is on, but its engine is not running.
+    WithoutEngine,
+    /// The machine is on, but no longer part of the swarm as this node.
+    Left,
+}
+
+/// How an engine ends while its machine stays on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum EngineEnd {
+    /// Killed: its containers keep running.
+    Killed,
+    /// Shut down: it stops its containers.
+    Stopped,
+}
+
+/// The state of an engine, as it matters to its containers.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum EngineState {
+    #[default]
+    Runs,
+    Killed,
+    Stopped,
+    /// The machine is off or booting.
+    Off,
+}
+
+/// A container, with what its node knows about the task.
+#[derive(Clone, Copy, Debug)]
+pub struct ContainerOf<'a> {
+    /// The task.
+    pub task: TaskId,
+    /// Its service.
+    pub service: Option<ServiceId>,
+    /// The name of the service when the task was assigned.
+    pub service_name: &'a str,
+    /// Its slot; 0 for tasks of global services.
+    pub slot: u64,
+    /// Its spec.
+    pub spec: &'a TaskSpec,
+    /// Its published ports.
+    pub ports: &'a [PortConfig],
+    /// The container.
+    pub container: &'a Container,
+    /// Its further state, if no task manages it.
+    pub(crate) standalone: Option<&'a Standalone>,
+}
+
+impl ContainerOf<'_> {
+    /// The PID of its process; 0 if none is running.
+    pub fn pid_at(&self, now: SimTime) -> u32 {
+        self.container.pid_at(self.task, now)
+    }
+}
+
+impl Agent {
+    /// Handles a new or changed assignment.
+    pub fn assign(&mut self, context: &mut Context, node: NodeId, task: &Task) -> Vec<Report> {
+        let mut reports = Vec::new();
+        let manager = self
+            .tasks
+            .entry(task.id)
+            .or_insert_with(|| Box::new(TaskManager::new(context, node, task)));
+        manager.assign(context, task.desired_state, &mut reports);
+        if task.desired_state >= TaskState::Shutdown && !context.settings.images.is_empty() {
+            let name = familiar(task.spec.container.origin());
+            self.cancel_pulls(context, |image| {
+                image == name && !self.tasks.values().any(|it| it.needs_image(image))
+            });
+        }
+        reports
+    }
+
+    /// Takes over a task that was running, or had run to completion, before the simulation began.
+    /// Returns the status of its container.
+    pub(crate) fn adopt(
+        &mut self,
+        context: &mut Context,
+        node: NodeId,
+        task: &Task,
+    ) -> Option<ContainerStatus> {
+        let manager = TaskManager::adopt(context, node, task);
+        let status = manager.status.container.clone();
+        self.tasks.insert(task.id, Box::new(manager));
+        status
+    }
+
+    /// Cancels the pulls of some images.
+    fn cancel_pulls(&self, context: &mut Context, is_meant: impl Fn(&str) -> bool) {
+        let Some(manager) = self.tasks.values().next() else {
+            return;
+        };
+        let (host, now) = (&manager.controller.machine.hostname, context.now);
+        if !context.images.of(host, now).pulls.is_empty() {
+            context
+                .images
+                .of_mut(host, now)
+                .pulls
+                .retain(|(_, image)| !is_meant(&image.content.origin));
+        }
+    }
+
+    /// Drops a task that was deleted from the store, and removes its container.
+    pub fn withdraw(&mut self, context: &mut Context, task: TaskId) {
+        if let Some(manager) = self.tasks.remove(&task) {
+            self.removed.add(context.now, manager.remove(context));
+        }
+    }
+
+    /// Drops all tasks that are not listed. The first assignment set of a session is complete.
+    pub fn keep_only(&mut self, context: &mut Context, tasks: &[Arc<Task>]) {
+        let kept: BTreeSet<TaskId> = tasks.iter().map(|task| task.id).collect();
+        let gone = self.tasks.keys().filter(|id| !kept.contains(id));
+        for task in gone.copied().collect::<Vec<_>>() {
+            self.withdraw(context, task);
+        }
+    }
+
+    /// Handles the end of an operation or a change of a container.
+    pub fn on_step(&mut self, context: &mut Context, task: TaskId) -> Vec<Report> {
+        let mut reports = Vec::new();
+        match self.tasks.get_mut(&task) {
+            Some(manager) if manager.binds_ports() => {
+                let busy = self.bound_ports(context.now);
+                if let Some(manager) = self.tasks.get_mut(&task) {
+                    manager.on_step(context, &busy, &mut reports);
+                }
+            }
+            Some(manager) => manager.on_step(context, &[], &mut reports),
+            None => {}
+        }
+        reports
+    }
+
+    /// The status of all tasks, which an agent reports at the start of a session.
+    pub(crate) fn report_all(&self, node: NodeId) -> Vec<Report> {
+        let tasks = self.tasks.iter();
+        tasks
+            .map(|(&task, manager)| Report {
+                node,
+                task,
+                status: manager.status.clone(),
+            })
+            .collect()
+    }
+
+    /// The agent's tasks with their current states.
+    pub fn tasks(&self) -> impl Iterator<Item = (TaskId, TaskState)> {
+        self.tasks
+            .iter()
+            .map(|(&id, manager)| (id, manager.status.state))
+    }
+
+    /// The container of a task, unless it was removed.
+    pub fn container(&self, task: TaskId) -> Option<&Container> {
+        let container = self.tasks.get(&task)?.controller.container.as_ref();
+        container.filter(|container| !container.is_removed)
+    }
+
+    /// All containers, in task order.
+    pub fn containers(&self) -> impl Iterator<Item = ContainerOf<'_>> {
+        let tasks = self.tasks.values();
+        tasks.filter_map(|manager| manager.controller.container_of())
+    }
+
+    /// The containers of deleted tasks that are still being removed.
+    pub(crate) fn lingering(&self, now: SimTime) -> impl Iterator<Item = ContainerOf<'_>> {
+        self.removed.lingering(now)
+    }
+
+    /// Notes that a command restarts the container of a task.
+    pub(crate) fn note_restart(&mut self, task: TaskId) {
+        if let Some(manager) = self.tasks.get_mut(&task) {
+            manager.controller.is_restarted = true;
+        }
+    }
+
+    /// The most recently removed containers, with the time.
+    pub fn removed_containers(&self) -> impl Iterator<Item = (SimTime, ContainerOf<'_>)> {
+        self.removed.iter()
+    }
+
+    /// The ports of the machine that the containers of tasks hold.
+    pub fn bound_ports(&self, now: SimTime) -> Vec<BoundPort> {
+        self.tasks
+            .values()
+            .flat_map(|it| it.controller.bound_ports(now))
+            .collect()
+    }
+
+    /// Whether the engine is running.
+    pub fn is_up(&self) -> bool {
+        self.power == Power::On
+    }
+
+    /// Whether the machine is powered on; its engine may be stopped.
+    pub fn has_power(&self) -> bool {
+        match self.power {
+            Power::On | Power::WithoutEngine | Power::Left => true,
+            Power::Booting => self.engine_end.is_some(),
+            Power::Off => false,
+        }
+    }
+
+    pub(crate) fn engine_state(&self) -> EngineState {
+        match (self.power, self.engine_end) {
+            (Power::On | Power::Left, _) => EngineState::Runs,
+            (_, Some(EngineEnd::Killed)) => EngineState::Killed,
+            (_, Some(EngineEnd::Stopped)) => EngineState::Stopped,
+            (_, None) => EngineState::Off,
+        }
+    }
+
+    /// Ends the engine while the machine stays on. False if it is not running.
+    pub(crate) fn end_engine(&mut self, context: &mut Context, how: EngineEnd) -> bool {
+        if !self.is_up() {
+            return false;
+        }
+        self.power = Power::WithoutEngine;
+        self.engine_end = Some(how);
+        self.cancel_pulls(context, |_| true);
+        for manager in self.tasks.values_mut() {
+            manager.end_engine(context, how);
+        }
+        true
+    }
+
+    /// Powers the machine off. Returns whether its engine was running; none if the machine was
+    /// already off.
+    pub(crate) fn crash(&mut self, context: &mut Context) -> Option<bool> {
+        if matches!(self.power, Power::Off | Power::Left) {
+            return None;
+        }
+        let was_up = self.is_up();
+        self.power = Power::Off;
+        if self.engine_end.take() == Some(EngineEnd::Stopped) {
+            self.forget_all(context);
+        }
+        if let Some(boot) = self.boot.take() {
+            context.queue.cancel(boot);
+        }
+        self.cancel_pulls(context, |_| true);
+        for manager in self.tasks.values_mut() {
+            manager.crash(context);
+        }
+        Some(was_up)
+    }
+
+    /// Leaves the swarm and removes all containers. Returns whether the engine was running.
+    pub(crate) fn leave(&mut self, context: &mut Context) -> bool {
+        let was_up = self.is_up();
+        self.power = Power::Left;
+        if let Some(boot) = self.boot.take() {
+            context.queue.cancel(boot);
+        }
+        self.drop_all(context);
+        was_up
+    }
+
+    /// Drops all tasks after an orderly shutdown of the engine. Final states that were not reported
+    /// are lost: when the tasks are assigned again, the agent finds no containers for them.
+    fn forget_all(&mut self, context: &mut Context) {
+        for mut manager in std::mem::take(&mut self.tasks).into_values() {
+            manager.abandon(&mut context.queue);
+        }
+    }
+
+    /// The first task that ended while the node was cut off. Reports are sent one at a time, and the one
+    /// that was sent outlives the engine: it arrives with the network, unless the session has expired.
+    fn take_report_in_flight(&mut self, context: &Context) -> Option<(TaskId, Box<TaskManager>)> {
+        let store = &context.store;
+        let unheard = self.tasks.iter().filter(|(id, it)| {
+            it.status.state > TaskState::Running
+                && store
+                    .task(**id)
+                    .is_some_and(|task| task.status.state <= TaskState::Running)
+                && store
+                    .node(it.controller.node)
+                    .is_some_and(|node| node.status.state == NodeState::Ready)
+        });
+        let (&id, _) = unheard.min_by_key(|(_, it)| it.status.timestamp)?;
+        let mut manager = self.tasks.remove(&id)?;
+        manager.controller.container = None;
+        Some((id, manager))
+    }
+
+    /// Drops all tasks and removes their containers.
+    pub(crate) fn drop_all(&mut self, context: &mut Context) {
+        for manager in std::mem::take(&mut self.tasks).into_values() {
+            self.removed.add(context.now, manager.remove(context));
+        }
+    }
+
+    /// Starts to boot the machine or its engine. False if neither had stopped.
+    pub(crate) fn recover(&mut self, context: &mut Context, node: NodeId) -> bool {
+        if !matches!(self.power, Power::Off | Power::WithoutEngine) {
+            return false;
+        }
+        self.power = Power::Booting;
+        let delay_ns = boot_ns(context, node);
+        self.boot = Some(context.after(delay_ns, Event::NodeBooted { node }));
+        true
+    }
+
+    /// Marks the engine as running, without resuming any tasks.
+    pub(crate) fn power_on(&mut self) {
+        self.power = Power::On;
+        self.boot = None;
+    }
+
+    /// Resumes the known tasks after the engine has started. Their status is reported in the next
+    /// session.
+    pub(crate) fn on_booted(&mut self, context: &mut Context) {
+        self.power_on();
+        match self.engine_end.take() {
+            Some(EngineEnd::Stopped) => {
+                let sent = self.take_report_in_flight(context);
+                self.forget_all(context);
+                return self.tasks.extend(sent);
+            }
+            // The engine no longer controls the containers that survived it, and ends them.
+            Some(EngineEnd::Killed) => {
+                for manager in self.tasks.values_mut() {
+                    manager.crash(context);
+                }
+            }
+            None => {}
+        }
+        for manager in self.tasks.values_mut() {
+            manager.proceed(context, &mut Vec::new());
+        }
+    }
+
+    /// Sends a stop signal to a task's container (SIGTERM if empty), followed by SIGKILL after a
+    /// grace period, if there is one. Returns when it will exit, if known.
+    pub(crate) fn stop(
+        &mut self,
+        context: &mut Context,
+        task: TaskId,
+        signal: &str,
+        grace_ns: Option<u64>,
+    ) -> Option<SimTime> {
+        let ending = Ending { signal, grace_ns };
+        self.tasks.get_mut(&task)?.stop(context, &ending)
+    }
+
+    /// Kills the process of a task's container after a delay. Returns when it will have exited.
+    pub(crate) fn kill_after(
+        &mut self,
+        context: &mut Context,
+        task: TaskId,
+        grace_ns: u64,
+    ) -> Option<SimTime> {
+        self.tasks.get_mut(&task)?.kill_after(context, grace_ns)
+    }
+
+    /// Changes the container of a task at the current time.
+    pub(crate) fn change_container(
+        &mut self,
+        context: &mut Context,
+        task: TaskId,
+        change: fn(&mut Container, SimTime),
+    ) {
+        if let Some(manager) = self.tasks.get_mut(&task)
+            && let Some(container) = &mut manager.controller.container
+        {
+            change(container, context.now);
+            manager.watch_anew(context);
+        }
+    }
+
+    /// Removes the container of a task. Its process must have exited.
+    pub(crate) fn remove_container(&mut self, context: &mut Context, task: TaskId) {
+        let Some(manager) = self.tasks.get_mut(&task) else {
+            return;
+        };
+        let controller = &mut manager.controller;
+        self.removed.add(context.now, controller.clone());
+        if let Some(container) = &mut controller.container {
+            container.is_removed = true;
+        }
+    }
+
+    /// Kills the process of a task's container. False if there is none.
+    pub(crate) fn kill(&mut self, context: &mut Context, task: TaskId) -> bool {
+        let manager = self.tasks.get_mut(&task);
+        manager.is_some_and(|manager| manager.kill(context))
+    }
+}

@@ -1,0 +1,46 @@
+//! Paused containers (moby `daemon/{pause,unpause}.go`).
+//!
+//! A paused process prints nothing, answers nothing and does not exit. Its agent does not notice. Not
+//! modelled: health checks are not suspended.
+
+use super::Container;
+use crate::base::time::SimTime;
+
+/// A period in which a process was frozen.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Pause {
+    pub(super) from: SimTime,
+    pub(super) until: Option<SimTime>,
+    /// How the process would have ended without it.
+    end: Option<(SimTime, i32)>,
+}
+
+impl Container {
+    /// Whether its process is frozen at a time.
+    pub fn is_paused_at(&self, at: SimTime) -> bool {
+        let covers = |it: &Pause| it.from <= at && it.until.is_none_or(|until| at < until);
+        self.pauses.iter().any(covers) && self.runs_at(at)
+    }
+
+    /// Freezes its process.
+    pub(crate) fn pause(&mut self, now: SimTime) {
+        // A stop that has begun goes on.
+        let is_stopping = self.signalled.is_some_and(|it| it.is_stop);
+        let end = self.end.take_if(|_| !is_stopping);
+        self.pauses.push(Pause {
+            from: now,
+            until: None,
+            end,
+        });
+    }
+
+    /// Thaws its process, if it is frozen. A `sleep` that has run out meanwhile ends at once.
+    pub(crate) fn unpause(&mut self, now: SimTime) {
+        if let Some(pause) = self.pauses.last_mut().filter(|it| it.until.is_none()) {
+            pause.until = Some(now);
+            if let Some((at, code)) = pause.end {
+                self.end_by(at.max(now), code);
+            }
+        }
+    }
+}

@@ -1,0 +1,160 @@
+//! Pulling images.
+//!
+//! Upstream: moby `daemon/cluster/executor/container/{adapter,controller}.go`, `distribution/errors.go`. An
+//! agent asks the registry for every task, unless the image is pinned to a digest that the machine has. If
+//! the pull fails, it uses the machine's image of that name.
+//!
+//! Pulls of the same image share a download; different ones do not share bandwidth. A pull takes no time if
+//! the machine has the image or the scenario gives it no size.
+
+use std::sync::Arc;
+
+use super::timing;
+use crate::base::time::SimTime;
+use crate::state::context::Context;
+use crate::state::engine::{Content, ImageStore, LocalImage, split_name};
+use crate::state::model::{ContainerSpec, TaskSpec};
+use crate::state::registry::{declared_image, familiar, is_missing, local_name};
+
+/// Why a registry does not deliver an image.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PullError {
+    /// The repository needs a login or does not exist; registries do not say which.
+    Denied,
+    /// The repository has no such tag.
+    UnknownManifest,
+}
+
+/// Asks the registry for an image. A digest that was not pushed during the run counts as an older build.
+pub(crate) fn resolve(
+    context: &Context,
+    reference: &str,
+    has_login: bool,
+) -> Result<Content, PullError> {
+    let image = declared_image(&context.settings, reference);
+    if !has_login && image.is_some_and(|it| it.private) {
+        return Err(PullError::Denied);
+    }
+    if let Some(content) = context.images.pushed(&local_name(reference)) {
+        return Ok(content.clone());
+    }
+    if !is_missing(&context.settings, reference) {
+        return Ok(initial(reference));
+    }
+    Err(if image.is_some_and(|it| it.missing) {
+        PullError::Denied
+    } else {
+        PullError::UnknownManifest
+    })
+}
+
+/// What a reference stands for at the start of a run.
+fn initial(reference: &str) -> Content {
+    let name = familiar(reference);
+    match reference.split_once('@') {
+        Some((_, digest)) => Content {
+            digest: digest.into(),
+            origin: name.into(),
+            created_at: SimTime::ZERO,
+        },
+        None => Content::built(&name, 0, SimTime::ZERO),
+    }
+}
+
+/// Starts a pull on a machine. Returns the image and when it is complete.
+pub(crate) fn pull(
+    context: &mut Context,
+    host: &str,
+    reference: &str,
+    has_login: bool,
+) -> Result<(Content, SimTime), PullError> {
+    let content = resolve(context, reference, has_login)?;
+    let (settings, now) = (&context.settings, context.now);
+    let image = declared_image(settings, &content.origin);
+    let local = LocalImage::pulled(&local_name(reference), content.clone(), image);
+    let store = context.images.of_mut(host, now);
+    let is_there = store.with_digest(&content.digest).is_some()
+        || content.created_at == SimTime::ZERO && image.is_some_and(|it| it.preloaded);
+    let Some(size) = image.and_then(|it| it.size).filter(|_| !is_there) else {
+        store.add(local);
+        return Ok((content, now));
+    };
+    if let Some((at, running)) = store
+        .pulls
+        .iter_mut()
+        .find(|(_, it)| it.content.digest == content.digest)
+    {
+        running.names.extend(local.names);
+        return Ok((content, *at));
+    }
+    let at = now + timing::pull_ns(settings, size.0);
+    store.pulls.push((at, local));
+    Ok((content, at))
+}
+
+fn find<'s>(store: &'s ImageStore, container: &ContainerSpec) -> Option<&'s LocalImage> {
+    match &container.pull.digest {
+        Some(digest) => store.with_digest(digest),
+        None => store.named(&local_name(&container.image)),
+    }
+}
+
+/// When the image of a task is available; as an error, when it is known that it is not.
+pub(super) fn demand(
+    context: &mut Context,
+    host: &str,
+    container: &ContainerSpec,
+) -> Result<SimTime, SimTime> {
+    let now = context.now;
+    let is_there = find(&context.images.of(host, now), container).is_some();
+    if is_there && container.pull.digest.is_some() {
+        return Ok(now);
+    }
+    let refused_at = now + timing::refuse_ns(&context.settings);
+    match pull(
+        context,
+        host,
+        &container.reference(),
+        container.pull.has_login,
+    ) {
+        Ok((_, at)) => Ok(at),
+        Err(_) if is_there => Ok(refused_at),
+        Err(_) => Err(refused_at),
+    }
+}
+
+/// Adds the image of a container that was there before the simulation began.
+pub(super) fn adopt(context: &mut Context, host: &str, container: &ContainerSpec) {
+    let reference = container.reference();
+    let image = declared_image(&context.settings, &reference);
+    let local = LocalImage::pulled(&local_name(&reference), initial(&reference), image);
+    context.images.of_mut(host, context.now).add(local);
+}
+
+/// The digest of the machine's image for a new container, whose spec then behaves as that image.
+pub(crate) fn use_image(
+    context: &Context,
+    host: &str,
+    spec: &mut Arc<TaskSpec>,
+) -> Option<Arc<str>> {
+    let store = context.images.of(host, context.now);
+    let content = &find(&store, &spec.container)?.content;
+    let origin = origin_of(context, &spec.container.image, content);
+    if origin != spec.container.pull.origin {
+        Arc::make_mut(spec).container.pull.origin = origin;
+    }
+    Some(Arc::clone(&content.digest))
+}
+
+/// The name under which the behaviour of an image is known, if `docker tag` gave it another one. The
+/// scenario's entry for the new name applies if the image comes from an undeclared repository.
+pub(crate) fn origin_of(context: &Context, image: &str, content: &Content) -> Option<Arc<str>> {
+    if *content.origin == *image {
+        return None;
+    }
+    let (name, images) = (familiar(image), &context.settings.images);
+    let is_declared =
+        |name: &str| images.contains_key(name) || images.contains_key(split_name(name).0);
+    let applies = *content.origin != name && (is_declared(&content.origin) || !is_declared(&name));
+    applies.then(|| Arc::clone(&content.origin))
+}

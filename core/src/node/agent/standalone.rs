@@ -1,0 +1,351 @@
+//! Standalone containers: those that no task manages, such as the ones of `docker run`.
+//!
+//! Upstream: moby `container/{container,state}.go`, `restartmanager/restartmanager.go`. Managers know nothing
+//! of them. Each has a [`Task`] that is not in the store, so that files, `exec` and connections treat both
+//! kinds of container alike. [`crate::docker::daemon`] runs their processes.
+
+use std::sync::Arc;
+
+use super::container::Ending;
+use super::{Container, ContainerOf, Happening, container_id, health, hostname_of, timing};
+use crate::base::collections::{BTreeMap, VecDeque};
+use crate::base::ids::TaskId;
+use crate::base::time::{MILLISECOND, SECOND, SimTime};
+use crate::state::api::ContainerSettings;
+use crate::state::context::Context;
+use crate::state::model::Task;
+
+/// The first id of a standalone container. Tasks stay below it.
+const FIRST_ID: u32 = 1 << 31;
+/// Removed containers that are kept for `docker events` and attached clients.
+const REMOVED_COUNT_MAX: usize = 64;
+/// Events of earlier runs that are kept for each container.
+const PAST_COUNT_MAX: usize = 256;
+/// Lines that a log keeps.
+const LOG_LINES_MAX: usize = 10_000;
+/// The first delay of a restart policy; it doubles with each restart.
+const BACKOFF_NS: u64 = 100 * MILLISECOND;
+const BACKOFF_MAX_NS: u64 = 60 * SECOND;
+/// A run of this length resets the delay.
+const STABLE_NS: u64 = 10 * SECOND;
+
+/// The standalone containers of all machines.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Standalones {
+    present: BTreeMap<TaskId, Arc<Standalone>>,
+    removed: VecDeque<(SimTime, Arc<Standalone>)>,
+    count: u32,
+    /// Whether something was changed since waiting commands were last woken.
+    pub(crate) has_changed: bool,
+}
+
+impl Standalones {
+    pub(crate) fn next_id(&mut self) -> TaskId {
+        self.count += 1;
+        TaskId(FIRST_ID + self.count)
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.present.is_empty()
+    }
+
+    pub(crate) fn get(&self, id: TaskId) -> Option<&Standalone> {
+        self.present.get(&id).map(|it| &**it)
+    }
+
+    pub(crate) fn get_mut(&mut self, id: TaskId) -> Option<&mut Standalone> {
+        let found = self.present.get_mut(&id)?;
+        self.has_changed = true;
+        Some(Arc::make_mut(found))
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &Standalone> {
+        self.present.values().map(|it| &**it)
+    }
+
+    /// The most recently removed containers, with the time.
+    pub(crate) fn removed(&self) -> impl Iterator<Item = (SimTime, &Standalone)> {
+        self.removed.iter().map(|(at, it)| (*at, &**it))
+    }
+
+    pub(crate) fn insert(&mut self, container: Standalone) {
+        self.has_changed = true;
+        self.present.insert(container.task.id, Arc::new(container));
+    }
+
+    pub(crate) fn remove(&mut self, id: TaskId, now: SimTime) {
+        self.has_changed = true;
+        self.removed
+            .extend(self.present.remove(&id).map(|it| (now, it)));
+        if self.removed.len() > REMOVED_COUNT_MAX {
+            self.removed.pop_front();
+        }
+    }
+}
+
+/// A container that no task manages.
+#[derive(Clone, Debug)]
+pub(crate) struct Standalone {
+    /// Its id, its spec, the current node of its machine and its overlay networks.
+    pub(crate) task: Arc<Task>,
+    /// The hostname of its machine.
+    pub(crate) host: String,
+    pub(crate) name: String,
+    pub(crate) settings: ContainerSettings,
+    /// Its current or last run.
+    pub(crate) container: Container,
+    pub(crate) phase: Phase,
+    pub(crate) log: Log,
+    /// Standard input that its process has not read yet.
+    pub(crate) input: String,
+    pub(crate) is_input_closed: bool,
+    /// How often its process has exited, and the last exit code.
+    pub(crate) exits: (u32, i32),
+    /// Restarts by its policy since it was last started by a command.
+    pub(crate) restart_count: u32,
+    /// Whether a command has stopped it, which suspends its restart policy.
+    pub(crate) is_stopped_by_hand: bool,
+    /// Why it could not be started.
+    pub(crate) error: String,
+    /// Whether its process is expected to run until it is stopped.
+    pub(crate) is_endless: bool,
+    backoff_ns: u64,
+    past: Vec<(SimTime, Happening)>,
+}
+
+/// What the engine does next with a standalone container.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Phase {
+    /// Nothing: it is created or has exited.
+    Idle,
+    /// It waits for the process to exit.
+    Started,
+    /// The same for `docker restart`, which starts it again.
+    Replacing,
+    /// Its restart policy starts it at this time.
+    Backoff(SimTime),
+}
+
+/// A line of a container's output. The text includes the line feed, if the process has printed one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LogLine {
+    /// When it was printed.
+    pub at: SimTime,
+    /// Whether it is on standard error.
+    pub is_error: bool,
+    /// The text.
+    pub text: Arc<str>,
+}
+
+/// The latest output of all runs of a container.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Log {
+    lines: VecDeque<LogLine>,
+    /// The number of lines so far, dropped ones included.
+    pub(crate) count: u64,
+}
+
+impl Log {
+    /// The lines after the first `seen`.
+    pub(crate) fn after(&self, seen: u64) -> impl Iterator<Item = &LogLine> {
+        let new = usize::try_from(self.count.saturating_sub(seen)).unwrap_or(usize::MAX);
+        self.lines.iter().skip(self.lines.len().saturating_sub(new))
+    }
+}
+
+impl Standalone {
+    pub(crate) fn new(
+        task: Task,
+        host: String,
+        name: String,
+        settings: ContainerSettings,
+        now: SimTime,
+    ) -> Self {
+        Self {
+            task: Arc::new(task),
+            host,
+            name,
+            settings,
+            container: Container {
+                created_at: now,
+                ..Container::default()
+            },
+            phase: Phase::Idle,
+            log: Log::default(),
+            input: String::new(),
+            is_input_closed: false,
+            exits: (0, 0),
+            restart_count: 0,
+            is_stopped_by_hand: false,
+            error: String::new(),
+            is_endless: false,
+            backoff_ns: 0,
+            past: Vec::new(),
+        }
+    }
+
+    /// Whether it was created for a task and later started by a command.
+    pub(crate) fn was_task(&self) -> bool {
+        self.task.id.0 < FIRST_ID
+    }
+
+    /// The view that it shares with the containers of tasks.
+    pub(crate) fn view(&self) -> ContainerOf<'_> {
+        ContainerOf {
+            task: self.task.id,
+            service: None,
+            service_name: "",
+            slot: 0,
+            spec: &self.task.spec,
+            ports: &[],
+            container: &self.container,
+            standalone: Some(self),
+        }
+    }
+
+    /// The names under which other containers of a user-defined network find it.
+    pub(crate) fn dns_names(&self, seed: u64, network: &str) -> Vec<String> {
+        let aliases = self
+            .settings
+            .networks
+            .get(network)
+            .into_iter()
+            .flat_map(|it| it.aliases.clone());
+        let id = self.task.id;
+        let own = [
+            container_id(seed, id)[..12].to_owned(),
+            hostname_of(&self.task.spec, seed, id),
+        ];
+        let mut names = vec![self.name.clone()];
+        for name in aliases.chain(own) {
+            if !names.contains(&name) {
+                names.push(name);
+            }
+        }
+        names
+    }
+
+    /// How long a start takes.
+    pub(crate) fn start_ns(&self, context: &Context) -> u64 {
+        timing::usual_start_ns(&context.settings, &self.task.spec)
+    }
+
+    /// Begins a new run, whose process is running at `at`. A script decides its end as it runs; otherwise the
+    /// image does.
+    pub(crate) fn start(&mut self, context: &Context, at: SimTime, is_script: bool) {
+        for (at, what) in self.container.past(context.now).into_iter().skip(1) {
+            self.note(at, what);
+        }
+        let (settings, spec) = (&context.settings, &self.task.spec);
+        self.container = Container {
+            created_at: self.container.created_at,
+            image: self.container.image.take(),
+            ..Container::default()
+        };
+        if is_script {
+            self.container.started_at = Some(at);
+            self.container.health = health::plan_of(settings, spec);
+        } else {
+            // Each run draws its own crash.
+            let draw = TaskId(self.task.id.0 ^ (self.exits.0 << 16));
+            self.container.start(settings, draw, spec, at);
+        }
+        self.phase = Phase::Started;
+        self.is_stopped_by_hand = false;
+        self.error.clear();
+    }
+
+    /// Sends a signal that asks the process to end, followed by SIGKILL after the grace period.
+    pub(crate) fn stop(&mut self, context: &Context, signal: &str, grace_ns: Option<u64>) {
+        let at = self
+            .container
+            .started_at
+            .unwrap_or_default()
+            .max(context.now);
+        let ending = Ending { signal, grace_ns };
+        self.container.stop(
+            &context.settings,
+            self.task.id,
+            &self.task.spec,
+            at,
+            &ending,
+        );
+    }
+
+    /// Ends the process at a time, unless it ends earlier.
+    pub(crate) fn end_by(&mut self, at: SimTime, code: i32) {
+        self.container.unpause(at);
+        self.container.started_at = self.container.started_at.min(Some(at));
+        self.container.end_by(at, code);
+    }
+
+    /// Whether its policy restarts it after its last exit.
+    pub(crate) fn should_restart(&self) -> bool {
+        let policy = &self.settings.host.restart_policy;
+        let limit = policy.maximum_retry_count;
+        !self.is_stopped_by_hand
+            && match policy.name.as_str() {
+                "always" | "unless-stopped" => true,
+                "on-failure" => {
+                    self.exits.1 != 0 && (limit == 0 || i64::from(self.restart_count) < limit)
+                }
+                _ => false,
+            }
+    }
+
+    /// Schedules a restart by its policy.
+    pub(crate) fn back_off(&mut self, now: SimTime) {
+        let ran_ns = now.since(self.container.started_at.unwrap_or(now));
+        self.backoff_ns = if self.restart_count == 0 || ran_ns >= STABLE_NS {
+            BACKOFF_NS
+        } else {
+            (self.backoff_ns * 2).min(BACKOFF_MAX_NS)
+        };
+        self.restart_count += 1;
+        self.phase = Phase::Backoff(now + self.backoff_ns);
+    }
+
+    /// Appends output to the log. A terminal has only one stream.
+    pub(crate) fn print(&mut self, at: SimTime, is_error: bool, text: &str) {
+        let is_error = is_error && !self.settings.config.tty;
+        for line in text.split_inclusive('\n') {
+            if self.log.lines.len() == LOG_LINES_MAX {
+                self.log.lines.pop_front();
+            }
+            self.log.lines.push_back(LogLine {
+                at,
+                is_error,
+                text: line.into(),
+            });
+            self.log.count += 1;
+        }
+    }
+
+    /// Records an event that does not follow from the current run.
+    pub(crate) fn note(&mut self, at: SimTime, what: Happening) {
+        if self.past.len() == PAST_COUNT_MAX {
+            self.past.remove(0);
+        }
+        self.past.push((at, what));
+    }
+}
+
+impl ContainerOf<'_> {
+    /// The events of all its runs up to a time.
+    pub fn past(&self, now: SimTime) -> Vec<(SimTime, Happening)> {
+        let mut past = self.container.past(now);
+        let earlier = self.standalone.iter().flat_map(|it| &it.past);
+        let (last, first): (Vec<_>, Vec<_>) =
+            earlier
+                .filter(|(at, _)| *at <= now)
+                .partition(|(at, what)| {
+                    *what == Happening::Restarted && Some(*at) == self.container.started_at
+                });
+        // The current run begins with its creation and its start.
+        for (index, events) in [(2, last), (1, first)] {
+            let index = past.len().min(index);
+            past.splice(index..index, events);
+        }
+        past
+    }
+}

@@ -1,0 +1,422 @@
+//! The task manager: moves a task through its states, one operation at a time.
+//!
+//! Upstream: `agent/task.go`, `agent/exec/controller.go`. A change of the desired state cancels the
+//! current operation; the agent continues after a second.
+//!
+//! Not modelled: the leftover timer of an interrupted pause, which upstream does not cancel. A node
+//! without an address in one of the task's networks checks again only once, at the end of the
+//! timeout, instead of ten times a second.
+
+use super::EngineEnd;
+use super::container::Ending;
+use super::controller::Controller;
+use crate::base::ids::NodeId;
+use crate::base::kernel::{EventQueue, Timer};
+use crate::base::time::{SECOND, SimTime};
+use crate::state::context::{Context, Event};
+use crate::state::engine::{BoundPort, Report};
+use crate::state::model::{ContainerStatus, Task, TaskState, TaskStatus, Text};
+use crate::state::registry::familiar;
+
+/// Delay after a cancelled operation.
+const RETRY_PAUSE_NS: u64 = SECOND;
+/// How long a task waits for its node to get an address in the task's networks.
+const ADDRESS_WAIT_NS: u64 = 30 * SECOND;
+
+/// The agent's state of a task.
+#[derive(Clone, Debug)]
+pub(super) struct TaskManager {
+    desired_state: TaskState,
+    pub(super) status: TaskStatus,
+    operation: Option<Operation>,
+    /// The end of the operation, or the next change of the container.
+    timer: Option<Timer>,
+    pub(super) controller: Controller,
+}
+
+/// The current operation for a task.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Operation {
+    /// Waiting for the node to get an address in a network of the task.
+    AwaitAddress,
+    /// Pulling the image and creating the container.
+    Prepare,
+    /// Starting the container.
+    Start,
+    /// As `Start`, for a process that was already started; its health check is ignored.
+    StartAgain,
+    /// The process is running; waiting for its health check to pass.
+    AwaitHealth,
+    /// The container is running.
+    Wait,
+    /// Stopping the container.
+    Shutdown,
+    /// The delay after a cancelled operation.
+    Pause,
+}
+
+impl TaskManager {
+    pub(super) fn new(context: &Context, node: NodeId, task: &Task) -> Self {
+        Self {
+            desired_state: task.desired_state,
+            status: task.status.clone(),
+            operation: None,
+            timer: None,
+            controller: Controller::new(context, node, task),
+        }
+    }
+
+    /// Takes over a task that was running, or had run to completion, before the simulation began.
+    pub(super) fn adopt(context: &mut Context, node: NodeId, task: &Task) -> Self {
+        let mut manager = Self::new(context, node, task);
+        manager.controller.adopt(context, task);
+        manager.status.container = manager.controller.status(context.now);
+        if task.status.state == TaskState::Running {
+            manager.watch(context, Operation::Wait, &mut Vec::new());
+        }
+        manager
+    }
+
+    /// Handles a new or changed assignment.
+    pub(super) fn assign(
+        &mut self,
+        context: &mut Context,
+        desired_state: TaskState,
+        reports: &mut Vec<Report>,
+    ) {
+        // The desired state never moves backwards.
+        let has_changed = desired_state > self.desired_state;
+        self.desired_state = self.desired_state.max(desired_state);
+        // Each change makes the agent inspect the container, even if the task has ended.
+        if has_changed
+            && self.controller.is_restarted
+            && let Some(status) = &mut self.status.container
+        {
+            status.exit_code = 0;
+            self.report(reports);
+        }
+        match self.operation {
+            // Stopping and starting a container are never interrupted.
+            Some(Operation::Shutdown | Operation::Start | Operation::StartAgain) => {}
+            Some(Operation::Pause) | None => {
+                self.abandon(&mut context.queue);
+                self.proceed(context, reports);
+            }
+            Some(_) if !has_changed => {}
+            Some(operation) => {
+                if operation == Operation::Wait {
+                    // As upstream, the cancelled wait is reported with the exit code -1.
+                    self.status.timestamp = context.now;
+                    self.status.container = Some(ContainerStatus {
+                        exit_code: -1,
+                        ..ContainerStatus::default()
+                    });
+                    self.report(reports);
+                }
+                self.begin(context, Operation::Pause, context.now + RETRY_PAUSE_NS);
+            }
+        }
+    }
+
+    /// Whether the task still needs to pull an image.
+    pub(super) fn needs_image(&self, name: &str) -> bool {
+        self.status.state <= TaskState::Preparing
+            && self.desired_state < TaskState::Shutdown
+            && familiar(self.controller.spec.container.origin()) == name
+    }
+
+    /// Whether its next step binds ports of the machine.
+    pub(super) fn binds_ports(&self) -> bool {
+        self.operation == Some(Operation::Start) && self.controller.has_host_ports()
+    }
+
+    /// Cancels the current operation.
+    pub(super) fn abandon(&mut self, queue: &mut EventQueue<Event>) {
+        self.operation = None;
+        if let Some(timer) = self.timer.take() {
+            queue.cancel(timer);
+        }
+    }
+
+    /// Drops the task and removes its container.
+    pub(super) fn remove(mut self, context: &mut Context) -> Controller {
+        self.abandon(&mut context.queue);
+        self.controller.remove(context.now);
+        self.controller
+    }
+
+    /// Handles the end of an operation or a change of the container.
+    pub(super) fn on_step(
+        &mut self,
+        context: &mut Context,
+        busy: &[BoundPort],
+        reports: &mut Vec<Report>,
+    ) {
+        self.timer = None;
+        match self.operation.take() {
+            Some(Operation::AwaitAddress) if !self.controller.has_addresses(context) => {
+                let err = "node is missing network attachments, ip addresses may be exhausted";
+                self.fail(context, TaskState::Rejected, err.to_owned(), reports);
+            }
+            Some(Operation::AwaitAddress) => {
+                return self.prepare(context);
+            }
+            Some(Operation::Prepare) => match self.controller.create(context) {
+                Ok(()) => self.reach(context, TaskState::Ready, "prepared", reports),
+                Err(why) => self.fail(context, TaskState::Rejected, why, reports),
+            },
+            Some(Operation::Start)
+                if let Err(why) = self.controller.finish_start(context, busy) =>
+            {
+                self.fail(context, TaskState::Failed, why, reports);
+            }
+            Some(Operation::Start)
+                if self.has_health_check() && self.desired_state >= TaskState::Shutdown =>
+            {
+                // The task should no longer run, so its health check does not matter.
+                return self.begin(context, Operation::Pause, context.now + RETRY_PAUSE_NS);
+            }
+            Some(Operation::Start) if self.has_health_check() => {
+                return self.watch(context, Operation::AwaitHealth, reports);
+            }
+            Some(Operation::Start | Operation::StartAgain) => {
+                self.reach(context, TaskState::Running, "started", reports);
+            }
+            Some(operation @ (Operation::AwaitHealth | Operation::Wait)) => {
+                self.watch(context, operation, reports);
+                if self.operation.is_some() {
+                    return;
+                }
+            }
+            Some(Operation::Shutdown) => {
+                self.reach(context, TaskState::Shutdown, "shutdown", reports);
+            }
+            Some(Operation::Pause) | None => {}
+        }
+        self.proceed(context, reports);
+    }
+
+    fn has_health_check(&self) -> bool {
+        let container = self.controller.container.as_ref();
+        container.is_some_and(|container| container.health.is_some())
+    }
+
+    /// Checks the running container and waits for its next change. If the task has reached another
+    /// state, no operation is left.
+    fn watch(&mut self, context: &mut Context, operation: Operation, reports: &mut Vec<Report>) {
+        let now = context.now;
+        let Some(container) = &mut self.controller.container else {
+            return;
+        };
+        let is_awaited = operation == Operation::AwaitHealth;
+        if let Some(code) = container.exit_code_at(now) {
+            let is_unhealthy = container.is_unhealthy;
+            self.operation = None;
+            if code != 0 {
+                let cause = if is_unhealthy {
+                    ": dockerexec: unhealthy container"
+                } else {
+                    ""
+                };
+                let err = format!("task: non-zero exit ({code}){cause}");
+                self.fail(context, TaskState::Failed, err, reports);
+            } else if is_awaited {
+                self.reach(context, TaskState::Running, "started", reports);
+            } else {
+                self.reach(context, TaskState::Complete, "finished", reports);
+            }
+            return;
+        }
+        let has_come = |age_ns: Option<u64>| {
+            let at = container.started_at.zip(age_ns);
+            at.is_some_and(|(started_at, age_ns)| started_at + age_ns <= now)
+        };
+        let health = container.health.unwrap_or_default();
+        if is_awaited && has_come(health.healthy_ns) {
+            self.operation = None;
+            return self.reach(context, TaskState::Running, "started", reports);
+        }
+        if has_come(health.unhealthy_ns) && !container.is_unhealthy {
+            container.is_unhealthy = true;
+            self.controller.shutdown(context);
+        }
+        let container = self.controller.container.as_ref();
+        match container.and_then(|container| container.next_change(now)) {
+            Some(at) => self.begin(context, operation, at),
+            None => self.operation = Some(operation),
+        }
+    }
+
+    /// Kills the process of the container. False if none is running.
+    pub(super) fn kill(&mut self, context: &mut Context) -> bool {
+        let now = context.now;
+        let container = self.controller.container.as_mut();
+        let Some(container) = container.filter(|container| container.runs_at(now)) else {
+            return false;
+        };
+        container.end_by(now, super::container::KILLED);
+        if let Some(operation) = self.operation
+            && matches!(operation, Operation::AwaitHealth | Operation::Wait)
+        {
+            self.begin(context, operation, now);
+        }
+        true
+    }
+
+    /// Sends a stop signal to the container. Returns when it will exit, if known.
+    pub(super) fn stop(&mut self, context: &mut Context, ending: &Ending<'_>) -> Option<SimTime> {
+        let end = self.controller.stop_now(context, ending);
+        self.watch_anew(context);
+        end
+    }
+
+    /// Kills the process after a delay. Returns when it will have exited.
+    pub(super) fn kill_after(&mut self, context: &mut Context, grace_ns: u64) -> Option<SimTime> {
+        let container = self.controller.container.as_mut()?;
+        container.end_by(context.now + grace_ns, super::container::KILLED);
+        let end = container.end.map(|(at, _)| at);
+        self.watch_anew(context);
+        end
+    }
+
+    /// Updates the timer after a change to the container.
+    pub(super) fn watch_anew(&mut self, context: &mut Context) {
+        let now = context.now;
+        if let Some(operation) = self.operation
+            && matches!(operation, Operation::AwaitHealth | Operation::Wait)
+        {
+            let container = self.controller.container.as_ref();
+            let has_ended = container.is_some_and(|it| it.exit_code_at(now).is_some());
+            let next = container.and_then(|container| container.next_change(now));
+            if let Some(at) = has_ended.then_some(now).or(next) {
+                self.begin(context, operation, at);
+            }
+        }
+    }
+
+    /// Handles the end of the engine while the machine stays on.
+    pub(super) fn end_engine(&mut self, context: &mut Context, how: EngineEnd) {
+        self.abandon(&mut context.queue);
+        self.controller.end_engine(context, how);
+    }
+
+    /// Handles a power loss of the machine.
+    pub(super) fn crash(&mut self, context: &mut Context) {
+        self.abandon(&mut context.queue);
+        self.controller.crash(context.now);
+    }
+
+    /// Starts the next operation, as upstream's `exec.Do`.
+    pub(super) fn proceed(&mut self, context: &mut Context, reports: &mut Vec<Report>) {
+        loop {
+            let (state, desired) = (self.status.state, self.desired_state);
+            if desired >= TaskState::Shutdown {
+                if state < TaskState::Complete {
+                    let done_at = self.controller.shutdown(context);
+                    self.begin(context, Operation::Shutdown, done_at);
+                }
+                return;
+            }
+            if state > desired {
+                return;
+            }
+            match state {
+                TaskState::Preparing if !self.controller.has_addresses(context) => {
+                    let until = context.now + ADDRESS_WAIT_NS;
+                    return self.begin(context, Operation::AwaitAddress, until);
+                }
+                TaskState::Preparing => return self.prepare(context),
+                // The engine removed the container while it was shut down.
+                TaskState::Starting | TaskState::Running if self.controller.container.is_none() => {
+                    let err = format!("No such container: {}", self.controller.name(context));
+                    return self.fail(context, TaskState::Failed, err, reports);
+                }
+                TaskState::Starting => {
+                    let (at, again) = self.controller.start(context);
+                    let operation = if again {
+                        Operation::StartAgain
+                    } else {
+                        Operation::Start
+                    };
+                    return self.begin(context, operation, at);
+                }
+                TaskState::Running => {
+                    self.watch(context, Operation::Wait, reports);
+                    if self.operation.is_some() {
+                        return;
+                    }
+                }
+                _ if state >= desired => return,
+                TaskState::New | TaskState::Pending | TaskState::Assigned => {
+                    if let Some(why) = self.controller.refusal.take() {
+                        self.status.message = Text::constant("resolving controller failed");
+                        return self.fail(context, TaskState::Rejected, why, reports);
+                    }
+                    self.reach(context, TaskState::Accepted, "accepted", reports);
+                }
+                TaskState::Accepted => {
+                    self.reach(context, TaskState::Preparing, "preparing", reports);
+                }
+                TaskState::Ready => {
+                    self.reach(context, TaskState::Starting, "starting", reports);
+                }
+                _ => return,
+            }
+        }
+    }
+
+    fn prepare(&mut self, context: &mut Context) {
+        let at = self.controller.prepare(context);
+        self.begin(context, Operation::Prepare, at);
+    }
+
+    fn begin(&mut self, context: &mut Context, operation: Operation, until: SimTime) {
+        self.abandon(&mut context.queue);
+        self.operation = Some(operation);
+        let event = Event::AgentStep {
+            node: self.controller.node,
+            task: self.controller.task,
+        };
+        self.timer = Some(context.queue.push(until, event));
+    }
+
+    fn reach(
+        &mut self,
+        context: &Context,
+        state: TaskState,
+        message: &'static str,
+        reports: &mut Vec<Report>,
+    ) {
+        self.status.message = Text::constant(message);
+        self.enter(context, state, Text::EMPTY, reports);
+    }
+
+    /// Enters a state with an error; the message of the previous state is kept.
+    fn fail(
+        &mut self,
+        context: &Context,
+        state: TaskState,
+        err: String,
+        reports: &mut Vec<Report>,
+    ) {
+        self.enter(context, state, Text::from(err), reports);
+    }
+
+    fn enter(&mut self, context: &Context, state: TaskState, err: Text, reports: &mut Vec<Report>) {
+        self.status.state = state;
+        self.status.err = err;
+        self.status.timestamp = context.now;
+        if state >= TaskState::Starting {
+            self.status.container = self.controller.status(context.now);
+        }
+        self.report(reports);
+    }
+
+    fn report(&self, reports: &mut Vec<Report>) {
+        reports.push(Report {
+            node: self.controller.node,
+            task: self.controller.task,
+            status: self.status.clone(),
+        });
+    }
+}

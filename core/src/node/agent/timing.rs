@@ -1,0 +1,60 @@
+//! Durations of an engine's operations for a task: as recorded, as declared for its image, or the
+//! defaults ([`crate::state::engine::Timing`]).
+
+use crate::base::ids::{NodeId, TaskId};
+use crate::base::time::SECOND;
+use crate::state::context::{Context, Failure, Settings};
+use crate::state::model::TaskSpec;
+use crate::state::registry;
+
+/// Creating the container of a task when the image is available.
+pub(super) fn create_ns(context: &Context, task: TaskId) -> u64 {
+    let recorded = context.choice(task).and_then(|choice| choice.create_ns);
+    recorded.unwrap_or(context.settings.timing.container_create_ns)
+}
+
+/// The recorded failure to create or start the container of a task.
+pub(super) fn failure(context: &Context, task: TaskId, is_start: bool) -> Option<&Failure> {
+    let failure = context.choice(task)?.failure.as_ref()?;
+    (failure.is_start == is_start).then_some(failure)
+}
+
+/// Starting the container of a task until its process is running.
+pub(super) fn start_ns(context: &Context, task: TaskId, spec: &TaskSpec) -> u64 {
+    let recorded = context.choice(task).and_then(|choice| choice.start_ns);
+    recorded.unwrap_or_else(|| usual_start_ns(&context.settings, spec))
+}
+
+/// The same for any other start.
+pub(super) fn usual_start_ns(settings: &Settings, spec: &TaskSpec) -> u64 {
+    let own = registry::image_of(settings, spec).and_then(|image| image.start);
+    own.map_or(settings.timing.container_start_ns, |start| start.0)
+}
+
+/// The time from the stop signal until the process of a task exits, if it does not ignore it.
+pub(super) fn stop_ns(settings: &Settings, spec: &TaskSpec) -> u64 {
+    let own = registry::image_of(settings, spec).and_then(|image| image.stop);
+    own.map_or(settings.timing.container_stop_ns, |stop| stop.0)
+}
+
+/// The time until a registry reports that it does not have an image.
+pub(super) fn refuse_ns(settings: &Settings) -> u64 {
+    settings.timing.image_pull_latency_ns
+}
+
+/// Pulling an image of a given size.
+pub(super) fn pull_ns(settings: &Settings, size_bytes: u64) -> u64 {
+    let timing = &settings.timing;
+    let per_second = u128::from(timing.image_pull_bytes_per_second.max(1));
+    let transfer_ns = u128::from(size_bytes) * u128::from(SECOND) / per_second;
+    let transfer_ns = u64::try_from(transfer_ns).unwrap_or(u64::MAX);
+    timing.image_pull_latency_ns.saturating_add(transfer_ns)
+}
+
+/// The time from a machine's recovery until its engine is running. In a recording, that is before
+/// the node reconnected.
+pub(super) fn boot_ns(context: &Context, node: NodeId) -> u64 {
+    let recorded = context.recorded_session(node);
+    let recorded_ns = recorded.map_or(u64::MAX, |at| at.since(context.now).saturating_sub(1));
+    context.settings.timing.node_boot_ns.min(recorded_ns)
+}

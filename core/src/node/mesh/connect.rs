@@ -1,0 +1,291 @@
+//! Connections between containers and machines.
+//!
+//! Upstream: the kernel's TCP and IPVS, moby `daemon/libnetwork/{sandbox,service_linux}.go`. A
+//! machine can reach other machines; a container can reach its networks and all machines. A
+//! connection to a published port or a virtual IP is load-balanced by the node that receives it.
+//!
+//! Not modelled: container addresses as seen from their machine, and `--internal` networks.
+
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+
+use super::{Cluster, DataPlane, Side, Table, news_at, published, refresh, target_port};
+use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
+use crate::base::time::MICROSECOND;
+use crate::node::agent::Listening;
+use crate::state::model::{PortProtocol, PublishMode, Task};
+use crate::state::registry::image_of;
+
+/// Round-trip time of a ping within a machine; an assumption, not a measurement.
+const ECHO_NS: u64 = 60 * MICROSECOND;
+
+/// The client that opens a connection.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Asker {
+    /// Its machine.
+    pub node: NodeId,
+    /// The task of its container; none for a program on the machine itself.
+    pub container: Option<TaskId>,
+}
+
+/// The owner of an address.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Owner {
+    /// A machine.
+    Node(NodeId),
+    /// A service, by its virtual IP on this network.
+    Service(ServiceId, NetworkId),
+    /// A task.
+    Task(TaskId),
+    /// Unused, on a network that the client is attached to.
+    Nobody,
+    /// Outside of the simulated networks.
+    Elsewhere,
+}
+
+/// The result of a connection attempt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Answer {
+    /// A task accepts it.
+    Served(TaskId),
+    /// The connection is refused: no process is listening.
+    Refused,
+    /// No host on the network has this address.
+    Unreachable,
+    /// There is no answer.
+    TimedOut,
+}
+
+impl DataPlane<'_> {
+    /// Resolves a name or address to addresses with their owners; empty if the name is unknown.
+    pub fn find(&mut self, asker: Asker, host: &str) -> Vec<(Ipv4Addr, Owner)> {
+        let own = asker
+            .container
+            .filter(|&id| !self.cluster.is_on_host(id))
+            .map_or(Owner::Node(asker.node), Owner::Task);
+        if host == "localhost" {
+            return vec![(Ipv4Addr::LOCALHOST, own)];
+        }
+        if let Ok(address) = host.parse::<Ipv4Addr>() {
+            let owner = if address.is_loopback() {
+                own
+            } else {
+                owner(self.cluster, asker, address)
+            };
+            return vec![(address, owner)];
+        }
+        if let Some(task) = asker.container
+            && let Some(addresses) = self.resolve_host(task, host)
+        {
+            let addresses = addresses.into_iter();
+            return addresses
+                .map(|address| (address, owner(self.cluster, asker, address)))
+                .collect();
+        }
+        // Machines know each other's hostnames, and containers use their machine's resolver.
+        let mut nodes = self.cluster.context.store.nodes();
+        let node = nodes.find(|node| node.hostname() == host);
+        node.map(|node| {
+            let address = node.status.addr.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
+            (address, Owner::Node(node.id))
+        })
+        .into_iter()
+        .collect()
+    }
+
+    /// Opens a TCP connection. A retry is sent to the same backend that did not answer (`silent`),
+    /// as long as the balancing node still knows it.
+    pub fn knock(
+        &mut self,
+        asker: Asker,
+        to: Owner,
+        port: u32,
+        silent: &mut Option<TaskId>,
+    ) -> Answer {
+        match to {
+            Owner::Node(_) if self.cluster.is_isolated(asker) => Answer::Unreachable,
+            Owner::Node(node) => {
+                if !can_talk(self.cluster, asker.node, node) {
+                    return Answer::TimedOut;
+                }
+                if let Some((task, port)) = host_port(self.cluster, node, port) {
+                    return received(self.cluster, task, port);
+                }
+                match published(&self.cluster.context.store, (port, PortProtocol::Tcp)) {
+                    Some((service, port)) => {
+                        self.balanced(node, service, (Side::Ingress, port), silent)
+                    }
+                    None => match self
+                        .cluster
+                        .bound_port(asker, node, port, PortProtocol::Tcp)
+                    {
+                        Some((task, port)) => received(self.cluster, task, port),
+                        None => Answer::Refused,
+                    },
+                }
+            }
+            Owner::Service(service, network) => {
+                let side = Side::Inside(network);
+                self.balanced(asker.node, service, (side, port), silent)
+            }
+            Owner::Task(task) => reached(self.cluster, asker.node, task, port),
+            Owner::Nobody => Answer::Unreachable,
+            Owner::Elsewhere => Answer::TimedOut,
+        }
+    }
+
+    /// Load-balances a connection on a node.
+    fn balanced(
+        &mut self,
+        at: NodeId,
+        service: ServiceId,
+        (side, port): (Side, u32),
+        silent: &mut Option<TaskId>,
+    ) -> Answer {
+        let table = self.bring_up_to_date(at, service, side);
+        if table.is_empty() && side != Side::Ingress {
+            // Without backends, the virtual IP does not exist on the node.
+            return Answer::Unreachable;
+        }
+        let kept = silent.filter(|&task| table.contains(task));
+        let Some(task) = kept.or_else(|| table.pick()) else {
+            return Answer::Refused;
+        };
+        *silent = Some(task);
+        match reached(self.cluster, at, task, port) {
+            // The node still knows the address of the container, but nothing answers there.
+            Answer::Unreachable => Answer::TimedOut,
+            answer => answer,
+        }
+    }
+
+    /// The round-trip time of a ping, if it is answered.
+    pub fn echo(&mut self, asker: Asker, to: Owner) -> Option<u64> {
+        let network = &self.cluster.context.network;
+        let far_ns = |node| network.round_trip_ns(asker.node, node);
+        match to {
+            Owner::Node(_) if self.cluster.is_isolated(asker) => None,
+            Owner::Node(node) => {
+                can_talk(self.cluster, asker.node, node).then(|| ECHO_NS + far_ns(node))
+            }
+            Owner::Task(task) => {
+                let node = self.cluster.task(task)?.node_id?;
+                let is_there =
+                    has_overlay(self.cluster, asker.node, node) && runs(self.cluster, task);
+                is_there.then(|| ECHO_NS + far_ns(node))
+            }
+            // The client's own node answers pings to a virtual IP, as long as it knows a backend.
+            Owner::Service(service, network) => {
+                let table = self.bring_up_to_date(asker.node, service, Side::Inside(network));
+                (!table.is_empty()).then_some(ECHO_NS)
+            }
+            Owner::Nobody | Owner::Elsewhere => None,
+        }
+    }
+
+    /// A node's current backend table for a service.
+    fn bring_up_to_date(&mut self, at: NodeId, service: ServiceId, side: Side) -> &mut Table {
+        let news = news_at(self.cluster, at, service);
+        let number = self.mesh.number(at, service, side);
+        let table = self.mesh.table(number);
+        refresh(table, &news, self.cluster.context.now);
+        table
+    }
+}
+
+/// The owner of an address, as seen by a client.
+fn owner(cluster: Cluster<'_>, asker: Asker, address: Ipv4Addr) -> Owner {
+    let store = &cluster.context.store;
+    if let Some(owner) = cluster.local_owner(asker, address) {
+        return owner;
+    }
+    let asking = asker.container.and_then(|task| cluster.task(task));
+    for attachment in asking.iter().flat_map(|task| &task.networks) {
+        let network = &attachment.network;
+        // The ingress network only carries connections to published ports.
+        let is_there =
+            !network.spec.ingress && attachment.address.is_some_and(|own| own.contains(address));
+        if !is_there {
+            continue;
+        }
+        let service = store.services().find(|service| {
+            let vips = service.endpoint.iter().flat_map(|own| &own.virtual_ips);
+            let mut vips = vips.filter(|vip| vip.network == network.id);
+            vips.any(|vip| vip.address.is_some_and(|cidr| cidr.address == address))
+        });
+        if let Some(service) = service {
+            return Owner::Service(service.id, network.id);
+        }
+        let has_it = |task: &&Arc<Task>| {
+            let mut own = task.networks.iter();
+            own.any(|own| {
+                own.network.id == network.id
+                    && own.address.is_some_and(|cidr| cidr.address == address)
+            })
+        };
+        // Addresses are reused: the newest owner counts.
+        let task = store.tasks().filter(has_it).map(|task| task.id).max();
+        return task.map_or(Owner::Nobody, Owner::Task);
+    }
+    let text = address.to_string();
+    let node = store.nodes().find(|node| node.status.addr == text);
+    node.map_or(Owner::Elsewhere, |node| Owner::Node(node.id))
+}
+
+/// The result of a connection to a task's address.
+fn reached(cluster: Cluster<'_>, from: NodeId, task: TaskId, port: u32) -> Answer {
+    let node = cluster.task(task).and_then(|task| task.node_id);
+    if !node.is_some_and(|node| has_overlay(cluster, from, node)) {
+        Answer::TimedOut
+    } else if runs(cluster, task) {
+        received(cluster, task, port)
+    } else {
+        Answer::Unreachable
+    }
+}
+
+/// The result of a connection that reaches a running task.
+fn received(cluster: Cluster<'_>, task: TaskId, port: u32) -> Answer {
+    let spec = cluster.task(task).map(|task| &task.spec);
+    let image = spec.and_then(|spec| image_of(&cluster.context.settings, spec));
+    let container = cluster.any_container(task);
+    let reception = container.and_then(|one| one.reception(image.map(|image| &image.serving)));
+    let now = cluster.context.now;
+    let has_port = spec
+        .is_some_and(|spec| Listening::of(&cluster.context.settings, spec, task).includes(port));
+    let listens =
+        has_port && reception.is_some_and(|it| it.listens_at <= now && now < it.closes_at);
+    if listens && container.is_some_and(|it| it.is_paused_at(now)) {
+        Answer::TimedOut
+    } else if listens {
+        Answer::Served(task)
+    } else {
+        Answer::Refused
+    }
+}
+
+/// Whether overlay networks carry packets between two nodes.
+fn has_overlay(cluster: Cluster<'_>, a: NodeId, b: NodeId) -> bool {
+    can_talk(cluster, a, b) && !cluster.context.network.blocks_data(a, b)
+}
+
+fn can_talk(cluster: Cluster<'_>, a: NodeId, b: NodeId) -> bool {
+    let is_up = |node| cluster.agents.has_power(node);
+    is_up(a) && is_up(b) && (a == b || cluster.context.network.connects(a, b))
+}
+
+fn runs(cluster: Cluster<'_>, task: TaskId) -> bool {
+    let container = cluster.any_container(task);
+    container.is_some_and(|container| container.runs_at(cluster.context.now))
+}
+
+/// The task that publishes a port in host mode on this node, and the target port.
+fn host_port(cluster: Cluster<'_>, node: NodeId, port: u32) -> Option<(TaskId, u32)> {
+    let target = |task: &Arc<Task>| {
+        let ports: Vec<_> = task.host_ports().copied().collect();
+        let port = target_port(&ports, (port, PortProtocol::Tcp), PublishMode::Host)?;
+        Some((task.id, port))
+    };
+    let mut tasks = cluster.context.store.tasks_of_node(node).filter_map(target);
+    tasks.find(|&(task, _)| runs(cluster, task))
+}

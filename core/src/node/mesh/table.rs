@@ -1,0 +1,140 @@
+//! The backend table of a service on one node, with round robin like the kernel's IPVS (linux
+//! `net/netfilter/ipvs/ip_vs_rr.c`, `ip_vs_ctl.c`).
+//!
+//! Not modelled: weights other than 0 and 1, and persistent connections.
+
+use crate::base::ids::TaskId;
+
+/// The backends that a node knows, newest first.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Table {
+    backends: Vec<Backend>,
+    /// The position of the last used backend; `None` before the first connection.
+    last: Option<u32>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Backend {
+    task: TaskId,
+    /// Whether it accepts new connections.
+    is_open: bool,
+}
+
+impl Table {
+    /// Whether there are no backends.
+    pub fn is_empty(&self) -> bool {
+        self.backends.is_empty()
+    }
+
+    /// The backends, newest first.
+    pub fn tasks(&self) -> impl Iterator<Item = TaskId> {
+        self.backends.iter().map(|backend| backend.task)
+    }
+
+    /// Adds a backend at the front.
+    pub fn add(&mut self, task: TaskId) {
+        if !self.contains(task) {
+            let backend = Backend {
+                task,
+                is_open: true,
+            };
+            self.backends.insert(0, backend);
+            self.last = self.last.map(|last| last + 1);
+        }
+    }
+
+    /// Stops sending new connections to a backend.
+    pub fn close(&mut self, task: TaskId) {
+        for backend in &mut self.backends {
+            backend.is_open &= backend.task != task;
+        }
+    }
+
+    /// Removes a backend. If it was the last one used, the position moves to its predecessor.
+    pub fn remove(&mut self, task: TaskId) {
+        let Some(place) = self.tasks().position(|other| other == task) else {
+            return;
+        };
+        self.backends.remove(place);
+        let place = u32::try_from(place).unwrap_or(u32::MAX);
+        self.last = match self.last {
+            Some(last) if last >= place => last.checked_sub(1),
+            last => last,
+        };
+    }
+
+    /// Whether a task is a backend.
+    pub fn contains(&self, task: TaskId) -> bool {
+        self.tasks().any(|other| other == task)
+    }
+
+    /// The backends that accept new connections.
+    pub fn open(&self) -> impl Iterator<Item = TaskId> {
+        let open = self.backends.iter().filter(|backend| backend.is_open);
+        open.map(|backend| backend.task)
+    }
+
+    /// Picks the backend for the next connection and returns its position.
+    pub fn pick_place(&mut self) -> Option<usize> {
+        let from = self.last.map_or(0, |last| last as usize + 1);
+        let count = self.backends.len();
+        let mut places = (from..count).chain(0..from.min(count));
+        let found = places.find(|&place| self.backends[place].is_open)?;
+        self.last = u32::try_from(found).ok();
+        Some(found)
+    }
+
+    /// Picks the backend for the next connection.
+    pub fn pick(&mut self) -> Option<TaskId> {
+        let place = self.pick_place()?;
+        Some(self.backends[place].task)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn table(tasks: &[u32]) -> Table {
+        let mut table = Table::default();
+        for task in tasks {
+            table.add(TaskId(*task));
+        }
+        table
+    }
+
+    fn picks(table: &mut Table, count: usize) -> Vec<u32> {
+        let picks = (0..count).filter_map(|_| table.pick());
+        picks.map(|task| task.0).collect()
+    }
+
+    #[test]
+    fn connections_go_round_from_the_newest() {
+        let mut three = table(&[1, 2, 3]);
+        assert_eq!(picks(&mut three, 5), [3, 2, 1, 3, 2]);
+        // The last used backend is removed: its successor is next.
+        three.remove(TaskId(2));
+        assert_eq!(picks(&mut three, 3), [1, 3, 1]);
+        let mut one = table(&[1]);
+        assert_eq!(picks(&mut one, 1), [1]);
+        one.add(TaskId(2));
+        assert_eq!(picks(&mut one, 3), [2, 1, 2]);
+    }
+
+    #[test]
+    fn a_closed_backend_is_skipped() {
+        let mut table = table(&[1, 2, 3]);
+        assert_eq!(picks(&mut table, 1), [3]);
+        table.close(TaskId(2));
+        assert_eq!(picks(&mut table, 3), [1, 3, 1]);
+        table.close(TaskId(1));
+        table.close(TaskId(3));
+        assert_eq!(table.pick(), None);
+        assert!(!table.is_empty());
+        table.remove(TaskId(9));
+        for task in 1..=3 {
+            table.remove(TaskId(task));
+        }
+        assert!(table.is_empty());
+    }
+}

@@ -1,0 +1,9 @@
+//! What happens on the nodes: agents run containers, the routing mesh connects them, and clients send
+//! requests to them.
+//!
+//! May use: `base`, `shell`, `state`.
+//! Modules, each using only those before it: `agent`, `mesh`, `traffic`.
+
+pub(crate) mod agent;
+pub mod mesh;
+pub mod traffic;

@@ -1,0 +1,112 @@
+//! Attempts to send a request: failures, retries and timeouts.
+//!
+//! Upstream: see [`crate::state::network::syn_pause_ns`].
+
+use super::Traffic;
+use super::backend::Request;
+use crate::base::time::SimTime;
+use crate::state::network::{SYN_RETRIES, syn_pause_ns};
+use crate::state::request_stats::{Cause, Ended, Outcome};
+
+/// One attempt to send a request.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Shot {
+    pub(super) client: u32,
+    /// When the request was first sent.
+    pub(super) first_ns: u64,
+    /// When this attempt started.
+    pub(super) began_ns: u64,
+    pub(super) attempt: u32,
+    /// How often the kernel has retried the connection.
+    pub(super) knocks: u32,
+    /// The node it is sent to, once chosen.
+    pub(super) entry_point: Option<u32>,
+    pub(super) backend: Option<u32>,
+    /// The cause of the failure, if it fails.
+    pub(super) cause: Cause,
+}
+
+/// A scheduled action for an attempt.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Deed {
+    /// The client retries the request.
+    Send,
+    /// The kernel retries the connection.
+    Knock,
+    /// The request times out.
+    Expire,
+}
+
+impl Traffic {
+    /// Handles a failed attempt: retries or counts the failure.
+    pub(super) fn fail(&mut self, shot: &Shot, outcome: Outcome, now_ns: u64) {
+        let client = &mut self.clients[shot.client as usize];
+        if shot.attempt >= client.setup.retries {
+            let backends = &self.backends;
+            return client.fail(outcome, shot.cause, shot.entry_point, || Ended {
+                sent_ns: SimTime(shot.first_ns),
+                ended_ns: SimTime(now_ns),
+                outcome,
+                node: None,
+                task: shot.backend.map(|it| backends[it as usize].task),
+                retries: shot.attempt,
+            });
+        }
+        client.counts.retried += 1;
+        let again_ns = now_ns.saturating_add(client.setup.retry_after.0);
+        let again = Shot {
+            began_ns: again_ns,
+            attempt: shot.attempt + 1,
+            knocks: 0,
+            entry_point: None,
+            backend: None,
+            ..*shot
+        };
+        self.promise(again_ns, Deed::Send, again);
+    }
+
+    /// Handles a connection that is not answered: schedules a retry by the kernel, or the timeout.
+    pub(super) fn knock_later(&mut self, mut shot: Shot, now_ns: u64) {
+        let timeout_ns = self.clients[shot.client as usize].setup.timeout.0;
+        let deadline_ns = shot.began_ns.saturating_add(timeout_ns);
+        let next_ns = now_ns.saturating_add(syn_pause_ns(shot.knocks));
+        let is_udp = self.clients[shot.client as usize].setup.is_udp();
+        if is_udp || shot.knocks >= SYN_RETRIES || next_ns >= deadline_ns {
+            return self.expire_later(shot);
+        }
+        shot.knocks += 1;
+        self.promise(next_ns, Deed::Knock, shot);
+    }
+
+    pub(super) fn expire_later(&mut self, shot: Shot) {
+        let timeout_ns = self.clients[shot.client as usize].setup.timeout.0;
+        let deadline_ns = shot.began_ns.saturating_add(timeout_ns);
+        self.promise(deadline_ns.max(self.now_ns), Deed::Expire, shot);
+    }
+
+    fn promise(&mut self, at_ns: u64, deed: Deed, shot: Shot) {
+        self.later.insert((at_ns, self.promised), (deed, shot));
+        self.promised += 1;
+    }
+}
+
+impl Shot {
+    /// The attempt that a request belongs to.
+    pub(super) fn of(request: &Request, backend: u32) -> Self {
+        Self {
+            client: request.client,
+            first_ns: request.first_ns,
+            began_ns: request.began_ns,
+            attempt: request.attempt,
+            knocks: 0,
+            entry_point: Some(request.entry_point),
+            backend: Some(backend),
+            cause: Cause::Ended,
+        }
+    }
+
+    /// Sets the cause of its failure.
+    pub(super) fn because(self, cause: Cause) -> Self {
+        Self { cause, ..self }
+    }
+}

@@ -1,0 +1,204 @@
+//! The state of a client: position in its round, connections, and statistics.
+
+use crate::base::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::arrivals::Arrivals;
+use super::entry_point::Way;
+use super::setup::ClientSetup;
+use crate::base::ids::NodeId;
+use crate::base::time::SimTime;
+use crate::base::units::Duration;
+use crate::state::request_stats::{Cause, Counts, Ended, Histogram, Interval, Outcome, Sums};
+
+/// Maximum number of requests that a client logs individually.
+const LOG_LENGTH_MAX: u32 = 100_000;
+
+/// A client.
+#[derive(Clone, Debug)]
+pub(super) struct Client {
+    pub(super) setup: Arc<ClientSetup>,
+    pub(super) destination: u32,
+    pub(super) arrivals: Arrivals,
+    /// The nodes that it sends requests to, in turn.
+    pub(super) entry_points: Vec<u32>,
+    /// Whether each of them failed the last health check.
+    pub(super) passed_over: Vec<bool>,
+    next_door: u32,
+    /// The time of the next health check.
+    pub(super) check_at_ns: u64,
+    /// Its persistent connections.
+    pub(super) connections: Vec<Option<Connection>>,
+    pub(super) next_connection: u32,
+    /// The cached result of a name lookup, and when it expires.
+    pub(super) remembered: Option<(u64, Way)>,
+    /// Whether it is running: a client in a container depends on its node.
+    pub(super) is_up: bool,
+    /// Results in the current interval.
+    pub(super) counts: Counts,
+    pub(super) latencies: Histogram,
+    /// Requests sent to each entry point in the current interval.
+    pub(super) entered: Vec<u64>,
+    /// The same for entry points that it no longer uses.
+    entered_before: BTreeMap<NodeId, u64>,
+    /// Causes of failures in the current interval.
+    causes: BTreeMap<Cause, u64>,
+    /// Finished requests in the current interval with their entry points, if it logs them.
+    ended: Vec<(Option<u32>, Ended)>,
+    /// How many more requests it logs.
+    log_left: u32,
+    /// Totals of all earlier intervals.
+    pub(super) sums: Sums,
+}
+
+/// A persistent connection.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Connection {
+    pub(super) entry_point: u32,
+    /// The index of the entry point in the client's list.
+    pub(super) place: usize,
+    pub(super) way: Way,
+    /// When it carries its last packet.
+    pub(super) used_ns: u64,
+}
+
+impl Client {
+    pub(super) fn of(setup: &ClientSetup, destination: u32, seed: u64) -> Self {
+        let every = setup.check_every.map(|every| every.0.max(1));
+        Self {
+            arrivals: Arrivals::of(setup, seed),
+            setup: Arc::new(setup.clone()),
+            destination,
+            entry_points: Vec::new(),
+            passed_over: Vec::new(),
+            next_door: 0,
+            check_at_ns: every.map_or(u64::MAX, |every| setup.from.0 / every * every),
+            connections: vec![None; setup.keep_alive as usize],
+            next_connection: 0,
+            remembered: None,
+            is_up: false,
+            counts: Counts::default(),
+            latencies: Histogram::default(),
+            entered: Vec::new(),
+            entered_before: BTreeMap::new(),
+            causes: BTreeMap::new(),
+            ended: Vec::new(),
+            log_left: if setup.log { LOG_LENGTH_MAX } else { 0 },
+            sums: Sums::default(),
+        }
+    }
+
+    /// Replaces the entry points.
+    pub(super) fn take_entry_points(
+        &mut self,
+        entry_points: Vec<u32>,
+        node_of: impl Fn(u32) -> NodeId,
+    ) {
+        if entry_points == self.entry_points {
+            return;
+        }
+        for (&entry_point, count) in self.entry_points.iter().zip(&self.entered) {
+            *self.entered_before.entry(node_of(entry_point)).or_default() += count;
+        }
+        self.entered = vec![0; entry_points.len()];
+        self.passed_over = vec![false; entry_points.len()];
+        self.entry_points = entry_points;
+    }
+
+    /// Picks the entry point for the next connection; none if all failed their health check.
+    #[inline]
+    pub(super) fn next_door(&mut self) -> Option<usize> {
+        let count = self.entry_points.len();
+        for _ in 0..count {
+            let place = self.next_door as usize;
+            let place = if place < count { place } else { 0 };
+            self.next_door = u32::try_from(place + 1).unwrap_or(0);
+            if !self.passed_over[place] {
+                return Some(place);
+            }
+        }
+        None
+    }
+
+    /// Counts a request sent over a persistent connection.
+    pub(super) fn reenter(&mut self, kept: Connection) {
+        if self.entry_points.get(kept.place) == Some(&kept.entry_point) {
+            self.entered[kept.place] += 1;
+        }
+    }
+
+    /// Schedules the next health check.
+    pub(super) fn plan_check(&mut self) {
+        let every = self.setup.check_every.unwrap_or(Duration(u64::MAX));
+        let next_ns = self.check_at_ns.saturating_add(every.0);
+        self.check_at_ns = if next_ns < self.setup.until.0 {
+            next_ns
+        } else {
+            u64::MAX
+        };
+    }
+
+    /// Counts a finished request.
+    #[inline]
+    pub(super) fn end(
+        &mut self,
+        outcome: Outcome,
+        entry_point: Option<u32>,
+        tell: impl FnOnce() -> Ended,
+    ) {
+        self.counts.count(outcome);
+        if self.log_left > 0 {
+            self.log_left -= 1;
+            self.ended.push((entry_point, tell()));
+        }
+    }
+
+    /// Counts a failed request.
+    pub(super) fn fail(
+        &mut self,
+        outcome: Outcome,
+        cause: Cause,
+        entry_point: Option<u32>,
+        tell: impl FnOnce() -> Ended,
+    ) {
+        *self.causes.entry(cause).or_default() += 1;
+        self.end(outcome, entry_point, tell);
+    }
+
+    /// Whether there is anything to report for the current interval.
+    pub(super) fn has_news(&self) -> bool {
+        self.counts != Counts::default()
+    }
+
+    /// Ends the interval and returns its statistics.
+    pub(super) fn close(
+        &mut self,
+        number: u32,
+        from: SimTime,
+        node_of: impl Fn(u32) -> NodeId,
+    ) -> Interval {
+        let mut nodes = std::mem::take(&mut self.entered_before);
+        for (&entry_point, count) in self.entry_points.iter().zip(&mut self.entered) {
+            if *count > 0 {
+                *nodes.entry(node_of(entry_point)).or_default() += *count;
+            }
+            *count = 0;
+        }
+        let ended = std::mem::take(&mut self.ended).into_iter();
+        let requests = ended.map(|(entry_point, ended)| Ended {
+            node: entry_point.map(&node_of),
+            ..ended
+        });
+        let requests = requests.collect();
+        Interval {
+            client: number,
+            from_ns: from,
+            counts: std::mem::take(&mut self.counts),
+            latencies: self.latencies.take(),
+            tasks: Vec::new(),
+            nodes: nodes.into_iter().filter(|(_, count)| *count > 0).collect(),
+            causes: std::mem::take(&mut self.causes).into_iter().collect(),
+            requests,
+        }
+    }
+}

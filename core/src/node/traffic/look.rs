@@ -1,0 +1,112 @@
+//! Updates the traffic model from the cluster, after changes that can affect it.
+//!
+//! Upstream: see [`crate::node::mesh`].
+
+use super::Traffic;
+use super::backend::Backend;
+use super::entry_point::EntryPoint;
+use super::setup::Target;
+use crate::base::collections::BTreeSet;
+use crate::base::ids::NodeId;
+use crate::base::time::SimTime;
+use crate::node::mesh::Cluster;
+
+impl Traffic {
+    /// Updates destinations, backends and entry points.
+    pub(super) fn look(&mut self, cluster: Cluster<'_>) {
+        let network = &cluster.context.network;
+        let node_count = cluster.context.store.node_count();
+        let changes = Some(network.changes());
+        let has_changed = changes != self.network_changes || node_count != self.node_count;
+        self.network_changes = changes;
+        self.node_count = node_count;
+        for destination in &mut self.destinations {
+            destination.look(cluster, has_changed);
+        }
+        self.update_backends(cluster);
+        self.update_entry_points(cluster);
+        self.drop_requests_of_exited(network);
+        self.abandon_unreachable(network);
+    }
+
+    fn update_backends(&mut self, cluster: Cluster<'_>) {
+        let mut there = BTreeSet::new();
+        for destination in &self.destinations {
+            for fact in destination.facts.iter().chain(&destination.hosts) {
+                let next = u32::try_from(self.backends.len()).unwrap_or(u32::MAX);
+                let number = *self.numbers.entry(fact.task).or_insert(next);
+                if number == next {
+                    let backend = Backend::of(cluster, fact, self.clients.len());
+                    self.backends.push(backend);
+                    self.live.push(number);
+                }
+                let backend = &mut self.backends[number as usize];
+                (backend.reception, backend.is_up) = (fact.reception, fact.is_up);
+                // A container whose start was interrupted by a crash can start again.
+                if backend.is_cut && fact.reception.cuts_at.0 > self.now_ns {
+                    backend.is_cut = false;
+                    if !self.live.contains(&number) {
+                        self.live.push(number);
+                    }
+                }
+                there.insert(number);
+            }
+        }
+        let now = SimTime(self.now_ns);
+        for number in self.live.iter().filter(|number| !there.contains(number)) {
+            let backend = &mut self.backends[*number as usize];
+            // The container has been removed.
+            let reception = &mut backend.reception;
+            for end in [
+                &mut reception.closes_at,
+                &mut reception.cuts_at,
+                &mut reception.ends_at,
+            ] {
+                *end = now.min(*end);
+            }
+        }
+    }
+
+    fn update_entry_points(&mut self, cluster: Cluster<'_>) {
+        let store = &cluster.context.store;
+        let by_name = |name: &str| {
+            let mut nodes = store.nodes();
+            let found = nodes.rfind(|node| node.hostname() == name || node.status.addr == name);
+            found.map(|node| node.id)
+        };
+        for client in &mut self.clients {
+            let nodes: Vec<NodeId> = match &client.setup.target {
+                Target::Port { nodes, .. } if nodes.is_empty() => {
+                    store.nodes().map(|node| node.id).collect()
+                }
+                Target::Port { nodes, .. } => nodes.iter().filter_map(|it| by_name(it)).collect(),
+                Target::Name { on, .. } => by_name(on).into_iter().collect(),
+            };
+            client.is_up = match client.setup.target {
+                Target::Port { .. } => true,
+                Target::Name { .. } => nodes.iter().any(|&node| cluster.agents.has_power(node)),
+            };
+            let entry_points: Vec<u32> = nodes
+                .into_iter()
+                .map(|node| {
+                    let next = u32::try_from(self.entry_points.len()).unwrap_or(u32::MAX);
+                    let key = (node, client.destination);
+                    let number = *self.door_numbers.entry(key).or_insert(next);
+                    if number == next {
+                        self.entry_points
+                            .push(EntryPoint::new(node, client.destination));
+                    }
+                    number
+                })
+                .collect();
+            let all = &self.entry_points;
+            client.take_entry_points(entry_points, |entry_point| all[entry_point as usize].node);
+        }
+        for entry_point in &mut self.entry_points {
+            let destination = &self.destinations[entry_point.destination as usize];
+            let is_outside = matches!(destination.target, Target::Port { .. });
+            entry_point.look(cluster, is_outside);
+            entry_point.is_reached &= !self.strangers.contains(&entry_point.node);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+//! The declaration of a client: its target and behaviour.
+
+use serde::{Deserialize, Serialize};
+
+use crate::base::diagnostic::Span;
+use crate::base::time::SimTime;
+use crate::base::units::{Duration, Rate};
+use crate::state::model::PortProtocol;
+
+/// A client that sends requests.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ClientSetup {
+    /// Its name.
+    pub name: String,
+    /// Its target.
+    pub target: Target,
+    /// TCP or UDP.
+    pub protocol: PortProtocol,
+    /// Requests per second.
+    pub rate: Rate,
+    /// The distribution of requests over time.
+    pub arrivals: Arrivals,
+    /// When it starts.
+    pub from: SimTime,
+    /// When it stops.
+    pub until: SimTime,
+    /// The interval of health checks by an external load balancer.
+    pub check_every: Option<Duration>,
+    /// The number of persistent connections; 0 to open one per request.
+    pub keep_alive: u32,
+    /// The interval of TCP keepalive probes on an idle connection.
+    pub tcp_keepalive: Option<Duration>,
+    /// The request timeout.
+    pub timeout: Duration,
+    /// The maximum number of retries.
+    pub retries: u32,
+    /// The delay before a retry.
+    pub retry_after: Duration,
+    /// Whether each request is logged.
+    pub log: bool,
+    /// Its position in the file.
+    pub span: Span,
+}
+
+impl ClientSetup {
+    pub(super) fn is_udp(&self) -> bool {
+        self.protocol == PortProtocol::Udp
+    }
+}
+
+/// The target of a client's requests.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Target {
+    /// A published port, from outside of the swarm.
+    Port {
+        /// The port.
+        port: u32,
+        /// The names of the nodes that receive requests in turn; empty for all nodes.
+        nodes: Vec<String>,
+    },
+    /// A service name, from a container in its network.
+    Name {
+        /// The service name.
+        service: String,
+        /// The node on which the client runs.
+        on: String,
+        /// How long the client caches the resolved address.
+        remembers: Duration,
+    },
+}
+
+/// The distribution of requests over time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum Arrivals {
+    /// At constant intervals.
+    #[default]
+    Constant,
+    /// At random intervals, as from many independent clients.
+    Poisson,
+}

@@ -1,0 +1,97 @@
+//! An interactive shell in a container: `docker exec -it web.1.x2l sh`, until `exit`.
+//!
+//! Each line becomes a `docker exec` command, so that it can be saved and replayed; directory and variables
+//! are passed as `-w` and `-e`. Console commands such as `tick` keep their meaning inside.
+
+use std::fmt::Write as _;
+
+use super::{Console, words};
+use crate::docker::daemon::container_shell;
+use crate::shell::{Shell, quoted, split};
+
+/// The container in which lines are typed.
+#[derive(Clone, Debug)]
+pub(super) struct Inside {
+    /// Its node.
+    node: String,
+    /// The container as `docker exec` named it.
+    container: String,
+    /// Its hostname.
+    pub(super) hostname: String,
+    /// The initial shell of the container, and the current one.
+    first: Shell,
+    shell: Shell,
+    /// Whether `exit` ends the container.
+    is_main: bool,
+}
+
+impl Inside {
+    /// The `docker exec` command for a line.
+    fn exec(&self, line: &str) -> String {
+        let mut text = "docker exec ".to_owned();
+        if self.shell.directory != self.first.directory {
+            let _ = write!(text, "-w {} ", quoted(&self.shell.directory));
+        }
+        for (name, value) in self.shell.variables() {
+            let is_place = matches!(name, "PWD" | "OLDPWD");
+            if !is_place && self.first.value(name) != Some(value) {
+                let _ = write!(text, "-e {} ", quoted(&format!("{name}={value}")));
+            }
+        }
+        text.push_str(&self.container);
+        // A plain command needs no shell.
+        if split(line).is_ok() {
+            return format!("{text} {line}");
+        }
+        format!("{text} sh -c {}", quoted(line))
+    }
+}
+
+impl Console {
+    /// Whether `exit` leaves a container and not the console.
+    pub fn is_inside(&self) -> bool {
+        self.inside.is_some()
+    }
+
+    /// Enters a container if the last line started an interactive shell there.
+    pub(super) fn look_inside(&mut self, node: &str) {
+        let simulation = &self.present.simulation;
+        let Some(left) = simulation.container_shell().filter(|it| it.is_interactive) else {
+            return;
+        };
+        let swarm = simulation.swarm();
+        self.inside = Some(Inside {
+            node: node.to_owned(),
+            container: left.name.clone(),
+            hostname: left.shell.value("HOSTNAME").unwrap_or_default().to_owned(),
+            first: container_shell(swarm, left.task),
+            shell: left.shell.clone(),
+            is_main: left.is_main,
+        });
+    }
+
+    /// Runs a line in the container, unless it is a command of the console.
+    pub(super) fn answer_inside(&mut self, line: &str) -> Option<(String, u8)> {
+        let inside = self.inside.as_mut()?;
+        let word = line.split_whitespace().next()?;
+        if word == "exit" {
+            let inside = self.inside.take()?;
+            if !inside.is_main {
+                return Some((String::new(), 0));
+            }
+            let line = format!("echo {} | docker attach {}", quoted(line), inside.container);
+            return Some(self.present.docker(&inside.node, line.as_str().into()));
+        }
+        if word.starts_with(['@', '#']) || words::find(word).is_some() {
+            return None;
+        }
+        let line = inside.exec(line).as_str().into();
+        let answer = self.present.docker(&inside.node, line);
+        match self.present.simulation.container_shell() {
+            Some(left) => inside.shell = left.shell.clone(),
+            // The engine could not start it: the container has ended, or its node is down.
+            None => self.inside = None,
+        }
+        Some(answer)
+    }
+}

@@ -1,0 +1,120 @@
+//! `status` and `tasks`, and the names of the swarm's objects.
+
+use std::fmt::Write as _;
+
+use super::Console;
+use super::present::Present;
+use crate::base::collections::Order as _;
+use crate::docker::cli::print::natural;
+use crate::run::report::stalls;
+use crate::run::report::view::raft_table;
+use crate::state::model::{Node, ServiceMode, Task, TaskState};
+use crate::state::store::Store;
+
+/// The maximum number of rows of an overview; docker's tables have all rows.
+const ROW_COUNT_MAX: usize = 200;
+
+impl Console {
+    fn store(&self) -> &Store {
+        &self.present.simulation.swarm().kernel.store
+    }
+
+    /// The names of all machines, in the order of the scenario.
+    pub fn node_names(&self) -> Vec<String> {
+        let setups = self.present.scenario.nodes.iter();
+        setups.map(|setup| setup.name.clone()).collect()
+    }
+
+    pub(super) fn service_names(&self) -> Vec<String> {
+        let services = self.store().services();
+        services.map(|service| service.name().to_owned()).collect()
+    }
+
+    pub(super) fn task_names(&self) -> Vec<String> {
+        let tasks = self.store().tasks().filter(|task| is_wanted(task));
+        tasks.map(|task| self.store().task_name(task)).collect()
+    }
+
+    /// `status`: services, nodes, and what is stalled.
+    pub(super) fn status(&self) -> String {
+        let store = self.store();
+        let mut text = String::new();
+        for service in store.services().take(ROW_COUNT_MAX) {
+            let running = store
+                .tasks_of_service(service.id)
+                .filter(|task| is_wanted(task) && task.status.state == TaskState::Running)
+                .count();
+            let wanted = match service.spec.mode {
+                ServiceMode::Replicated { replicas } => format!("{running}/{replicas}"),
+                mode => format!("{running} ({})", mode.as_str()),
+            };
+            let _ = writeln!(text, "service {:<20} {wanted} running", service.name());
+        }
+        for node in store.nodes().take(ROW_COUNT_MAX) {
+            let tasks = store.tasks_of_node(node.id);
+            let count = tasks.filter(|task| is_wanted(task)).count();
+            let (state, availability) = (node.status.state, node.spec.availability);
+            let noun = if count == 1 { "task" } else { "tasks" };
+            let hostname = node.hostname();
+            let _ = writeln!(
+                text,
+                "node    {hostname:<20} {state}, {availability}, {count} {noun}"
+            );
+        }
+        text + &self.present.stalls()
+    }
+
+    /// `raft`: the managers.
+    pub(super) fn raft(&self) -> String {
+        raft_table(&self.present.simulation.swarm().kernel)
+    }
+
+    /// `tasks`: the current tasks.
+    pub(super) fn tasks(&self) -> String {
+        let store = self.store();
+        let mut text = String::new();
+        let tasks = store.tasks().filter(|task| is_wanted(task));
+        let mut tasks: Vec<(String, &Task)> =
+            tasks.map(|task| (store.task_name(task), &**task)).collect();
+        tasks.order_by(|(a, _), (b, _)| natural(a, b));
+        for (name, task) in tasks.into_iter().take(ROW_COUNT_MAX) {
+            let node = task.node_id.and_then(|id| store.node(id));
+            let node = node.map_or("-", |node| Node::hostname(node));
+            let state = task.status.state;
+            let _ = write!(text, "{name:<20} {state:<10} {node}");
+            let _ = match task.status.err.as_str() {
+                "" => writeln!(text),
+                error => writeln!(text, "  {error}"),
+            };
+        }
+        text
+    }
+}
+
+impl Present {
+    /// What is stalled.
+    pub(super) fn stalls(&self) -> String {
+        stalls::render(&stalls::of(&self.simulation))
+    }
+
+    /// Whether every service has all its tasks running.
+    pub(super) fn is_converged(&self) -> bool {
+        let store = &self.simulation.swarm().kernel.store;
+        let runs = |task: &Task| task.status.state == TaskState::Running;
+        store
+            .tasks()
+            .filter(|task| is_wanted(task))
+            .all(|task| runs(task))
+            && store.services().all(|service| match service.spec.mode {
+                ServiceMode::Replicated { replicas } => {
+                    let tasks = store.tasks_of_service(service.id);
+                    tasks.filter(|task| is_wanted(task)).count() as u64 == replicas
+                }
+                _ => true,
+            })
+    }
+}
+
+fn is_wanted(task: &Task) -> bool {
+    task.desired_state <= TaskState::Running
+}

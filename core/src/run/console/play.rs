@@ -1,0 +1,64 @@
+//! Playback: seeking to a moment and running ahead.
+//!
+//! Seeking changes nothing, so it cannot be undone. A line that is typed after seeking runs at that moment
+//! and discards what came later.
+
+use super::Console;
+use crate::base::time::SimTime;
+use crate::run::scenario::Scenario;
+
+/// The state after [`Console::look_ahead`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ahead {
+    /// More events follow before the limit.
+    More,
+    /// The limit is reached.
+    Limit,
+    /// Nothing more happens by itself.
+    Quiet,
+}
+
+impl Console {
+    /// Seeks to a moment, earlier or later.
+    pub fn stand_at(&mut self, moment: SimTime) {
+        if moment != self.now() {
+            self.present.simulation.seek(moment);
+            self.present.is_free = false;
+            self.present.told = self.present.simulation.records().len();
+        }
+    }
+
+    /// Runs until a moment, at most this many events, or until nothing more happens and the last moment of
+    /// the scenario has passed. At the end the remaining expectations are judged.
+    pub fn look_ahead(&mut self, limit: SimTime, events: u64) -> Ahead {
+        let simulation = &mut self.present.simulation;
+        self.present.is_free = false;
+        let last = simulation.last_moment();
+        let stop = simulation.moment().events.saturating_add(events);
+        loop {
+            if simulation.is_quiet() && simulation.next_at().is_none_or(|at| at > last) {
+                simulation.run_until(last);
+                simulation.finish();
+                return Ahead::Quiet;
+            }
+            if simulation.next_at().is_none_or(|at| at > limit) {
+                simulation.run_until(limit);
+                return Ahead::Limit;
+            }
+            if simulation.moment().events >= stop {
+                return Ahead::More;
+            }
+            simulation.step();
+        }
+    }
+
+    /// The scenario without the typed commands.
+    pub fn script(&self) -> &Scenario {
+        &self.present.scenario
+    }
+
+    /// The numbers of possible undo and redo steps.
+    pub fn undo_counts(&self) -> (usize, usize) {
+        (self.undo.len(), self.redo.len())
+    }
+}

@@ -1,0 +1,508 @@
+//! The current state of a console: a simulation that runs as far as a line needs.
+
+use std::fmt::Write as _;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use super::{Said, moment, short};
+use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::diagnostic::Diagnostics;
+use crate::base::time::{HOUR, MILLISECOND, SECOND, SimTime, format_duration};
+use crate::docker::http::{Request, Response};
+use crate::run::report::problems::{self, Problem};
+use crate::run::report::stalls::{self, StallKind};
+use crate::run::report::timeline;
+use crate::run::scenario::{Action, Scenario, Step};
+use crate::run::simulation::{Options, Simulation};
+use crate::shell::Line;
+use crate::state::context::{Record, What};
+
+/// The maximum number of events for one line.
+const EVENTS_PER_LINE_MAX: u64 = 1_000_000;
+/// A line that lets time pass sheds the records once it has this many.
+const UNTOLD_RECORDS_MAX: usize = 20_000;
+/// The maximum simulated time for one line.
+const RUN_NS_MAX: u64 = HOUR;
+/// How long a command waits for a service whose tasks keep ending: about three attempts.
+const RESTART_LOOP_NS: u64 = 15 * SECOND;
+/// How long followed output is shown.
+const FOLLOW_NS: u64 = 10 * SECOND;
+
+/// Interrupts a line from another thread, as Ctrl-C does.
+#[derive(Clone, Debug, Default)]
+pub struct Interrupter(Arc<AtomicBool>);
+
+impl Interrupter {
+    /// Interrupts the current line: a docker command returns as after Ctrl-C, `run` and `tick` stop.
+    pub fn press(&self) {
+        self.0.store(true, Ordering::Relaxed);
+    }
+
+    /// Clears a previous press.
+    pub fn release(&self) {
+        self.0.store(false, Ordering::Relaxed);
+    }
+
+    /// Whether it was pressed since the last call.
+    fn take(&self) -> bool {
+        self.0.swap(false, Ordering::Relaxed)
+    }
+}
+
+/// The result of a typed line.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Typed {
+    pub(crate) stdout: String,
+    pub(crate) stderr: String,
+    /// Both, in order of output.
+    pub(crate) shown: String,
+    /// Why it was interrupted, if it was.
+    pub(crate) note: String,
+    /// Whether it was interrupted because it would never have returned.
+    pub(crate) is_stuck: bool,
+    pub(crate) exit_code: u8,
+}
+
+/// How a run ended.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Course {
+    Arrived,
+    Interrupted,
+    TooLong,
+}
+
+/// The state that a line can change.
+#[derive(Clone, Debug)]
+pub(crate) struct Present {
+    pub(super) scenario: Arc<Scenario>,
+    pub(crate) simulation: Simulation,
+    pub(super) interrupter: Interrupter,
+    pub(super) node: String,
+    /// Whether nothing has happened at the current moment.
+    pub(super) is_free: bool,
+    /// The number of records that were reported.
+    pub(super) told: usize,
+    /// The processes whose output was already shown.
+    pub(super) answered: BTreeSet<u32>,
+    /// Files that the caller provided, by node and name.
+    pub(super) brought: Arc<BTreeMap<(String, String), Arc<str>>>,
+}
+
+impl Present {
+    pub(super) fn new(scenario: Scenario, interrupter: Interrupter) -> Result<Self, Diagnostics> {
+        let simulation = Simulation::new(&scenario, Options::default())?;
+        let told = simulation.record_count();
+        Ok(Self {
+            node: scenario.first_manager().to_owned(),
+            scenario: Arc::new(scenario),
+            simulation,
+            interrupter,
+            is_free: true,
+            told,
+            answered: BTreeSet::new(),
+            brought: Arc::default(),
+        })
+    }
+
+    pub(super) fn now(&self) -> SimTime {
+        self.simulation.moment().time
+    }
+
+    /// Runs until a moment, within the limits of one line.
+    fn advance(&mut self, moment: SimTime) -> Course {
+        self.advance_with(moment, &mut |_| {})
+    }
+
+    /// The same, and returns the events. The records of a long stretch are told as they come and shed, so
+    /// that a restart loop over days needs little memory.
+    fn advance_and_tell(&mut self, moment: SimTime) -> (Course, String) {
+        let scenario = Arc::clone(&self.scenario);
+        let (mut teller, mut lines) = (None, Vec::new());
+        let mut catch_up = |present: &mut Self| {
+            let (records, first) = present.simulation.records_from(present.told);
+            let (first, store) = (
+                first.min(records.len()),
+                &present.simulation.swarm().kernel.store,
+            );
+            let teller = teller.get_or_insert_with(|| {
+                timeline::Teller::resuming(records, first, store, &scenario)
+            });
+            for record in records[first..].iter().filter(|it| present.is_told(it)) {
+                lines.extend(teller.see(record));
+            }
+            present.told = present.simulation.record_count();
+        };
+        let course = self.advance_with(moment, &mut |present| {
+            if present.simulation.record_count() > present.told + UNTOLD_RECORDS_MAX {
+                catch_up(present);
+                present.simulation.shed_records();
+            }
+        });
+        catch_up(self);
+        lines.extend(teller.into_iter().flat_map(timeline::Teller::finish));
+        (course, timeline::text(&lines))
+    }
+
+    fn advance_with(&mut self, moment: SimTime, after_step: &mut dyn FnMut(&mut Self)) -> Course {
+        let limit = self.simulation.moment().events + EVENTS_PER_LINE_MAX;
+        let inputs = self.simulation.inputs().count();
+        let mut last = (moment <= self.now() && !self.is_free).then(|| self.now());
+        while let Some(at) = self.simulation.next_at().filter(|&at| at <= moment) {
+            let is_interrupted = self.interrupter.take();
+            if is_interrupted || self.simulation.moment().events >= limit {
+                self.is_free = false;
+                return if is_interrupted {
+                    Course::Interrupted
+                } else {
+                    Course::TooLong
+                };
+            }
+            self.simulation.step();
+            after_step(self);
+            last = Some(at);
+        }
+        self.simulation.run_until(moment);
+        self.is_free = last != Some(moment) && inputs == self.simulation.inputs().count();
+        Course::Arrived
+    }
+
+    /// Advances to a moment at which nothing else happens, and discards the future.
+    pub(super) fn find_free_moment(&mut self) {
+        self.simulation = self.simulation.fork();
+        while !self.is_free || self.simulation.next_at() == Some(self.now()) {
+            let next = SimTime((self.now().0 / MILLISECOND + 1).saturating_mul(MILLISECOND));
+            if next <= self.now() || self.advance(next) == Course::TooLong {
+                break;
+            }
+        }
+        self.is_free = false;
+    }
+
+    /// Runs a line until it returns. Gives its output and exit code.
+    pub(super) fn docker(&mut self, node: &str, line: Line) -> (String, u8) {
+        let typed = self.enter(node, line);
+        (typed.shown + &typed.note, typed.exit_code)
+    }
+
+    /// Applies an action at the next free moment.
+    pub(crate) fn act(&mut self, action: Action) {
+        self.find_free_moment();
+        self.simulation.act(action);
+    }
+
+    /// Runs until a moment, without a limit.
+    pub(crate) fn go_to_moment(&mut self, moment: SimTime) {
+        while self.advance(moment) != Course::Arrived {}
+    }
+
+    /// Runs until every service has converged. False if nothing more happens or an hour passes before that.
+    pub(crate) fn converge(&mut self) -> bool {
+        self.step_until(|present| present.is_converged() || present.simulation.is_settled());
+        self.is_converged()
+    }
+
+    /// Runs a line until it returns.
+    pub(crate) fn enter(&mut self, node: &str, line: Line) -> Typed {
+        self.find_free_moment();
+        let first = self.simulation.record_count();
+        let process = self.simulation.enter(node, line);
+        self.await_end(node, process, first)
+    }
+
+    /// Sends a request to the engine of a machine. The error says why there is no response.
+    pub(super) fn ask(&mut self, node: &str, request: &Request) -> Result<Response, String> {
+        self.find_free_moment();
+        let first = self.simulation.record_count();
+        let process = self.simulation.ask(node, request.clone());
+        let typed = self.await_end(node, process, first);
+        let response = self.simulation.answer(process).cloned();
+        response.ok_or(typed.stderr + &typed.note)
+    }
+
+    /// Runs until a process ends. Gives its output since a record.
+    fn await_end(&mut self, node: &str, process: u32, first: usize) -> Typed {
+        let began = self.now();
+        let limit = began + RUN_NS_MAX;
+        let events = self.simulation.moment().events + EVENTS_PER_LINE_MAX;
+        let has_more = |simulation: &Simulation| {
+            simulation.moment().events < events
+                && simulation.next_at().is_some_and(|at| at <= limit)
+        };
+        let mut enough = None;
+        let mut why = String::new();
+        while self.simulation.is_waiting(process) {
+            let next = self.simulation.next_at();
+            let is_followed = self.simulation.follows_output(process);
+            enough = is_followed.then(|| enough.unwrap_or_else(|| self.now() + FOLLOW_NS));
+            why = if self.interrupter.take() {
+                "^C\n".to_owned()
+            } else if let (Some(enough), Some(next)) = (enough, next) {
+                if next <= enough {
+                    self.simulation.step();
+                    continue;
+                }
+                format!(
+                    "(Ctrl-C after {}: it goes on)\n",
+                    format_duration(FOLLOW_NS)
+                )
+            } else if self.simulation.is_settled() {
+                let mut stalls = stalls::of(&self.simulation);
+                stalls.retain(|stall| stall.kind != StallKind::Line);
+                let stalls = stalls::render(&stalls);
+                format!("(Ctrl-C: nothing more would happen by itself)\n{stalls}")
+            } else if !has_more(&self.simulation) {
+                self.give_up(began)
+            } else {
+                self.simulation.step();
+                continue;
+            };
+            self.find_free_moment();
+            // It may have returned in the meantime.
+            if self.simulation.is_waiting(process) {
+                let node = node.to_owned();
+                self.simulation.act(Action::Interrupt { node });
+            }
+            break;
+        }
+        let mut typed = Typed {
+            is_stuck: !why.is_empty() && enough.is_none(),
+            note: why,
+            ..Typed::default()
+        };
+        let (records, first) = self.simulation.records_from(first);
+        for record in &records[first..] {
+            match &record.what {
+                What::Output {
+                    process: of,
+                    is_error,
+                    text,
+                } if *of == process => {
+                    let stream = if *is_error {
+                        &mut typed.stderr
+                    } else {
+                        &mut typed.stdout
+                    };
+                    stream.push_str(text);
+                    typed.shown.push_str(text);
+                }
+                What::Exit { process: of, code } if *of == process => {
+                    typed.exit_code = u8::try_from(*code).unwrap_or(1);
+                }
+                _ => {}
+            }
+        }
+        self.answered.insert(process);
+        typed
+    }
+
+    /// Says why a command has not returned within the limits of a line. If it waits for a service whose tasks
+    /// keep ending, the clock goes back to when a user would have seen that and pressed Ctrl-C.
+    fn give_up(&mut self, began: SimTime) -> String {
+        let mut text = "(Ctrl-C: no end of it is in sight)\n".to_owned();
+        if self.simulation.waiting_lines().next().is_none() {
+            return text;
+        }
+        let store = &self.simulation.swarm().kernel.store;
+        let mut changed = None;
+        for problem in problems::of(&self.simulation, &[]) {
+            if let Problem::Loop(endless) = &problem
+                && let Some(service) = store.service_by_name(&endless.service)
+                && service.meta.updated_at >= began
+            {
+                changed = changed.max(Some(service.meta.updated_at));
+                let _ = writeln!(text, "{problem}");
+            }
+        }
+        if let Some(changed) = changed {
+            self.simulation
+                .seek(self.now().min(changed + RESTART_LOOP_NS));
+        }
+        text
+    }
+
+    /// The results of the expectations that are judged at the end of the run. A copy ends, so the session
+    /// can go on. Lessons have their own verdicts.
+    fn ending(&self) -> String {
+        if self.scenario.lesson.is_some() || self.scenario.expectations.is_empty() {
+            return String::new();
+        }
+        let mut copy = self.simulation.fork();
+        if let Some(until) = self.scenario.until.filter(|&until| until > self.now()) {
+            copy.run_until(until);
+        }
+        let first = copy.record_count();
+        copy.finish();
+        let (records, first) = copy.records_from(first);
+        let store = &copy.swarm().kernel.store;
+        timeline::text(&timeline::lines_since(
+            records,
+            first,
+            |_: &Record| true,
+            store,
+            &self.scenario,
+        ))
+    }
+
+    pub(super) fn tick(&mut self, rest: &str) -> Said {
+        if rest.is_empty() {
+            if !self.simulation.step() {
+                return Ok("nothing is left to happen\n".to_owned());
+            }
+            self.is_free = false;
+            return Ok(self.tell());
+        }
+        let moment = SimTime(self.now().0.saturating_add(moment(rest)?.0));
+        Ok(self.go_on(moment))
+    }
+
+    pub(super) fn run(&mut self, rest: &str) -> Said {
+        let goal = rest.strip_prefix("until").unwrap_or(rest).trim();
+        match goal {
+            "converged" => {
+                let is_over =
+                    |present: &Self| present.is_converged() || present.simulation.is_settled();
+                let course = self.step_until(is_over);
+                let mut text = self.tell();
+                text.push_str(match (self.is_converged(), course) {
+                    (true, _) => "converged\n",
+                    (false, Course::Arrived) => "not converged, and nothing is left to happen\n",
+                    (false, Course::Interrupted) => "^C\n",
+                    (false, Course::TooLong) => {
+                        "not converged, and it goes on; `run until converged` goes on, too\n"
+                    }
+                });
+                if course == Course::Arrived && !self.is_converged() {
+                    text.push_str(&self.stalls());
+                }
+                Ok(text)
+            }
+            "quiet" => {
+                let course = self.step_until(|_| false);
+                let mut text = self.tell();
+                match course {
+                    Course::Arrived => text.push_str(&(self.ending() + &self.stalls())),
+                    Course::Interrupted => text.push_str("^C\n"),
+                    Course::TooLong => {
+                        text.push_str(&self.ending());
+                        let duration = format_duration(RUN_NS_MAX);
+                        let _ = writeln!(text, "not quiet after another {duration}");
+                    }
+                }
+                Ok(text)
+            }
+            "" => Err("usage: run until converged|quiet|30s".to_owned()),
+            at => {
+                let at = moment(at)?;
+                if at < self.now() {
+                    return Err(format!("{} has passed; `goto` goes back", short(at)));
+                }
+                Ok(self.go_on(at))
+            }
+        }
+    }
+
+    /// Runs until the condition holds or nothing is left to do. There is a limit, because a service whose
+    /// containers keep ending never settles.
+    fn step_until(&mut self, is_so: impl Fn(&Self) -> bool) -> Course {
+        let events = self.simulation.moment().events + EVENTS_PER_LINE_MAX;
+        let limit = self.now() + RUN_NS_MAX;
+        while !is_so(self) && !self.simulation.is_quiet() {
+            if self.interrupter.take() {
+                return Course::Interrupted;
+            }
+            if self.simulation.moment().events >= events
+                || self.simulation.next_at().is_none_or(|at| at > limit)
+            {
+                return Course::TooLong;
+            }
+            self.simulation.step();
+            self.is_free = false;
+        }
+        Course::Arrived
+    }
+
+    pub(super) fn go_on(&mut self, moment: SimTime) -> String {
+        let mut text = String::new();
+        let mut course = Course::Arrived;
+        let is_passed = |&until: &SimTime| self.now() < until && until <= moment;
+        if let Some(until) = self.scenario.until.filter(is_passed) {
+            (course, text) = self.advance_and_tell(until);
+            if course == Course::Arrived {
+                text += &self.ending();
+            }
+        }
+        if course == Course::Arrived {
+            let (rest, told) = self.advance_and_tell(moment);
+            course = rest;
+            text += &told;
+        }
+        match course {
+            Course::Arrived => {}
+            Course::Interrupted => text.push_str("^C\n"),
+            Course::TooLong => {
+                let _ = writeln!(text, "stopped: {EVENTS_PER_LINE_MAX} events in one line");
+            }
+        }
+        text
+    }
+
+    pub(super) fn go_to(&mut self, rest: &str) -> Said {
+        let at = moment(rest)?;
+        if at >= self.now() {
+            return Ok(self.go_on(at));
+        }
+        self.simulation.seek(at);
+        self.is_free = false;
+        self.told = self.simulation.record_count();
+        Ok(String::new())
+    }
+
+    /// Whether a record is an event to report, unlike the typed lines and their output.
+    fn is_told(&self, record: &Record) -> bool {
+        match record.what {
+            What::Command { process, .. }
+            | What::Output { process, .. }
+            | What::Exit { process, .. } => !self.answered.contains(&process),
+            _ => true,
+        }
+    }
+
+    /// The events since the last report.
+    pub(super) fn tell(&mut self) -> String {
+        let (records, first) = self.simulation.records_from(self.told);
+        let store = &self.simulation.swarm().kernel.store;
+        let lines =
+            timeline::lines_since(records, first, |it| self.is_told(it), store, &self.scenario);
+        self.told = self.simulation.record_count();
+        timeline::text(&lines)
+    }
+
+    /// All events.
+    pub(super) fn tell_all(&mut self) -> String {
+        let records = self.simulation.records();
+        let store = &self.simulation.swarm().kernel.store;
+        let lines = timeline::lines(records, store, &self.scenario);
+        self.told = records.len();
+        timeline::text(&lines)
+    }
+
+    pub(super) fn saved(&self) -> Scenario {
+        let mut scenario = Scenario::clone(&self.scenario);
+        let now = self.now();
+        let is_over = scenario.steps.iter().all(|step| step.at <= now);
+        // Each typed line has its own moment, which identifies it.
+        let failed = self.simulation.failed_lines().iter();
+        let failed = failed.filter(|failed| failed.line.is_none() && failed.failure.is_some());
+        let failed: BTreeSet<SimTime> = failed.map(|failed| failed.at_ns).collect();
+        let typed = self.simulation.inputs().map(|(at, action)| Step {
+            fails: matches!(action, Action::Run { .. }) && failed.contains(&at),
+            ..Step::new(at, action)
+        });
+        scenario.steps.extend(typed);
+        scenario.steps.order_by_key(|step| step.at);
+        if is_over {
+            scenario.until = Some(now);
+        }
+        scenario
+    }
+}

@@ -1,0 +1,106 @@
+//! The commands of the console, with their help. Those that act on the cluster are the actions of a
+//! scenario.
+
+use crate::run::scenario::Verb;
+
+/// A command of the console.
+#[derive(Clone, Debug)]
+pub(super) struct Word {
+    pub(super) name: String,
+    /// Its operands.
+    operands: &'static str,
+    help: &'static str,
+}
+
+/// Usage and help.
+type Row = (&'static str, &'static str);
+
+/// The commands that the help lists before the actions.
+const SHELL: &[Row] = &[
+    ("docker ...", "run a docker command at the current node"),
+    (
+        "on NODE",
+        "switch to another node; `@NODE docker ...` for one line",
+    ),
+    ("tick [5s]", "advance time, or process the next event"),
+    (
+        "run until converged|quiet|30s",
+        "run until all services have converged, nothing is left to do, or a time",
+    ),
+    ("goto 30s", "go to a time, earlier or later"),
+    ("undo", "undo the last command that changed something"),
+    ("redo", "undo an undo"),
+    ("status", "list services and nodes"),
+    ("tasks", "list the current tasks, and why pending ones wait"),
+    ("events", "show the events since the last report"),
+    ("timeline", "show all events"),
+    (
+        "explain web.3 [at 30s]",
+        "explain why a task runs on its node, or why it is pending",
+    ),
+    (
+        "raft",
+        "list the managers: role, term, log, vote, connections",
+    ),
+];
+
+/// The commands that it lists after them.
+const SESSION: &[Row] = &[
+    (
+        "save FILE",
+        "save the session as a scenario; `save! FILE` overwrites",
+    ),
+    ("load FILE", "start over with a scenario"),
+    (
+        "seed [N]",
+        "show the random seed, or start over with another",
+    ),
+    ("help [WORD]", "show this list, or the help of one command"),
+    ("exit", "leave (also: quit)"),
+    ("quit", "leave"),
+];
+
+/// All commands, in the order of the help.
+pub(super) fn words() -> impl Iterator<Item = Word> {
+    let actions = Verb::ALL.iter().map(|verb| Word {
+        name: verb.key.replace('_', "-"),
+        operands: verb.operand.usage(),
+        help: verb.help,
+    });
+    let rows = |rows: &'static [Row]| {
+        rows.iter().map(|&(usage, help)| {
+            let (name, operands) = usage.split_once(' ').unwrap_or((usage, ""));
+            let name = name.to_owned();
+            Word {
+                name,
+                operands,
+                help,
+            }
+        })
+    };
+    rows(SHELL).chain(actions).chain(rows(SESSION))
+}
+
+/// The command with a name.
+pub(super) fn find(name: &str) -> Option<Word> {
+    words().find(|word| word.name == name)
+}
+
+/// Whether a line needs a caller with files and a terminal.
+pub(super) fn asks_caller(line: &str) -> bool {
+    let word = line.split_whitespace().next();
+    word.is_some_and(|word| ["save", "save!", "load", "exit", "quit"].contains(&word))
+}
+
+impl Word {
+    /// A row of the help.
+    pub(super) fn row(&self) -> String {
+        let usage = format!("{} {}", self.name, self.operands);
+        format!("  {:<30}  {}\n", usage.trim_end(), self.help)
+    }
+}
+
+/// Whether a name is a command of the console and not of the machine's shell.
+pub(super) fn is_own(name: &str) -> bool {
+    name != "docker" && find(name).is_some()
+}

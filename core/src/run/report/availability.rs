@@ -1,0 +1,429 @@
+//! The availability of services: how many of their tasks run, over time.
+//!
+//! A task counts while it is RUNNING, which it is not before its health check has passed, and while its
+//! node is neither DOWN nor without power. A service is *short* while fewer tasks run than before: the
+//! baseline is the largest number that has run, up to the number that is wanted now. So a service that
+//! starts or scales up is not short, and one whose update stops tasks before it starts new ones is.
+//!
+//! Left out: jobs, and the seconds in which an unhealthy container is being stopped, because SwarmKit
+//! still reports it as RUNNING. A service that has never run is never short.
+
+use std::fmt::{self, Write as _};
+
+use serde::Serialize;
+
+use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::ids::{NodeId, ServiceId, TaskId};
+use crate::base::time::{MILLISECOND, SimTime, format_duration};
+use crate::run::simulation::Simulation;
+use crate::state::context::{Record, What};
+use crate::state::model::{Node, NodeState, Service, ServiceMode, Task, TaskState};
+use crate::state::store::{Change, Delta};
+
+/// The availability of a service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Availability {
+    /// The number of the service. An earlier service can have had the same name.
+    #[serde(skip)]
+    pub id: ServiceId,
+    /// The name of the service.
+    pub service: String,
+    /// The first time with the fewest running tasks while the service was short.
+    pub lowest: Option<Lowest>,
+    /// The total time for which it was short.
+    pub short_ns: u64,
+    /// The longest time for which it was short without interruption.
+    pub longest_ns: u64,
+    /// The number of times it was short.
+    pub short_count: u64,
+    /// Whether it is short now.
+    pub is_short: bool,
+    /// Whether any task has run.
+    pub has_served: bool,
+    /// The numbers of running and wanted tasks, with a point for each change.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub series: Vec<Point>,
+}
+
+/// The lowest number of running tasks of a service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Lowest {
+    /// When this number was first reached.
+    pub at_ns: SimTime,
+    /// The number of running tasks.
+    pub running: u64,
+    /// The baseline at that time.
+    pub of: u64,
+    /// The total time with this number of tasks.
+    pub for_ns: u64,
+}
+
+/// The numbers of tasks from a given time on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Point {
+    /// The time. The numbers include all changes at this time.
+    pub at_ns: SimTime,
+    /// The number of running tasks. Tasks with a health check count once they are healthy.
+    pub running: u64,
+    /// The number of wanted tasks.
+    pub desired: u64,
+}
+
+impl fmt::Display for Availability {
+    /// `web: short of tasks for 1.8s in 3 spells (the longest 600ms); lowest 2 of 3, first at
+    /// 11.500s`.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let duration = |ns: u64| format_duration(ns / MILLISECOND * MILLISECOND);
+        write!(f, "{}: ", self.service)?;
+        let Some(lowest) = self.lowest else {
+            return f.write_str(if self.has_served {
+                "never short of tasks"
+            } else {
+                "no task has run"
+            });
+        };
+        write!(f, "short of tasks for {}", duration(self.short_ns))?;
+        if self.short_count > 1 {
+            let longest = duration(self.longest_ns);
+            write!(f, " in {} spells (the longest {longest})", self.short_count)?;
+        }
+        if self.is_short {
+            f.write_str(", and still short")?;
+        }
+        write!(f, "; lowest {} of {}", lowest.running, lowest.of)?;
+        if lowest.for_ns != self.short_ns {
+            write!(f, " for {}", duration(lowest.for_ns))?;
+        }
+        let first = if self.short_count > 1 { "first " } else { "" };
+        write!(f, ", {first}at {}", lowest.at_ns)
+    }
+}
+
+/// The availability of all services up to `now`, in order of creation.
+pub fn of(records: &[Record], now: SimTime) -> Vec<Availability> {
+    let mut watch = Watch::default();
+    for record in records {
+        watch.see(record);
+    }
+    watch.services(now)
+}
+
+/// The numbers of tasks over time, with a line for each change: `■` is a running task, `□` a missing one.
+pub fn chart(services: &[Availability]) -> String {
+    /// Larger numbers of tasks are printed without a bar.
+    const WIDTH_MAX: u64 = 40;
+    let mut text = String::new();
+    for service in services {
+        let _ = writeln!(text, "{}", service.service);
+        for point in &service.series {
+            let Point {
+                at_ns,
+                running,
+                desired,
+            } = *point;
+            let counts = format!("{running} of {desired}");
+            let _ = write!(text, "{:>9}  {counts:<10}", at_ns.to_string());
+            if running.max(desired) <= WIDTH_MAX {
+                text.extend((0..running).map(|_| '■'));
+                text.extend((running..desired).map(|_| '□'));
+            }
+            text.truncate(text.trim_end().len());
+            text.push('\n');
+        }
+    }
+    text
+}
+
+/// An availability with the number of the service, as used in views.
+#[derive(Serialize)]
+struct Numbered<'a> {
+    id: ServiceId,
+    #[serde(flatten)]
+    availability: &'a Availability,
+}
+
+/// The availability of all services as JSON. The simulation must keep its records. Services have the
+/// same numbers as in a [`View`](super::view::View).
+pub fn json(simulation: &Simulation) -> String {
+    let services = of(simulation.records(), simulation.moment().time);
+    let numbered = services.iter().map(|availability| Numbered {
+        id: availability.id,
+        availability,
+    });
+    let services: Vec<_> = numbered.collect();
+    // Plain data: serialization cannot fail.
+    serde_json::to_string(&services).unwrap_or_default()
+}
+
+/// Computes the availability of services from the records of a run, in order.
+#[derive(Clone, Debug, Default)]
+pub struct Watch {
+    now: SimTime,
+    services: BTreeMap<ServiceId, Counts>,
+    /// Services that have changed at the current time.
+    changed: BTreeSet<ServiceId>,
+    /// The running tasks, with their services and nodes.
+    running: BTreeMap<TaskId, (ServiceId, NodeId)>,
+    /// Whether [`Availability::series`] is left empty.
+    forgets_series: bool,
+}
+
+/// The current numbers of a service.
+#[derive(Clone, Debug)]
+struct Counts {
+    name: String,
+    mode: ServiceMode,
+    running: u64,
+    /// The number of wanted tasks of a global service, by node.
+    wanted_on: BTreeMap<NodeId, u64>,
+    is_gone: bool,
+    /// The baseline (see the module).
+    due: u64,
+    lowest: Option<Lowest>,
+    /// Start of the time at the lowest number that `lowest` does not include yet.
+    lowest_since: Option<SimTime>,
+    short_since: Option<SimTime>,
+    short_ns: u64,
+    /// The part of the current shortage that `short_ns` already includes.
+    spell_ns: u64,
+    longest_ns: u64,
+    short_count: u64,
+    has_served: bool,
+    /// The numbers of running and wanted tasks in the last point.
+    last: Option<(u64, u64)>,
+    series: Vec<Point>,
+}
+
+impl Watch {
+    /// Keeps no series, so that long runs need little memory.
+    pub fn without_series() -> Self {
+        Self {
+            forgets_series: true,
+            ..Self::default()
+        }
+    }
+
+    /// Adds the next record.
+    pub fn see(&mut self, record: &Record) {
+        if record.at != self.now {
+            self.close_moment();
+            self.now = record.at;
+        }
+        match &record.what {
+            What::Change(Change::Service(delta)) => self.see_service(delta),
+            What::Change(Change::Task(delta)) => self.see_task(delta),
+            What::Change(Change::Node(delta)) => {
+                let is_down = |node: &Node| node.status.state == NodeState::Down;
+                if delta.present().is_none_or(|node| is_down(node)) {
+                    self.lose(delta.object().id);
+                }
+            }
+            What::Fault {
+                lost: Some(node), ..
+            } => self.lose(*node),
+            _ => {}
+        }
+    }
+
+    /// Discards the results up to a time, but keeps the baselines and the present numbers.
+    pub fn begin_anew(&mut self, at: SimTime) {
+        self.close_moment();
+        self.now = at;
+        for counts in self.services.values_mut() {
+            counts.short_since = counts.short_since.map(|_| self.now);
+            (counts.short_ns, counts.short_count) = (0, 0);
+            (counts.spell_ns, counts.longest_ns) = (0, 0);
+            counts.lowest = None;
+            let last = counts.series.pop();
+            counts.series.clear();
+            counts
+                .series
+                .extend(last.map(|last| Point { at_ns: at, ..last }));
+        }
+    }
+
+    /// The availability of all services at `now`, which must not be before the last record. Includes
+    /// services that have never run, but no jobs.
+    pub fn services(&self, now: SimTime) -> Vec<Availability> {
+        let mut watch = self.clone();
+        watch.close_moment();
+        watch
+            .services
+            .into_iter()
+            .map(|(id, counts)| counts.into_availability(id, now))
+            .collect()
+    }
+
+    fn see_service(&mut self, delta: &Delta<Service>) {
+        let service = delta.object();
+        if service.spec.mode.is_job() {
+            return;
+        }
+        let counts = self
+            .services
+            .entry(service.id)
+            .or_insert_with(|| Counts::of(service));
+        counts.mode = service.spec.mode;
+        counts.is_gone = delta.present().is_none();
+        self.changed.insert(service.id);
+    }
+
+    fn see_task(&mut self, delta: &Delta<Task>) {
+        let task = delta.object();
+        let (Some(service), Some(node)) = (task.service_id, task.node_id) else {
+            return;
+        };
+        let Some(counts) = self.services.get_mut(&service) else {
+            return;
+        };
+        let is_running = |task: &Task| task.status.state == TaskState::Running;
+        let did_run = delta.before().is_some_and(|old| is_running(old));
+        let does_run = delta.present().is_some_and(|new| is_running(new));
+        if does_run && !did_run {
+            if self.running.insert(task.id, (service, node)).is_none() {
+                counts.running += 1;
+            }
+        } else if !does_run && self.running.remove(&task.id).is_some() {
+            counts.running -= 1;
+        }
+        if counts.mode == ServiceMode::Global {
+            let is_wanted =
+                |task: &Task| task.node_id.is_some() && task.desired_state <= TaskState::Running;
+            let was_wanted = delta.before().is_some_and(|old| is_wanted(old));
+            let on_node = counts.wanted_on.entry(node).or_default();
+            match (
+                was_wanted,
+                delta.present().is_some_and(|new| is_wanted(new)),
+            ) {
+                (false, true) => *on_node += 1,
+                (true, false) => *on_node = on_node.saturating_sub(1),
+                _ => {}
+            }
+            if *on_node == 0 {
+                counts.wanted_on.remove(&node);
+            }
+        }
+        self.changed.insert(service);
+    }
+
+    /// Removes the tasks of a lost node from the running ones.
+    fn lose(&mut self, node: NodeId) {
+        let (services, changed) = (&mut self.services, &mut self.changed);
+        self.running.retain(|_, &mut (service, on)| {
+            if on == node {
+                if let Some(counts) = services.get_mut(&service) {
+                    counts.running -= 1;
+                }
+                changed.insert(service);
+            }
+            on != node
+        });
+    }
+
+    /// Evaluates the services after all changes of the current time. States in between last no time, so they
+    /// do not count.
+    fn close_moment(&mut self) {
+        for service in std::mem::take(&mut self.changed) {
+            if let Some(counts) = self.services.get_mut(&service) {
+                counts.look(self.now);
+                if self.forgets_series {
+                    counts.series.clear();
+                }
+            }
+        }
+    }
+}
+
+impl Counts {
+    fn of(service: &Service) -> Self {
+        Self {
+            name: service.name().to_owned(),
+            mode: service.spec.mode,
+            running: 0,
+            wanted_on: BTreeMap::new(),
+            is_gone: false,
+            due: 0,
+            lowest: None,
+            lowest_since: None,
+            short_since: None,
+            short_ns: 0,
+            spell_ns: 0,
+            longest_ns: 0,
+            short_count: 0,
+            has_served: false,
+            last: None,
+            series: Vec::new(),
+        }
+    }
+
+    fn desired(&self) -> u64 {
+        match self.mode {
+            _ if self.is_gone => 0,
+            ServiceMode::Replicated { replicas } => replicas,
+            _ => self.wanted_on.len() as u64,
+        }
+    }
+
+    fn look(&mut self, now: SimTime) {
+        let (running, desired) = (self.running, self.desired());
+        self.has_served |= running > 0;
+        if self.last.replace((running, desired)) != Some((running, desired)) {
+            self.series.push(Point {
+                at_ns: now,
+                running,
+                desired,
+            });
+        }
+        self.due = desired.min(self.due.max(running));
+        self.count_time(now);
+        if running >= self.due {
+            self.short_since = None;
+            return;
+        }
+        if self.short_since.is_none() {
+            self.short_since = Some(now);
+            self.spell_ns = 0;
+            self.short_count += 1;
+        }
+        if self.lowest.is_none_or(|lowest| running < lowest.running) {
+            self.lowest = Some(Lowest {
+                at_ns: now,
+                running,
+                of: self.due,
+                for_ns: 0,
+            });
+        }
+        let is_lowest = self.lowest.is_some_and(|lowest| lowest.running == running);
+        self.lowest_since = is_lowest.then_some(now);
+    }
+
+    /// Adds the time since the last evaluation to the totals.
+    fn count_time(&mut self, now: SimTime) {
+        if let (Some(since), Some(lowest)) = (self.lowest_since.take(), &mut self.lowest) {
+            lowest.for_ns += now.since(since);
+        }
+        if let Some(since) = self.short_since {
+            let counted_ns = std::mem::replace(&mut self.spell_ns, now.since(since));
+            self.short_ns += self.spell_ns - counted_ns;
+            self.longest_ns = self.longest_ns.max(self.spell_ns);
+        }
+    }
+
+    fn into_availability(mut self, id: ServiceId, now: SimTime) -> Availability {
+        self.count_time(now);
+        Availability {
+            id,
+            service: self.name,
+            lowest: self.lowest,
+            short_ns: self.short_ns,
+            longest_ns: self.longest_ns,
+            short_count: self.short_count,
+            is_short: self.short_since.is_some(),
+            has_served: self.has_served,
+            series: self.series,
+        }
+    }
+}

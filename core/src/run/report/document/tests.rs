@@ -1,0 +1,198 @@
+//! Documents in every format.
+
+use expect_test::expect;
+use proptest::prelude::*;
+
+use super::*;
+use crate::base::time::{SECOND, SimTime};
+use crate::run::report::availability::Point;
+
+fn example() -> Document {
+    let mut table = Table::new(&["node", "#tasks"]);
+    table.row(["worker1".to_owned(), "12".to_owned()]);
+    table.row(["w|2".to_owned(), "3".to_owned()]);
+    let point = |at_s: u64, running, desired| Point {
+        at_ns: SimTime(at_s * SECOND),
+        running,
+        desired,
+    };
+    let chart = Chart {
+        from: SimTime(10 * SECOND),
+        until: SimTime(20 * SECOND),
+        lines: vec![Line {
+            name: "web".to_owned(),
+            points: vec![
+                point(10, 3, 3),
+                point(13, 1, 3),
+                point(15, 0, 3),
+                point(18, 3, 3),
+            ],
+        }],
+    };
+    Document {
+        title: "Plan of <shop>".to_owned(),
+        headline: "One service is interrupted, and every other one keeps enough tasks.".to_owned(),
+        verdict: Verdict::Bad,
+        parts: vec![
+            Part::Table(table),
+            Part::Heading("Interrupted".to_owned()),
+            Part::List(vec![
+                Item::judged(Verdict::Bad, "shop_db: 5s, with @worker1")
+                    .with(["no suitable node (insufficient resources on 3 nodes)".to_owned()]),
+                Item::new("shop_web keeps 2 of 3"),
+            ]),
+            Part::Chart(chart),
+            Part::Commands(vec!["docker service ls # ```".to_owned()]),
+            Part::Picture {
+                svg: "<svg/>".to_owned(),
+                caption: "the cluster".to_owned(),
+            },
+        ],
+        cases: vec![
+            Case {
+                name: "shop_db: moved".to_owned(),
+                verdict: Verdict::Bad,
+                text: "no node, 100%\nadd one".to_owned(),
+                place: Some(Place {
+                    file: "shop,1.yml".to_owned(),
+                    line: Some(7),
+                }),
+            },
+            Case {
+                name: "shop_web".to_owned(),
+                verdict: Verdict::Good,
+                text: String::new(),
+                place: None,
+            },
+        ],
+    }
+}
+
+#[test]
+fn text_wraps_at_words() {
+    expect![[r#"
+        Plan of <shop>
+
+          node     tasks
+          worker1     12
+          w|2          3
+
+        Interrupted:
+          ✗ shop_db: 5s, with @worker1
+              no suitable node (insufficient resources on
+                3 nodes)
+          shop_web keeps 2 of 3
+
+          web  ████████████▃▃▃▃▃▃▃▃·············████████
+               0                                     10s
+
+          docker service ls # ```
+
+        ✗ One service is interrupted, and every other one
+          keeps enough tasks.
+    "#]]
+    .assert_eq(&text(&example(), 50));
+}
+
+#[test]
+fn markdown_keeps_names_as_text() {
+    expect![[r#"
+        ## Plan of &lt;shop&gt;
+
+        ❌ **One service is interrupted, and every other one keeps enough tasks.**
+
+        | node | tasks |
+        | --- | ---: |
+        | worker1 | 12 |
+        | w\|2 | 3 |
+
+        ### Interrupted
+
+        - ❌ shop_db: 5s, with @{joiner}worker1
+          - no suitable node (insufficient resources on 3 nodes)
+        - shop_web keeps 2 of 3
+
+        ```text
+          web  ██████████████████▃▃▃▃▃▃▃▃▃▃▃▃··················████████████
+               0                                                        10s
+        ```
+
+        ````sh
+        docker service ls # ```
+        ````
+    "#]]
+    .assert_eq(&markdown(&example()).replace('\u{2060}', "{joiner}"));
+}
+
+#[test]
+fn annotations_name_file_and_line() {
+    expect![[r#"
+        ::error file=shop%2C1.yml,line=7,title=shop_db%3A moved::no node, 100%25%0Aadd one
+        ::error title=Plan of <shop>::One service is interrupted, and every other one keeps enough tasks.
+    "#]].assert_eq(&annotations(&example()));
+}
+
+#[test]
+fn a_page_needs_nothing_else() {
+    let page = html(&example());
+    let (_, body) = page.split_once("<body>").expect("a body");
+    expect![[r#"
+
+        <h1>Plan of &lt;shop&gt;</h1>
+        <p class="answer bad">One service is interrupted, and every other one keeps enough tasks.</p>
+        <div class="wide"><table>
+        <thead><tr><th>node</th><th class="number">tasks</th></tr></thead>
+        <tbody>
+        <tr><td>worker1</td><td class="number">12</td></tr>
+        <tr><td>w|2</td><td class="number">3</td></tr>
+        </tbody>
+        </table></div>
+        <h2>Interrupted</h2>
+        <ul>
+        <li class="bad">shop_db: 5s, with @worker1<br><small>no suitable node (insufficient resources on 3 nodes)</small></li>
+        <li>shop_web keeps 2 of 3</li>
+        </ul>
+        <svg class="chart" viewBox="0 0 830 56" role="img" aria-label="Running tasks of services over time">
+        <text x="180" y="22" text-anchor="end">web</text>
+        <path class="running" d="M190 6H382V22H510V30H702V6H830V30H190Z"/><path class="wanted" d="M190 6H382V6H510V6H702V6H830"/>
+        <text x="190" y="50">0</text><text x="830" y="50" text-anchor="end">10s</text>
+        </svg>
+        <pre>docker service ls # ```</pre>
+        <figure>
+        <svg/>
+        <figcaption>the cluster</figcaption>
+        </figure>
+        </body>
+        </html>
+    "#]].assert_eq(body);
+    assert!(!page.contains("<script") && !page.contains("http"));
+}
+
+proptest! {
+    /// Names and errors come from users: they never become markup.
+    #[test]
+    fn users_text_stays_text(name in "[<>&\"'`*_\\[\\]()!#@|a-z \\n-]{0,20}") {
+        let document = Document {
+            title: name.clone(),
+            headline: name.clone(),
+            parts: vec![
+                Part::Heading(name.clone()),
+                Part::List(vec![Item::new(name.clone()).with([name.clone()])]),
+                Part::Commands(vec![name.clone()]),
+            ],
+            ..Document::default()
+        };
+        let empty = Document {
+            parts: vec![
+                Part::Heading(String::new()),
+                Part::List(vec![Item::new("").with([String::new()])]),
+                Part::Commands(vec![String::new()]),
+            ],
+            ..Document::default()
+        };
+        let tags = |page: &str| page.matches('<').count();
+        prop_assert_eq!(tags(&html(&document)), tags(&html(&empty)));
+        let lines = |text: &str| text.lines().filter(|line| line.starts_with("::")).count();
+        prop_assert_eq!(lines(&annotations(&document)), 1);
+    }
+}

@@ -1,0 +1,93 @@
+//! Incremental views for the playground: only what has changed since the last one.
+//!
+//! Each movement of the time slider updates the page; of a thousand nodes, few have changed.
+
+use serde::Serialize;
+
+use super::view::{self, CutView, NodeView, Sight, View};
+use crate::base::ids::NodeId;
+use crate::run::scenario::Scenario;
+use crate::run::simulation::Simulation;
+use crate::state::model::Version;
+
+/// The changes since the last view.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct News {
+    /// Whether the view has all nodes. Otherwise it has only the changed ones.
+    pub is_whole: bool,
+    /// The swarm.
+    pub view: View,
+}
+
+/// The last view of a run. Another run needs a new one.
+#[derive(Clone, Debug, Default)]
+pub struct IncrementalView {
+    nodes: Vec<Sight>,
+    /// The view without its nodes, and the state that it was made from.
+    surroundings: Option<(Stand, View)>,
+    tasks: Option<(Version, Vec<u32>)>,
+}
+
+/// What the view depends on besides the nodes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Stand {
+    store: Version,
+    is_quiet: bool,
+    cuts: Vec<CutView>,
+}
+
+impl IncrementalView {
+    /// The swarm at the current time. Absent if the view has not changed.
+    pub fn look(&mut self, simulation: &Simulation, scenario: &Scenario) -> Option<News> {
+        let nodes = view::sights(simulation);
+        let is_whole = self.surroundings.is_none()
+            || self
+                .nodes
+                .iter()
+                .any(|one| find(&nodes, one.node.id).is_none());
+        let is_new = |one: &&Sight| is_whole || find(&self.nodes, one.node.id) != Some(*one);
+        let changed: Vec<NodeView> = nodes.iter().filter(is_new).map(Sight::view).collect();
+        self.nodes = nodes;
+        let context = &simulation.swarm().kernel;
+        let stand = Stand {
+            store: context.store.version(),
+            is_quiet: simulation.is_quiet(),
+            cuts: view::cuts(&context.network),
+        };
+        let before = self.surroundings.take();
+        let is_still = |(known, _): &(Stand, View)| changed.is_empty() && *known == stand;
+        if before.as_ref().is_some_and(is_still) {
+            self.surroundings = before;
+            return None;
+        }
+        let now = view::surroundings(simulation, scenario);
+        let is_same = before.is_some_and(|(_, before)| before == now);
+        self.surroundings = Some((stand, now.clone()));
+        let view = View {
+            nodes: changed,
+            ..now
+        };
+        (!is_same || !view.nodes.is_empty()).then_some(News { is_whole, view })
+    }
+
+    /// The tasks at the current time as rows of numbers (see [`view::task_rows`]). Absent if they have
+    /// not changed.
+    pub fn look_at_tasks(&mut self, simulation: &Simulation) -> Option<Vec<u32>> {
+        let store = &simulation.swarm().kernel.store;
+        let version = store.version();
+        if self.tasks.as_ref().is_some_and(|(at, _)| *at == version) {
+            return None;
+        }
+        let rows = view::task_rows(store);
+        let before = self.tasks.replace((version, rows.clone()));
+        before
+            .is_none_or(|(_, before)| before != rows)
+            .then_some(rows)
+    }
+}
+
+fn find(nodes: &[Sight], id: NodeId) -> Option<&Sight> {
+    let place = nodes.binary_search_by_key(&id, |one| one.node.id);
+    place.ok().map(|place| &nodes[place])
+}

@@ -1,0 +1,376 @@
+//! The history of a task with its reasons, from the records of the run.
+//!
+//! The scheduler explains its own decisions (see `scheduler::explain`). This module covers everything
+//! else that happens to a task: it ended and was replaced or not; it was shut down because its node was
+//! drained or lost, its service was updated, scaled down or removed, or its node no longer met the
+//! constraints. The cause follows from the state of the swarm at the time of the change, so a run does
+//! not have to store it.
+//!
+//! Left out: the commands that caused the changes; the timeline has them.
+
+use std::fmt::Write as _;
+use std::sync::Arc;
+
+use serde::Serialize;
+
+use crate::base::collections::BTreeMap;
+use crate::base::ids::{IdTexts, NodeId, TaskId};
+use crate::base::time::SimTime;
+use crate::base::units::Duration;
+use crate::state::context::{Record, What};
+use crate::state::message::{Message, service, task as message};
+use crate::state::model::{
+    Availability, Node, NodeState, RestartCondition, Service, ServiceMode, Task, TaskState,
+};
+use crate::state::store::{Change, Delta};
+
+/// The maximum number of predecessors in a history.
+const PREDECESSOR_COUNT_MAX: usize = 5;
+
+/// The history of a task up to a moment.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Life {
+    /// Its id, as docker prints it.
+    pub id: String,
+    /// Its state.
+    pub state: TaskState,
+    /// Its desired state.
+    pub desired_state: TaskState,
+    /// Its events, in order.
+    pub chapters: Vec<Chapter>,
+    /// The id of the task that replaced it, if any.
+    pub successor: Option<String>,
+    /// Earlier tasks of its slot (of its node for a global service), the newest first.
+    pub predecessors: Vec<Predecessor>,
+}
+
+/// An event in the history of a task.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Chapter {
+    /// The time of the event.
+    pub at_ns: SimTime,
+    /// What happened.
+    pub what: String,
+    /// The cause. Absent for the normal steps of an agent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub why: Option<String>,
+    /// `what` as data.
+    pub message: Message,
+    /// `why` as data.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<Message>,
+    /// Whether `cause` says why the task ended or was shut down.
+    #[serde(skip)]
+    is_end: bool,
+}
+
+impl Chapter {
+    fn set_cause(&mut self, cause: Option<Message>) {
+        self.why = cause.as_ref().map(ToString::to_string);
+        self.cause = cause;
+    }
+}
+
+/// An earlier task of the same slot or node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Predecessor {
+    /// Its id, as docker prints it.
+    pub id: String,
+    /// Its last state.
+    pub state: TaskState,
+    /// Its error; empty if there was none.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub err: String,
+    /// Why it ended or was shut down.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub why: Option<String>,
+    /// `why` as data.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<Message>,
+}
+
+/// The history of a task. Absent if no record mentions it.
+pub fn of(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<Life> {
+    let (reader, chapters) = read(records, task, ids)?;
+    let last = reader.place.get(&task)?;
+    let before = reader.place.range(..task).rev().take(PREDECESSOR_COUNT_MAX);
+    let predecessors = before.map(|(&id, other)| {
+        let chapters = read(records, id, ids).map(|(_, chapters)| chapters);
+        let mut chapters = chapters.into_iter().flatten().rev();
+        let cause = chapters.find_map(|chapter| chapter.is_end.then_some(chapter.cause)?);
+        Predecessor {
+            id: ids.text(id),
+            state: other.status.state,
+            err: other.status.err.to_string(),
+            why: cause.as_ref().map(ToString::to_string),
+            cause,
+        }
+    });
+    Some(Life {
+        id: ids.text(task),
+        state: last.status.state,
+        desired_state: last.desired_state,
+        chapters,
+        successor: reader.successor(task).map(|id| ids.text(id)),
+        predecessors: predecessors.collect(),
+    })
+}
+
+/// Reads the events of a task and the other tasks of its slot or node.
+fn read(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<(Reader, Vec<Chapter>)> {
+    let mut reader = Reader::default();
+    for record in records {
+        reader.read(record, task);
+    }
+    let last = Arc::clone(reader.place.get(&task)?);
+    let mut chapters = std::mem::take(&mut reader.chapters);
+    let successor = reader.successor(task).map(|id| ids.text(id));
+    if let Some(chapter) = reader.ended_at.and_then(|ended| chapters.get_mut(ended)) {
+        chapter.set_cause(Some(after_the_end(&last, successor.as_deref())));
+        chapter.is_end = true;
+    }
+    Some((reader, chapters))
+}
+
+/// A history as text.
+pub fn render(life: &Life) -> String {
+    let mut out = format!("What became of it (task {}):\n", life.id);
+    for chapter in &life.chapters {
+        let _ = write!(out, "{:>9}  {}", chapter.at_ns.to_string(), chapter.what);
+        if let Some(why) = &chapter.why {
+            let _ = write!(out, ": {why}");
+        }
+        out.push('\n');
+    }
+    for (index, earlier) in life.predecessors.iter().enumerate() {
+        let head = if index == 0 { "before it" } else { "" };
+        let _ = write!(out, "{head:>9}  {} {}", earlier.id, earlier.state);
+        for more in [Some(&earlier.err), earlier.why.as_ref()]
+            .into_iter()
+            .flatten()
+        {
+            if !more.is_empty() {
+                let _ = write!(out, ": {more}");
+            }
+        }
+        out.push('\n');
+    }
+    if let Some(successor) = &life.successor {
+        let _ = writeln!(out, "{:>9}  {successor}", "after it");
+    }
+    out
+}
+
+/// The state of the swarm as far as the records have been read.
+#[derive(Default)]
+struct Reader {
+    nodes: BTreeMap<NodeId, Arc<Node>>,
+    services: BTreeMap<crate::base::ids::ServiceId, Arc<Service>>,
+    /// The requested task and the others of its slot or node.
+    place: BTreeMap<TaskId, Arc<Task>>,
+    /// All tasks, until the record that creates the requested one.
+    others: BTreeMap<TaskId, Arc<Task>>,
+    chapters: Vec<Chapter>,
+    /// The index of the event in which the task ended by itself.
+    ended_at: Option<usize>,
+}
+
+impl Reader {
+    /// The task that replaced another.
+    fn successor(&self, task: TaskId) -> Option<TaskId> {
+        let mut after = self.place.range(task..);
+        after.find(|(id, _)| **id != task).map(|(id, _)| *id)
+    }
+
+    fn read(&mut self, record: &Record, task: TaskId) {
+        let What::Change(change) = &record.what else {
+            return;
+        };
+        match change {
+            Change::Node(delta) => {
+                let node = delta.object();
+                self.nodes.insert(node.id, Arc::clone(node));
+            }
+            Change::Service(Delta::Deleted(service)) => {
+                self.services.remove(&service.id);
+            }
+            Change::Service(delta) => {
+                let service = delta.object();
+                self.services.insert(service.id, Arc::clone(service));
+            }
+            Change::Task(delta) => self.read_task(record.at, delta, task),
+            _ => {}
+        }
+    }
+
+    fn read_task(&mut self, at: SimTime, delta: &Delta<Task>, id: TaskId) {
+        let object = delta.object();
+        if object.id == id {
+            if let Delta::Created(task) = delta {
+                let mut others = std::mem::take(&mut self.others);
+                others.retain(|_, other| is_same_place(other, task));
+                self.place = others;
+            }
+            self.tell(at, delta);
+            self.place.insert(id, Arc::clone(object));
+        } else if let Some(task) = self.place.get(&id) {
+            if is_same_place(object, task) {
+                self.place.insert(object.id, Arc::clone(object));
+            }
+        } else {
+            self.others.insert(object.id, Arc::clone(object));
+        }
+    }
+
+    fn tell(&mut self, at: SimTime, delta: &Delta<Task>) {
+        match delta {
+            Delta::Created(task) => {
+                let what = if self.place.is_empty() {
+                    message::created()
+                } else {
+                    message::created_as_replacement()
+                };
+                let waits = task.desired_state == TaskState::Ready;
+                self.push(at, what, waits.then(message::waits_for_predecessor));
+            }
+            Delta::Deleted(task) => {
+                let is_gone = task
+                    .service_id
+                    .is_none_or(|id| !self.services.contains_key(&id));
+                let why = if is_gone {
+                    message::service_removed()
+                } else if task.desired_state == TaskState::Remove {
+                    message::scaled_away()
+                } else {
+                    message::history_limit()
+                };
+                self.push(at, message::deleted(), Some(why));
+            }
+            Delta::Updated { old, new } => self.tell_change(at, old, new),
+        }
+    }
+
+    fn tell_change(&mut self, at: SimTime, old: &Task, new: &Task) {
+        let (state, err) = (new.status.state, new.status.err.as_str());
+        let with_error = |what: Message| match err {
+            "" => what,
+            err => message::with_error(what, err),
+        };
+        if old.status.state != state {
+            let node = new.node_id.map_or("no node", |node| self.hostname(node));
+            let what = with_error(match state {
+                TaskState::Assigned => message::assigned(node),
+                TaskState::Running => message::running(node),
+                _ => message::state(state),
+            });
+            self.push(at, what, None);
+            let by_itself = matches!(
+                state,
+                TaskState::Complete | TaskState::Failed | TaskState::Rejected
+            );
+            if by_itself && old.desired_state <= TaskState::Running {
+                self.ended_at = Some(self.chapters.len() - 1);
+            }
+        } else if old.status.err != new.status.err && !err.is_empty() {
+            self.push(at, with_error(message::state(state)), None);
+        }
+        if old.desired_state != new.desired_state {
+            let what = match new.desired_state {
+                TaskState::Running => message::may_start(),
+                TaskState::Shutdown => message::shut_down(),
+                TaskState::Remove => message::remove(),
+                other => message::desired(other),
+            };
+            let why = (new.desired_state > TaskState::Running)
+                .then(|| self.why_unwanted(old, new))
+                .flatten();
+            // A task that ended by itself already has an event with the reason.
+            if why.is_some() || new.desired_state <= TaskState::Running {
+                let is_end = why.is_some();
+                self.push(at, what, why);
+                if let Some(chapter) = self.chapters.last_mut() {
+                    chapter.is_end = is_end;
+                }
+            }
+        }
+    }
+
+    /// Why a task is shut down or removed. Absent if it ended by itself.
+    fn why_unwanted(&self, old: &Task, new: &Task) -> Option<Message> {
+        let service = new.service_id.and_then(|id| self.services.get(&id));
+        let Some(service) = service else {
+            return Some(message::service_removed());
+        };
+        let name = service.name();
+        if new.desired_state == TaskState::Remove {
+            return Some(match service.spec.mode {
+                ServiceMode::Replicated { replicas } => message::scaled_down(name, replicas),
+                _ => message::no_slot(name),
+            });
+        }
+        if new.status.state > TaskState::Running || old.status.state > TaskState::Running {
+            return None;
+        }
+        let node = new.node_id.and_then(|id| self.nodes.get(&id));
+        let hostname = node.map_or("its node", |node| node.hostname());
+        Some(match node {
+            Some(node) if node.status.state == NodeState::Down => message::on_lost_node(hostname),
+            Some(node) if node.spec.availability == Availability::Drain => {
+                message::on_drained_node(hostname)
+            }
+            _ if new.spec_version != Some(service.spec_version) => message::service_updated(name),
+            _ => message::not_wanted_on_node(name, hostname),
+        })
+    }
+
+    fn hostname(&self, node: NodeId) -> &str {
+        self.nodes.get(&node).map_or("?", |node| node.hostname())
+    }
+
+    fn push(&mut self, at_ns: SimTime, message: Message, cause: Option<Message>) {
+        self.chapters.push(Chapter {
+            at_ns,
+            what: message.to_string(),
+            why: cause.as_ref().map(ToString::to_string),
+            message,
+            cause,
+            is_end: false,
+        });
+    }
+}
+
+/// Whether two tasks belong to the same slot, or to the same node for a global service.
+fn is_same_place(a: &Task, b: &Task) -> bool {
+    a.service_id == b.service_id
+        && a.slot == b.slot
+        && (a.slot != 0 || a.node_id == b.node_id)
+        && a.job_iteration == b.job_iteration
+}
+
+/// What the restart policy does after a task has ended.
+fn after_the_end(task: &Task, successor: Option<&str>) -> Message {
+    let policy = restart_policy(task);
+    match successor {
+        Some(successor) => {
+            let delay_ns = task.spec.restart.unwrap_or_default().delay_ns;
+            message::replaced(successor, Duration(delay_ns), policy)
+        }
+        None => message::given_up(policy),
+    }
+}
+
+/// When a task is replaced: `restart condition is any, with at most 3 attempts`.
+pub(super) fn restart_policy(task: &Task) -> Message {
+    let policy = task.spec.restart.unwrap_or_default();
+    let (condition, attempts) = (policy.condition, policy.max_attempts);
+    if condition == RestartCondition::None || attempts == 0 {
+        service::restart_policy(condition)
+    } else if policy.window_ns == 0 {
+        service::restart_policy_attempts(condition, attempts)
+    } else {
+        service::restart_policy_window(condition, attempts, Duration(policy.window_ns))
+    }
+}

@@ -1,0 +1,250 @@
+//! The result of a run, used by every command, the playground and the Rust API.
+
+use serde::Serialize;
+
+use super::availability::{Availability, Watch};
+use super::problems::{self, Problem, Severity};
+use super::stalls::{self, Stall};
+use super::traffic::{self, TrafficView};
+use crate::base::diagnostic::Diagnostics;
+use crate::base::kernel::Fingerprint;
+use crate::base::time::SimTime;
+use crate::run::scenario::{Expectation, Scenario};
+use crate::run::simulation::{End, ExpectationOutcome, Judgement, Options, Prepared, Simulation};
+use crate::state::context::Record;
+use crate::state::message::Message;
+use crate::state::model::UpdateState;
+
+/// Records are processed and dropped after this many events, so that a long run needs little memory.
+const EVENTS_PER_LOOK: u64 = 4096;
+
+/// The result of a run.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Outcome {
+    /// Identifies everything that happened.
+    pub fingerprint: Fingerprint,
+    /// When it ended.
+    pub ended_at_ns: SimTime,
+    /// Why it ended.
+    pub end: End,
+    /// The number of events.
+    pub events: u64,
+    /// The number of commands that failed unexpectedly.
+    pub failed_lines: u32,
+    /// Everything that went wrong.
+    pub problems: Vec<Problem>,
+    /// The missing files that made commands fail.
+    pub missing_files: Vec<String>,
+    /// The expectations and their results.
+    pub expectations: Vec<Expected>,
+    /// The availability of the services, in order of creation.
+    pub services: Vec<Availability>,
+    /// The results of client requests.
+    pub traffic: Vec<TrafficView>,
+    /// The last update of each service that had one.
+    pub updates: Vec<Update>,
+    /// Tasks that fit on no node, by service.
+    pub unplaced: Vec<Unplaced>,
+    /// What waits forever.
+    pub stalls: Vec<Stall>,
+}
+
+/// An expectation and its result.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Expected {
+    /// Its line in the scenario.
+    pub line: u32,
+    /// The expected state.
+    pub claim: String,
+    /// `claim` as data, for translations.
+    #[serde(skip)]
+    pub message: Message,
+    /// The reason that the scenario gives, if any.
+    pub why: Option<String>,
+    /// The result.
+    #[serde(flatten)]
+    pub judgement: Judgement,
+}
+
+/// An update of a service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Update {
+    /// The service.
+    pub service: String,
+    /// Its state.
+    pub state: UpdateState,
+    /// Its duration; absent if it has not ended.
+    pub took_ns: Option<u64>,
+}
+
+/// Tasks of a service that fit on no node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Unplaced {
+    /// The service.
+    pub service: String,
+    /// The number of tasks.
+    pub count: u64,
+}
+
+impl Outcome {
+    /// Runs a scenario to its end. `forget_past` and `hand_over_records` in `options` are ignored.
+    pub fn play(scenario: &Scenario, options: Options) -> Result<Self, Diagnostics> {
+        Self::play_prepared(scenario, &Prepared::new(scenario), options)
+    }
+
+    /// Like [`Self::play`], for one of many runs of a scenario.
+    pub(crate) fn play_prepared(
+        scenario: &Scenario,
+        prepared: &Prepared,
+        options: Options,
+    ) -> Result<Self, Diagnostics> {
+        Self::watched(scenario, prepared, options, Watch::without_series(), |_| {})
+    }
+
+    /// Like [`Self::play`], with the numbers of tasks over time. Calls `see` with each record.
+    pub fn play_and_see(
+        scenario: &Scenario,
+        options: Options,
+        see: impl FnMut(&Record),
+    ) -> Result<Self, Diagnostics> {
+        Self::watched(
+            scenario,
+            &Prepared::new(scenario),
+            options,
+            Watch::default(),
+            see,
+        )
+    }
+
+    fn watched(
+        scenario: &Scenario,
+        prepared: &Prepared,
+        options: Options,
+        mut watch: Watch,
+        mut see: impl FnMut(&Record),
+    ) -> Result<Self, Diagnostics> {
+        let options = Options {
+            forget_past: true,
+            hand_over_records: true,
+            ..options
+        };
+        let mut simulation = Simulation::prepared(scenario, prepared, options, None)?;
+        loop {
+            let end = simulation.run_events(EVENTS_PER_LOOK);
+            for record in simulation.take_records() {
+                watch.see(&record);
+                see(&record);
+            }
+            if let Some(end) = end {
+                let services = watch.services(simulation.moment().time);
+                let traffic = traffic::sums(&simulation);
+                return Ok(Self::of(scenario, &simulation, end, services, traffic));
+            }
+        }
+    }
+
+    /// The result of a simulation that has ended. The caller provides `services` and `traffic`, because
+    /// they may come from records that the simulation does not keep.
+    pub fn of(
+        scenario: &Scenario,
+        simulation: &Simulation,
+        end: End,
+        services: Vec<Availability>,
+        traffic: Vec<TrafficView>,
+    ) -> Self {
+        let moment = simulation.moment();
+        let judgements = simulation.judgements().iter();
+        let expectations = scenario.expectations.iter().zip(judgements);
+        let problems = problems::of(simulation, &scenario.expectations);
+        Self {
+            fingerprint: simulation.fingerprint(),
+            ended_at_ns: moment.time,
+            end,
+            events: moment.events,
+            failed_lines: simulation.failed_line_count(),
+            missing_files: missing_files(&problems),
+            problems,
+            expectations: expectations
+                .map(|(expectation, judgement)| Expected::new(expectation, judgement))
+                .collect(),
+            services,
+            traffic,
+            updates: updates(simulation),
+            unplaced: unplaced(simulation),
+            stalls: stalls::of(simulation),
+        }
+    }
+
+    /// The expectations that do not hold.
+    pub fn failed(&self) -> impl Iterator<Item = &Expected> {
+        let expectations = self.expectations.iter();
+        expectations.filter(|one| one.judgement.outcome == ExpectationOutcome::Fails)
+    }
+
+    /// Whether the run succeeded. A strict run fails on warnings too, for example if the cluster refused a
+    /// command or a service lacks tasks at the end, unless the scenario expects it.
+    pub fn succeeds(&self, is_strict: bool) -> bool {
+        let limit = if is_strict {
+            Severity::Warning
+        } else {
+            Severity::Error
+        };
+        self.problems.iter().all(|one| one.severity() < limit)
+    }
+}
+
+impl Expected {
+    /// An expectation with its result.
+    pub(crate) fn new(expectation: &Expectation, judgement: &Judgement) -> Self {
+        Self {
+            line: expectation.span.line,
+            claim: expectation.claim.to_string(),
+            message: expectation.claim.message(),
+            why: expectation.why.clone(),
+            judgement: judgement.clone(),
+        }
+    }
+}
+
+fn missing_files(problems: &[Problem]) -> Vec<String> {
+    let mut names: Vec<String> = Vec::new();
+    for problem in problems {
+        if let Problem::Line(line) = problem {
+            for name in &line.missing_files {
+                if !names.contains(name) {
+                    names.push(name.clone());
+                }
+            }
+        }
+    }
+    names
+}
+
+fn updates(simulation: &Simulation) -> Vec<Update> {
+    let services = simulation.swarm().kernel.store.services();
+    services
+        .filter_map(|service| {
+            let status = service.update_status.as_ref()?;
+            let ended = status.started_at.zip(status.completed_at);
+            Some(Update {
+                service: service.name().to_owned(),
+                state: status.state,
+                took_ns: ended.map(|(from, to)| to.since(from)),
+            })
+        })
+        .collect()
+}
+
+fn unplaced(simulation: &Simulation) -> Vec<Unplaced> {
+    let swarm = simulation.swarm();
+    let services = swarm.kernel.store.services();
+    let unplaced = services.map(|service| Unplaced {
+        service: service.name().to_owned(),
+        count: stalls::unplaced(swarm, service).len() as u64,
+    });
+    unplaced.filter(|unplaced| unplaced.count > 0).collect()
+}

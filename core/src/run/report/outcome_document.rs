@@ -1,0 +1,203 @@
+//! The outcome of a run as a document.
+
+use super::document::{Case, Chart, Document, Item, Part, Place, Table, Verdict};
+use super::outcome::{Expected, Outcome};
+use super::problems::{Problem, Severity};
+use super::timeline::Line;
+use crate::base::time::{MILLISECOND, SimTime, format_duration};
+use crate::run::scenario::Scenario;
+use crate::run::simulation::ExpectationOutcome;
+
+/// The maximum number of rows of the timeline.
+const EVENTS_TOLD: usize = 200;
+
+/// What a document tells beside the outcome.
+#[derive(Clone, Debug)]
+pub struct Story<'s> {
+    /// The scenario.
+    pub scenario: &'s Scenario,
+    /// Its path, as the caller wrote it.
+    pub file: &'s str,
+    /// The events of the run.
+    pub lines: &'s [Line],
+    /// The cluster at the end, as an SVG element.
+    pub picture: String,
+}
+
+/// The document of a run.
+pub fn document(outcome: &Outcome, story: Story<'_>, is_strict: bool) -> Document {
+    let Story {
+        scenario,
+        file,
+        lines,
+        picture,
+    } = story;
+    let mut parts = Vec::new();
+    if let Some(description) = &scenario.description {
+        parts.push(Part::Paragraph(description.trim().to_owned()));
+    }
+    let mut section = |heading: &str, part: Part, is_empty: bool| {
+        if !is_empty {
+            parts.push(Part::Heading(heading.to_owned()));
+            parts.push(part);
+        }
+    };
+    let problems: Vec<Item> = outcome.problems.iter().map(problem).collect();
+    let is_empty = problems.is_empty();
+    section("Problems", Part::List(problems), is_empty);
+    let expectations: Vec<Item> = outcome.expectations.iter().map(expectation).collect();
+    let is_empty = expectations.is_empty();
+    section("Expectations", Part::List(expectations), is_empty);
+    let chart = Chart::of(&outcome.services, SimTime::default(), outcome.ended_at_ns);
+    let is_empty = chart.lines.is_empty();
+    section(
+        "Services that lack tasks for a while",
+        Part::Chart(chart),
+        is_empty,
+    );
+    let is_empty = outcome.traffic.is_empty();
+    section("Requests", Part::Table(requests(outcome)), is_empty);
+    let picture = Part::Picture {
+        svg: picture,
+        caption: String::new(),
+    };
+    section("The cluster at the end", picture, false);
+    section("Timeline", Part::Table(timeline(lines)), lines.is_empty());
+    parts.push(Part::Paragraph(format!(
+        "Fingerprint {}",
+        outcome.fingerprint
+    )));
+    Document {
+        title: scenario.title.clone().unwrap_or_else(|| file.to_owned()),
+        headline: headline(outcome),
+        verdict: if outcome.succeeds(is_strict) {
+            Verdict::Good
+        } else {
+            Verdict::Bad
+        },
+        parts,
+        cases: cases(outcome, file),
+    }
+}
+
+fn headline(outcome: &Outcome) -> String {
+    let (failed, count) = (outcome.failed().count(), outcome.expectations.len());
+    let others = outcome.problems.iter();
+    let others = others.filter(|one| !matches!(one, Problem::Expectation(_)));
+    let others = others
+        .filter(|one| one.severity() > Severity::Expected)
+        .count();
+    let expectations = match (failed, count) {
+        (_, 0) => "The run has no expectations".to_owned(),
+        (0, 1) => "The expectation holds".to_owned(),
+        (0, _) => format!("All {count} expectations hold"),
+        _ => format!("{failed} of {count} expectations fail"),
+    };
+    match others {
+        0 => format!("{expectations}."),
+        1 => format!("{expectations}; there is 1 other problem."),
+        _ => format!("{expectations}; there are {others} other problems."),
+    }
+}
+
+fn verdict(problem: &Problem) -> Verdict {
+    match problem.severity() {
+        Severity::Error => Verdict::Bad,
+        Severity::Warning | Severity::Expected => Verdict::Warning,
+    }
+}
+
+fn problem(problem: &Problem) -> Item {
+    let why = problem.why().map(|why| why.trim_end().to_owned());
+    let remedy = problem.remedy().map(|remedy| format!("→ {remedy}"));
+    Item::judged(verdict(problem), problem.to_string()).with(why.into_iter().chain(remedy))
+}
+
+fn holds(expected: &Expected) -> bool {
+    expected.judgement.outcome != ExpectationOutcome::Fails
+}
+
+fn expectation(expected: &Expected) -> Item {
+    let verdict = if holds(expected) {
+        Verdict::Good
+    } else {
+        Verdict::Bad
+    };
+    Item::judged(verdict, expected.claim.clone())
+}
+
+fn requests(outcome: &Outcome) -> Table {
+    let mut table = Table::new(&["client", "#sent", "#failed", "#median", "#99th percentile"]);
+    for client in &outcome.traffic {
+        let rounded = |latency_ns: u64| format_duration(latency_ns / MILLISECOND * MILLISECOND);
+        table.row([
+            client.client.clone(),
+            client.counts.sent.to_string(),
+            client.counts.failed().to_string(),
+            rounded(client.latency.p50_ns),
+            rounded(client.latency.p99_ns),
+        ]);
+    }
+    table
+}
+
+fn timeline(lines: &[Line]) -> Table {
+    let mut table = Table::new(&["#at", "event"]);
+    let mut last = None;
+    for line in lines.iter().take(EVENTS_TOLD) {
+        let is_same = last.replace(line.at) == Some(line.at);
+        for (index, text) in line.text.lines().enumerate() {
+            let at = if is_same || index > 0 {
+                String::new()
+            } else {
+                line.at.to_string()
+            };
+            table.row([at, text.to_owned()]);
+        }
+    }
+    if lines.len() > EVENTS_TOLD {
+        let more = lines.len() - EVENTS_TOLD;
+        table.row([String::new(), format!("and {more} more events")]);
+    }
+    table
+}
+
+/// The expectations, and the other problems.
+fn cases(outcome: &Outcome, file: &str) -> Vec<Case> {
+    let place = |line: u32| Place {
+        file: file.to_owned(),
+        line: Some(line).filter(|line| *line > 0),
+    };
+    let seen = |expected: &Expected| {
+        let problems = outcome.problems.iter();
+        let mut own = problems.filter(|problem| {
+            matches!(problem, Problem::Expectation(failed) if failed.line == expected.line)
+        });
+        let text = own.next().map(ToString::to_string);
+        let why = expected.why.iter().cloned();
+        text.into_iter().chain(why).collect::<Vec<_>>().join("\n")
+    };
+    let expectations = outcome.expectations.iter().map(|expected| Case {
+        name: expected.claim.clone(),
+        verdict: if holds(expected) {
+            Verdict::Good
+        } else {
+            Verdict::Bad
+        },
+        text: if holds(expected) {
+            String::new()
+        } else {
+            seen(expected)
+        },
+        place: Some(place(expected.line)),
+    });
+    let problems = outcome.problems.iter();
+    let problems = problems.filter(|problem| !matches!(problem, Problem::Expectation(_)));
+    let problems = problems.map(|problem| Case {
+        name: problem.to_string(),
+        verdict: verdict(problem),
+        text: problem.to_string(),
+        place: Some(place(problem.line().unwrap_or(0))),
+    });
+    expectations.chain(problems).collect()
+}

@@ -1,0 +1,460 @@
+//! The cluster at a moment as an SVG picture, for files, documents and reports.
+//!
+//! A picture is complete: it needs no style sheet, font or script, and has a light background of its own.
+
+use std::fmt::Write as _;
+use std::sync::Arc;
+
+use super::view::{self, NodeView};
+use crate::base::collections::BTreeSet;
+use crate::base::escape;
+use crate::base::ids::NodeId;
+use crate::base::time::{MILLISECOND, SECOND, SimTime, format_duration};
+use crate::run::scenario::Scenario;
+use crate::run::simulation::Simulation;
+use crate::state::model::{Task, TaskState};
+
+/// For how long an ended task is still drawn.
+const ENDED_SHOWN_NS: u64 = 4 * SECOND;
+/// Of more tasks on a node, the rest is counted.
+const TASK_COUNT_MAX: usize = 24;
+const COLUMN_COUNT_MAX: usize = 8;
+
+// Lengths in pixels.
+const MARGIN: usize = 20;
+const GAP: usize = 16;
+const CARD_WIDTH: usize = 250;
+const HEAD_HEIGHT: usize = 46;
+const ROW_HEIGHT: usize = 20;
+/// About the width of a letter, to cut texts that are too long for their place.
+const LETTER_WIDTH: usize = 7;
+
+const INK: &str = "#191b1e";
+const MUTED: &str = "#5d6268";
+const GOOD: &str = "#1c7a3f";
+const BAD: &str = "#b02318";
+
+/// Draws the cluster at the current moment of a simulation: each node with its state and tasks, and a
+/// legend. `scenario` gives the title.
+pub fn svg(simulation: &Simulation, scenario: &Scenario) -> String {
+    let now = simulation.moment().time;
+    let cards = cards(simulation, now);
+    let columns = (1..COLUMN_COUNT_MAX).find(|count| count * count >= cards.len());
+    let columns = columns.unwrap_or(COLUMN_COUNT_MAX);
+    let width = 2 * MARGIN + columns * CARD_WIDTH + (columns - 1) * GAP;
+
+    let mut body = String::new();
+    let mut top = 32;
+    let title = scenario.title.as_deref().unwrap_or("Cluster");
+    let letters = (width - 2 * MARGIN) / (LETTER_WIDTH + 1);
+    text(
+        &mut body,
+        Place::Left(MARGIN, top),
+        "font-size=\"15\" font-weight=\"600\"",
+        &cut(title, letters),
+    );
+    top += 20;
+    // Whole milliseconds are what people read.
+    let at = format_duration(now.as_nanos() / MILLISECOND * MILLISECOND);
+    text(
+        &mut body,
+        Place::Left(MARGIN, top),
+        &fill(MUTED),
+        &format!("at {at}"),
+    );
+    top += GAP;
+    for row in cards.chunks(columns) {
+        for (column, card) in row.iter().enumerate() {
+            card.draw(&mut body, MARGIN + column * (CARD_WIDTH + GAP), top);
+        }
+        top += row.iter().map(Card::height).max().unwrap_or(0) + GAP;
+    }
+    let looks: BTreeSet<Look> = cards
+        .iter()
+        .flat_map(|card| &card.tasks)
+        .map(|task| task.look)
+        .collect();
+    let height = legend(&mut body, &looks, width, top) + MARGIN;
+    let label = escape::html(title);
+    format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
+         viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"{label} at {at}\" \
+         font-family=\"system-ui, 'DejaVu Sans', sans-serif\" font-size=\"12.5\" fill=\"{INK}\">\n\
+         <rect width=\"100%\" height=\"100%\" fill=\"#fcfcfa\"/>\n{body}</svg>\n"
+    )
+}
+
+/// A node, or the tasks without one.
+struct Card {
+    name: String,
+    /// Its role.
+    about: String,
+    /// Its state, in one word where that is enough.
+    state: String,
+    colour: &'static str,
+    tasks: Vec<DrawnTask>,
+}
+
+struct DrawnTask {
+    name: String,
+    state: String,
+    look: Look,
+}
+
+fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
+    let store = &simulation.swarm().kernel.store;
+    let is_shown = |task: &&Arc<Task>| {
+        let status = &task.status;
+        status.state <= TaskState::Running || now.since(status.timestamp) < ENDED_SHOWN_NS
+    };
+    let drawn = |task: &Arc<Task>, is_up: bool| DrawnTask {
+        name: store.task_name(task),
+        state: match task.status.state {
+            // The managers have heard nothing else.
+            state if !is_up && state <= TaskState::Running => format!("was {state}"),
+            state if task.desired_state > TaskState::Complete && state <= TaskState::Running => {
+                "stopping".to_owned()
+            }
+            state => state.to_string(),
+        },
+        look: if is_up { Look::of(task) } else { Look::Stopped },
+    };
+    let nodes = view::sights(simulation);
+    let mut cards: Vec<Card> = nodes
+        .iter()
+        .map(|node| {
+            let node = node.view();
+            let tasks = store.tasks_of_node(NodeId(node.id)).filter(is_shown);
+            let tasks = tasks.map(|task| drawn(task, node.is_up)).collect();
+            Card::of(node, tasks)
+        })
+        .collect();
+    let waiting = store.tasks().filter(|task| {
+        task.node_id.is_none() && task.desired_state <= TaskState::Running && is_shown(task)
+    });
+    let waiting: Vec<DrawnTask> = waiting.map(|task| drawn(task, true)).collect();
+    if !waiting.is_empty() {
+        cards.push(Card {
+            name: "Waiting for a node".to_owned(),
+            about: String::new(),
+            state: String::new(),
+            colour: Look::Waiting.colour(),
+            tasks: waiting,
+        });
+    }
+    cards
+}
+
+impl Card {
+    fn of(node: NodeView, tasks: Vec<DrawnTask>) -> Self {
+        let (state, colour) = if !node.has_power {
+            ("no power".to_owned(), BAD)
+        } else if !node.is_up {
+            ("no engine".to_owned(), BAD)
+        } else if node.state != "ready" {
+            (node.state, BAD)
+        } else if node.availability == "drain" {
+            (node.availability, "#8f4b00")
+        } else if node.availability == "pause" {
+            (node.availability, "#5b3fb0")
+        } else {
+            (node.state, GOOD)
+        };
+        Self {
+            name: node.name,
+            about: match node.manager {
+                Some(status) if status == "leader" => "manager, leader".to_owned(),
+                _ => node.role,
+            },
+            state,
+            colour,
+            tasks,
+        }
+    }
+
+    fn height(&self) -> usize {
+        let rows = self.tasks.len().min(TASK_COUNT_MAX + 1);
+        HEAD_HEIGHT + rows * ROW_HEIGHT + 6
+    }
+
+    fn draw(&self, out: &mut String, left: usize, top: usize) {
+        let (height, colour) = (self.height(), self.colour);
+        let _ = writeln!(
+            out,
+            "<rect x=\"{left}\" y=\"{top}\" width=\"{CARD_WIDTH}\" height=\"{height}\" rx=\"8\" \
+             fill=\"#fff\" stroke=\"{colour}\"/>"
+        );
+        let right = left + CARD_WIDTH - 12;
+        let left = left + 12;
+        let letters = (right - left) / LETTER_WIDTH;
+        let name = cut(&self.name, letters.saturating_sub(self.state.len() + 2));
+        text(
+            out,
+            Place::Left(left, top + 20),
+            "font-weight=\"600\"",
+            &name,
+        );
+        let state = format!("font-weight=\"600\" {}", fill(colour));
+        text(out, Place::Right(right, top + 20), &state, &self.state);
+        text(out, Place::Left(left, top + 36), &fill(MUTED), &self.about);
+        let mut top = top + HEAD_HEIGHT;
+        for task in self.tasks.iter().take(TASK_COUNT_MAX) {
+            task.look.draw(out, left, top);
+            let letters = letters.saturating_sub(task.state.len() + 4);
+            text(
+                out,
+                Place::Left(left + 20, top + 12),
+                "",
+                &cut(&task.name, letters),
+            );
+            text(
+                out,
+                Place::Right(right, top + 12),
+                &fill(task.look.colour()),
+                &task.state,
+            );
+            top += ROW_HEIGHT;
+        }
+        if self.tasks.len() > TASK_COUNT_MAX {
+            let more = format!("and {} more", self.tasks.len() - TASK_COUNT_MAX);
+            text(out, Place::Left(left + 20, top + 12), &fill(MUTED), &more);
+        }
+    }
+}
+
+/// How a task is drawn. Several states share a look.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Look {
+    Waiting,
+    Starting,
+    Running,
+    Stopping,
+    Complete,
+    Stopped,
+    Failed,
+}
+
+impl Look {
+    fn of(task: &Task) -> Self {
+        match task.status.state {
+            state if state <= TaskState::Running && task.desired_state > TaskState::Complete => {
+                Self::Stopping
+            }
+            TaskState::New | TaskState::Pending => Self::Waiting,
+            state if state < TaskState::Running => Self::Starting,
+            TaskState::Running => Self::Running,
+            TaskState::Complete => Self::Complete,
+            TaskState::Shutdown | TaskState::Remove => Self::Stopped,
+            _ => Self::Failed,
+        }
+    }
+
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Waiting => "waiting",
+            Self::Starting => "starting",
+            Self::Running => "running",
+            Self::Stopping => "stopping",
+            Self::Complete => "complete",
+            Self::Stopped => "stopped or lost",
+            Self::Failed => "failed",
+        }
+    }
+
+    const fn colour(self) -> &'static str {
+        match self {
+            Self::Waiting => "#8f4b00",
+            Self::Starting => "#1f4fd1",
+            Self::Running | Self::Complete => GOOD,
+            Self::Stopping => "#5b3fb0",
+            Self::Stopped => MUTED,
+            Self::Failed => BAD,
+        }
+    }
+
+    /// The shapes differ, too, for people who cannot tell the colours apart.
+    fn draw(self, out: &mut String, left: usize, top: usize) {
+        let ring = "<circle cx=\"8\" cy=\"8\" r=\"6\" fill=\"none\"/>";
+        let shapes = match self {
+            Self::Waiting => "<circle cx=\"8\" cy=\"8\" r=\"6\" fill=\"none\" stroke-dasharray=\"2.1 2.6\"/>".to_owned(),
+            Self::Starting => format!("{ring}<path d=\"M8 4v8a4 4 0 0 0 0-8z\" stroke=\"none\"/>"),
+            Self::Running => "<circle cx=\"8\" cy=\"8\" r=\"6\"/>".to_owned(),
+            Self::Stopping => "<circle cx=\"8\" cy=\"8\" r=\"6\"/><path d=\"M8 5v6M5.5 8.5 8 11l2.5-2.5\" fill=\"none\" stroke=\"#fff\"/>".to_owned(),
+            Self::Complete => format!("{ring}<path d=\"M5 8.3 7.2 10.4 11 6\" fill=\"none\"/>"),
+            Self::Stopped => format!("{ring}<path d=\"M5 8h6\"/>"),
+            Self::Failed => format!("{ring}<path d=\"M5.6 5.6l4.8 4.8M10.4 5.6 5.6 10.4\"/>"),
+        };
+        let colour = self.colour();
+        let _ = writeln!(
+            out,
+            "<g transform=\"translate({left} {top})\" fill=\"{colour}\" stroke=\"{colour}\" \
+             stroke-width=\"1.7\">{shapes}</g>"
+        );
+    }
+}
+
+/// Draws the signs that the picture contains, and returns where they end.
+fn legend(out: &mut String, looks: &BTreeSet<Look>, width: usize, top: usize) -> usize {
+    let (mut left, mut top) = (MARGIN, top);
+    for look in looks {
+        let own = 20 + (look.name().len() + 2) * LETTER_WIDTH;
+        if left > MARGIN && left + own > width - MARGIN {
+            (left, top) = (MARGIN, top + ROW_HEIGHT);
+        }
+        look.draw(out, left, top);
+        text(
+            out,
+            Place::Left(left + 20, top + 12),
+            &fill(MUTED),
+            look.name(),
+        );
+        left += own;
+    }
+    if looks.is_empty() {
+        top
+    } else {
+        top + ROW_HEIGHT
+    }
+}
+
+/// Where a text begins or ends, and its baseline.
+#[derive(Clone, Copy)]
+enum Place {
+    Left(usize, usize),
+    Right(usize, usize),
+}
+
+fn text(out: &mut String, place: Place, attributes: &str, text: &str) {
+    if text.is_empty() {
+        return;
+    }
+    let (x, y, anchor) = match place {
+        Place::Left(x, y) => (x, y, ""),
+        Place::Right(x, y) => (x, y, " text-anchor=\"end\""),
+    };
+    let space = if attributes.is_empty() { "" } else { " " };
+    let text = escape::html(text);
+    let _ = writeln!(
+        out,
+        "<text x=\"{x}\" y=\"{y}\"{anchor}{space}{attributes}>{text}</text>"
+    );
+}
+
+fn fill(colour: &str) -> String {
+    format!("fill=\"{colour}\"")
+}
+
+/// Leaves out the middle of a text that is too long: names often differ at their ends. Control characters
+/// are left out everywhere, because XML does not allow them.
+fn cut(text: &str, letter_count_max: usize) -> String {
+    let letters: Vec<char> = text.chars().filter(|letter| !letter.is_control()).collect();
+    if letters.len() <= letter_count_max {
+        return letters.into_iter().collect();
+    }
+    let kept = letter_count_max.saturating_sub(1);
+    let (head, tail) = (kept.div_ceil(2), kept / 2);
+    let begin = letters.iter().take(head);
+    let end = letters.iter().skip(letters.len() - tail);
+    begin.chain(&['…']).chain(end).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use expect_test::expect;
+
+    use super::*;
+    use crate::run::simulation::Options;
+
+    const SCENARIO: &str = "
+version: 1
+title: Tasks & <places>
+cluster: {managers: 1, workers: 2}
+steps:
+  - {at: 1s, run: docker service create --detach --name web --replicas 3 --constraint node.role==worker nginx}
+  - {at: 1s, run: docker service create --detach --name db --constraint node.labels.disk==ssd postgres}
+  - {at: 20s, run: docker node update --availability drain worker1}
+  - {at: 40s, crash: worker2}
+";
+
+    fn at(seconds: u64) -> String {
+        let (scenario, _) = Scenario::parse(SCENARIO).expect("valid");
+        let mut simulation = Simulation::new(&scenario, Options::default()).expect("valid");
+        simulation.run_until(SimTime::from_secs(seconds));
+        svg(&simulation, &scenario)
+    }
+
+    /// The texts of a picture, in order.
+    fn texts(svg: &str) -> String {
+        let texts = svg.lines().filter(|line| line.starts_with("<text"));
+        let texts = texts.filter_map(|line| line.split_once('>')?.1.strip_suffix("</text>"));
+        texts.collect::<Vec<_>>().join("\n")
+    }
+
+    #[test]
+    fn shows_nodes_with_their_state_and_tasks() {
+        expect![[r#"
+            Tasks &amp; &lt;places&gt;
+            at 21s
+            manager1
+            ready
+            manager, leader
+            worker1
+            drain
+            worker
+            web.1
+            stopping
+            web.3
+            stopping
+            worker2
+            ready
+            worker
+            web.2
+            running
+            web.1
+            ready
+            web.3
+            ready
+            Waiting for a node
+            db.1
+            pending
+            waiting
+            starting
+            running
+            stopping"#]]
+        .assert_eq(&texts(&at(21)));
+    }
+
+    #[test]
+    fn tells_what_was_lost() {
+        expect![[r#"
+            Tasks &amp; &lt;places&gt;
+            at 41s
+            manager1
+            ready
+            manager, leader
+            worker1
+            drain
+            worker
+            worker2
+            no power
+            worker
+            web.2
+            was running
+            web.1
+            was running
+            web.3
+            was running
+            Waiting for a node
+            db.1
+            pending
+            waiting
+            stopped or lost"#]]
+        .assert_eq(&texts(&at(41)));
+    }
+
+    #[test]
+    fn long_names_lose_their_middle() {
+        assert_eq!(cut("an-extremely-long-name.12", 11), "an-ex…me.12");
+        assert_eq!(cut("web\u{7}.1", 5), "web.1");
+    }
+}

@@ -1,0 +1,244 @@
+//! Behaviour of a service that surprises its operator although swarm works as designed.
+//!
+//! Each pitfall has a cause that docker does not report. It is found once it has happened, in the state
+//! of the swarm: the service, its tasks within the history limit, and their containers. `plan::risks`
+//! warns of the first ones before they happen.
+//!
+//! Left out: what docker itself explains, such as a refused update of a config.
+
+use super::stalls::{Stall, StallKind, restart_supervisor};
+use crate::base::collections::BTreeMap;
+use crate::base::time::SECOND;
+use crate::base::units::Duration;
+use crate::manager::orchestrator::restart::OLD_TASK_TIMEOUT_NS;
+use crate::node::agent::{Container, EarlyStop, early_stop};
+use crate::state::message::{CommandLine, Message, service as message};
+use crate::state::model::{
+    NodeState, RestartPolicy, Service, ServiceMode, Task, TaskSpec, TaskState, UpdateOrder,
+    UpdateState,
+};
+use crate::swarm::Swarm;
+
+/// The pitfalls into which a service has fallen.
+pub(super) fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
+    let look = Look { swarm, service };
+    let found = [
+        look.health_check(),
+        look.two_in_slot(),
+        look.restart_window(),
+        look.same_version(),
+        look.lost_tasks(),
+    ];
+    let found = found.into_iter().flatten();
+    found
+        .map(|(message, remedy)| Stall::new(StallKind::Pitfall, service.name(), message, remedy))
+        .collect()
+}
+
+/// Whether a rollback would change nothing, because the previous spec equals the current one. Resuming
+/// an update causes this.
+pub(super) fn is_own_predecessor(service: &Service) -> bool {
+    service.previous_spec.as_ref() == Some(&service.spec)
+}
+
+/// Whether the window of a restart policy is too short for the attempts that it allows, so that their
+/// limit is never reached.
+pub(crate) fn endless_attempts(policy: &RestartPolicy) -> bool {
+    let RestartPolicy {
+        delay_ns,
+        max_attempts,
+        window_ns,
+        ..
+    } = *policy;
+    max_attempts > 0 && window_ns > 0 && window_ns < delay_ns.saturating_mul(max_attempts)
+}
+
+/// Whether the next task of a slot can start while the old one is still stopping.
+pub(crate) fn outlives_successor(spec: &TaskSpec) -> bool {
+    let grace_ns = spec.container.stop_grace_period_ns;
+    grace_ns.is_some_and(|grace_ns| grace_ns > OLD_TASK_TIMEOUT_NS)
+}
+
+struct Look<'s> {
+    swarm: &'s Swarm,
+    service: &'s Service,
+}
+
+/// The problem and its remedy.
+type Pitfall = Option<(Message, Message)>;
+
+impl<'s> Look<'s> {
+    fn tasks(&self) -> impl Iterator<Item = &'s Task> {
+        let tasks = self.swarm.kernel.store.tasks_of_service(self.service.id);
+        tasks.map(|task| &**task)
+    }
+
+    fn name(&self, task: &Task) -> String {
+        self.swarm.kernel.store.task_name(task)
+    }
+
+    fn container(&self, task: &Task) -> Option<&'s Container> {
+        self.swarm.agent(task.node_id?)?.container(task.id)
+    }
+
+    /// `docker service update FLAG VALUE web`.
+    fn update(&self, flags: &str) -> CommandLine {
+        let command = format!("docker service update {flags}");
+        CommandLine::with(&command, self.service.name())
+    }
+
+    /// A health check that stops every container before its process is ready.
+    fn health_check(&self) -> Pitfall {
+        let settings = &self.swarm.kernel.settings;
+        let EarlyStop {
+            stopped_after_ns,
+            ready_after_ns,
+        } = early_stop(settings, &self.service.spec.task)?;
+        let is_own = |task: &&Task| task.spec == self.service.spec.task;
+        let stopped = self.tasks().filter(is_own).filter(|task| {
+            let container = self.container(task);
+            container.is_some_and(Container::is_unhealthy)
+        });
+        let mut names: Vec<String> = stopped.map(|task| self.name(task)).collect();
+        names.dedup();
+        if names.is_empty() {
+            return None;
+        }
+        let stopped_after = Duration(stopped_after_ns);
+        Some(match ready_after_ns {
+            Some(ready_after_ns) => {
+                let period_s = ready_after_ns.div_ceil(SECOND);
+                let line = self.update(&format!("--health-start-period {period_s}s"));
+                (
+                    message::stopped_before_ready(&names, stopped_after, Duration(ready_after_ns)),
+                    message::start_period(line),
+                )
+            }
+            None => (
+                message::never_healthy(&names, stopped_after),
+                message::fix_health_check(),
+            ),
+        })
+    }
+
+    /// Two tasks of a slot that ran at once, because the older one took too long to stop.
+    fn two_in_slot(&self) -> Pitfall {
+        let spec = &self.service.spec;
+        let starts_first = spec.update.unwrap_or_default().order == UpdateOrder::StartFirst;
+        if starts_first || spec.mode.is_of_nodes() {
+            return None;
+        }
+        let mut last: BTreeMap<u64, &Task> = BTreeMap::new();
+        for task in self.tasks() {
+            let Some(before) = last.insert(task.slot, task) else {
+                continue;
+            };
+            let ended_at = self.container(before).map(|it| it.end.map(|(at, _)| at));
+            let started_at = self.container(task).and_then(|it| it.started_at);
+            if let (Some(ended_at), Some(started_at)) = (ended_at, started_at)
+                && started_at <= self.swarm.kernel.now
+                && ended_at.is_none_or(|ended_at| started_at < ended_at)
+                && before.desired_state > TaskState::Running
+                && outlives_successor(&before.spec)
+            {
+                let grace_ns = before.spec.container.stop_grace_period_ns.unwrap_or(0);
+                return Some((
+                    message::two_in_slot(&self.name(task), Duration(grace_ns)),
+                    message::shorter_grace(self.update("--stop-grace-period 1m")),
+                ));
+            }
+        }
+        None
+    }
+
+    /// Restarts that the policy should have ended.
+    fn restart_window(&self) -> Pitfall {
+        let policy = self.service.spec.task.restart.unwrap_or_default();
+        if !endless_attempts(&policy) {
+            return None;
+        }
+        let restart = restart_supervisor(self.swarm, self.service)?;
+        let endless = self.tasks().filter(|task| {
+            task.is_wanted() && restart.restarts(task, self.service) > policy.max_attempts
+        });
+        let names: Vec<String> = endless.map(|task| self.name(task)).collect();
+        if names.is_empty() {
+            return None;
+        }
+        let (delay, window) = (Duration(policy.delay_ns), Duration(policy.window_ns));
+        Some((
+            message::attempts_never_reached(&names, policy.max_attempts, window, delay),
+            message::count_all_attempts(self.update("--restart-window 0s")),
+        ))
+    }
+
+    /// A rollback that leads, or has led, back to the same version.
+    fn same_version(&self) -> Pitfall {
+        if !is_own_predecessor(self.service) {
+            return None;
+        }
+        let status = self.service.update_status.as_ref();
+        let is_rolled_back = matches!(
+            status.map(|status| status.state),
+            Some(
+                UpdateState::RollbackStarted
+                    | UpdateState::RollbackPaused
+                    | UpdateState::RollbackCompleted
+            )
+        );
+        let own = self
+            .tasks()
+            .filter(|task| task.spec == self.service.spec.task);
+        let mut failed = own.filter(|task| task.status.state > TaskState::Complete);
+        if !is_rolled_back && !failed.any(|task| !task.status.err.is_empty()) {
+            return None;
+        }
+        let image = &self.service.spec.task.container.image;
+        let others = self.tasks().map(|task| &task.spec.container.image);
+        let message = if is_rolled_back {
+            message::rolled_back_to_same_version(image)
+        } else {
+            message::rollback_changes_nothing(image)
+        };
+        let remedy = match others.filter(|other| *other != image).last() {
+            Some(other) => message::set_image(self.update(&format!("--image {other}"))),
+            None => message::set_working_version(),
+        };
+        Some((message, remedy))
+    }
+
+    /// Tasks on lost nodes, which docker still counts as running besides their replacements.
+    fn lost_tasks(&self) -> Pitfall {
+        let ServiceMode::Replicated { replicas } = self.service.spec.mode else {
+            return None;
+        };
+        let store = &self.swarm.kernel.store;
+        let running = self
+            .tasks()
+            .filter(|task| task.status.state == TaskState::Running);
+        let running: Vec<&Task> = running.collect();
+        let down = |task: &&Task| {
+            let node = task.node_id.and_then(|id| store.node(id));
+            node.filter(|node| node.status.state == NodeState::Down)
+        };
+        let lost: Vec<&Task> = running
+            .iter()
+            .copied()
+            .filter(|task| down(task).is_some())
+            .collect();
+        let node = lost.first().and_then(down)?;
+        if running.len() as u64 <= replicas {
+            return None;
+        }
+        let remove = CommandLine::with("docker node rm --force", node.hostname());
+        Some((
+            message::lost_tasks_counted(
+                running.len() as u64,
+                replicas,
+                lost.len() as u64,
+                node.hostname(),
+            ),
+            message::recover_or_remove(remove),
+        ))
+    }
+}

@@ -1,0 +1,520 @@
+//! The problems of a run: the single source of reports, JSON and exit codes.
+//!
+//! They can be determined at any time of a simulation. Missing tasks matter only at the end of a run;
+//! before that, they may still be starting.
+
+use std::fmt;
+
+use serde::{Serialize, Serializer};
+
+use super::outcome::Expected;
+use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::time::MILLISECOND;
+use crate::base::units::Duration;
+use crate::docker::cli::Failure;
+use crate::manager::orchestrator::constraint_enforcer::ERR_REJECTED;
+use crate::manager::orchestrator::task::{node_meets, parse_constraints};
+use crate::run::scenario::{Claim, Expectation, When};
+use crate::run::simulation::{ExpectationOutcome, FailedLine, IdleFault, Judgement, Simulation};
+use crate::state::message::{CommandLine, Message, listed, problem as message, service as advice};
+use crate::state::model::{
+    Availability, Node, NodeState, Service, ServiceMode, SlotKey, Task, TaskState,
+};
+use crate::swarm::Swarm;
+
+/// The number of failed attempts in a slot that count as a loop.
+const LOOP_COUNT_MIN: usize = 3;
+
+/// A problem of a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Problem {
+    /// A command failed, or should have failed and did not.
+    Line(FailedLine),
+    /// A fault had no effect.
+    Fault(IdleFault),
+    /// An expectation does not hold.
+    Expectation(Expected),
+    /// A service has fewer tasks than it wants.
+    Short(ShortService),
+    /// Tasks of a service are in a restart loop.
+    Loop(RestartLoop),
+}
+
+/// The severity of a problem.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum Severity {
+    /// The scenario expects it.
+    Expected,
+    /// A command that the cluster refused, a fault without effect, missing tasks or a restart loop. Only
+    /// strict runs fail because of it.
+    Warning,
+    /// The scenario has a mistake, or an expectation does not hold. The run has failed.
+    Error,
+}
+
+/// A service that has fewer tasks than it wants.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct ShortService {
+    /// Its name.
+    pub service: String,
+    /// The number of running tasks; for a job, of complete tasks.
+    pub running: u64,
+    /// The number of tasks it wants.
+    pub wanted: u64,
+    /// Whether it is a job.
+    pub is_job: bool,
+    /// Why tasks are missing, each reason once: `web.2: no suitable node (...)`.
+    pub reasons: Vec<String>,
+    /// Whether an expectation about this service at the end of the run holds.
+    pub is_expected: bool,
+}
+
+/// Tasks that end and are replaced again and again.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct RestartLoop {
+    /// The service.
+    pub service: String,
+    /// The names of the tasks.
+    pub tasks: Vec<String>,
+    /// How each attempt ends: `failed`, `rejected` or `complete`.
+    pub state: TaskState,
+    /// The error of the last attempt; empty if it had none.
+    pub error: String,
+    /// The time from one attempt to the next.
+    pub every_ns: u64,
+    /// The remedy.
+    pub remedy: Message,
+    /// Whether an expectation about this service at the end of the run holds.
+    pub is_expected: bool,
+}
+
+impl Problem {
+    /// Its severity.
+    pub fn severity(&self) -> Severity {
+        match self {
+            Self::Line(line) if line.failure == Some(Failure::Refused) => Severity::Warning,
+            Self::Expectation(_) | Self::Line(_) => Severity::Error,
+            Self::Fault(_) => Severity::Warning,
+            Self::Short(ShortService { is_expected, .. })
+            | Self::Loop(RestartLoop { is_expected, .. }) => {
+                if *is_expected {
+                    Severity::Expected
+                } else {
+                    Severity::Warning
+                }
+            }
+        }
+    }
+}
+
+impl Problem {
+    /// Whether it is a command that is wrong in any cluster or that the simulator does not support. The
+    /// rest of the run is then not what the scenario asked for.
+    pub fn is_mistake(&self) -> bool {
+        matches!(self, Self::Line(_)) && self.severity() == Severity::Error
+    }
+
+    /// The line in the scenario file that it is about, if there is one.
+    pub fn line(&self) -> Option<u32> {
+        match self {
+            Self::Line(line) => line.line,
+            Self::Fault(fault) => fault.line,
+            Self::Expectation(expected) => Some(expected.line),
+            Self::Short(_) | Self::Loop(_) => None,
+        }
+    }
+
+    /// The reason that the scenario gives for the failed expectation, if any.
+    pub fn why(&self) -> Option<&str> {
+        match self {
+            Self::Expectation(expected) => expected.why.as_deref(),
+            _ => None,
+        }
+    }
+
+    /// The remedy, if one is known.
+    pub fn remedy(&self) -> Option<Message> {
+        match self {
+            Self::Line(line) if !line.missing_files.is_empty() => {
+                Some(message::add_files(&line.missing_files))
+            }
+            Self::Line(line) => line.hint.as_deref().map(message::hint),
+            Self::Loop(endless) => Some(endless.remedy.clone()),
+            Self::Fault(_) | Self::Expectation(_) | Self::Short(_) => None,
+        }
+    }
+
+    /// The problem in one sentence.
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Line(line) => line.message(),
+            Self::Fault(IdleFault { line, why, .. }) => match line {
+                Some(line) => message::fault(u64::from(*line), why),
+                None => message::injected_fault(why),
+            },
+            Self::Expectation(expected) => expected.message(),
+            Self::Short(short) => short.message(),
+            Self::Loop(endless) => endless.message(),
+        }
+    }
+}
+
+/// The data of a problem, with its `kind`, its `severity` and a readable `text`.
+/// A problem as JSON: its data, and in words.
+#[derive(Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Problem"))]
+struct Told<'p> {
+    #[serde(flatten)]
+    data: Data<'p>,
+    /// How bad it is.
+    severity: Severity,
+    /// The problem in words.
+    text: String,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+enum Data<'p> {
+    Line(&'p FailedLine),
+    Fault(&'p IdleFault),
+    Expectation(&'p Expected),
+    Short(&'p ShortService),
+    Loop(&'p RestartLoop),
+}
+
+impl Serialize for Problem {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let data = match self {
+            Self::Line(line) => Data::Line(line),
+            Self::Fault(idle) => Data::Fault(idle),
+            Self::Expectation(expected) => Data::Expectation(expected),
+            Self::Short(short) => Data::Short(short),
+            Self::Loop(endless) => Data::Loop(endless),
+        };
+        let told = Told {
+            data,
+            severity: self.severity(),
+            text: self.to_string(),
+        };
+        told.serialize(serializer)
+    }
+}
+
+#[cfg(feature = "schema")]
+impl schemars::JsonSchema for Problem {
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        Told::schema_name()
+    }
+
+    fn json_schema(generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        Told::json_schema(generator)
+    }
+}
+
+impl fmt::Display for Problem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.message().fmt(f)
+    }
+}
+
+impl FailedLine {
+    /// `line 4: docker service ls --all: unknown flag: --all`
+    fn message(&self) -> Message {
+        let command = self.command.trim_end();
+        match self.line {
+            Some(line) => message::command(u64::from(line), command, &self.error),
+            None => message::typed_command(&self.on, command, &self.error),
+        }
+    }
+}
+
+impl fmt::Display for FailedLine {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.message().fmt(f)
+    }
+}
+
+impl Expected {
+    /// `line 9: web: running 3: seen running 2`
+    fn message(&self) -> Message {
+        let (claim, seen) = (self.message.clone(), self.judgement.observed.clone());
+        message::expectation(u64::from(self.line), claim, seen)
+    }
+}
+
+impl ShortService {
+    /// The numbers of tasks without the reasons: `web: 1 of 3 tasks running`.
+    pub fn counts(&self) -> Message {
+        let count = if self.is_job {
+            message::job_incomplete
+        } else {
+            message::tasks_missing
+        };
+        count(&self.service, self.running, self.wanted)
+    }
+
+    /// `web: 1 of 3 tasks running; web.2, web.3: no suitable node (...)`
+    fn message(&self) -> Message {
+        let reasons = self.reasons.iter();
+        reasons.fold(self.counts(), |what, reason| {
+            message::with_reason(what, reason)
+        })
+    }
+}
+
+impl RestartLoop {
+    /// `web: web.1 fails every 5s, without end: task: non-zero exit (1)`
+    fn message(&self) -> Message {
+        let what = match self.state {
+            TaskState::Rejected => message::tasks_keep_being_rejected,
+            TaskState::Complete => message::tasks_keep_exiting,
+            _ => message::tasks_keep_failing,
+        };
+        let what = what(&self.service, &self.tasks, Duration(self.every_ns));
+        match self.error.as_str() {
+            "" => what,
+            error => message::with_error(what, error),
+        }
+    }
+}
+
+/// All problems: commands, faults, expectations, then services in order of creation.
+pub fn of(simulation: &Simulation, expectations: &[Expectation]) -> Vec<Problem> {
+    let failed = simulation.failed_lines().iter();
+    let failed = failed.map(|line| FailedLine::clone(line));
+    let lines = failed.chain(simulation.overdue_lines()).map(Problem::Line);
+    let faults = simulation.idle_faults().iter().cloned();
+    let faults = faults.map(Problem::Fault);
+    let judged: Vec<(&Expectation, &Judgement)> =
+        expectations.iter().zip(simulation.judgements()).collect();
+    let fails = judged
+        .iter()
+        .filter(|(_, judgement)| judgement.outcome == ExpectationOutcome::Fails);
+    let fails = fails.map(|&(expectation, judgement)| {
+        Problem::Expectation(Expected::new(expectation, judgement))
+    });
+    let swarm = simulation.swarm();
+    let services = swarm.kernel.store.services();
+    let of_services = services.flat_map(|service| {
+        let is_expected = is_expected(&judged, service.name());
+        let look = Look::at(swarm, service, is_expected);
+        let endless = if simulation.is_quiet() {
+            Vec::new()
+        } else {
+            look.restart_loops()
+        };
+        let short = look.short(&endless).map(Problem::Short);
+        short
+            .into_iter()
+            .chain(endless.into_iter().map(Problem::Loop))
+    });
+    lines
+        .chain(faults)
+        .chain(fails)
+        .chain(of_services)
+        .collect()
+}
+
+/// Whether an expectation about a service or its tasks at the end of the run holds.
+fn is_expected(judged: &[(&Expectation, &Judgement)], service: &str) -> bool {
+    judged.iter().any(|(expectation, judgement)| {
+        let is_about = match &expectation.claim {
+            Claim::Service(claim) => claim.service == service && claim.counts_tasks(),
+            Claim::Task(claim) => {
+                let of = claim.task.rsplit_once('.').map(|(of, _)| of);
+                of == Some(service)
+            }
+            _ => false,
+        };
+        is_about && expectation.when == When::End && judgement.outcome == ExpectationOutcome::Holds
+    })
+}
+
+/// Finds the problems of a service.
+struct Look<'s> {
+    swarm: &'s Swarm,
+    service: &'s Service,
+    tasks: Vec<&'s Task>,
+    is_expected: bool,
+}
+
+impl<'s> Look<'s> {
+    fn at(swarm: &'s Swarm, service: &'s Service, is_expected: bool) -> Self {
+        let tasks = swarm.kernel.store.tasks_of_service(service.id);
+        Self {
+            swarm,
+            service,
+            tasks: tasks.map(|task| &**task).collect(),
+            is_expected,
+        }
+    }
+
+    /// The number of nodes on which a global service wants a task.
+    fn node_count(&self) -> u64 {
+        let constraints = parse_constraints(&self.service.spec.task.placement.constraints);
+        let ids = &self.swarm.kernel.ids;
+        let fits = |node: &Node| {
+            node.status.state != NodeState::Down
+                && node.spec.availability == Availability::Active
+                && node_meets(&constraints, node, ids)
+        };
+        let nodes = self.swarm.kernel.store.nodes();
+        nodes.filter(|node| fits(node)).count() as u64
+    }
+
+    /// The numbers of running (for a job, complete) and wanted tasks.
+    fn counts(&self) -> (u64, u64) {
+        let iteration = self.service.job_status.map(|status| status.iteration);
+        let count = |is_counted: &dyn Fn(&Task) -> bool| {
+            let tasks = self.tasks.iter();
+            tasks.filter(|task| is_counted(task)).count() as u64
+        };
+        let running = || {
+            count(&|task| {
+                task.status.state == TaskState::Running && task.desired_state <= TaskState::Running
+            })
+        };
+        let complete = || {
+            count(&|task| {
+                task.status.state == TaskState::Complete && task.job_iteration == iteration
+            })
+        };
+        match self.service.spec.mode {
+            ServiceMode::Replicated { replicas } => (running(), replicas),
+            ServiceMode::Global => (running(), self.node_count()),
+            ServiceMode::ReplicatedJob {
+                total_completions, ..
+            } => (complete(), total_completions),
+            ServiceMode::GlobalJob => (complete(), self.node_count()),
+        }
+    }
+
+    /// The tasks of each slot, or of each node for a global service, the newest first.
+    fn places(&self) -> Vec<Vec<&'s Task>> {
+        let mut places: BTreeMap<SlotKey, Vec<&Task>> = BTreeMap::new();
+        for task in &self.tasks {
+            places.entry(task.slot_key()).or_default().push(task);
+        }
+        let mut places: Vec<Vec<&Task>> = places.into_values().collect();
+        for place in &mut places {
+            place.order_by(|a, b| b.id.cmp(&a.id));
+        }
+        places
+    }
+
+    fn name(&self, task: &Task) -> String {
+        self.swarm.kernel.store.task_name(task)
+    }
+
+    /// Reports missing tasks with their reasons. Reasons of tasks in `loops` are left out, because the
+    /// loops have them.
+    fn short(&self, loops: &[RestartLoop]) -> Option<ShortService> {
+        let (running, wanted) = self.counts();
+        if running >= wanted {
+            return None;
+        }
+        let mut reasons: BTreeMap<String, Vec<String>> = BTreeMap::new();
+        for place in self.places() {
+            let Some(newest) = place.first() else {
+                continue;
+            };
+            let name = self.name(newest);
+            let is_there = matches!(
+                newest.status.state,
+                TaskState::Running | TaskState::Complete
+            );
+            if is_there || loops.iter().any(|one| one.tasks.contains(&name)) {
+                continue;
+            }
+            // A task that has not started yet has no error, but its predecessor may have one.
+            let errors = place.iter().map(|task| task.status.err.as_str());
+            let error = errors.into_iter().find(|error| !error.is_empty());
+            let state = newest.status.state;
+            let reason = error.map_or_else(|| state.to_string(), str::to_owned);
+            reasons.entry(reason).or_default().push(name);
+        }
+        let reasons = reasons.into_iter();
+        Some(ShortService {
+            service: self.service.name().to_owned(),
+            running,
+            wanted,
+            is_job: self.service.spec.mode.is_job(),
+            reasons: reasons
+                .map(|(reason, names)| format!("{}: {reason}", listed(&names)))
+                .collect(),
+            is_expected: self.is_expected,
+        })
+    }
+
+    /// The restart loops, grouped by final state and error.
+    fn restart_loops(&self) -> Vec<RestartLoop> {
+        let mut loops: Vec<RestartLoop> = Vec::new();
+        if self.service.spec.mode.is_job() {
+            return loops;
+        }
+        for place in self.places() {
+            let Some((newest, last, every_ns)) = self.repeated(&place) else {
+                continue;
+            };
+            let name = self.name(newest);
+            let (state, error) = (last.status.state, last.status.err.as_str());
+            let same = loops.iter_mut().find(|one| {
+                // The interval is not compared: tasks of one service rarely fail at exactly the same pace.
+                one.state == state && one.error == error
+            });
+            match same {
+                Some(same) => same.tasks.push(name),
+                None => loops.push(RestartLoop {
+                    service: self.service.name().to_owned(),
+                    tasks: vec![name],
+                    state,
+                    error: error.to_owned(),
+                    every_ns: every_ns / MILLISECOND * MILLISECOND,
+                    remedy: self.remedy(last),
+                    is_expected: self.is_expected,
+                }),
+            }
+        }
+        loops
+    }
+
+    fn remedy(&self, last: &Task) -> Message {
+        if last.status.err == ERR_REJECTED {
+            return advice::make_room_for_update();
+        }
+        let list = CommandLine::with("docker service ps --no-trunc", self.service.name());
+        advice::list_attempts(list)
+    }
+
+    /// For a slot whose tasks keep ending: its newest task, the last one that ended, and the time from one
+    /// end to the next.
+    fn repeated(&self, place: &[&'s Task]) -> Option<(&'s Task, &'s Task, u64)> {
+        let newest = *place.first()?;
+        let version = newest.spec_version;
+        let ended = place.iter().copied().filter(|task| {
+            let state = task.status.state;
+            let has_ended = matches!(
+                state,
+                TaskState::Complete | TaskState::Failed | TaskState::Rejected
+            );
+            has_ended && task.spec_version == version
+        });
+        let ended: Vec<&Task> = ended.collect();
+        let (last, first) = (*ended.first()?, *ended.last()?);
+        let is_replaced = newest.is_wanted() || last.id != newest.id;
+        if ended.len() < LOOP_COUNT_MIN || !is_replaced {
+            return None;
+        }
+        let (from, to) = (first.status.timestamp, last.status.timestamp);
+        let every_ns = to.since(from) / (ended.len() as u64 - 1);
+        // A task that has run longer than the others did is no longer in a loop.
+        let now = self.swarm.kernel.now;
+        (now.since(to) <= every_ns.saturating_mul(2)).then_some((newest, last, every_ns))
+    }
+}

@@ -1,0 +1,58 @@
+//! What services reserve on each node, and what is left.
+
+use std::sync::Arc;
+
+use serde::Serialize;
+
+use crate::state::model::{Node, Task, TaskState};
+use crate::state::store::Store;
+
+/// The tasks of a node, and what they reserve.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Room {
+    /// The node.
+    pub node: String,
+    /// The number of its tasks.
+    pub tasks: usize,
+    /// Its CPU, in billionths of a core.
+    pub cpu_nano: i64,
+    /// The reserved part of it.
+    pub cpu_reserved_nano: i64,
+    /// Its memory, in bytes.
+    pub memory_bytes: i64,
+    /// The reserved part of it.
+    pub memory_reserved_bytes: i64,
+}
+
+impl Room {
+    /// The room on a node.
+    pub(crate) fn of(store: &Store, node: &Node) -> Self {
+        let description = node.description.as_deref();
+        let has = description.and_then(|description| description.resources.as_ref());
+        let takes_room = |task: &&Arc<Task>| task.status.state <= TaskState::Running;
+        let tasks: Vec<&Arc<Task>> = store.tasks_of_node(node.id).filter(takes_room).collect();
+        let sum = |amount: fn(&Task) -> i64| {
+            let amounts = tasks.iter().map(|task| amount(task));
+            amounts.fold(0, i64::saturating_add)
+        };
+        Self {
+            node: node.hostname().to_owned(),
+            tasks: tasks.len(),
+            cpu_nano: has.map_or(0, |has| has.cpu_nano),
+            cpu_reserved_nano: sum(|task| task.spec.resources.reservations.cpu_nano),
+            memory_bytes: has.map_or(0, |has| has.memory_bytes),
+            memory_reserved_bytes: sum(|task| task.spec.resources.reservations.memory_bytes),
+        }
+    }
+
+    /// The CPU that nothing reserves.
+    pub const fn cpu_free_nano(&self) -> i64 {
+        self.cpu_nano.saturating_sub(self.cpu_reserved_nano)
+    }
+
+    /// The memory that nothing reserves.
+    pub const fn memory_free_bytes(&self) -> i64 {
+        self.memory_bytes.saturating_sub(self.memory_reserved_bytes)
+    }
+}

@@ -1,0 +1,155 @@
+//! Folds the lines of restart loops.
+//!
+//! A slot is in a loop once its tasks have ended in the same way several times. Its lines are then held
+//! back until any other line follows. If they are many, a summary replaces all but the last ones, which
+//! show where the loop stands.
+
+use super::{Kind, Line};
+use crate::base::collections::{BTreeMap, BTreeSet, Order as _, VecDeque};
+use crate::base::ids::{ID_LENGTH, ServiceId};
+use crate::base::time::SimTime;
+use crate::base::units::Duration;
+use crate::docker::cli::print::natural;
+use crate::state::message::{Message, event};
+use crate::state::model::{SlotKey, Task, TaskState};
+use crate::state::store::Delta;
+
+/// A slot is in a loop after this many equal ends.
+const ROUNDS_SHOWN: u64 = 3;
+/// Up to this many lines in a row are not folded.
+const UNFOLDED_MAX: usize = 100;
+/// The number of lines that follow a summary.
+const TAIL_LENGTH: usize = 8;
+
+/// The part that a line has in a loop.
+#[derive(Clone, Debug)]
+pub(super) enum Repeat {
+    /// A step between two ends.
+    Step,
+    /// Something that the summary counts.
+    Counted(Message),
+}
+
+/// A line that is held back, with the tasks that it is about.
+type Held = (Line, Repeat, Vec<String>);
+
+/// The loops of a run, and the lines that are held back.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Fold {
+    /// For each slot, how often its tasks have ended with each error; and whether the last end was a repeat.
+    slots: BTreeMap<(ServiceId, SlotKey), (BTreeMap<String, u64>, bool)>,
+    held: VecDeque<Held>,
+    /// The number of dropped lines, with the times of the first and the last.
+    dropped: Option<(u64, SimTime, SimTime)>,
+    counts: Vec<Count>,
+}
+
+/// How often something happened in the dropped lines.
+#[derive(Clone, Debug)]
+struct Count {
+    what: Message,
+    kind: Kind,
+    tasks: BTreeSet<String>,
+    times: u64,
+}
+
+impl Fold {
+    /// Notes a change of a task. None unless its slot is in a loop.
+    pub(super) fn see(&mut self, delta: &Delta<Task>) -> Option<Repeat> {
+        let task = delta.object();
+        let (slot, state) = ((task.service_id?, task.slot_key()), task.status.state);
+        let has_ended = matches!(
+            state,
+            TaskState::Complete | TaskState::Failed | TaskState::Rejected
+        ) && matches!(delta, Delta::Updated { old, .. } if old.status.state != state);
+        if !has_ended {
+            return self.slots.get(&slot)?.1.then_some(Repeat::Step);
+        }
+        let error = without_ids(&task.status.err);
+        let (ends, is_looping) = self.slots.entry(slot).or_default();
+        let count = ends.entry(error.clone()).or_default();
+        *count += 1;
+        *is_looping = *count > ROUNDS_SHOWN;
+        is_looping.then(|| {
+            Repeat::Counted(match error.as_str() {
+                "" => event::state(state),
+                error => event::error(state, error),
+            })
+        })
+    }
+
+    /// Shows the next rounds of a service again, because it has changed.
+    pub(super) fn reset(&mut self, service: ServiceId) {
+        self.slots.retain(|(own, _), _| *own != service);
+    }
+
+    /// Whether the last line belonged to a loop.
+    pub(super) fn is_holding(&self) -> bool {
+        !self.held.is_empty()
+    }
+
+    /// Holds a line of a loop back.
+    pub(super) fn hold(&mut self, held: Held) {
+        self.held.push_back(held);
+        if self.dropped.is_none() && self.held.len() <= UNFOLDED_MAX {
+            return;
+        }
+        while self.held.len() > TAIL_LENGTH
+            && let Some((line, repeat, tasks)) = self.held.pop_front()
+        {
+            let (count, from, _) = self.dropped.unwrap_or((0, line.at, line.at));
+            self.dropped = Some((count + 1, from, line.at));
+            let Repeat::Counted(what) = repeat else {
+                continue;
+            };
+            let times = tasks.len().max(1) as u64;
+            match self.counts.iter_mut().find(|count| count.what == what) {
+                Some(count) => {
+                    count.times += times;
+                    count.tasks.extend(tasks);
+                }
+                None => self.counts.push(Count {
+                    what,
+                    kind: line.kind,
+                    tasks: tasks.into_iter().collect(),
+                    times,
+                }),
+            }
+        }
+    }
+
+    /// Appends the summary, if lines were dropped, and the lines that were held back.
+    pub(super) fn release(&mut self, lines: &mut Vec<Line>) {
+        if let Some((count, from, at)) = self.dropped.take() {
+            lines.push(Line::of_message(
+                at,
+                Kind::Change,
+                event::folded(count, Duration(from.0)),
+            ));
+            for Count {
+                what,
+                kind,
+                tasks,
+                times,
+            } in self.counts.drain(..)
+            {
+                let mut tasks: Vec<String> = tasks.into_iter().collect();
+                tasks.order_by(|a, b| natural(a, b));
+                let what = if tasks.is_empty() {
+                    what
+                } else {
+                    event::tasks(&tasks, what)
+                };
+                lines.push(Line::of_message(at, kind, event::repeated(what, times)));
+            }
+        }
+        lines.extend(self.held.drain(..).map(|(line, ..)| line));
+    }
+}
+
+/// An error without the IDs of tasks, containers and endpoints, which differ in every round.
+fn without_ids(error: &str) -> String {
+    let words = error.split(|letter: char| !letter.is_ascii_alphanumeric());
+    let ids = words.filter(|word| word.len() >= ID_LENGTH);
+    ids.fold(error.to_owned(), |text, id| text.replace(id, "<id>"))
+}

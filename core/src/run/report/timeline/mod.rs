@@ -1,0 +1,641 @@
+//! The timeline: one line for each event.
+//!
+//! Equal events of several tasks or nodes at the same time share a line, and intermediate states of
+//! tasks are left out, so that a service with a thousand replicas reads like one with three.
+
+mod fold;
+mod line;
+mod names;
+
+pub use line::{Kind, Line};
+
+use std::borrow::Cow;
+use std::fmt::Write as _;
+
+use super::traffic::Spell;
+use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::ids::NodeId;
+use crate::base::time::SimTime;
+use crate::docker::cli::print::natural;
+use crate::run::scenario::Scenario;
+use crate::state::context::{RaftStep, Record, What};
+use crate::state::message::{Message, event, expect};
+use crate::state::model::{
+    Node, NodeState, Service, ServiceMode, Task, TaskState, UpdateState, UpdateStatus, Volume,
+};
+use crate::state::request_stats::Interval;
+use crate::state::store::{Change, Delta, Store};
+use fold::{Fold, Repeat};
+use names::Names;
+
+/// The middle of a command is left out if it has more lines than this.
+const TYPED_LINE_COUNT_MAX: usize = 8;
+
+/// The lines of a run. The texts of steps and expectations come from `scenario`.
+pub fn lines(records: &[Record], store: &Store, scenario: &Scenario) -> Vec<Line> {
+    lines_since(records, 0, |_| true, store, scenario)
+}
+
+/// The lines of a run from record number `first` on, for the records that `is_told` selects.
+pub fn lines_since(
+    records: &[Record],
+    first: usize,
+    is_told: impl Fn(&Record) -> bool,
+    store: &Store,
+    scenario: &Scenario,
+) -> Vec<Line> {
+    let first = first.min(records.len());
+    let mut teller = Teller::resuming(records, first, store, scenario);
+    for record in records[first..].iter().filter(|record| is_told(record)) {
+        teller.tell(record);
+    }
+    teller.finish()
+}
+
+/// The lines as plain text. Lines of the same time show it once.
+pub fn text(lines: &[Line]) -> String {
+    let mut text = String::new();
+    let mut last = None;
+    for line in lines {
+        let at = (last != Some(line.at)).then(|| line.at.to_string());
+        let mut at = at.unwrap_or_default();
+        let mut mark = line.kind.mark();
+        for row in line.text.lines() {
+            let _ = writeln!(text, "{at:>9}  {mark} {row}");
+            at.clear();
+            mark = ' ';
+        }
+        last = Some(line.at);
+    }
+    text
+}
+
+/// An event of a record, before equal ones are merged.
+#[derive(Clone, Debug)]
+pub(crate) enum Piece {
+    /// An event with a line of its own.
+    Line(Line),
+    /// An event of a task or node that can share a line with equal ones.
+    Shared(Pending),
+}
+
+impl Piece {
+    /// The time of the event.
+    pub(crate) fn at(&self) -> SimTime {
+        match self {
+            Self::Line(line) => line.at,
+            Self::Shared(pending) => pending.at,
+        }
+    }
+
+    /// The event as text.
+    pub(crate) fn text(&self) -> String {
+        match self {
+            Self::Line(line) => line.text.clone(),
+            Self::Shared(pending) => pending.clone().message().to_string(),
+        }
+    }
+
+    /// The name of the task or node, if the event can share a line.
+    pub(crate) fn name(&self) -> Option<&str> {
+        match self {
+            Self::Line(_) => None,
+            Self::Shared(pending) => pending.names.first().map(String::as_str),
+        }
+    }
+}
+
+/// Turns events into lines. Equal events share a line.
+pub(crate) fn together(pieces: impl IntoIterator<Item = Piece>) -> Vec<Line> {
+    let mut lines = Vec::new();
+    let mut shared: Vec<Pending> = Vec::new();
+    for piece in pieces {
+        match piece {
+            Piece::Line(line) => lines.push(line),
+            Piece::Shared(pending) => {
+                if let Some(pending) = join(&mut shared, pending) {
+                    shared.push(pending);
+                }
+            }
+        }
+    }
+    lines.extend(shared.into_iter().map(|mut pending| {
+        // Two tasks of a slot have the same name and can have the same event.
+        pending.names.order_by(|a, b| natural(a, b));
+        pending.names.dedup();
+        pending.into_line()
+    }));
+    lines
+}
+
+/// Merges an event with an equal one. Returns it if there is none.
+fn join(all: &mut [Pending], one: Pending) -> Option<Pending> {
+    let same = all
+        .iter_mut()
+        .find(|other| other.at == one.at && other.kind == one.kind && other.what == one.what);
+    let Some(same) = same else { return Some(one) };
+    same.repeat = same.repeat.take().and(one.repeat);
+    same.names.extend(one.names);
+    None
+}
+
+/// An event of tasks or nodes that can be merged with equal ones.
+#[derive(Clone, Debug)]
+pub(crate) struct Pending {
+    at: SimTime,
+    kind: Kind,
+    /// The event without the names.
+    what: Shared,
+    names: Vec<String>,
+    /// Its part in a restart loop, if all its tasks are in one.
+    repeat: Option<Repeat>,
+}
+
+/// An event that several tasks or nodes can have at the same time.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Shared {
+    Tasks(Message),
+    Nodes { state: NodeState, reason: String },
+}
+
+impl Pending {
+    fn into_line(mut self) -> Line {
+        Line::of_message(self.at, self.kind, self.message())
+    }
+
+    fn message(&mut self) -> Message {
+        self.names.order_by(|a, b| natural(a, b));
+        match &self.what {
+            Shared::Tasks(what) => event::tasks(&self.names, what.clone()),
+            Shared::Nodes { state, reason } if reason.is_empty() => {
+                event::nodes(&self.names, state.as_str())
+            }
+            Shared::Nodes { state, reason } => {
+                event::nodes_because(&self.names, state.as_str(), reason)
+            }
+        }
+    }
+}
+
+/// Turns the records of a run into lines one by one, in order, also during the run.
+#[derive(Clone, Debug)]
+pub struct Teller<'s> {
+    scenario: &'s Scenario,
+    names: Names,
+    /// The number of steps whose notes have been added.
+    steps_noted: usize,
+    lines: Vec<Line>,
+    /// Managers whose campaign has been reported since the last leader was elected.
+    campaigning: BTreeSet<NodeId>,
+    /// Events that can still be merged with later ones.
+    pending: Vec<Pending>,
+    /// Periods of failing requests that are not over, by client number.
+    failing: BTreeMap<u32, Spell>,
+    /// The time of the last record.
+    now: SimTime,
+    /// Present if restart loops are folded.
+    fold: Option<Fold>,
+    /// The swarm of the last record, unless reports follow it.
+    swarm: Option<u32>,
+}
+
+impl<'s> Teller<'s> {
+    /// Starts a timeline. The texts of steps and expectations come from `scenario`.
+    pub fn new(scenario: &'s Scenario) -> Self {
+        Self {
+            scenario,
+            names: Names::default(),
+            steps_noted: 0,
+            lines: Vec::new(),
+            campaigning: BTreeSet::new(),
+            pending: Vec::new(),
+            failing: BTreeMap::new(),
+            now: SimTime::ZERO,
+            fold: None,
+            swarm: None,
+        }
+    }
+
+    /// Continues a folded timeline at record number `first`.
+    pub(crate) fn resuming(
+        records: &[Record],
+        first: usize,
+        store: &Store,
+        scenario: &'s Scenario,
+    ) -> Self {
+        let mut teller = Self::new(scenario).folding();
+        teller.names = Names::of(records, store);
+        if let Some(told_up_to) = records[..first].last().map(|record| record.at) {
+            let steps = scenario.steps.iter();
+            teller.steps_noted = steps.take_while(|step| step.at <= told_up_to).count();
+        }
+        teller
+    }
+
+    /// Replaces the lines of long restart loops by a summary.
+    #[must_use]
+    pub fn folding(mut self) -> Self {
+        self.fold = Some(Fold::default());
+        self
+    }
+
+    /// Adds the next record and returns the lines that are complete.
+    pub fn see(&mut self, record: &Record) -> impl Iterator<Item = Line> {
+        self.names.see(record);
+        self.tell(record);
+        self.lines.drain(..)
+    }
+
+    /// Adds the next record and returns its events without merging them with those of other records.
+    pub(crate) fn see_alone(&mut self, record: &Record) -> Vec<Piece> {
+        self.names.see(record);
+        self.tell(record);
+        let lines = self.lines.drain(..).map(Piece::Line);
+        lines
+            .chain(self.pending.drain(..).map(Piece::Shared))
+            .collect()
+    }
+
+    /// Returns the remaining lines after the last record.
+    pub fn finish(mut self) -> Vec<Line> {
+        for (client, spell) in std::mem::take(&mut self.failing) {
+            self.tell_spell(client, &spell, self.now);
+        }
+        self.flush();
+        self.lines
+    }
+
+    fn push(&mut self, at: SimTime, kind: Kind, text: String) {
+        self.flush();
+        self.lines.push(Line {
+            at,
+            kind,
+            text,
+            terminal: None,
+            message: None,
+        });
+    }
+
+    fn push_message(&mut self, at: SimTime, kind: Kind, message: Message) {
+        self.flush();
+        self.lines
+            .push(Line::of_message(at, kind, in_swarm(self.swarm, message)));
+    }
+
+    /// Adds a line of a terminal.
+    fn print(&mut self, terminal: u32, kind: Kind, text: String) {
+        self.push(self.now, kind, text);
+        if let Some(line) = self.lines.last_mut() {
+            line.terminal = Some(terminal);
+        }
+    }
+
+    /// Adds the lines of all events so far.
+    fn flush(&mut self) {
+        self.flush_pending();
+        if let Some(fold) = self.fold.as_mut().filter(|fold| fold.is_holding()) {
+            fold.release(&mut self.lines);
+        }
+    }
+
+    /// Adds the lines of the pending events, or holds them back if they belong to a loop.
+    fn flush_pending(&mut self) {
+        for mut pending in self.pending.drain(..) {
+            let message = in_swarm(self.swarm, pending.message());
+            let line = Line::of_message(pending.at, pending.kind, message);
+            match (&mut self.fold, pending.repeat) {
+                (Some(fold), Some(repeat)) => fold.hold((line, repeat, pending.names)),
+                (Some(fold), None) if fold.is_holding() => {
+                    fold.release(&mut self.lines);
+                    self.lines.push(line);
+                }
+                _ => self.lines.push(line),
+            }
+        }
+    }
+
+    fn tell(&mut self, record: &Record) {
+        let at = record.at;
+        self.now = at;
+        let scenario = self.scenario;
+        let swarm = match record.what {
+            What::OtherSwarm { swarm, .. } => Some(swarm),
+            _ => None,
+        };
+        if swarm != self.swarm {
+            self.flush_pending();
+            self.swarm = swarm;
+        }
+        if !matches!(record.what, What::Change(_)) {
+            while let Some(step) = scenario.steps.get(self.steps_noted)
+                && step.at <= at
+            {
+                self.steps_noted += 1;
+                if let Some(note) = &step.note {
+                    self.push(step.at, Kind::Note, note.trim().to_owned());
+                }
+            }
+        }
+        match &record.what {
+            What::Change(change) | What::OtherSwarm { change, .. } => match change {
+                Change::Task(delta) => self.tell_task(at, delta),
+                Change::Node(delta) => self.tell_node(at, delta),
+                Change::Service(delta) => self.tell_service(at, delta),
+                Change::Volume(delta) => self.tell_volume(at, delta),
+                _ => {}
+            },
+            What::Exit { code: 0, .. } => {}
+            What::Traffic(interval) => self.tell_traffic(at, interval),
+            What::Command {
+                process,
+                node,
+                host,
+                line,
+            } => {
+                let host = host.as_deref().unwrap_or("?");
+                let node = node.map_or(host, |node| self.names.node(node));
+                let text = format!("{node}$ {}", shortened(line.trim()));
+                self.print(*process, Kind::Command, text);
+            }
+            What::Output {
+                process,
+                is_error,
+                text,
+            } => {
+                let kind = if *is_error { Kind::Error } else { Kind::Output };
+                self.print(*process, kind, text.trim_end().to_owned());
+            }
+            What::Exit { process, code } => {
+                self.print(*process, Kind::Error, format!("exit code {code}"));
+            }
+            What::Fault { what, .. } => self.push_message(at, Kind::Fault, what.clone()),
+            What::Raft { node, term, step } => self.tell_raft(at, *node, *term, *step),
+            What::Expectation { index, holds, seen } => {
+                let Some(expectation) = scenario.expectations.get(*index as usize) else {
+                    return;
+                };
+                let (claim, seen) = (expectation.claim.message(), seen.clone());
+                let (kind, message) = match (holds, &expectation.why) {
+                    (true, _) => (Kind::Holds, claim),
+                    (false, None) => (Kind::Fails, expect::fails(claim, seen)),
+                    (false, Some(why)) => {
+                        (Kind::Fails, expect::fails_though(claim, seen, why.trim()))
+                    }
+                };
+                self.push_message(at, kind, message);
+            }
+        }
+    }
+
+    /// A manager without a leader campaigns again and again. Only the first campaign is reported.
+    fn tell_raft(&mut self, at: SimTime, node: NodeId, term: u64, step: RaftStep) {
+        let name = self.names.node(node).to_owned();
+        let (kind, message) = match step {
+            RaftStep::Campaigns if !self.campaigning.insert(node) => return,
+            RaftStep::Campaigns => (Kind::Trouble, event::manager_campaigns(&name, term)),
+            RaftStep::Leads => {
+                self.campaigning.clear();
+                (Kind::Change, event::manager_leads(&name, term))
+            }
+            RaftStep::StepsDown => (Kind::Trouble, event::manager_steps_down(&name)),
+        };
+        self.push_message(at, kind, message);
+    }
+
+    /// A period of failing requests is reported when it is over, not every second.
+    fn tell_traffic(&mut self, at: SimTime, interval: &Interval) {
+        let (client, from_ns) = (interval.client, interval.from_ns.as_nanos());
+        let has_failed = interval.counts.failed() > 0;
+        let known = self.failing.remove(&client);
+        let mut spell = match known {
+            None if !has_failed => return,
+            None => Spell::new(from_ns),
+            Some(spell) => spell,
+        };
+        if !spell.see(from_ns, &interval.counts) {
+            self.tell_spell(client, &spell, at);
+            if !has_failed {
+                return;
+            }
+            spell = Spell::new(from_ns);
+            spell.see(from_ns, &interval.counts);
+        }
+        self.failing.insert(client, spell);
+    }
+
+    fn tell_spell(&mut self, client: u32, spell: &Spell, at: SimTime) {
+        let client = self.scenario.traffic.get(client as usize);
+        let name = client.map_or("?", |client| client.name.as_str());
+        self.flush_pending();
+        let line = Line::of_message(at, Kind::Trouble, spell.message(name));
+        match self.fold.as_mut().filter(|fold| fold.is_holding()) {
+            Some(fold) => fold.hold((
+                line,
+                Repeat::Counted(event::requests_failed(name)),
+                Vec::new(),
+            )),
+            None => self.lines.push(line),
+        }
+    }
+
+    fn tell_service(&mut self, at: SimTime, delta: &Delta<Service>) {
+        let service = delta.object();
+        let name = service.name();
+        let message = match delta {
+            Delta::Created(_) => {
+                let mode = describe_mode(service.spec.mode);
+                Some(event::service_created(name, mode))
+            }
+            // Any update of a job runs it again.
+            Delta::Updated { old, new } if old.job_status != new.job_status => {
+                Some(event::job_updated(name))
+            }
+            Delta::Updated { old, new } if old.spec.mode != new.spec.mode => {
+                let mode = describe_mode(new.spec.mode);
+                Some(event::service_scaled(name, mode))
+            }
+            Delta::Updated { old, new } => {
+                (old.spec != new.spec).then(|| event::service_updated(name))
+            }
+            Delta::Deleted(_) => Some(event::service_removed(name)),
+        };
+        if let Some(message) = message {
+            if let Some(fold) = &mut self.fold {
+                fold.reset(service.id);
+            }
+            self.push_message(at, Kind::Change, message);
+        }
+        if let Delta::Updated { old, new } = delta
+            && let Some(status) = &new.update_status
+            && old.update_status.as_ref().map(|status| status.state) != Some(status.state)
+        {
+            self.tell_update(at, name, status);
+        }
+    }
+
+    /// Reports a new state of an update.
+    fn tell_update(&mut self, at: SimTime, name: &str, status: &UpdateStatus) {
+        let (kind, message) = match status.state {
+            UpdateState::Updating => (Kind::Change, event::update_begins(name)),
+            UpdateState::Completed => (Kind::Change, event::update_completed(name)),
+            UpdateState::Paused | UpdateState::RollbackStarted | UpdateState::RollbackPaused => {
+                (Kind::Trouble, event::update_stopped(name, &status.message))
+            }
+            UpdateState::RollbackCompleted => (Kind::Change, event::rollback_completed(name)),
+        };
+        self.push_message(at, kind, message);
+    }
+
+    fn tell_node(&mut self, at: SimTime, delta: &Delta<Node>) {
+        let node = delta.object();
+        let name = node.hostname();
+        match delta {
+            // Nodes that exist from the start are not reported.
+            Delta::Created(_) if at == SimTime::ZERO => {}
+            Delta::Created(_) => self.push_message(at, Kind::Change, event::node_joined(name)),
+            Delta::Deleted(_) => self.push_message(at, Kind::Trouble, event::node_removed(name)),
+            Delta::Updated { old, new } => {
+                if old.spec.availability != new.spec.availability {
+                    let availability = new.spec.availability.as_str();
+                    let message = event::node_availability(name, availability);
+                    self.push_message(at, Kind::Change, message);
+                }
+                if old.status.state != new.status.state {
+                    let state = new.status.state;
+                    let reason = new.status.message.to_string();
+                    let kind = match state {
+                        NodeState::Ready => Kind::Change,
+                        _ => Kind::Trouble,
+                    };
+                    self.gather(
+                        at,
+                        kind,
+                        Shared::Nodes { state, reason },
+                        name.to_owned(),
+                        None,
+                    );
+                }
+                let labels = |node: &Node| node.spec.annotations.labels.clone();
+                if labels(old) != labels(new) {
+                    let labels = format!("{:?}", labels(new));
+                    self.push_message(at, Kind::Change, event::node_labels(name, &labels));
+                }
+            }
+        }
+    }
+
+    /// Reports changes of cluster volumes.
+    fn tell_volume(&mut self, at: SimTime, delta: &Delta<Volume>) {
+        let volume = delta.object();
+        let (name, driver) = (&volume.annotations.name, &volume.driver);
+        let message = match delta {
+            Delta::Created(_) => event::volume_requested(name),
+            Delta::Deleted(_) => event::volume_removed(name),
+            Delta::Updated { old, new } if old.availability != new.availability => {
+                event::volume_availability(name, new.availability.as_str())
+            }
+            Delta::Updated { old, new } if old.plugin_volume_id != new.plugin_volume_id => {
+                event::volume_created(name, driver)
+            }
+            Delta::Updated { .. } => return,
+        };
+        self.push_message(at, Kind::Change, message);
+    }
+
+    fn tell_task(&mut self, at: SimTime, delta: &Delta<Task>) {
+        let task = delta.object();
+        let told = match delta {
+            Delta::Created(task) if task.desired_state == TaskState::Ready => {
+                Some((Kind::Change, event::created_to_wait()))
+            }
+            Delta::Created(_) => Some((Kind::Change, event::created())),
+            Delta::Deleted(_) => Some((Kind::Change, event::deleted())),
+            Delta::Updated { old, new } => self.describe(old, new),
+        };
+        let Some((kind, what)) = told else { return };
+        let name = self.names.task(task);
+        let repeat = self.fold.as_mut().and_then(|fold| fold.see(delta));
+        self.gather(at, kind, Shared::Tasks(what), name, repeat);
+    }
+
+    /// Adds an event that can be merged with others.
+    fn gather(
+        &mut self,
+        at: SimTime,
+        kind: Kind,
+        what: Shared,
+        name: String,
+        repeat: Option<Repeat>,
+    ) {
+        let one = Pending {
+            at,
+            kind,
+            what,
+            names: vec![name],
+            repeat,
+        };
+        if let Some(one) = join(&mut self.pending, one) {
+            if self.pending.first().is_some_and(|pending| pending.at != at) {
+                self.flush_pending();
+            }
+            self.pending.push(one);
+        }
+    }
+
+    /// The event of a changed task, if it deserves a line.
+    fn describe(&self, old: &Task, new: &Task) -> Option<(Kind, Message)> {
+        let state = new.status.state;
+        if old.desired_state != new.desired_state {
+            let what = match new.desired_state {
+                TaskState::Running => event::may_start(),
+                TaskState::Shutdown => event::shut_down(),
+                TaskState::Remove => event::remove(),
+                other => event::desired(other),
+            };
+            return Some((Kind::Change, what));
+        }
+        if !new.status.err.is_empty() && old.status.err != new.status.err {
+            return Some((Kind::Trouble, event::error(state, &new.status.err)));
+        }
+        if old.status.state == state {
+            return None;
+        }
+        let node = new.node_id.map_or("?", |node| self.names.node(node));
+        match state {
+            TaskState::Assigned => Some((Kind::Change, event::assigned(node))),
+            TaskState::Running => Some((Kind::Change, event::running(node))),
+            TaskState::Failed | TaskState::Rejected | TaskState::Orphaned => {
+                Some((Kind::Trouble, event::ended(state, node)))
+            }
+            TaskState::Complete | TaskState::Shutdown => Some((Kind::Change, event::state(state))),
+            // The states in between are details of the agent.
+            _ => None,
+        }
+    }
+}
+
+/// Names the swarm of an event, unless reports follow it.
+fn in_swarm(swarm: Option<u32>, message: Message) -> Message {
+    match swarm {
+        Some(swarm) => event::in_swarm(swarm.into(), message),
+        None => message,
+    }
+}
+
+fn describe_mode(mode: ServiceMode) -> Message {
+    match mode {
+        ServiceMode::Replicated { replicas } => event::replicas(replicas),
+        other => event::mode(other.as_str()),
+    }
+}
+
+/// Shortens a long command, such as one that writes a file, to its first and last line.
+fn shortened(line: &str) -> Cow<'_, str> {
+    let lines: Vec<&str> = line.lines().collect();
+    match lines.as_slice() {
+        [first, middle @ .., last] if middle.len() > TYPED_LINE_COUNT_MAX => {
+            format!("{first}\n... {} more lines\n{last}", middle.len()).into()
+        }
+        _ => line.into(),
+    }
+}

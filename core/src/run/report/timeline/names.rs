@@ -1,0 +1,67 @@
+//! The names that lines use for tasks and nodes.
+
+use std::sync::Arc;
+
+use crate::base::collections::BTreeMap;
+use crate::base::ids::{NodeId, ServiceId};
+use crate::state::context::{Record, What};
+use crate::state::model::{Node, Service, Task};
+use crate::state::store::{Change, Delta, Store};
+
+/// The names of services and nodes, including removed ones.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Names {
+    services: BTreeMap<ServiceId, Arc<Service>>,
+    nodes: BTreeMap<NodeId, Arc<Node>>,
+}
+
+impl Names {
+    /// The names of all current and removed services and nodes.
+    pub(super) fn of(records: &[Record], store: &Store) -> Self {
+        let mut names = Self::default();
+        for service in store.services() {
+            names.services.insert(service.id, Arc::clone(service));
+        }
+        for node in store.nodes() {
+            names.nodes.insert(node.id, Arc::clone(node));
+        }
+        for record in records {
+            if let What::Change(
+                Change::Service(Delta::Deleted(_)) | Change::Node(Delta::Deleted(_)),
+            )
+            | What::OtherSwarm { .. } = &record.what
+            {
+                names.see(record);
+            }
+        }
+        names
+    }
+
+    /// Adds the names in a record.
+    pub(super) fn see(&mut self, record: &Record) {
+        let (What::Change(change) | What::OtherSwarm { change, .. }) = &record.what else {
+            return;
+        };
+        match change {
+            Change::Service(delta) => {
+                let service = delta.object();
+                self.services.insert(service.id, Arc::clone(service));
+            }
+            Change::Node(delta) => {
+                let node = delta.object();
+                self.nodes.insert(node.id, Arc::clone(node));
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn node(&self, id: NodeId) -> &str {
+        self.nodes.get(&id).map_or("?", |node| node.hostname())
+    }
+
+    pub(super) fn task(&self, task: &Task) -> String {
+        let service = task.service_id.and_then(|id| self.services.get(&id));
+        let node = task.node_id.and_then(|id| self.nodes.get(&id));
+        task.name_in(service.map(|own| &**own), node.map(|own| &**own))
+    }
+}

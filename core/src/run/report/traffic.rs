@@ -1,0 +1,441 @@
+//! The results of client requests: in total, by task and node, and for each second.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use crate::base::collections::Order as _;
+use crate::base::time::{MICROSECOND, MILLISECOND, SimTime, format_duration};
+use crate::base::units::Duration;
+use crate::node::mesh::published;
+use crate::node::traffic::Target;
+use crate::run::simulation::Simulation;
+use crate::state::context::{Record, What};
+use crate::state::message::{Message, traffic as message};
+use crate::state::model::{PortProtocol, TaskState};
+use crate::state::request_stats::{Cause, Counts, Ended, Histogram, INTERVAL_NS, Outcome};
+use crate::swarm::Swarm;
+
+/// The results of the requests of a client.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct TrafficView {
+    /// The name of the client.
+    pub client: String,
+    /// The numbers of its requests by result.
+    pub counts: Counts,
+    /// The latency of the answered requests.
+    pub latency: Latency,
+    /// The reasons for failed requests, the most frequent first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub failures: Vec<Failure>,
+    /// The number of requests that each task answered, in order of creation.
+    pub tasks: Vec<Share>,
+    /// The number of requests sent to each node, in order of joining.
+    pub nodes: Vec<Share>,
+    /// The results for each second in which a request was sent, answered or failed.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub seconds: Vec<Second>,
+    /// The single requests of a client with `log: true`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub requests: Vec<Request>,
+}
+
+/// A reason for failed requests.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Failure {
+    /// The reason.
+    pub cause: Cause,
+    /// The number of requests that failed for this reason.
+    pub count: u64,
+    /// Whether an update of the service has replaced tasks. The remedy then includes the update order.
+    #[serde(skip)]
+    pub(super) is_updated: bool,
+}
+
+impl Failure {
+    /// What happened to the requests.
+    pub fn message(self) -> Message {
+        let say = match self.cause {
+            Cause::NoNode => message::no_node,
+            Cause::NoTask => message::no_task,
+            Cause::NoPort => message::wrong_port,
+            Cause::NotReady => message::not_ready,
+            Cause::Stopping => message::stopping,
+            Cause::Gone => message::gone,
+            Cause::Ended => message::process_ended,
+            Cause::Busy => message::busy,
+            Cause::Unreachable => message::unreachable,
+            Cause::Idle => message::idle,
+            Cause::DataPath => message::data_path,
+        };
+        say(self.count)
+    }
+
+    /// The usual remedy, if there is one.
+    pub fn remedy(self) -> Option<Message> {
+        match self.cause {
+            Cause::NoPort => Some(message::publish_other_port()),
+            Cause::NotReady => Some(message::add_health_check()),
+            Cause::NoTask if self.is_updated => Some(message::add_replicas_or_start_first()),
+            Cause::NoTask => Some(message::spread_replicas()),
+            Cause::Ended => Some(message::finish_requests()),
+            Cause::Idle => Some(message::send_keepalives()),
+            Cause::DataPath => Some(message::open_data_port()),
+            Cause::Busy => Some(message::add_replicas()),
+            Cause::NoNode | Cause::Stopping | Cause::Gone | Cause::Unreachable => None,
+        }
+    }
+}
+
+impl fmt::Display for Failure {
+    /// `378 went to a task that ran but did not listen yet (a health check keeps a task out until it
+    /// is ready)`.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.message().fmt(f)?;
+        match self.remedy() {
+            Some(remedy) => write!(f, " ({remedy})"),
+            None => Ok(()),
+        }
+    }
+}
+
+/// One request.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Request {
+    /// The time at which it was sent, in nanoseconds.
+    pub sent_ns: u64,
+    /// The time at which its client had the result, in nanoseconds.
+    pub ended_ns: u64,
+    /// The result.
+    pub outcome: Outcome,
+    /// The node it was sent to, if any.
+    pub node: Option<String>,
+    /// The task that answered it or should have (`web.1`).
+    pub task: Option<String>,
+    /// The number of retries.
+    pub retries: u32,
+}
+
+/// Percentiles of the latency in nanoseconds, accurate to 1/16; 0 if no request was answered.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Latency {
+    /// The median.
+    pub p50_ns: u64,
+    /// The 95th percentile.
+    pub p95_ns: u64,
+    /// The 99th percentile.
+    pub p99_ns: u64,
+    /// The maximum.
+    pub max_ns: u64,
+}
+
+/// The share of a task or a node in the requests.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Share {
+    /// The task (`web.1`) or the node.
+    pub name: String,
+    /// The node of the task. Absent if this is the share of a node.
+    pub node: Option<String>,
+    /// The number of requests.
+    pub count: u64,
+}
+
+impl fmt::Display for Request {
+    /// `12.34s ok in 11ms, through worker1, by web.2`.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let outcome = match self.outcome {
+            Outcome::Ok => "ok",
+            Outcome::Refused => "refused",
+            Outcome::Reset => "reset",
+            Outcome::TimedOut => "timed out",
+            Outcome::Unresolved => "without an address",
+        };
+        let took = rounded(self.ended_ns - self.sent_ns);
+        write!(f, "{} {outcome} in {took}", SimTime(self.sent_ns))?;
+        if let Some(node) = &self.node {
+            write!(f, ", through {node}")?;
+        }
+        if let Some(task) = &self.task {
+            write!(f, ", by {task}")?;
+        }
+        match self.retries {
+            0 => Ok(()),
+            1 => f.write_str(", 1 retry"),
+            count => write!(f, ", {count} retries"),
+        }
+    }
+}
+
+/// The results of a client's requests in one second.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Second {
+    /// The start of the second, in nanoseconds.
+    pub from_ns: u64,
+    /// The numbers of requests by result.
+    pub counts: Counts,
+    /// The latency of the answered requests.
+    pub latency: Latency,
+}
+
+impl Latency {
+    /// The percentiles of the histogram buckets in a record.
+    pub(super) fn of_buckets(buckets: &[(u16, u64)]) -> Self {
+        let mut latencies = Histogram::default();
+        latencies.merge(buckets);
+        Self::of(&latencies)
+    }
+
+    fn of(latencies: &Histogram) -> Self {
+        Self {
+            p50_ns: latencies.permille_ns(500),
+            p95_ns: latencies.permille_ns(950),
+            p99_ns: latencies.permille_ns(990),
+            max_ns: latencies.permille_ns(1_000),
+        }
+    }
+}
+
+/// The total results of all clients, without seconds and single requests.
+pub fn sums(simulation: &Simulation) -> Vec<TrafficView> {
+    let swarm = simulation.swarm();
+    let store = &swarm.kernel.store;
+    let node_name = |node| {
+        store
+            .node(node)
+            .map_or("?", |node| node.hostname())
+            .to_owned()
+    };
+    let clients = swarm.traffic.sums().zip(swarm.traffic.targets());
+    clients
+        .map(|((client, sums), target)| {
+            let is_updated = is_updated(swarm, target);
+            let tasks = sums.tasks.iter().map(|(&task, &(node, count))| Share {
+                name: swarm.traffic.task_name(task).to_owned(),
+                node: Some(node_name(node)),
+                count,
+            });
+            let nodes = sums.nodes.iter().map(|(&node, &count)| Share {
+                name: node_name(node),
+                node: None,
+                count,
+            });
+            let failures = sums.causes.iter();
+            let mut failures: Vec<Failure> = failures
+                .map(|(&cause, &count)| Failure {
+                    cause,
+                    count,
+                    is_updated,
+                })
+                .collect();
+            failures.order_by_key(|failure| std::cmp::Reverse(failure.count));
+            TrafficView {
+                client: client.to_owned(),
+                counts: sums.counts,
+                latency: Latency::of(&sums.latencies),
+                failures,
+                tasks: tasks.collect(),
+                nodes: nodes.collect(),
+                seconds: Vec::new(),
+                requests: Vec::new(),
+            }
+        })
+        .collect()
+}
+
+/// Whether an update has replaced tasks of the service that a client sends requests to.
+pub(super) fn is_updated(swarm: &Swarm, target: &Target) -> bool {
+    let store = &swarm.kernel.store;
+    let service = match target {
+        Target::Port { port, .. } => published(store, (*port, PortProtocol::Tcp))
+            .or_else(|| published(store, (*port, PortProtocol::Udp)))
+            .and_then(|(id, _)| store.service(id)),
+        Target::Name { service, .. } => store.services().find(|own| own.name() == service),
+    };
+    service.is_some_and(|service| {
+        let mut tasks = store.tasks_of_service(service.id);
+        tasks.any(|task| task.desired_state > TaskState::Running && task.spec != service.spec.task)
+    })
+}
+
+/// Like [`sums`], with seconds and single requests. The simulation must keep its records.
+pub fn of(simulation: &Simulation) -> Vec<TrafficView> {
+    let mut watch = Watch::default();
+    for record in simulation.records() {
+        watch.see(record);
+    }
+    watch.with_sums(simulation)
+}
+
+/// The result of [`of`] as JSON.
+pub fn json(simulation: &Simulation) -> String {
+    // Plain data: serialization cannot fail.
+    serde_json::to_string(&of(simulation)).unwrap_or_default()
+}
+
+/// Collects seconds and single requests from the records of a run.
+#[derive(Clone, Debug, Default)]
+pub struct Watch {
+    seconds: Vec<(u32, Second)>,
+    requests: Vec<(u32, Ended)>,
+}
+
+impl Watch {
+    /// Adds the next record.
+    pub fn see(&mut self, record: &Record) {
+        if let What::Traffic(interval) = &record.what {
+            let second = Second {
+                from_ns: interval.from_ns.as_nanos(),
+                counts: interval.counts,
+                latency: Latency::of_buckets(&interval.latencies),
+            };
+            self.seconds.push((interval.client, second));
+            let ended = interval.requests.iter();
+            self.requests
+                .extend(ended.map(|&ended| (interval.client, ended)));
+        }
+    }
+
+    /// The total results of a simulation, with the collected seconds and requests.
+    pub fn with_sums(self, simulation: &Simulation) -> Vec<TrafficView> {
+        let swarm = simulation.swarm();
+        let mut sums = sums(simulation);
+        for (client, second) in self.seconds {
+            if let Some(view) = sums.get_mut(client as usize) {
+                view.seconds.push(second);
+            }
+        }
+        for (client, ended) in self.requests {
+            if let Some(view) = sums.get_mut(client as usize) {
+                let node = ended.node.and_then(|node| swarm.kernel.store.node(node));
+                let task = ended.task.map(|task| swarm.traffic.task_name(task));
+                view.requests.push(Request {
+                    sent_ns: ended.sent_ns.0,
+                    ended_ns: ended.ended_ns.0,
+                    outcome: ended.outcome,
+                    node: node.map(|node| node.hostname().to_owned()),
+                    task: task.map(str::to_owned),
+                    retries: ended.retries,
+                });
+            }
+        }
+        sums
+    }
+}
+
+/// The numbers of failed requests by result: `3 refused, 1 timed out`. Empty if none failed.
+pub fn failures(counts: &Counts) -> String {
+    let ways: Vec<String> = ways(counts).iter().map(Message::to_string).collect();
+    ways.join(", ")
+}
+
+/// The same as data.
+fn ways(counts: &Counts) -> Vec<Message> {
+    let some = |count: u64, way: fn(u64) -> Message| (count > 0).then(|| way(count));
+    let ways = [
+        some(counts.refused, message::refused),
+        some(counts.reset, message::reset),
+        some(counts.timed_out, message::timed_out),
+        some(counts.unresolved, message::unresolved),
+    ];
+    ways.into_iter().flatten().collect()
+}
+
+/// A duration, without digits beyond the accuracy of the histogram.
+fn rounded(ns: u64) -> String {
+    let unit = match ns {
+        0..100_000 => MICROSECOND,
+        100_000..10_000_000 => 100 * MICROSECOND,
+        10_000_000..1_000_000_000 => MILLISECOND,
+        _ => 10 * MILLISECOND,
+    };
+    format_duration(ns / unit * unit)
+}
+
+impl fmt::Display for TrafficView {
+    /// `users: 4000 requests, 3622 ok, 378 refused; half within 11ms, 99% within 40ms`.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let counts = &self.counts;
+        write!(
+            f,
+            "{}: {} requests, {} ok",
+            self.client, counts.sent, counts.ok
+        )?;
+        let failures = failures(counts);
+        if !failures.is_empty() {
+            write!(f, ", {failures}")?;
+        }
+        if counts.open() > 0 {
+            write!(f, ", {} not answered yet", counts.open())?;
+        }
+        if counts.retried > 0 {
+            write!(f, "; {} attempts repeated", counts.retried)?;
+        }
+        if counts.ok > 0 {
+            let Latency { p50_ns, p99_ns, .. } = self.latency;
+            let (half, most) = (rounded(p50_ns), rounded(p99_ns));
+            write!(f, "; half within {half}, 99% within {most}")?;
+        }
+        Ok(())
+    }
+}
+
+/// A period in which requests of a client failed.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Spell {
+    from_ns: u64,
+    /// The end of the last second with failures.
+    to_ns: u64,
+    /// The results up to `to_ns`.
+    counts: Counts,
+    /// The results since `to_ns`.
+    since: Counts,
+}
+
+impl Spell {
+    /// A period is over after this time without failures.
+    const CALM_NS: u64 = 2 * INTERVAL_NS;
+
+    /// A period that starts with the second at `from_ns`.
+    pub(super) fn new(from_ns: u64) -> Self {
+        Self {
+            from_ns,
+            to_ns: from_ns,
+            counts: Counts::default(),
+            since: Counts::default(),
+        }
+    }
+
+    /// Adds the results of a second. Returns false if the period is over.
+    pub(super) fn see(&mut self, from_ns: u64, counts: &Counts) -> bool {
+        if counts.failed() == 0 {
+            self.since.add(counts);
+            return from_ns + INTERVAL_NS < self.to_ns + Self::CALM_NS;
+        }
+        if from_ns >= self.to_ns + Self::CALM_NS {
+            return false;
+        }
+        self.counts.add(&std::mem::take(&mut self.since));
+        self.counts.add(counts);
+        self.to_ns = from_ns + INTERVAL_NS;
+        true
+    }
+
+    /// `users: 37 of 520 requests failed from 20s to 27s: 30 refused, 7 timed out`.
+    pub(super) fn message(&self, client: &str) -> Message {
+        let failed = self.counts.failed();
+        message::failed(
+            client,
+            failed,
+            self.counts.ok + failed,
+            Duration(self.from_ns),
+            Duration(self.to_ns),
+            ways(&self.counts),
+        )
+    }
+}

@@ -1,0 +1,448 @@
+//! The state of a swarm for the playground: nodes and services as objects, and tasks as rows of
+//! numbers, because there can be many.
+//!
+//! The playground shows only what the core provides.
+
+use std::sync::Arc;
+
+use serde::Serialize;
+
+use super::notices::{self, Notice};
+use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::ids::{NodeId, TaskId};
+use crate::base::time::MILLISECOND;
+use crate::docker::cli::print::ManagerStatus;
+use crate::docker::daemon::manager_status;
+use crate::run::scenario::Scenario;
+use crate::run::simulation::Simulation;
+use crate::state::context::Context;
+use crate::state::model::{Node, PublishMode, Service, ServiceMode, Task, TaskState};
+use crate::state::network::Network;
+use crate::state::store::Store;
+
+/// A swarm at a moment.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct View {
+    /// The title of the scenario.
+    pub title: Option<String>,
+    /// The description of the scenario.
+    pub description: Option<String>,
+    /// The nodes, in order of joining.
+    pub nodes: Vec<NodeView>,
+    /// The names of the scenario's machines that have not joined the swarm.
+    pub machines: Vec<String>,
+    /// The services, in order of creation.
+    pub services: Vec<ServiceView>,
+    /// The network partitions, ordered by name.
+    pub cuts: Vec<CutView>,
+    /// Notices about the state of the swarm.
+    pub notices: Vec<Notice>,
+}
+
+/// A network partition: messages from some nodes do not reach others.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct CutView {
+    /// The numbers of the nodes on one side.
+    pub from: Vec<u32>,
+    /// The numbers of the nodes on the other side. Absent if that is all other nodes.
+    pub to: Option<Vec<u32>>,
+    /// Whether messages in the other direction are lost, too.
+    pub is_both_ways: bool,
+}
+
+/// A node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[expect(clippy::struct_excessive_bools, reason = "independent faults")]
+pub struct NodeView {
+    /// Its number, by which tasks refer to it.
+    pub id: u32,
+    /// Its hostname.
+    pub name: String,
+    /// `manager` or `worker`.
+    pub role: String,
+    /// Its manager status: `leader`, `reachable` or `unreachable`. Absent for workers.
+    pub manager: Option<String>,
+    /// Its Raft state. Absent for nodes that are not Raft members.
+    pub raft: Option<RaftView>,
+    /// `active`, `pause` or `drain`.
+    pub availability: String,
+    /// Its state as seen by the managers: `ready`, `down`, `unknown` or `disconnected`.
+    pub state: String,
+    /// Why it is in this state; often empty.
+    pub message: String,
+    /// Its address.
+    pub address: String,
+    /// Whether its engine really runs, whatever state the managers see.
+    pub is_up: bool,
+    /// Whether the machine is on. Without an engine its containers may still run.
+    pub has_power: bool,
+    /// Whether its processes are suspended.
+    pub is_frozen: bool,
+    /// Whether its overlay traffic is dropped.
+    pub is_data_blocked: bool,
+    /// Its labels.
+    pub labels: BTreeMap<String, String>,
+    /// CPU in billionths of a core.
+    pub cpu_nano: i64,
+    /// CPU that is not reserved, in billionths of a core.
+    pub cpu_free_nano: i64,
+    /// Memory in bytes.
+    pub memory_bytes: i64,
+    /// Memory that is not reserved, in bytes.
+    pub memory_free_bytes: i64,
+}
+
+/// The Raft state of a manager, from its own point of view.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct RaftView {
+    /// `leader`, `follower`, `candidate (1/3)`, `down`, `locked`; with `(frozen)` if its process does not run.
+    pub role: String,
+    /// The latest term that it knows.
+    pub term: u64,
+    /// The index of the last entry in its log.
+    pub last_index: u64,
+    /// The highest index that it knows to be committed.
+    pub commit: u64,
+    /// The candidate it voted for in this term.
+    pub vote: Option<String>,
+    /// The leader, as far as it knows.
+    pub leader: Option<String>,
+    /// The other members that it considers reachable.
+    pub reaches: Vec<String>,
+}
+
+/// The Raft state of the managers, by node number.
+pub fn raft(context: &Context) -> BTreeMap<u32, RaftView> {
+    let name = |node: NodeId| {
+        let node = context.store.node(node);
+        node.map_or("?", |node| node.hostname()).to_owned()
+    };
+    let standings = context.raft.standings(context.now).map(|standing| {
+        let view = RaftView {
+            role: standing.role,
+            term: standing.term,
+            last_index: standing.last_index,
+            commit: standing.commit,
+            vote: standing.vote.map(name),
+            leader: standing.leader.map(name),
+            reaches: standing.reaches.into_iter().map(name).collect(),
+        };
+        (standing.host.0, view)
+    });
+    standings.collect()
+}
+
+/// The Raft state of the managers as a table.
+pub fn raft_table(context: &Context) -> String {
+    let name = |node: NodeId| {
+        let node = context.store.node(node);
+        node.map_or("?", |node| node.hostname()).to_owned()
+    };
+    context.raft.table(name, context.now)
+}
+
+/// A service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct ServiceView {
+    /// Its number, by which tasks refer to it.
+    pub id: u32,
+    /// Its name.
+    pub name: String,
+    /// `replicated`, `global`, `replicated job` or `global job`.
+    pub mode: String,
+    /// Its image, as given in its spec.
+    pub image: String,
+    /// The number of replicas. Absent for global services and jobs.
+    pub replicas: Option<u64>,
+    /// The number of its tasks that should run.
+    pub wanted: u64,
+    /// The number of those that run, as seen by the managers.
+    pub running: u64,
+    /// The number of those that really run. The managers learn of the end of a container with a delay.
+    pub alive: u64,
+    /// Its published ports: `8081→80/tcp`.
+    pub ports: Vec<String>,
+    /// Its placement constraints.
+    pub constraints: Vec<String>,
+    /// The state of its last update: `updating`, `paused`, ... Absent if there was none.
+    pub update: Option<String>,
+    /// The status message of its last update.
+    pub update_message: String,
+}
+
+/// The length of a row of [`task_rows`].
+pub const TASK_ROW_LENGTH: u32 = 8;
+
+/// The view of a simulation. Machines that have not joined the swarm come from `scenario`.
+pub fn view(simulation: &Simulation, scenario: &Scenario) -> View {
+    View {
+        nodes: sights(simulation).iter().map(Sight::view).collect(),
+        ..surroundings(simulation, scenario)
+    }
+}
+
+/// The view without its nodes.
+pub(super) fn surroundings(simulation: &Simulation, scenario: &Scenario) -> View {
+    let store = &simulation.swarm().kernel.store;
+    let joined: BTreeSet<&str> = store.nodes().map(|node| node.hostname()).collect();
+    let machines = scenario.nodes.iter().map(|setup| &setup.name);
+    let machines = machines.filter(|name| !joined.contains(name.as_str()));
+    View {
+        title: scenario.title.clone(),
+        description: scenario.description.clone(),
+        machines: machines.cloned().collect(),
+        services: store
+            .services()
+            .map(|one| of_service(simulation, one))
+            .collect(),
+        nodes: Vec::new(),
+        cuts: cuts(&simulation.swarm().kernel.network),
+        notices: notices::of(simulation),
+    }
+}
+
+pub(super) fn cuts(network: &Network) -> Vec<CutView> {
+    let numbers = |side: &BTreeSet<NodeId>| side.iter().map(|node| node.0).collect();
+    let cuts = network.partitions().map(|(_, partition)| CutView {
+        from: numbers(&partition.from),
+        to: partition.to.as_ref().map(numbers),
+        is_both_ways: partition.is_both_ways,
+    });
+    cuts.collect()
+}
+
+/// The data behind a [`NodeView`]: quick to collect, and quick to compare with an earlier one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "independent faults")]
+pub(super) struct Sight {
+    pub(super) node: Arc<Node>,
+    manager: Option<ManagerStatus>,
+    raft: Option<RaftView>,
+    is_up: bool,
+    has_power: bool,
+    is_frozen: bool,
+    is_data_blocked: bool,
+    /// CPU and memory that are free according to the scheduler.
+    free: Option<(i64, i64)>,
+}
+
+/// All nodes, ordered by number.
+pub(super) fn sights(simulation: &Simulation) -> Vec<Sight> {
+    let swarm = simulation.swarm();
+    let mut raft = raft(&swarm.kernel);
+    let scheduler = swarm.leader.scheduler.as_ref();
+    let known = |id| scheduler.and_then(|scheduler| scheduler.view().node(id));
+    let nodes = swarm.kernel.store.nodes().map(|node| Sight {
+        node: Arc::clone(node),
+        manager: manager_status(&swarm.kernel, node),
+        raft: raft.remove(&node.id.0),
+        is_up: swarm.is_up(node.id),
+        has_power: swarm.has_power(node.id),
+        is_frozen: swarm.is_frozen(node.id),
+        is_data_blocked: swarm.kernel.network.is_data_blocked(node.id),
+        free: known(node.id).map(|info| (info.available_cpu_nano, info.available_memory_bytes)),
+    });
+    nodes.collect()
+}
+
+impl Sight {
+    pub(super) fn view(&self) -> NodeView {
+        let node = &self.node;
+        let description = node.description.as_ref();
+        let resources = description.and_then(|one| one.resources.as_ref());
+        let all = resources.map_or((0, 0), |all| (all.cpu_nano, all.memory_bytes));
+        let free = self.free.unwrap_or(all);
+        NodeView {
+            id: node.id.0,
+            name: node.hostname().to_owned(),
+            role: node.role.to_string(),
+            manager: self
+                .manager
+                .map(|status| status.as_str().to_ascii_lowercase()),
+            raft: self.raft.clone(),
+            availability: node.spec.availability.to_string(),
+            state: node.status.state.to_string(),
+            message: node.status.message.to_string(),
+            address: node.status.addr.clone(),
+            is_up: self.is_up,
+            has_power: self.has_power,
+            is_frozen: self.is_frozen,
+            is_data_blocked: self.is_data_blocked,
+            labels: node.spec.annotations.labels.clone(),
+            cpu_nano: all.0,
+            cpu_free_nano: free.0,
+            memory_bytes: all.1,
+            memory_free_bytes: free.1,
+        }
+    }
+}
+
+fn of_service(simulation: &Simulation, service: &Service) -> ServiceView {
+    let swarm = simulation.swarm();
+    let (mut wanted, mut running, mut alive) = (0, 0, 0);
+    for task in swarm.kernel.store.tasks_of_service(service.id) {
+        if task.desired_state > TaskState::Running {
+            continue;
+        }
+        wanted += 1;
+        if task.status.state == TaskState::Running {
+            running += 1;
+            let has_power = task.node_id.is_some_and(|node| swarm.has_power(node));
+            let container = swarm.container(task.id);
+            let runs = container.is_some_and(|container| container.runs_at(swarm.kernel.now));
+            alive += u64::from(has_power && runs);
+        }
+    }
+    let ports = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
+    let ports = ports.map(|port| {
+        let mode = match port.publish_mode {
+            PublishMode::Host => " (host)",
+            PublishMode::Ingress => "",
+        };
+        let (outside, inside) = (port.published_port, port.target_port);
+        format!("{outside}→{inside}/{}{mode}", port.protocol)
+    });
+    let update = service.update_status.as_ref();
+    ServiceView {
+        id: service.id.0,
+        name: service.name().to_owned(),
+        mode: service.spec.mode.as_str().to_owned(),
+        image: service.spec.task.container.image.clone(),
+        replicas: match service.spec.mode {
+            ServiceMode::Replicated { replicas } => Some(replicas),
+            _ => None,
+        },
+        wanted,
+        running,
+        alive,
+        ports: ports.collect(),
+        constraints: service.spec.task.placement.constraints.clone(),
+        update: update.map(|status| status.state.to_string()),
+        update_message: update.map_or_else(String::new, |status| status.message.to_string()),
+    }
+}
+
+/// Each task as [`TASK_ROW_LENGTH`] numbers: its number, those of its service and its node plus 1 (0 for
+/// none), its slot, its state and its desired state (indexes in [`TaskState::ALL`]), the time at which
+/// its state was observed in milliseconds, and 1 if it has an error.
+pub fn task_rows(store: &Store) -> Vec<u32> {
+    let number = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
+    let place = |state: TaskState| {
+        let place = TaskState::ALL.iter().position(|&one| one == state);
+        place.map_or(0, |place| number(place as u64))
+    };
+    let row = |task: &Task| {
+        [
+            task.id.0,
+            task.service_id.map_or(0, |id| id.0 + 1),
+            task.node_id.map_or(0, |id| id.0 + 1),
+            number(task.slot),
+            place(task.status.state),
+            place(task.desired_state),
+            number(task.status.timestamp.as_nanos() / MILLISECOND),
+            u32::from(!task.status.err.is_empty()),
+        ]
+    };
+    let mut rows = Vec::with_capacity(store.task_count() * TASK_ROW_LENGTH as usize);
+    for task in store.tasks() {
+        rows.extend(row(task));
+    }
+    rows
+}
+
+/// The details of a task.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct TaskView {
+    /// Its number.
+    pub id: u32,
+    /// Its id, as docker prints it.
+    pub id_text: String,
+    /// Its name: `web.3`.
+    pub name: String,
+    /// Its service.
+    pub service: String,
+    /// Its image.
+    pub image: String,
+    /// Its node, if it has one.
+    pub node: Option<String>,
+    /// Its state.
+    pub state: String,
+    /// Its desired state.
+    pub desired: String,
+    /// Its status message.
+    pub message: String,
+    /// Its error; empty if there is none.
+    pub err: String,
+    /// The exit code of its process, if that has ended.
+    pub exit_code: Option<i32>,
+    /// The time of its creation, in nanoseconds.
+    pub created_at_ns: u64,
+    /// The time at which its state was observed, in nanoseconds.
+    pub since_ns: u64,
+    /// Earlier tasks of its slot (of its node for a global service), the newest first.
+    pub before: Vec<Predecessor>,
+}
+
+/// An earlier task of the same slot or node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Predecessor {
+    /// Its number.
+    pub id: u32,
+    /// Its node, if it had one.
+    pub node: Option<String>,
+    /// Its last state.
+    pub state: String,
+    /// Its error; empty if there was none.
+    pub err: String,
+}
+
+/// The details of a task, if it exists at the current time.
+pub fn task(simulation: &Simulation, id: TaskId) -> Option<TaskView> {
+    let context = &simulation.swarm().kernel;
+    let store = &context.store;
+    let task = store.task(id)?;
+    let node = |id: Option<NodeId>| {
+        let node = id.and_then(|id| store.node(id));
+        node.map(|node| node.hostname().to_owned())
+    };
+    let service = task.service_id.and_then(|id| store.service(id));
+    let name = store.task_name(task);
+    let service = service.map_or("", |service| service.name());
+    let others = task.service_id.into_iter();
+    let others = others.flat_map(|id| store.tasks_of_slot(id, task.slot_key()));
+    let mut before: Vec<Predecessor> = others
+        .filter(|other| other.id < task.id)
+        .map(|other| Predecessor {
+            id: other.id.0,
+            node: node(other.node_id),
+            state: other.status.state.to_string(),
+            err: other.status.err.to_string(),
+        })
+        .collect();
+    before.reverse();
+    let has_ended = task.status.state > TaskState::Running;
+    let container = task.status.container.as_ref().filter(|_| has_ended);
+    Some(TaskView {
+        id: task.id.0,
+        id_text: context.ids.text(task.id),
+        name,
+        service: service.to_owned(),
+        image: task.spec.container.image.clone(),
+        node: node(task.node_id),
+        state: task.status.state.to_string(),
+        desired: task.desired_state.to_string(),
+        message: task.status.message.to_string(),
+        err: task.status.err.to_string(),
+        exit_code: container.map(|container| container.exit_code),
+        created_at_ns: task.meta.created_at.as_nanos(),
+        since_ns: task.status.timestamp.as_nanos(),
+        before,
+    })
+}

@@ -1,0 +1,116 @@
+//! The answer to "why?" about a task: the decision of the scheduler and the life of the task.
+
+use std::fmt::{self, Write as _};
+
+use serde::Serialize;
+
+use super::life::{self, Life};
+use super::stalls::{self, Stall, StallKind};
+use crate::base::collections::Order as _;
+use crate::base::diagnostic::nearest;
+use crate::base::time::SimTime;
+use crate::manager::scheduler::explain::{Explanation, text};
+use crate::run::simulation::Simulation;
+
+/// The maximum number of task names in the error about an unknown one.
+const NAME_COUNT_MAX: usize = 8;
+
+/// The answer about a task at a moment.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Why {
+    /// The name of the task: `web.3`.
+    pub name: String,
+    /// The time of the question.
+    pub asked_at_ns: SimTime,
+    /// The time of the decision; that of the question if the task still waits for one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub decided_at_ns: Option<SimTime>,
+    /// The decision. Absent if the scheduler had nothing to decide.
+    #[serde(flatten)]
+    pub explanation: Option<Explanation>,
+    /// The history of the task.
+    pub life: Option<Life>,
+    /// The stalls of its service, without those about tasks that fit on no node.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub stalls: Vec<Stall>,
+}
+
+/// Explains a task, given by name (`web.3`: the newest one in its slot) or by the start of its id.
+/// The error about an unknown task names existing ones.
+pub fn ask(simulation: &Simulation, task: &str) -> Result<Why, String> {
+    let now = simulation.moment().time;
+    let Some(subject) = simulation.find_task(task) else {
+        return Err(there_is_none(simulation, task));
+    };
+    let (decided_at_ns, explanation) = simulation.explain(subject.task).unzip();
+    let swarm = simulation.swarm();
+    let (store, ids) = (&swarm.kernel.store, &swarm.kernel.ids);
+    let service = store.task(subject.task).and_then(|task| task.service_id);
+    let service = service.and_then(|id| store.service(id));
+    let mut stalls = service.map_or_else(Vec::new, |own| stalls::of_service(swarm, own));
+    stalls.retain(|stall| stall.kind != StallKind::Unplaced);
+    Ok(Why {
+        name: subject.name,
+        asked_at_ns: now,
+        decided_at_ns,
+        explanation,
+        life: life::of(simulation.records(), subject.task, ids),
+        stalls,
+    })
+}
+
+/// The answer as text.
+pub fn render(why: &Why) -> String {
+    let mut out = String::new();
+    if let (Some(at), Some(explanation)) = (why.decided_at_ns, &why.explanation) {
+        let _ = writeln!(out, "At {at}:");
+        out.push_str(&text::render(explanation, &why.name));
+    } else {
+        let (name, now) = (&why.name, why.asked_at_ns);
+        let _ = writeln!(out, "The scheduler has not decided about {name} at {now}.");
+    }
+    if let Some(life) = &why.life {
+        out.push('\n');
+        out.push_str(&life::render(life));
+    }
+    if !why.stalls.is_empty() {
+        out.push('\n');
+        out.push_str(&stalls::render(&why.stalls));
+    }
+    out
+}
+
+impl fmt::Display for Why {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&render(self))
+    }
+}
+
+fn there_is_none(simulation: &Simulation, task: &str) -> String {
+    let now = simulation.moment().time;
+    let context = &simulation.swarm().kernel;
+    let mut names: Vec<String> = context
+        .store
+        .tasks()
+        .filter_map(|task| simulation.find_task(&context.ids.text(task.id)))
+        .map(|subject| subject.name)
+        .collect();
+    names.order();
+    names.dedup();
+    let mut text = format!("there is no task {task} at {now}");
+    if names.is_empty() {
+        text.push_str(", nor any other");
+        return text;
+    }
+    if let Some(near) = nearest(task, names.iter().map(String::as_str)) {
+        let _ = write!(text, "; did you mean {near}?");
+        return text;
+    }
+    let shown = names.len().min(NAME_COUNT_MAX);
+    let _ = write!(text, "; there are {}", names[..shown].join(", "));
+    if names.len() > shown {
+        let _ = write!(text, " and {} more", names.len() - shown);
+    }
+    text
+}

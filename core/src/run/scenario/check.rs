@@ -1,0 +1,115 @@
+//! State shared by all checks of a scenario: diagnostics and known names.
+
+use super::NodeSetup;
+use super::time::Time;
+use crate::base::collections::BTreeSet;
+use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span, nearest, quoted_list};
+use crate::base::time::SimTime;
+use crate::base::yaml::NodeRef;
+
+/// Collects diagnostics.
+pub(super) struct Checker<'d> {
+    pub(super) diagnostics: &'d mut Diagnostics,
+    /// When the lesson begins, if the scenario is one.
+    pub(super) begins: Option<SimTime>,
+    /// Receives diagnostics beyond the limit.
+    overflow: Diagnostic,
+}
+
+impl<'d> Checker<'d> {
+    pub(super) fn new(diagnostics: &'d mut Diagnostics) -> Self {
+        Self {
+            diagnostics,
+            begins: None,
+            overflow: Diagnostic::new(Code::Limit, Span::default(), ""),
+        }
+    }
+
+    /// Resolves the time that is the value of a key.
+    pub(super) fn time(
+        &mut self,
+        time: Option<Time>,
+        tree: NodeRef<'_>,
+        key: &str,
+    ) -> Option<SimTime> {
+        Some(time?.lower(tree.value_span(key), self))
+    }
+
+    /// Adds an error and returns it, so that a help text can be added.
+    pub(super) fn error(
+        &mut self,
+        code: Code,
+        span: Span,
+        message: impl Into<String>,
+    ) -> &mut Diagnostic {
+        self.diagnostics.push(Diagnostic::new(code, span, message));
+        self.diagnostics.last_mut().unwrap_or(&mut self.overflow)
+    }
+
+    /// Adds an error about an unknown word, with a suggestion or the list of known words.
+    pub(super) fn unknown_word<'a>(
+        &mut self,
+        span: Span,
+        message: String,
+        word: &str,
+        known: impl Iterator<Item = &'a str> + Clone,
+    ) {
+        let help = match nearest(word, known.clone()) {
+            Some(near) => Some(format!("did you mean `{near}`?")),
+            // There are no known words to list.
+            None if known.clone().next().is_none() => None,
+            None => Some(format!("expected {}", quoted_list(known))),
+        };
+        self.error(Code::UnknownWord, span, message).help = help;
+    }
+}
+
+/// The names that a scenario defines.
+pub(super) struct Names {
+    nodes: BTreeSet<String>,
+    /// The node on which commands run by default.
+    pub(super) first_manager: String,
+    /// The names of the clients.
+    pub(super) clients: Vec<String>,
+}
+
+impl Names {
+    pub(super) fn new(nodes: &[NodeSetup]) -> Self {
+        Self {
+            nodes: nodes.iter().map(|node| node.name.clone()).collect(),
+            first_manager: super::first_manager(nodes).to_owned(),
+            clients: Vec::new(),
+        }
+    }
+
+    /// Reports a client that does not exist.
+    pub(super) fn check_client(&self, name: &str, span: Span, checker: &mut Checker<'_>) {
+        let mut known = self.clients.iter();
+        if !known.any(|client| client == name) {
+            let message = format!("there is no client `{name}`");
+            let known = self.clients.iter().map(String::as_str);
+            checker.unknown_word(span, message, name, known);
+        }
+    }
+
+    /// Reports a node that does not exist.
+    pub(super) fn check_node(&self, name: &str, span: Span, checker: &mut Checker<'_>) {
+        if self.nodes.contains(name) || self.nodes.is_empty() {
+            return;
+        }
+        let message = format!("there is no node `{name}`");
+        if checker.diagnostics.is_full() {
+            checker.error(Code::UnknownNode, span, message);
+            return;
+        }
+        let known = || self.nodes.iter().map(String::as_str);
+        let help = match nearest(name, known()) {
+            Some(near) => format!("did you mean `{near}`?"),
+            None => format!(
+                "the nodes are {}",
+                quoted_list(known()).replace(" or ", " and ")
+            ),
+        };
+        checker.error(Code::UnknownNode, span, message).help = Some(help);
+    }
+}

@@ -1,0 +1,105 @@
+//! Objects that exist in the swarm from the start, in the form of the Docker API, so that the
+//! output of `inspect` can be used unchanged.
+
+use super::NodeSetup;
+use super::check::Checker;
+use super::cluster::ClusterFile;
+use super::running::{self, ExistingTask};
+use crate::base::diagnostic::{Code, Span};
+use crate::base::yaml::NodeRef;
+use crate::state::api;
+
+/// Objects that exist in the swarm from the start.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Existing {
+    /// Networks, in addition to those that docker creates itself.
+    pub networks: Vec<Placed<api::Network>>,
+    /// Configs.
+    pub configs: Vec<Placed<api::ConfigSpec>>,
+    /// Secrets.
+    pub secrets: Vec<Placed<api::SecretSpec>>,
+    /// Services. They refer to networks, configs and secrets by name.
+    pub services: Vec<Placed<api::ServiceSpec>>,
+    /// The tasks of the services. Without them, the scheduler places all tasks at the start.
+    pub tasks: Option<Vec<ExistingTask>>,
+}
+
+impl Existing {
+    /// Whether the placement of the services' tasks is a guess: the scheduler decides, not the
+    /// cluster that the scenario describes.
+    pub fn has_guessed_placement(&self) -> bool {
+        self.tasks.is_none() && !self.services.is_empty()
+    }
+}
+
+/// An object with its position in the file.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Placed<T> {
+    /// The object.
+    pub what: T,
+    /// Its position.
+    pub span: Span,
+}
+
+/// Collects the objects with their positions and checks their data.
+pub(super) fn lower(
+    file: &ClusterFile,
+    tree: Option<NodeRef<'_>>,
+    nodes: &[NodeSetup],
+    checker: &mut Checker<'_>,
+) -> Existing {
+    let mut existing = Existing {
+        networks: placed(&file.networks, tree, "networks"),
+        configs: placed(&file.configs, tree, "configs"),
+        secrets: placed(&file.secrets, tree, "secrets"),
+        services: placed(&file.services, tree, "services"),
+        tasks: None,
+    };
+    let tasks = tree.and_then(|tree| tree.get("tasks"));
+    existing.tasks = running::lower(file.tasks.as_ref(), tasks, &existing, nodes, checker);
+    let configs = existing.configs.iter();
+    let secrets = existing.secrets.iter();
+    let data = configs
+        .map(|one| (&one.what.data, one.span))
+        .chain(secrets.map(|one| (&one.what.data, one.span)));
+    for (data, span) in data {
+        if api::from_base64(data).is_none() {
+            let message = "`Data` is not base64";
+            checker.error(Code::InvalidValue, span, message);
+        }
+    }
+    existing
+}
+
+fn placed<T: Clone>(list: &[T], tree: Option<NodeRef<'_>>, key: &str) -> Vec<Placed<T>> {
+    let trees = tree.and_then(|tree| tree.get(key));
+    let spans = trees
+        .into_iter()
+        .flat_map(NodeRef::elements)
+        .map(NodeRef::head_span);
+    let spans = spans.chain(std::iter::repeat(Span::default()));
+    list.iter()
+        .zip(spans)
+        .map(|(what, span)| Placed {
+            what: what.clone(),
+            span,
+        })
+        .collect()
+}
+
+/// Converts the objects back to their file form, without defaults.
+pub(super) fn raise(existing: &Existing, file: &mut ClusterFile) {
+    file.networks = bare(&existing.networks);
+    file.configs = bare(&existing.configs);
+    file.secrets = bare(&existing.secrets);
+    file.services = bare(&existing.services);
+    file.tasks = running::raise(existing);
+    let data = file.configs.iter_mut().chain(&mut file.secrets);
+    data.for_each(api::DataSpec::drop_defaults);
+    let services = file.services.iter_mut();
+    services.for_each(api::ServiceSpec::drop_defaults);
+}
+
+fn bare<T: Clone>(list: &[Placed<T>]) -> Vec<T> {
+    list.iter().map(|one| one.what.clone()).collect()
+}

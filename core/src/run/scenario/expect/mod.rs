@@ -1,0 +1,359 @@
+//! Expectations: claims about the swarm, and when they are evaluated.
+
+mod file;
+mod moment;
+
+use std::fmt;
+
+use super::lesson::Translated;
+use super::predicate::{Count, Reserved, Roles, TextMatch};
+use crate::base::diagnostic::Span;
+use crate::base::time::SimTime;
+use crate::base::units::Duration;
+use crate::base::yaml::ScalarPlace;
+use crate::state::message::{CommandLine, Message, expect};
+use crate::state::model::{Availability, NodeState, TaskState, UpdateState};
+
+pub(super) use file::{ExpectFile, lower, lower_one, raise};
+
+/// An expectation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Expectation {
+    /// When it is evaluated.
+    pub when: When,
+    /// What should be true.
+    pub claim: Claim,
+    /// An explanation, shown if it fails.
+    pub why: Option<String>,
+    /// The explanation in all its languages.
+    pub translations: Translated,
+    /// Its name in the list of goals of a lesson.
+    pub goal: Translated,
+    /// Its position in the file.
+    pub span: Span,
+    /// The position of its subject (the name or the command), for errors found during the run.
+    pub place: ScalarPlace,
+}
+
+/// When an expectation is evaluated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum When {
+    /// At this time, after all events of that moment.
+    At(SimTime),
+    /// At the end of the run.
+    End,
+    /// It has to hold at least once up to this time.
+    Eventually(SimTime),
+    /// It has to hold throughout this period. Without `to`, until the end of the run.
+    Always {
+        /// The start.
+        from: SimTime,
+        /// The end, inclusive.
+        to: Option<SimTime>,
+    },
+    /// It has to hold at least once in this period. Without `to`, until the end of the run.
+    Within {
+        /// The start.
+        from: SimTime,
+        /// The end, inclusive.
+        to: Option<SimTime>,
+    },
+}
+
+/// A claim about the swarm. All given parts have to hold.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Claim {
+    /// About a service.
+    Service(ServiceClaim),
+    /// About a node.
+    Node(NodeClaim),
+    /// About a task.
+    Task(TaskClaim),
+    /// About the output of a command at that time.
+    Output(OutputClaim),
+    /// About the requests that a client has sent so far.
+    Traffic(TrafficClaim),
+    /// About the page on a port.
+    Page(PageClaim),
+}
+
+/// A claim that a request for a page is answered, and about the answer.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PageClaim {
+    /// A port of the node `on` (`8080`), or an address (`192.168.56.10:8080/a.html`).
+    pub address: String,
+    /// The node that sends the request.
+    pub on: String,
+    /// Text that the page contains.
+    pub contains: Option<String>,
+    /// Text that the page does not contain.
+    pub lacks: Option<String>,
+    /// The whole page, without trailing line breaks.
+    pub equals: Option<String>,
+}
+
+/// A claim about the requests of a client.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct TrafficClaim {
+    /// The client's name.
+    pub client: String,
+    /// Count only requests answered on this node as answered.
+    pub node: Option<String>,
+    /// Requests sent.
+    pub sent: Option<Count>,
+    /// Requests answered.
+    pub ok: Option<Count>,
+    /// Requests that failed for any reason.
+    pub failed: Option<Count>,
+    /// Requests refused.
+    pub refused: Option<Count>,
+    /// Requests whose connection was reset because the process ended.
+    pub reset: Option<Count>,
+    /// Requests that timed out.
+    pub timed_out: Option<Count>,
+    /// Retries.
+    pub retried: Option<Count>,
+    /// The median latency of answered requests.
+    pub p50: Option<Duration>,
+    /// Their 95th percentile.
+    pub p95: Option<Duration>,
+    /// Their 99th percentile.
+    pub p99: Option<Duration>,
+}
+
+impl TrafficClaim {
+    /// The expected counts with their names.
+    pub fn counts(&self) -> [(&'static str, Option<Count>); 7] {
+        [
+            ("sent", self.sent),
+            ("ok", self.ok),
+            ("failed", self.failed),
+            ("refused", self.refused),
+            ("reset", self.reset),
+            ("timed out", self.timed_out),
+            ("retried", self.retried),
+        ]
+    }
+
+    /// The expected percentiles with their names, in thousandths.
+    pub fn percentiles(&self) -> [(&'static str, u64, Option<Duration>); 3] {
+        [
+            ("p50", 500, self.p50),
+            ("p95", 950, self.p95),
+            ("p99", 990, self.p99),
+        ]
+    }
+}
+
+/// A claim about the tasks of a service.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ServiceClaim {
+    /// The service's name.
+    pub service: String,
+    /// Count only tasks on this node.
+    pub node: Option<String>,
+    /// Tasks in state RUNNING.
+    pub running: Option<Count>,
+    /// Tasks whose container is actually running and healthy, whatever the managers know.
+    pub serving: Option<Count>,
+    /// Tasks that should run.
+    pub desired: Option<Count>,
+    /// Tasks waiting for a node.
+    pub pending: Option<Count>,
+    /// Whether the service exists.
+    pub exists: Option<bool>,
+    /// The image of all running tasks, of which there has to be one at least.
+    pub image: Option<String>,
+    /// The state of its last update.
+    pub update: Option<UpdateState>,
+    /// Mounts that it has, each as `TARGET` or `SOURCE:TARGET`.
+    pub mounts: Vec<String>,
+    /// What each task reserves.
+    pub reserves: Reserved,
+}
+
+impl ServiceClaim {
+    /// The expected counts with their names.
+    fn counts(&self) -> [(&'static str, Option<Count>); 4] {
+        [
+            ("running", self.running),
+            ("serving", self.serving),
+            ("desired", self.desired),
+            ("pending", self.pending),
+        ]
+    }
+
+    /// Whether it claims a number of tasks.
+    pub(crate) fn counts_tasks(&self) -> bool {
+        self.counts().iter().any(|(_, count)| count.is_some())
+    }
+
+    /// Whether it claims anything other than numbers of tasks.
+    pub(crate) fn has_properties(&self) -> bool {
+        self.exists.is_some()
+            || self.image.is_some()
+            || self.update.is_some()
+            || !self.mounts.is_empty()
+            || self.reserves != Reserved::default()
+    }
+
+    fn properties(&self) -> Vec<Message> {
+        let parts = [
+            self.exists.map(|exists| {
+                if exists {
+                    expect::exists()
+                } else {
+                    expect::is_gone()
+                }
+            }),
+            value("image", self.image.as_ref()),
+            value("update", self.update),
+            value("reserved CPUs", self.reserves.cpus),
+            value("reserved memory", self.reserves.memory),
+        ];
+        let mounts = self
+            .mounts
+            .iter()
+            .map(|mount| expect::value("mounts", mount));
+        parts.into_iter().flatten().chain(mounts).collect()
+    }
+}
+
+/// A claim about a node.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct NodeClaim {
+    /// The node's name.
+    pub node: String,
+    /// Running tasks on it, of all services.
+    pub tasks: Option<Count>,
+    /// Its state.
+    pub state: Option<NodeState>,
+    /// Its availability.
+    pub availability: Option<Availability>,
+    /// Its role, or that it is not a member.
+    pub role: Option<Roles>,
+}
+
+/// A claim about a task: the newest one in its slot.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct TaskClaim {
+    /// The task's name: `web.3`, or `web.worker1` for global services.
+    pub task: String,
+    /// Its state.
+    pub state: Option<TaskState>,
+    /// Its node.
+    pub node: Option<String>,
+    /// Its error.
+    pub error: Option<TextMatch>,
+}
+
+/// A claim about the output of a command.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct OutputClaim {
+    /// The command.
+    pub line: String,
+    /// The node on which it runs.
+    pub on: String,
+    /// Text that the output contains.
+    pub contains: Option<String>,
+    /// Text that the output does not contain.
+    pub lacks: Option<String>,
+    /// The whole output, without trailing line breaks.
+    pub equals: Option<String>,
+    /// The exit code.
+    pub exit_code: Option<u8>,
+}
+
+impl Claim {
+    /// The claim as data: `web: running 2`, `worker2: availability drain`.
+    pub fn message(&self) -> Message {
+        let (subject, parts) = match self {
+            Self::Service(claim) => {
+                let subject = match &claim.node {
+                    Some(node) => expect::on_node(&claim.service, node),
+                    None => expect::subject(&claim.service),
+                };
+                (
+                    subject,
+                    numbers(claim.counts()).chain(claim.properties()).collect(),
+                )
+            }
+            Self::Node(claim) => {
+                let tasks = numbers([("tasks", claim.tasks)]);
+                let state = value("state", claim.state);
+                let availability = value("availability", claim.availability);
+                let role = value("role", claim.role.as_ref());
+                let parts = tasks.chain(state).chain(availability).chain(role).collect();
+                (expect::subject(&claim.node), parts)
+            }
+            Self::Task(claim) => {
+                let state = value("state", claim.state).into_iter();
+                let node = value("node", claim.node.as_ref());
+                let error = value("error", claim.error.as_ref());
+                let parts = state.chain(node).chain(error).collect();
+                (expect::subject(&claim.task), parts)
+            }
+            Self::Output(claim) => {
+                let parts = texts([&claim.contains, &claim.lacks, &claim.equals]);
+                let parts = parts.chain(value("exit code", claim.exit_code));
+                (
+                    expect::line(CommandLine::typed(&claim.line)),
+                    parts.collect(),
+                )
+            }
+            Self::Page(claim) => {
+                let parts = texts([&claim.contains, &claim.lacks, &claim.equals]);
+                let parts = std::iter::once(expect::answers()).chain(parts);
+                (expect::page(&claim.address), parts.collect())
+            }
+            Self::Traffic(claim) => {
+                let limits = claim.percentiles().into_iter();
+                let limits =
+                    limits.filter_map(|(what, _, limit)| Some(expect::within(what, limit?)));
+                let subject = match &claim.node {
+                    Some(node) => expect::requests_on(&claim.client, node),
+                    None => expect::requests(&claim.client),
+                };
+                (subject, numbers(claim.counts()).chain(limits).collect())
+            }
+        };
+        expect::claim(subject, parts)
+    }
+}
+
+/// The numbers that are given, each with what it counts.
+fn numbers<const N: usize>(
+    counts: [(&'static str, Option<Count>); N],
+) -> impl Iterator<Item = Message> {
+    let number = |(what, count): (&str, Option<Count>)| {
+        Some(match (what, count?) {
+            // Beside a cross, `failed 0` would read as its opposite.
+            ("failed", Count::Exactly(0)) => expect::none_may_fail(),
+            (what, Count::Exactly(count)) => expect::exactly(what, count),
+            (what, Count::Between { at_least, at_most }) => match (at_least, at_most) {
+                (Some(least), Some(most)) => expect::between(what, least, most),
+                (Some(least), None) => expect::at_least(what, least),
+                (None, Some(most)) => expect::at_most(what, most),
+                (None, None) => expect::any_number(what),
+            },
+        })
+    };
+    counts.into_iter().filter_map(number)
+}
+
+/// What a text contains, lacks and is.
+fn texts(texts: [&Option<String>; 3]) -> impl Iterator<Item = Message> {
+    let named = ["contains", "lacks", "is"].into_iter().zip(texts);
+    named.filter_map(|(what, text)| value(what, text.as_ref().map(|text| format!("{text:?}"))))
+}
+
+fn value(what: &str, value: Option<impl fmt::Display>) -> Option<Message> {
+    value.map(|value| expect::value(what, &value.to_string()))
+}
+
+/// In English.
+impl fmt::Display for Claim {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.message().fmt(f)
+    }
+}

@@ -1,0 +1,392 @@
+//! The images section: how containers behave.
+
+use crate::base::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::check::{Checker, Names};
+use crate::base::diagnostic::Code;
+use crate::base::units::{Bytes, Duration, Probability};
+use crate::base::yaml::NodeRef;
+use crate::manager::control::is_image_reference;
+use crate::state::engine::{
+    ALL_OTHER_IMAGES, Behaviour, Health, Image, OnSigterm, Output, SERVICE_TIME, Serving,
+};
+
+/// How the containers of an image behave.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Image"))]
+#[serde(default, deny_unknown_fields)]
+pub(super) struct ImageFile {
+    /// The download size for nodes that do not have the image. Without a size, every node has it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    size: Option<Bytes>,
+    /// Time from starting a container until its process runs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    start: Option<Duration>,
+    /// Time from the request to stop until the process has ended.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    stop: Option<Duration>,
+    /// The process runs until it is stopped. This is the default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    runs: Option<Forever>,
+    /// The process exits by itself.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    exits: Option<ExitsFile>,
+    /// The process exits by itself in a random share of the containers.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    crashes: Option<CrashesFile>,
+    /// The process ignores SIGTERM: stopping it takes the whole grace period.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ignores_sigterm: Option<bool>,
+    /// The image has a health check.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    health: Option<HealthFile>,
+    /// The command shown by `docker ps`, unless the service sets one. Well-known images such as
+    /// `nginx` have their own.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    command: Option<String>,
+    /// What the process prints.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    output: Vec<Output>,
+    /// How long a process takes to handle a request; 10ms by default (an assumption, not a
+    /// measurement).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    service_time: Option<Duration>,
+    /// Different times for nodes that are slower or faster than the others, by node name.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    service_time_on: BTreeMap<String, Duration>,
+    /// The 99th percentile of the time to handle a request. If set, times are random, with
+    /// `service_time` as the median. By default all requests take the same time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    service_time_p99: Option<Duration>,
+    /// The port on which the process listens; connections to others are refused. By default it
+    /// listens on every port, except for well-known images such as `nginx` (80).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    port: Option<u32>,
+    /// The response body. `{task}`, `{node}` and `{hostname}` (of the container) are replaced by
+    /// those of the container that answers, `{client}` by the client address that it sees.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    answer: Option<String>,
+    /// How many requests a process handles at once; the others wait. No limit by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    capacity: Option<u32>,
+    /// Time until the process listens; before that, connections are refused. Unless the health
+    /// check says otherwise, it passes from then on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    warm_up: Option<Duration>,
+    /// What happens to open requests when the process is asked to stop: `finish` them (the default)
+    /// or `drop` them. New ones are refused in both cases.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    on_sigterm: Option<OnSigterm>,
+    /// Every node has the image from the start.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    preloaded: Option<bool>,
+    /// The nodes that have the image from the start. With `missing`, it was built there and never
+    /// pushed.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    preloaded_on: Vec<String>,
+    /// The registry needs a login: `docker login`, and `--with-registry-auth` for services.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    private: Option<bool>,
+    /// The image is in no registry and cannot be pulled.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    missing: Option<bool>,
+    /// The tags that the registry has for this image: `latest`, `1.28`, or `1.28*` for all that
+    /// start with `1.28`. Other tags cannot be pulled unless they have their own entry. The other
+    /// settings apply to all of these tags. By default every tag can be pulled.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    tags: Vec<String>,
+}
+
+/// The word `forever`.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+enum Forever {
+    /// Until it is stopped.
+    Forever,
+}
+
+/// How a process exits by itself.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Exits"))]
+#[serde(deny_unknown_fields)]
+struct ExitsFile {
+    /// The exit code.
+    #[serde(default)]
+    code: u8,
+    /// How long the process runs before it exits.
+    after: Duration,
+}
+
+/// How a process exits by itself in a random share of the containers.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Crashes"))]
+#[serde(deny_unknown_fields)]
+struct CrashesFile {
+    /// The probability that a container is affected.
+    probability: Probability,
+    /// The exit code.
+    #[serde(default = "one")]
+    code: u8,
+    /// How long the process runs before it exits.
+    after: Duration,
+}
+
+const fn one() -> u8 {
+    1
+}
+
+/// When the health check passes.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Health"))]
+#[serde(default, deny_unknown_fields)]
+struct HealthFile {
+    /// The age of a container from which the check passes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    passes_after: Option<Duration>,
+    /// The age of a container from which the check fails.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    fails_after: Option<Duration>,
+    /// The check never passes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    never_passes: Option<bool>,
+    /// How long the check takes; no time by default. It fails if it takes longer than its timeout.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    takes: Option<Duration>,
+}
+
+/// Checks an image for contradictions and converts it.
+pub(super) fn lower(
+    name: &str,
+    file: &ImageFile,
+    tree: NodeRef<'_>,
+    checker: &mut Checker<'_>,
+) -> Image {
+    check_tags(name, &file.tags, tree, checker);
+    let behaviours = [
+        ("runs", file.runs.is_some()),
+        ("exits", file.exits.is_some()),
+        ("crashes", file.crashes.is_some()),
+    ];
+    refuse_several(&behaviours, tree, checker);
+    let behaviour = match (&file.exits, &file.crashes) {
+        (Some(exits), _) => Behaviour::Exits {
+            code: exits.code,
+            after: exits.after,
+        },
+        (None, Some(crashes)) => Behaviour::Crashes {
+            probability: crashes.probability,
+            code: crashes.code,
+            after: crashes.after,
+        },
+        (None, None) => Behaviour::Forever,
+    };
+    let preloaded = file.preloaded.unwrap_or(false);
+    let missing = file.missing.unwrap_or(false);
+    refuse_several(
+        &[
+            ("tags", !file.tags.is_empty()),
+            ("preloaded", preloaded),
+            ("missing", missing),
+        ],
+        tree,
+        checker,
+    );
+    let health = file.health.as_ref().and_then(|health| {
+        let tree = tree.get("health").unwrap_or(tree);
+        let never = health.never_passes == Some(true);
+        let given = [
+            ("passes_after", health.passes_after.is_some()),
+            ("fails_after", health.fails_after.is_some()),
+            ("never_passes", never),
+        ];
+        refuse_several(&given, tree, checker);
+        if never {
+            return Some(Health::Never);
+        }
+        let passes = health.passes_after.map(Health::PassesAfter);
+        let known = passes.or(health.fails_after.map(Health::FailsAfter));
+        let known = known.or(health.takes.map(|_| Health::PassesAfter(Duration(0))));
+        if known.is_none() {
+            let message = "the health check says nothing about when it passes";
+            checker.error(Code::MissingKey, tree.span(), message).help = Some(
+                "add `passes_after: 5s`, `fails_after: 5s` or `never_passes: true`".to_owned(),
+            );
+        }
+        known
+    });
+    if file.port.is_some_and(|port| !(1..=65_535).contains(&port)) {
+        let message = "ports are numbers from 1 to 65535";
+        checker.error(Code::InvalidValue, tree.value_span("port"), message);
+    }
+    if file.capacity == Some(0) {
+        let message = "a process with a capacity of 0 would never answer";
+        checker.error(Code::InvalidValue, tree.value_span("capacity"), message);
+    }
+    let median = file.service_time.unwrap_or(SERVICE_TIME);
+    if file.service_time_p99.is_some_and(|p99| p99 < median) {
+        let message = format!("half of the requests take {median}, so one in a hundred takes more");
+        let span = tree.value_span("service_time_p99");
+        checker.error(Code::InvalidValue, span, message);
+    }
+    Image {
+        size: file.size,
+        start: file.start,
+        stop: file.stop,
+        behaviour,
+        ignores_sigterm: file.ignores_sigterm.unwrap_or(false),
+        health,
+        probe: file.health.as_ref().and_then(|health| health.takes),
+        command: file.command.clone(),
+        output: file.output.clone(),
+        serving: Serving {
+            service_time: file.service_time,
+            service_time_on: file.service_time_on.clone(),
+            service_time_p99: file.service_time_p99,
+            port: file.port,
+            answer: file.answer.clone(),
+            capacity: file.capacity,
+            warm_up: file.warm_up,
+            on_sigterm: file.on_sigterm.unwrap_or_default(),
+        },
+        preloaded,
+        preloaded_on: file.preloaded_on.clone(),
+        private: file.private.unwrap_or(false),
+        missing,
+        tags: file.tags.clone(),
+    }
+}
+
+/// Checks the nodes that have an image from the start.
+pub(super) fn check_nodes(
+    name: &str,
+    file: &ImageFile,
+    tree: NodeRef<'_>,
+    names: &Names,
+    checker: &mut Checker<'_>,
+) {
+    let Some(list) = tree.get("preloaded_on") else {
+        return;
+    };
+    if name == ALL_OTHER_IMAGES || !file.tags.is_empty() {
+        let message = "`preloaded_on` needs a single image, such as `app:1`";
+        checker.error(Code::KeyConflict, tree.key_span("preloaded_on"), message);
+    }
+    refuse_several(
+        &[
+            ("preloaded", file.preloaded == Some(true)),
+            ("preloaded_on", true),
+        ],
+        tree,
+        checker,
+    );
+    for (node, tree) in file.preloaded_on.iter().zip(list.elements()) {
+        names.check_node(node, tree.span(), checker);
+    }
+}
+
+/// Checks that the image is a repository without a tag and that each tag is valid.
+fn check_tags(name: &str, tags: &[String], tree: NodeRef<'_>, checker: &mut Checker<'_>) {
+    let Some(list) = tree.get("tags") else {
+        return;
+    };
+    if tags.is_empty() {
+        let message = "an image without any tag cannot be pulled";
+        checker.error(Code::InvalidValue, list.span(), message).help =
+            Some("write `missing: true` if that is what you mean".to_owned());
+    }
+    if name == ALL_OTHER_IMAGES {
+        let message = "`*` stands for images with any tag, so it cannot list `tags`";
+        checker.error(Code::KeyConflict, tree.key_span("tags"), message);
+        return;
+    }
+    // A colon after the last slash starts a tag; before it, it belongs to the registry's port.
+    let path = name.rfind('/').map_or(0, |slash| slash + 1);
+    if let Some(at) = name[path..].find([':', '@']) {
+        let repository = &name[..path + at];
+        let message = format!("`{name}` already has a tag, so it cannot list `tags`");
+        let span = tree.key_span("tags");
+        checker.error(Code::KeyConflict, span, message).help =
+            Some(format!("list them under `{repository}`"));
+        return;
+    }
+    for (tag, tree) in tags.iter().zip(list.elements()) {
+        let start = tag.strip_suffix('*').unwrap_or(tag);
+        if !is_image_reference(&format!("{name}:{start}")) {
+            let message = format!("`{tag}` is not a valid tag");
+            let own = tag.rsplit(':').next().unwrap_or_default();
+            let help = format!("write only the part after the colon, such as `{own}`");
+            checker.error(Code::InvalidValue, tree.span(), message).help =
+                Some(help).filter(|_| tag.contains(':'));
+        }
+    }
+}
+
+/// Reports the second of several mutually exclusive keys.
+fn refuse_several(given: &[(&str, bool)], tree: NodeRef<'_>, checker: &mut Checker<'_>) {
+    let mut there = given.iter().filter(|(_, given)| *given);
+    if let (Some((first, _)), Some((second, _))) = (there.next(), there.next()) {
+        let message = format!("`{second}` cannot be combined with `{first}`");
+        checker.error(Code::KeyConflict, tree.key_span(second), message);
+    }
+}
+
+/// Converts an image back to its file form, without defaults.
+pub(super) fn raise(image: &Image) -> ImageFile {
+    let mut file = ImageFile {
+        size: image.size,
+        start: image.start,
+        stop: image.stop,
+        ignores_sigterm: image.ignores_sigterm.then_some(true),
+        command: image.command.clone(),
+        output: image.output.clone(),
+        service_time: image.serving.service_time,
+        service_time_on: image.serving.service_time_on.clone(),
+        service_time_p99: image.serving.service_time_p99,
+        port: image.serving.port,
+        answer: image.serving.answer.clone(),
+        capacity: image.serving.capacity,
+        warm_up: image.serving.warm_up,
+        on_sigterm: Some(image.serving.on_sigterm).filter(|it| *it != OnSigterm::Finish),
+        preloaded: image.preloaded.then_some(true),
+        preloaded_on: image.preloaded_on.clone(),
+        private: image.private.then_some(true),
+        missing: image.missing.then_some(true),
+        tags: image.tags.clone(),
+        ..ImageFile::default()
+    };
+    match image.behaviour {
+        Behaviour::Forever => {}
+        Behaviour::Exits { code, after } => file.exits = Some(ExitsFile { code, after }),
+        Behaviour::Crashes {
+            probability,
+            code,
+            after,
+        } => {
+            file.crashes = Some(CrashesFile {
+                probability,
+                code,
+                after,
+            });
+        }
+    }
+    file.health = image.health.map(|health| {
+        let mut check = HealthFile {
+            takes: image.probe,
+            ..HealthFile::default()
+        };
+        match health {
+            Health::PassesAfter(age) => check.passes_after = Some(age),
+            Health::FailsAfter(age) => check.fails_after = Some(age),
+            Health::Never => check.never_passes = Some(true),
+        }
+        check
+    });
+    file
+}

@@ -1,0 +1,331 @@
+//! Lessons: what a scenario asks a learner to do, with texts in several languages.
+
+use std::fmt;
+
+use serde::de::value::MapAccessDeserializer;
+use serde::de::{self, Deserializer, MapAccess, Visitor};
+use serde::{Deserialize, Serialize, Serializer};
+
+use super::check::{Checker, Names};
+use super::expect::{self, Expectation};
+use super::step;
+use super::time::Time;
+use crate::base::collections::BTreeMap;
+use crate::base::diagnostic::Code;
+use crate::base::time::SimTime;
+use crate::base::units::Duration;
+use crate::base::yaml::NodeRef;
+use crate::run::scenario::{Step, action};
+
+/// The language of texts that name none.
+pub(super) const ENGLISH: &str = "en";
+
+/// A text in several languages, by language code.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Translated(pub BTreeMap<String, String>);
+
+impl Translated {
+    /// The text in a language, or else in English.
+    pub fn in_language(&self, language: &str) -> &str {
+        let text = self.0.get(language).or_else(|| self.0.get(ENGLISH));
+        text.map_or("", String::as_str)
+    }
+
+    /// Whether there is no text in any language.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Whether there is a text in this language.
+    pub fn has(&self, language: &str) -> bool {
+        self.0
+            .get(language)
+            .is_some_and(|text| !text.trim().is_empty())
+    }
+}
+
+impl From<String> for Translated {
+    fn from(text: String) -> Self {
+        Self([(ENGLISH.to_owned(), text)].into_iter().collect())
+    }
+}
+
+impl Serialize for Translated {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self.0.get(ENGLISH) {
+            Some(text) if self.0.len() == 1 => serializer.serialize_str(text),
+            _ => self.0.serialize(serializer),
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for Translated {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        struct Reader;
+
+        impl<'de> Visitor<'de> for Reader {
+            type Value = Translated;
+
+            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                f.write_str("a text, or texts by language such as `{en: Hello, ko: 안녕하세요}`")
+            }
+
+            fn visit_str<E: de::Error>(self, text: &str) -> Result<Translated, E> {
+                Ok(text.to_owned().into())
+            }
+
+            fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Translated, A::Error> {
+                BTreeMap::deserialize(MapAccessDeserializer::new(map)).map(Translated)
+            }
+        }
+
+        deserializer.deserialize_any(Reader)
+    }
+}
+
+#[cfg(feature = "schema")]
+impl schemars::JsonSchema for Translated {
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        "Translated".into()
+    }
+
+    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        schemars::json_schema!({
+            "description": "An English text, or texts by language: `{en: Hello, ko: 안녕하세요}`.",
+            "anyOf": [
+                {"type": "string"},
+                {"type": "object", "additionalProperties": {"type": "string"}},
+            ],
+        })
+    }
+}
+
+/// What a learner is asked to do. The goal is the `expect` of the scenario.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Lesson"))]
+#[serde(default, deny_unknown_fields)]
+pub(super) struct LessonFile {
+    /// The number of its chapter in a course.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    chapter: Option<u32>,
+    /// How many minutes a newcomer needs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    minutes: Option<u32>,
+    /// The start is played until this time; then the learner types.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    begins: Option<Duration>,
+    /// The title in other languages than that of the scenario's `title`.
+    #[serde(skip_serializing_if = "Translated::is_empty")]
+    title: Translated,
+    /// What the learner has understood afterwards; shown once the lesson is solved.
+    #[serde(skip_serializing_if = "Translated::is_empty")]
+    idea: Translated,
+    /// What has to be achieved.
+    #[serde(skip_serializing_if = "Translated::is_empty")]
+    task: Translated,
+    /// Hints, each closer to the solution.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    hints: Vec<Translated>,
+    /// Lines that solve the lesson. They prove it; what a learner types is never compared with them.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    solution: String,
+    /// Other ways to solve it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    also: Vec<String>,
+    /// Lines with a typical mistake, which do not solve it.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    wrong: String,
+    /// For teachers: why learners make this mistake.
+    #[serde(skip_serializing_if = "Translated::is_empty")]
+    mistake: Translated,
+    /// A question about what will happen, asked before the learner begins.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ask: Option<AskFile>,
+    /// Offers the lesson as a game in the playground: the clock runs while the learner types.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    countdown: Option<CountdownFile>,
+}
+
+impl LessonFile {
+    pub(super) fn begins(&self) -> SimTime {
+        SimTime(self.begins.map_or(0, |begins| begins.0))
+    }
+}
+
+/// An event that the learner has to be ready for.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Countdown"))]
+#[serde(deny_unknown_fields)]
+struct CountdownFile {
+    /// When it happens, such as `begins+1m`.
+    to: Time,
+    /// What happens, in a few words.
+    text: Translated,
+}
+
+/// A question whose answers the simulator checks.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Question"))]
+#[serde(default, deny_unknown_fields)]
+struct AskFile {
+    /// The question.
+    question: Translated,
+    /// The answers, of which one comes true.
+    answers: Vec<AnswerFile>,
+    /// Steps that are played for the question alone.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    steps: Vec<action::StepFile>,
+}
+
+/// An answer to a question.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "PossibleAnswer"))]
+#[serde(default, deny_unknown_fields)]
+struct AnswerFile {
+    /// The answer.
+    text: Translated,
+    /// What is true if the answer is right.
+    when: expect::ExpectFile,
+}
+
+/// What a scenario asks a learner to do.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Lesson {
+    /// The number of its chapter in a course.
+    pub chapter: Option<u32>,
+    /// How many minutes a newcomer needs.
+    pub minutes: Option<u32>,
+    /// When the learner begins to type.
+    pub begins: SimTime,
+    /// The title in other languages than English.
+    pub title: Translated,
+    /// What the learner has understood afterwards.
+    pub idea: Translated,
+    /// What has to be achieved.
+    pub task: Translated,
+    /// Hints, each closer to the solution.
+    pub hints: Vec<Translated>,
+    /// Lines that solve the lesson.
+    pub solution: String,
+    /// Other ways to solve it.
+    pub also: Vec<String>,
+    /// Lines with a typical mistake.
+    pub wrong: String,
+    /// Why learners make this mistake.
+    pub mistake: Translated,
+    /// A question about what will happen.
+    pub ask: Option<Question>,
+    /// The deadline, if the lesson can be played against the clock.
+    pub countdown: Option<Countdown>,
+}
+
+/// An event that the learner has to be ready for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Countdown {
+    /// When it happens.
+    pub to: SimTime,
+    /// What happens.
+    pub text: Translated,
+}
+
+/// A question whose answers the simulator checks.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Question {
+    /// The question.
+    pub question: Translated,
+    /// The answers, each with what is true if it is right.
+    pub answers: Vec<(Translated, Expectation)>,
+    /// Steps that are played for the question alone.
+    pub steps: Vec<Step>,
+}
+
+pub(super) fn lower(
+    file: &LessonFile,
+    tree: Option<NodeRef<'_>>,
+    names: &Names,
+    checker: &mut Checker<'_>,
+) -> Lesson {
+    let ask = file.ask.as_ref().map(|ask| {
+        let tree = tree.and_then(|tree| tree.get("ask"));
+        let get = |key: &str| tree.and_then(|tree| tree.get(key));
+        let steps = step::lower(&ask.steps, get("steps"), names, checker);
+        let mut answers = Vec::new();
+        let trees = get("answers").into_iter().flat_map(NodeRef::elements);
+        for (answer, tree) in ask.answers.iter().zip(trees) {
+            let when = expect::lower_one(&answer.when, tree.get("when"), names, checker);
+            answers.extend(when.map(|when| (answer.text.clone(), when)));
+        }
+        Question {
+            question: ask.question.clone(),
+            answers,
+            steps,
+        }
+    });
+    let countdown = file.countdown.as_ref().and_then(|countdown| {
+        let span = tree?.get("countdown")?.value_span("to");
+        let to = countdown.to.lower(span, checker);
+        if to <= file.begins() {
+            let message = "the countdown is over when the lesson begins";
+            checker.error(Code::EmptyRange, span, message).help =
+                Some("write a later time, such as `begins+1m`".to_owned());
+        }
+        let text = countdown.text.clone();
+        Some(Countdown { to, text })
+    });
+    Lesson {
+        chapter: file.chapter,
+        minutes: file.minutes,
+        begins: file.begins(),
+        title: file.title.clone(),
+        idea: file.idea.clone(),
+        task: file.task.clone(),
+        hints: file.hints.clone(),
+        solution: file.solution.clone(),
+        also: file.also.clone(),
+        wrong: file.wrong.clone(),
+        mistake: file.mistake.clone(),
+        ask,
+        countdown,
+    }
+}
+
+pub(super) fn raise(lesson: &Lesson, first_manager: &str) -> LessonFile {
+    let ask = lesson.ask.as_ref().map(|ask| AskFile {
+        question: ask.question.clone(),
+        answers: ask
+            .answers
+            .iter()
+            .map(|(text, when)| AnswerFile {
+                text: text.clone(),
+                when: expect::raise(when, first_manager),
+            })
+            .collect(),
+        steps: ask
+            .steps
+            .iter()
+            .map(|step| step::raise(step, first_manager))
+            .collect(),
+    });
+    LessonFile {
+        chapter: lesson.chapter,
+        minutes: lesson.minutes,
+        begins: (lesson.begins != SimTime::ZERO).then(|| Duration(lesson.begins.as_nanos())),
+        title: lesson.title.clone(),
+        idea: lesson.idea.clone(),
+        task: lesson.task.clone(),
+        hints: lesson.hints.clone(),
+        solution: lesson.solution.clone(),
+        also: lesson.also.clone(),
+        wrong: lesson.wrong.clone(),
+        mistake: lesson.mistake.clone(),
+        ask,
+        countdown: lesson.countdown.as_ref().map(|countdown| CountdownFile {
+            to: countdown.to.into(),
+            text: countdown.text.clone(),
+        }),
+    }
+}

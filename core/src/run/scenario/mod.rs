@@ -1,0 +1,428 @@
+//! The scenario file: a cluster, steps, traffic and expectations.
+//!
+//! [`Scenario::parse`] returns a value with all names resolved and all defaults filled in, or
+//! diagnostics with positions. It does not depend on the simulation: whether a service exists or a
+//! docker command is valid is only known during a run, and [`Step::place`] lets later errors point
+//! into the file.
+//!
+//! There are two sets of types. The private ones (`ClusterFile`, `StepFile`, ...) mirror the file
+//! key by key; serde reads and writes them, the JSON Schema is generated from them, and editors
+//! show their doc comments. The public ones ([`NodeSetup`], [`Step`], ...) are used by the rest of
+//! the program.
+
+mod action;
+mod check;
+mod cluster;
+mod existing;
+mod expect;
+mod image;
+mod lesson;
+mod predicate;
+mod running;
+#[cfg(feature = "schema")]
+mod schema;
+mod setting;
+mod step;
+#[cfg(test)]
+mod tests;
+mod time;
+mod timing;
+mod traffic;
+
+use serde::{Deserialize, Serialize, Serializer};
+
+pub use action::{Action, FaultKind, FaultTarget};
+pub(crate) use action::{Operand, Verb};
+pub(crate) use cluster::default_address;
+pub use existing::{Existing, Placed};
+pub use expect::{
+    Claim, Expectation, NodeClaim, OutputClaim, PageClaim, ServiceClaim, TaskClaim, TrafficClaim,
+    When,
+};
+pub use lesson::{Countdown, Lesson, Question, Translated};
+pub use predicate::{Count, Membership, Reserved, Roles, TextMatch};
+pub use running::ExistingTask;
+#[cfg(feature = "schema")]
+pub use schema::json_schema;
+pub use setting::Setting;
+pub use step::Step;
+pub use timing::Timing;
+
+use crate::base::collections::BTreeMap;
+use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
+use crate::base::time::SimTime;
+use crate::base::yaml::{Document, NodeRef};
+use crate::node::traffic::ClientSetup;
+use crate::shell::Client;
+use crate::state::context::Ties;
+use crate::state::engine::Image;
+use crate::state::model::{Availability, GenericResource, Labels, NodeRole, Platform, Plugin};
+
+/// The version of the scenario language.
+pub const VERSION: u32 = 1;
+/// Maximum number of nodes in a cluster.
+pub const NODE_COUNT_MAX: u32 = 10_000;
+/// Maximum number of steps, and of expectations.
+pub const STEP_COUNT_MAX: u32 = 100_000;
+
+/// A scenario with all names resolved and all defaults filled in.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Scenario {
+    /// The title.
+    pub title: Option<String>,
+    /// The description.
+    pub description: Option<String>,
+    /// The seed of all random numbers.
+    pub seed: u64,
+    /// How the scheduler chooses among equally good nodes.
+    pub ties: Ties,
+    /// The end of the run. If absent, the run ends when nothing is left to do after the last step.
+    pub until: Option<SimTime>,
+    /// The machines. Those that are part of the swarm from the start joined in this order.
+    pub nodes: Vec<NodeSetup>,
+    /// How many old tasks are kept per slot, if not docker's default.
+    pub task_history_limit: Option<i64>,
+    /// Objects that exist in the swarm from the start, other than nodes.
+    pub existing: Existing,
+    /// The durations of simulated operations.
+    pub timing: Timing,
+    /// The images, by name as written.
+    pub images: BTreeMap<String, Image>,
+    /// Files that commands can read, by name as written.
+    pub files: BTreeMap<String, String>,
+    /// Environment variables of the shell in which commands run.
+    pub environment: BTreeMap<String, String>,
+    /// Simulated clients, in file order.
+    pub traffic: Vec<ClientSetup>,
+    /// The steps, in order of time.
+    pub steps: Vec<Step>,
+    /// What a learner is asked to do, if it is a lesson.
+    pub lesson: Option<Lesson>,
+    /// The expectations, in file order.
+    pub expectations: Vec<Expectation>,
+}
+
+/// A machine at the start of the run.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct NodeSetup {
+    /// Its hostname; unique.
+    pub name: String,
+    /// Its role in the swarm, now or once it joins.
+    pub role: NodeRole,
+    /// Its IP address; unique.
+    pub address: String,
+    /// Node labels.
+    pub labels: Labels,
+    /// Engine labels.
+    pub engine_labels: Labels,
+    /// CPU in billionths of a core.
+    pub cpu_nano: i64,
+    /// Memory in bytes.
+    pub memory_bytes: i64,
+    /// Generic resources, sorted by kind.
+    pub generic: Vec<GenericResource>,
+    /// Operating system and architecture.
+    pub platform: Platform,
+    /// Whether it accepts tasks.
+    pub availability: Availability,
+    /// Plugins in addition to the built-in ones.
+    pub plugins: Vec<Plugin>,
+    /// Paths that exist only on machines that list them.
+    pub paths: Vec<String>,
+    /// Ports that are in use outside of the swarm.
+    pub ports_taken: Vec<u32>,
+    /// Whether it is part of the swarm from the start.
+    pub joined: bool,
+    /// Its position in the file.
+    pub span: Span,
+}
+
+/// A scenario for the Docker Swarm simulator.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Scenario"))]
+#[serde(default, deny_unknown_fields)]
+struct ScenarioFile {
+    /// The version of the scenario language: 1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schema", schemars(schema_with = "schema::version"))]
+    version: Option<u32>,
+    /// The title of the scenario.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    title: Option<String>,
+    /// What the scenario demonstrates.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    description: Option<String>,
+    /// The seed of all random numbers; 1 by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    seed: Option<u64>,
+    /// How the scheduler chooses among equally good nodes: `by-name` (the default) or `seeded`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ties: Option<Ties>,
+    /// When the run ends. By default it ends when nothing is left to do after the last step.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    until: Option<time::Time>,
+    /// The machines, and the settings and initial objects of the swarm.
+    cluster: cluster::ClusterFile,
+    /// How long operations take.
+    #[serde(skip_serializing_if = "Timing::is_default")]
+    timing: Timing,
+    /// How the containers of an image behave, by image name; `'*'` stands for all images that are
+    /// not listed. By default, their containers run forever.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    images: BTreeMap<String, image::ImageFile>,
+    /// Files that commands can read (`docker stack deploy -c shop.yml shop`): their contents, by
+    /// name. They are the same on every node. Files next to the scenario file are found without
+    /// being listed.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    files: BTreeMap<String, String>,
+    /// Environment variables of the shell in which commands run, such as `TAG: v2` for a command or
+    /// stack file that uses `${TAG}`.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    environment: BTreeMap<String, String>,
+    /// Clients that send requests to the services.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    traffic: Vec<traffic::ClientFile>,
+    /// Commands and faults, in any order; they run in order of time.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    steps: Vec<action::StepFile>,
+    /// What a learner is asked to do in this scenario.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lesson: Option<lesson::LessonFile>,
+    /// What should be true during or after the run.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    expect: Vec<expect::ExpectFile>,
+}
+
+impl Scenario {
+    /// Parses a scenario. Returns it with its warnings, or as many errors as can be found at once,
+    /// sorted by position.
+    pub fn parse(text: &str) -> Result<(Self, Diagnostics), Diagnostics> {
+        Self::read(Document::parse(text)?)
+    }
+
+    /// Like [`Self::parse`], with some values overridden. Errors about an override have no position
+    /// in the text: see [`Setting::is_meant`].
+    pub fn parse_with(
+        text: &str,
+        settings: &[Setting],
+    ) -> Result<(Self, Diagnostics), Diagnostics> {
+        Self::parse_beside(text, settings, &BTreeMap::new())
+    }
+
+    /// Like [`Self::parse_with`]. The settings may also name variables that only `files` use.
+    pub(crate) fn parse_beside(
+        text: &str,
+        settings: &[Setting],
+        files: &BTreeMap<String, String>,
+    ) -> Result<(Self, Diagnostics), Diagnostics> {
+        let mut document = Document::parse(text)?;
+        for setting in settings {
+            setting.put_into(&mut document, files)?;
+        }
+        Self::read(document)
+    }
+
+    fn read(mut document: Document<'_>) -> Result<(Self, Diagnostics), Diagnostics> {
+        let mut diagnostics = Diagnostics::new();
+        let file: Option<ScenarioFile> = document.decode(&mut diagnostics);
+        let scenario = file.map(|file| lower(&file, document.root(), &mut diagnostics));
+        diagnostics.sort();
+        match scenario {
+            Some(scenario) if !diagnostics.has_errors() => Ok((scenario, diagnostics)),
+            _ => Err(diagnostics),
+        }
+    }
+
+    /// Writes the scenario as YAML that parses to the same scenario. Comments, anchors and the
+    /// order of steps with different times are lost.
+    pub fn to_yaml(&self) -> String {
+        serde_yaml::to_string(self).expect("plain data always serializes")
+    }
+
+    /// The files and environment variables that commands start with.
+    pub fn client(&self) -> Client {
+        let mut client = Client::default();
+        for (name, content) in &self.files {
+            client.give(name, content.as_str());
+        }
+        for (name, value) in &self.environment {
+            client.set_variable(name, value);
+        }
+        client
+    }
+
+    /// The node on which commands run by default; empty if there are no nodes.
+    pub fn first_manager(&self) -> &str {
+        first_manager(&self.nodes)
+    }
+}
+
+impl Serialize for Scenario {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        raise(self).serialize(serializer)
+    }
+}
+
+/// The first manager that is part of the swarm, else the first manager, else the first node.
+fn first_manager(nodes: &[NodeSetup]) -> &str {
+    let is_manager = |node: &&NodeSetup| node.role == NodeRole::Manager;
+    let mut managers = nodes.iter().filter(is_manager);
+    let joined = managers.clone().find(|node| node.joined);
+    let node = joined.or_else(|| managers.next()).or(nodes.first());
+    node.map_or("", |node| node.name.as_str())
+}
+
+/// Resolves names, fills in defaults and checks values.
+fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) -> Scenario {
+    let mut checker = check::Checker::new(diagnostics);
+    if let Some(version) = file.version
+        && version != VERSION
+    {
+        let message = format!("version {version} is not supported");
+        checker
+            .error(
+                Code::UnsupportedVersion,
+                root.value_span("version"),
+                message,
+            )
+            .help = Some(format!("this program supports `version: {VERSION}`"));
+    }
+    for (key, count) in [("steps", file.steps.len()), ("expect", file.expect.len())] {
+        if count > STEP_COUNT_MAX as usize {
+            let message = format!("`{key}` has {count} entries; the maximum is {STEP_COUNT_MAX}");
+            checker.error(Code::Limit, root.key_span(key), message);
+        }
+    }
+    let cluster_tree = root.get("cluster");
+    let nodes = cluster::lower(&file.cluster, cluster_tree, &mut checker);
+    let cluster_is_whole =
+        cluster_tree.is_none_or(|tree| !tree.has_dropped_below()) && !root.has_dropped("cluster");
+    let cluster_span = match root.entry("cluster") {
+        Some((key, _)) => key.span(),
+        None => root.head_span(),
+    };
+    let mut names = if cluster_is_whole {
+        cluster::check(&nodes, cluster_span, &mut checker)
+    } else {
+        // With an incomplete cluster, valid names would be reported as unknown.
+        check::Names::new(&[])
+    };
+    if file
+        .cluster
+        .task_history_limit
+        .is_some_and(|limit| limit < 0)
+        && let Some(tree) = cluster_tree
+    {
+        let span = tree.value_span("task_history_limit");
+        let message = "the number of old tasks to keep cannot be negative";
+        checker.error(Code::InvalidValue, span, message);
+    }
+    let existing = existing::lower(&file.cluster, cluster_tree, &nodes, &mut checker);
+    let mut images = BTreeMap::new();
+    for (key, tree) in root.get("images").into_iter().flat_map(NodeRef::entries) {
+        let name = key.text().unwrap_or_default();
+        if let Some(image) = file.images.get(name) {
+            image::check_nodes(name, image, tree, &names, &mut checker);
+            images.insert(
+                name.to_owned(),
+                image::lower(name, image, tree, &mut checker),
+            );
+        }
+    }
+    checker.begins = file.lesson.as_ref().map(lesson::LessonFile::begins);
+    let until = checker.time(file.until, root, "until");
+    let traffic_tree = root.get("traffic");
+    let traffic = traffic::lower(&file.traffic, traffic_tree, until, &names, &mut checker);
+    names.clients = traffic.iter().map(|client| client.name.clone()).collect();
+    let steps = step::lower(&file.steps, root.get("steps"), &names, &mut checker);
+    let expectations = expect::lower(&file.expect, root.get("expect"), &names, &mut checker);
+    let lesson = file.lesson.as_ref();
+    let lesson = lesson.map(|file| lesson::lower(file, root.get("lesson"), &names, &mut checker));
+    let scenario = Scenario {
+        title: file.title.clone(),
+        description: file.description.clone(),
+        seed: file.seed.unwrap_or(1),
+        ties: file.ties.unwrap_or_default(),
+        until,
+        nodes,
+        task_history_limit: file.cluster.task_history_limit,
+        existing,
+        timing: file.timing.clone(),
+        images,
+        files: file.files.clone(),
+        environment: file.environment.clone(),
+        traffic,
+        steps,
+        lesson,
+        expectations,
+    };
+    warn_about_the_end(&scenario, diagnostics);
+    scenario
+}
+
+/// Warns about steps and expectations after the end of the run.
+fn warn_about_the_end(scenario: &Scenario, diagnostics: &mut Diagnostics) {
+    let Some(until) = scenario.until else {
+        return;
+    };
+    let late = |time: SimTime| time > until;
+    if let Some(step) = scenario.steps.iter().find(|step| late(step.at)) {
+        let message = format!("the run ends at {until}, before this step at {}", step.at);
+        diagnostics.push(Diagnostic::new(Code::AfterEnd, step.span, message));
+    }
+    for expectation in &scenario.expectations {
+        let last = match expectation.when {
+            When::At(time) | When::Eventually(time) => time,
+            When::Always { from, to } | When::Within { from, to } => to.unwrap_or(from),
+            When::End => continue,
+        };
+        if late(last) {
+            let message = format!("the run ends at {until}, before this is checked at {last}");
+            diagnostics.push(Diagnostic::new(Code::AfterEnd, expectation.span, message));
+        }
+    }
+}
+
+/// Converts a scenario back to its file form, without defaults.
+fn raise(scenario: &Scenario) -> ScenarioFile {
+    let first_manager = scenario.first_manager();
+    let mut cluster = cluster::raise(&scenario.nodes, scenario.task_history_limit);
+    existing::raise(&scenario.existing, &mut cluster);
+    ScenarioFile {
+        version: Some(VERSION),
+        title: scenario.title.clone(),
+        description: scenario.description.clone(),
+        seed: (scenario.seed != 1).then_some(scenario.seed),
+        ties: (scenario.ties != Ties::default()).then_some(scenario.ties),
+        until: scenario.until.map(Into::into),
+        cluster,
+        timing: scenario.timing.clone(),
+        images: scenario
+            .images
+            .iter()
+            .map(|(name, image)| (name.clone(), image::raise(image)))
+            .collect(),
+        files: scenario.files.clone(),
+        environment: scenario.environment.clone(),
+        traffic: scenario
+            .traffic
+            .iter()
+            .map(|client| traffic::raise(client, scenario.until))
+            .collect(),
+        steps: scenario
+            .steps
+            .iter()
+            .map(|step| step::raise(step, first_manager))
+            .collect(),
+        lesson: scenario
+            .lesson
+            .as_ref()
+            .map(|lesson| lesson::raise(lesson, first_manager)),
+        expect: scenario
+            .expectations
+            .iter()
+            .map(|expectation| expect::raise(expectation, first_manager))
+            .collect(),
+    }
+}

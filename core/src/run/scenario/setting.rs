@@ -1,0 +1,156 @@
+//! Overrides of scenario values: `REPLICAS=3`, `cluster.workers=4`.
+//!
+//! The name is an environment variable that the scenario declares or uses, or the path of a key.
+
+use std::fmt;
+use std::str::FromStr;
+
+use super::Scenario;
+use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, nearest, quoted_list};
+use crate::base::yaml::{Document, NodeRef, first_key};
+use crate::state::engine::ALL_OTHER_IMAGES;
+
+/// Top-level keys with a plain value.
+const KEYS: [&str; 3] = ["seed", "ties", "until"];
+
+/// A name with the value that overrides it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Setting {
+    /// A variable, or the path of a key.
+    pub name: String,
+    /// The new value.
+    pub value: String,
+}
+
+impl fmt::Display for Setting {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}={}", self.name, self.value)
+    }
+}
+
+impl FromStr for Setting {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        match text.split_once('=') {
+            Some((name, value)) if !name.trim().is_empty() => Ok(Self {
+                name: name.trim().to_owned(),
+                value: value.to_owned(),
+            }),
+            _ => Err("write a name and a value, such as cluster.workers=4".to_owned()),
+        }
+    }
+}
+
+impl Setting {
+    /// Whether an error is about an override rather than about the text, provided that there are
+    /// any.
+    pub fn is_meant(diagnostic: &Diagnostic, text: &str) -> bool {
+        diagnostic.span.start as usize == text.len() && diagnostic.code != Code::Syntax
+    }
+
+    /// Applies the override to the parsed YAML tree.
+    pub(super) fn put_into(
+        &self,
+        document: &mut Document<'_>,
+        files: &BTreeMap<String, String>,
+    ) -> Result<(), Diagnostics> {
+        let text = document.source().text();
+        let end = document.source().span(text.len()..text.len());
+        let refusal = |(message, help): (String, String)| {
+            Diagnostics::from(Diagnostic::new(Code::UnknownKey, end, message).help(help))
+        };
+        let name = self.name.as_str();
+        let variable = name.strip_prefix("environment.").unwrap_or(name);
+        let variables = variables(document, files);
+        if variables.contains(variable) {
+            let path = format!("environment.{variable}");
+            return document.put(&path, &self.value, true).map_err(refusal);
+        }
+        if variable != name || !(name.contains('.') || KEYS.contains(&name)) {
+            return Err(refusal(self.unknown(text, &variables)));
+        }
+        if let Some(image) = name.strip_prefix("images.") {
+            known_image(document, image).map_err(refusal)?;
+        }
+        document.put(name, &self.value, false).map_err(refusal)
+    }
+
+    /// The error for an unknown name, with a suggestion.
+    fn unknown(&self, text: &str, variables: &BTreeSet<String>) -> (String, String) {
+        let name = &self.name;
+        let message = format!("no line and no file of the scenario uses a variable `{name}`");
+        let known = || variables.iter().map(String::as_str);
+        let key = ["cluster", "timing"].iter().find_map(|parent| {
+            let name = format!("{parent}.{name}");
+            let value = self.value.clone();
+            let setting = Self { name, value };
+            let fits = Scenario::parse_with(text, std::slice::from_ref(&setting)).is_ok();
+            fits.then_some(setting.name)
+        });
+        let near = nearest(name, known().chain(KEYS));
+        let help = match key.as_deref().or(near) {
+            Some(near) => format!("did you mean `{near}`?"),
+            None if variables.is_empty() => {
+                "keys are named by their path, such as `cluster.workers`".to_owned()
+            }
+            None => format!(
+                "expected {}, or the path of a key such as `cluster.workers`",
+                quoted_list(known())
+            ),
+        };
+        (message, help)
+    }
+}
+
+/// All variables that the document declares or uses anywhere, and those of the files beside it.
+fn variables(document: &Document<'_>, files: &BTreeMap<String, String>) -> BTreeSet<String> {
+    let declared = document.root().get("environment");
+    let declared = declared.into_iter().flat_map(NodeRef::entries);
+    let declared = declared.filter_map(|(key, _)| key.text());
+    let texts = files
+        .values()
+        .map(String::as_str)
+        .chain([document.source().text()]);
+    let used = texts.flat_map(|text| text.split('$').skip(1));
+    let used = used.filter_map(|rest| {
+        let rest = rest.strip_prefix('{').unwrap_or(rest);
+        let end = rest.find(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
+        let name = &rest[..end.unwrap_or(rest.len())];
+        (!name.is_empty() && !name.starts_with(|first: char| first.is_ascii_digit()))
+            .then_some(name)
+    });
+    declared.chain(used).map(str::to_owned).collect()
+}
+
+/// Rejects an image that the scenario does not use, since the override would have no effect.
+fn known_image(document: &Document<'_>, path: &str) -> Result<(), (String, String)> {
+    let images = document.root().get("images");
+    let declared = images.into_iter().flat_map(NodeRef::entries);
+    let mut declared = declared.filter_map(|(key, _)| key.text());
+    let is_meant = |name: &str| {
+        let rest = path.strip_prefix(name);
+        rest.is_some_and(|rest| rest.starts_with('.'))
+    };
+    let (image, _) = first_key(path);
+    let is_of_name = |letter: char| letter.is_ascii_alphanumeric() || "/.:_-".contains(letter);
+    let words = document.source().text().split(|it| !is_of_name(it));
+    let is_used = |word: &str| {
+        // The tag may come from a variable.
+        let has_open_tag = word.ends_with(':') && image.starts_with(word);
+        word.trim_end_matches(":latest") == image || has_open_tag
+    };
+    if image == ALL_OTHER_IMAGES || declared.any(is_meant) || words.clone().any(is_used) {
+        return Ok(());
+    }
+    let with_tag = format!("{image}:");
+    let tagged = words
+        .clone()
+        .find(|word| word.len() > with_tag.len() && word.starts_with(&with_tag));
+    let help = match tagged.or_else(|| nearest(image, words)) {
+        Some(near) => format!("did you mean `images.{near}`?"),
+        None => "an image is called as in the line that uses it".to_owned(),
+    };
+    Err((format!("the scenario has no image `{image}`"), help))
+}

@@ -1,0 +1,147 @@
+//! Creates the networks, configs, secrets and services that a scenario starts with, as the engine does for
+//! API requests.
+
+use std::sync::Arc;
+
+use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
+use crate::docker::cli::network::check_ranges;
+use crate::docker::daemon::data_object::look_up_references;
+use crate::docker::daemon::image::{Lookup, pin};
+use crate::docker::daemon::network;
+use crate::manager::control::{self, DataObject};
+use crate::run::scenario::Existing;
+use crate::state::api;
+use crate::state::context::Context;
+use crate::state::model::{Annotations, Config, Secret};
+
+/// Creates them all, or returns why docker refuses some of them.
+pub(crate) fn create(context: &mut Context, existing: &Existing) -> Result<(), Diagnostics> {
+    let mut problems = Diagnostics::new();
+    let mut done = |span: Span, kind: &str, name: &str, result: Result<(), String>| {
+        if let Err(why) = result {
+            let message = format!("docker refuses the {kind} `{name}`: {why}");
+            problems.push(Diagnostic::new(Code::InvalidValue, span, message));
+        }
+    };
+    if existing.networks.iter().any(|placed| placed.what.ingress) {
+        // It replaces the ingress network that docker creates by default.
+        let present = context
+            .store
+            .networks()
+            .find(|network| network.spec.ingress);
+        if let Some(id) = present.map(|network| network.id) {
+            let removed = control::remove_network(context, id);
+            debug_assert!(removed.is_ok(), "nothing uses it yet");
+        }
+    }
+    for placed in &existing.networks {
+        let result = network(context, &placed.what);
+        done(placed.span, "network", &placed.what.name, result);
+    }
+    for placed in &existing.configs {
+        done(
+            placed.span,
+            "config",
+            &placed.what.name,
+            data::<Config>(context, &placed.what),
+        );
+    }
+    for placed in &existing.secrets {
+        done(
+            placed.span,
+            "secret",
+            &placed.what.name,
+            data::<Secret>(context, &placed.what),
+        );
+    }
+    for placed in &existing.services {
+        let result = service(context, &placed.what);
+        done(placed.span, "service", &placed.what.name, result);
+    }
+    if problems.has_errors() {
+        return Err(problems);
+    }
+    Ok(())
+}
+
+fn data<T: DataObject>(context: &mut Context, spec: &api::DataSpec) -> Result<(), String> {
+    let annotations = Annotations {
+        name: spec.name.clone(),
+        labels: spec.labels.clone().unwrap_or_default(),
+    };
+    let bytes = api::from_base64(&spec.data).unwrap_or_default();
+    let driver = spec.templating.as_ref().map(|driver| driver.name.clone());
+    let object = T::new(annotations, bytes.into(), driver.unwrap_or_default());
+    let created = control::create_data_of_any_size(context, object);
+    created.map(|_| ()).map_err(|error| error.to_string())
+}
+
+fn network(context: &mut Context, network: &api::Network) -> Result<(), String> {
+    let spec = network.to_model();
+    check_ranges(&spec.ipam)?;
+    let created = control::create_network(context, spec);
+    created.map(|_| ()).map_err(|error| error.to_string())
+}
+
+fn service(context: &mut Context, service: &api::ServiceSpec) -> Result<(), String> {
+    let mut spec = service.to_model();
+    network::resolve(context, &mut Arc::make_mut(&mut spec.task).networks)
+        .map_err(|refusal| format!("Error response from daemon: {}", refusal.message))?;
+    look_up_references(context, &mut spec).map_err(|refusal| refusal.message)?;
+    // Its tag has not moved since it was deployed, and its nodes could pull it.
+    let is_private = crate::state::registry::image_of(&context.settings, &spec.task)
+        .is_some_and(|it| it.private);
+    pin(
+        context,
+        &mut spec,
+        Lookup {
+            resolves: true,
+            login: Some(is_private),
+        },
+    );
+    let created = control::create_service(context, spec);
+    created.map(|_| ()).map_err(|error| error.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::state::context::Settings;
+    use crate::state::model::{NetworkAttachmentConfig, NetworkSpec, OVERLAY, ServiceSpec};
+    use crate::swarm::Swarm;
+
+    fn annotations(name: &str) -> Annotations {
+        Annotations {
+            name: name.to_owned(),
+            ..Annotations::default()
+        }
+    }
+
+    /// No client sends a spec without an endpoint, but the allocator must not loop on it.
+    #[test]
+    fn a_service_in_a_network_may_say_nothing_of_its_endpoint() {
+        let mut swarm = Swarm::new(Settings::default());
+        let network = NetworkSpec {
+            annotations: annotations("n"),
+            driver_name: OVERLAY.to_owned(),
+            ..NetworkSpec::default()
+        };
+        let id = control::create_network(&mut swarm.kernel, network).expect("a network");
+        swarm.settle();
+        let mut spec = ServiceSpec {
+            annotations: annotations("web"),
+            ..ServiceSpec::default()
+        };
+        let task = Arc::make_mut(&mut spec.task);
+        "a".clone_into(&mut task.container.image);
+        task.networks = vec![NetworkAttachmentConfig {
+            target: swarm.kernel.ids.text(id),
+            ..NetworkAttachmentConfig::default()
+        }];
+        let id = control::create_service(&mut swarm.kernel, spec).expect("a service");
+        swarm.settle();
+        let service = swarm.kernel.store.service(id).expect("it is there");
+        assert_eq!(service.endpoint, None);
+        assert_eq!(swarm.kernel.store.tasks_of_service(id).count(), 1);
+    }
+}

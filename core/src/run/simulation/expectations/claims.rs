@@ -1,0 +1,316 @@
+//! Compares a claim with the current state of the swarm.
+
+use std::sync::Arc;
+
+use crate::base::collections::BTreeSet;
+use crate::base::units::{Bytes, Cpus, Duration};
+use crate::node::agent::HealthState;
+use crate::run::scenario::{
+    Claim, Count, Membership, NodeClaim, PageClaim, ServiceClaim, TrafficClaim,
+};
+use crate::run::simulation::stage::Stage;
+use crate::shell::quoted;
+use crate::state::message::{Message, expect as message};
+use crate::state::model::{Mount, Service, Task, TaskState};
+use crate::state::registry::familiar;
+use crate::state::store::Store;
+use crate::swarm::Swarm;
+
+/// Whether a claim holds now.
+pub(super) fn holds(stage: &Stage, claim: &Claim) -> bool {
+    let mut report = Report::default();
+    compare(stage, claim, &mut report);
+    report.holds
+}
+
+/// Whether a claim holds now, and the observed values.
+pub(super) fn look(stage: &Stage, claim: &Claim) -> (bool, Message) {
+    let mut report = Report {
+        seen: Some(Vec::new()),
+        ..Report::default()
+    };
+    compare(stage, claim, &mut report);
+    (report.holds, message::seen(report.seen.unwrap_or_default()))
+}
+
+/// Compares a claim with the current state of the swarm.
+fn compare(stage: &Stage, claim: &Claim, report: &mut Report) {
+    let swarm = &stage.swarm;
+    let store = &swarm.kernel.store;
+    match claim {
+        Claim::Service(claim) => {
+            let Some(service) = store.service_by_name(&claim.service) else {
+                return report.value(claim.exists == Some(false), || {
+                    message::no_service(&claim.service)
+                });
+            };
+            let node = claim.node.as_deref();
+            let count = |wanted: &dyn Fn(&Task) -> bool| {
+                let tasks = store.tasks_of_service(service.id);
+                let tasks = tasks.filter(|task| node.is_none_or(|name| is_on(store, task, name)));
+                tasks.filter(|task| wanted(task)).count() as u64
+            };
+            let is_desired = |task: &Task| task.desired_state <= TaskState::Running;
+            report.count("running", claim.running, || {
+                count(&|task| task.status.state == TaskState::Running)
+            });
+            report.count("serving", claim.serving, || {
+                count(&|task| serves(swarm, task))
+            });
+            report.count("desired", claim.desired, || count(&is_desired));
+            report.count("pending", claim.pending, || {
+                count(&|task| is_desired(task) && task.status.state <= TaskState::Pending)
+            });
+            if claim.has_properties() {
+                look_at_properties(store, service, claim, report);
+            }
+        }
+        Claim::Node(claim) => look_at_node(store, claim, report),
+        Claim::Page(claim) => look_at_page(stage, claim, report),
+        Claim::Task(claim) => {
+            let Some(task) = newest_task(store, &claim.task) else {
+                return report.missing(|| message::no_task(&claim.task));
+            };
+            report.word("state", claim.state, &task.status.state);
+            if let Some(name) = &claim.node {
+                let node = task.node_id.and_then(|id| store.node(id));
+                let seen = node.map_or("", |node| node.hostname());
+                report.text("node", seen == name, seen);
+            }
+            if let Some(error) = &claim.error {
+                report.text("error", error.holds(&task.status.err), &task.status.err);
+            }
+        }
+        Claim::Output(claim) => {
+            let Some(outcome) = stage.ask(&claim.on, &claim.line) else {
+                return report.missing(|| message::no_node(&claim.on));
+            };
+            let text = format!("{}{}", outcome.stdout, outcome.stderr);
+            report.output(&text, [&claim.contains, &claim.lacks, &claim.equals]);
+            if let Some(code) = claim.exit_code {
+                let seen = outcome.exit_code;
+                report.text("exit code", seen == code, &seen.to_string());
+            }
+        }
+        Claim::Traffic(claim) => look_at_traffic(swarm, claim, report),
+    }
+}
+
+fn look_at_properties(store: &Store, service: &Service, claim: &ServiceClaim, report: &mut Report) {
+    if let Some(exists) = claim.exists {
+        report.value(exists, message::exists);
+    }
+    if let Some(image) = &claim.image {
+        let node = claim.node.as_deref();
+        let running = store.tasks_of_service(service.id).filter(|task| {
+            task.status.state == TaskState::Running
+                && node.is_none_or(|name| is_on(store, task, name))
+        });
+        // A digest only counts if the claim has one.
+        let name = |reference: &str| match reference.split_once('@') {
+            Some((_, digest)) if image.contains('@') => format!("{}@{digest}", familiar(reference)),
+            _ => familiar(reference),
+        };
+        let seen: BTreeSet<String> = running
+            .map(|task| name(&task.spec.container.image))
+            .collect();
+        let seen: Vec<String> = seen.into_iter().collect();
+        report.text("image", seen == [name(image)], &seen.join(" "));
+    }
+    if claim.update.is_some() {
+        let seen = service.update_status.as_ref().map(|status| status.state);
+        report.text(
+            "update",
+            seen == claim.update,
+            seen.map_or("", |state| state.as_str()),
+        );
+    }
+    let spec = &service.spec.task;
+    let reserved = &spec.resources.reservations;
+    report.word(
+        "reserved CPUs",
+        claim.reserves.cpus,
+        &Cpus(reserved.cpu_nano),
+    );
+    let memory = Bytes(u64::try_from(reserved.memory_bytes).unwrap_or(0));
+    report.word("reserved memory", claim.reserves.memory, &memory);
+    if !claim.mounts.is_empty() {
+        let mounts = &spec.container.mounts;
+        let pair = |mount: &Mount| format!("{}:{}", mount.source, mount.target);
+        let seen: Vec<String> = mounts.iter().map(pair).collect();
+        let has = |wanted: &String| {
+            seen.contains(wanted) || mounts.iter().any(|mount| mount.target == *wanted)
+        };
+        report.text("mounts", claim.mounts.iter().all(has), &seen.join(" "));
+    }
+}
+
+fn look_at_node(store: &Store, claim: &NodeClaim, report: &mut Report) {
+    // A machine that left and rejoined has several nodes; the newest one counts.
+    let found = store.nodes().rfind(|node| node.hostname() == claim.node);
+    if let Some(roles) = &claim.role {
+        let seen = Membership::from(found.map(|node| node.role));
+        report.text("role", roles.0.contains(&seen), seen.as_str());
+        if claim.tasks.is_none() && claim.state.is_none() && claim.availability.is_none() {
+            return;
+        }
+    }
+    let Some(node) = found else {
+        return report.missing(|| message::no_node(&claim.node));
+    };
+    report.count("tasks", claim.tasks, || {
+        let tasks = store.tasks_of_node(node.id);
+        let running = tasks.filter(|task| task.status.state == TaskState::Running);
+        running.count() as u64
+    });
+    report.word("state", claim.state, &node.status.state);
+    report.word("availability", claim.availability, &node.spec.availability);
+}
+
+fn look_at_page(stage: &Stage, claim: &PageClaim, report: &mut Report) {
+    let host = claim.address.split('/').next().unwrap_or_default();
+    let address = match host.parse::<u32>() {
+        Ok(_) => format!("127.0.0.1:{}", claim.address),
+        Err(_) => claim.address.clone(),
+    };
+    let line = format!("curl --silent --show-error --fail {}", quoted(&address));
+    let Some(outcome) = stage.ask(&claim.on, &line) else {
+        return report.missing(|| message::no_node(&claim.on));
+    };
+    if outcome.exit_code != 0 {
+        return report.text("error", false, outcome.stderr.trim_end());
+    }
+    report.value(true, message::answers);
+    report.output(
+        &outcome.stdout,
+        [&claim.contains, &claim.lacks, &claim.equals],
+    );
+}
+
+fn look_at_traffic(swarm: &Swarm, claim: &TrafficClaim, report: &mut Report) {
+    let mut clients = swarm.traffic.sums();
+    let Some((_, sums)) = clients.find(|(name, _)| *name == claim.client) else {
+        return report.text("client", false, "");
+    };
+    let counts = &sums.counts;
+    let ok = match &claim.node {
+        Some(name) => {
+            let nodes = swarm.kernel.store.nodes();
+            let nodes = nodes.filter(|node| node.hostname() == name);
+            nodes.map(|node| sums.answered_on(node.id)).sum()
+        }
+        None => counts.ok,
+    };
+    let seen = [
+        counts.sent,
+        ok,
+        counts.failed(),
+        counts.refused,
+        counts.reset,
+        counts.timed_out,
+        counts.retried,
+    ];
+    for ((what, wanted), seen) in claim.counts().into_iter().zip(seen) {
+        report.count(what, wanted, || seen);
+    }
+    for (what, permille, limit) in claim.percentiles() {
+        if let Some(limit) = limit {
+            let seen = sums.latencies.permille_ns(permille);
+            report.value(seen <= limit.0, || message::latency(what, Duration(seen)));
+        }
+    }
+}
+
+/// Whether the container of a task is actually running and healthy, whatever the managers know.
+fn serves(swarm: &Swarm, task: &Task) -> bool {
+    let now = swarm.kernel.now;
+    let runs = swarm.cluster().container_of(task).is_some_and(|container| {
+        container.runs_at(now)
+            && (container.health_at(now)).is_none_or(|health| health == HealthState::Healthy)
+    });
+    runs && task.node_id.is_some_and(|node| swarm.has_power(node))
+}
+
+fn is_on(store: &Store, task: &Task, name: &str) -> bool {
+    let node = task.node_id.and_then(|id| store.node(id));
+    node.is_some_and(|node| node.hostname() == name)
+}
+
+/// The newest task in a slot: `web.3`, or `web.worker1` for global services.
+pub(in crate::run::simulation) fn newest_task<'s>(
+    store: &'s Store,
+    name: &str,
+) -> Option<&'s Arc<Task>> {
+    let (service, place) = name.rsplit_once('.')?;
+    let service = store.service_by_name(service)?;
+    let tasks = store
+        .tasks_of_service(service.id)
+        .filter(|task| match place.parse::<u64>() {
+            Ok(slot) => task.slot == slot,
+            Err(_) => task.slot == 0 && is_on(store, task, place),
+        });
+    tasks.max_by_key(|task| task.id)
+}
+
+/// Collects whether all parts of a claim hold and, if requested, the observed values, such as `running 2,
+/// pending 1`.
+struct Report {
+    holds: bool,
+    seen: Option<Vec<Message>>,
+}
+
+impl Default for Report {
+    fn default() -> Self {
+        Self {
+            holds: true,
+            seen: None,
+        }
+    }
+}
+
+impl Report {
+    fn missing(&mut self, what: impl FnOnce() -> Message) {
+        self.value(false, what);
+    }
+
+    fn count(&mut self, what: &str, wanted: Option<Count>, count: impl FnOnce() -> u64) {
+        if let Some(wanted) = wanted {
+            let seen = count();
+            self.value(wanted.holds(seen), || message::exactly(what, seen));
+        }
+    }
+
+    fn word<T: PartialEq + std::fmt::Display>(&mut self, what: &str, wanted: Option<T>, seen: &T) {
+        if let Some(wanted) = wanted {
+            self.value(wanted == *seen, || message::value(what, &seen.to_string()));
+        }
+    }
+
+    /// Compares a text with what it should contain, lack and be.
+    fn output(&mut self, text: &str, [contains, lacks, equals]: [&Option<String>; 3]) {
+        let shown = text.trim_end();
+        if let Some(part) = contains {
+            self.text("output", text.contains(part.as_str()), shown);
+        }
+        if let Some(part) = lacks {
+            self.text("output", !text.contains(part.as_str()), shown);
+        }
+        if let Some(whole) = equals {
+            self.text("output", shown == whole.trim_end(), shown);
+        }
+    }
+
+    fn text(&mut self, what: &str, holds: bool, seen: &str) {
+        self.value(holds, || match seen {
+            "" => message::nothing(what),
+            seen => message::value(what, seen),
+        });
+    }
+
+    fn value(&mut self, holds: bool, seen: impl FnOnce() -> Message) {
+        self.holds &= holds;
+        if let Some(values) = &mut self.seen {
+            values.push(seen());
+        }
+    }
+}

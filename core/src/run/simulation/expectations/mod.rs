@@ -1,0 +1,334 @@
+//! Evaluates a scenario's expectations during the run.
+
+mod claims;
+
+use std::sync::Arc;
+
+use serde::Serialize;
+
+pub(super) use claims::newest_task;
+use claims::{holds, look};
+
+use super::stage::Stage;
+use crate::base::collections::{BTreeMap, BTreeSet, FlatSet, Order as _};
+use crate::base::ids::ServiceId;
+use crate::base::time::SimTime;
+use crate::run::scenario::{Claim, Expectation, When};
+use crate::state::context::What;
+use crate::state::message::{Message, expect as message};
+use crate::state::model::Version;
+use crate::state::store::Stamp;
+use crate::swarm::Swarm;
+
+/// The state of an expectation.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Judgement {
+    /// The result.
+    pub outcome: Outcome,
+    /// When it was decided.
+    #[serde(rename = "at_ns")]
+    pub at: Option<SimTime>,
+    /// The observed values at that time.
+    pub seen: String,
+    /// `seen` as data, for translations.
+    #[serde(skip)]
+    pub observed: Message,
+    /// For `always`: the total time during which the claim did not hold.
+    pub failing_ns: u64,
+}
+
+/// The result of an expectation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum Outcome {
+    /// Not decided yet.
+    Open,
+    /// It holds.
+    Holds,
+    /// It does not hold.
+    Fails,
+}
+
+/// The expectations of a scenario with their results.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Expectations {
+    list: Arc<[Expectation]>,
+    judgements: Vec<Judgement>,
+    /// Times at which expectations are evaluated, with their index; the next one is last.
+    due: Vec<(SimTime, usize)>,
+    /// The store version for which watched expectations were last evaluated.
+    seen: Option<Version>,
+    /// For `always` expectations that currently do not hold: since when, by index.
+    failing: BTreeMap<usize, SimTime>,
+    watched: Watched,
+}
+
+/// The `always` and `eventually` expectations by what can change their result, so that a change only
+/// costs an evaluation of those that it concerns.
+#[derive(Clone, Debug, Default)]
+struct Watched {
+    /// To be evaluated at the next change, in any order and possibly repeated.
+    open: Vec<usize>,
+    /// Those whose result only depends on one service, with the time until which it is known.
+    by_service: BTreeMap<ServiceId, FlatSet<usize>>,
+    /// When a container of the service next changes its state by itself.
+    expiring: BTreeSet<(SimTime, usize)>,
+    /// The names of services for which `by_service` is valid.
+    names: Option<Stamp>,
+    /// Services whose tasks or containers may have changed since the last evaluation.
+    touched: Vec<ServiceId>,
+}
+
+impl Watched {
+    /// Evaluates everything at the next change.
+    fn open_all(&mut self) {
+        for indexes in self.by_service.values_mut() {
+            self.open.extend(indexes.iter());
+            indexes.clear();
+        }
+        self.expiring.clear();
+        self.touched.clear();
+    }
+
+    /// Takes the expectations whose result may have changed, in order.
+    fn take_open(&mut self, swarm: &Swarm) -> Vec<usize> {
+        let names = Some(swarm.kernel.store.names_stamp());
+        if self.names != names {
+            self.names = names;
+            self.open_all();
+        }
+        for service in self.touched.drain(..) {
+            if let Some(indexes) = self.by_service.get_mut(&service) {
+                self.open.extend(indexes.iter());
+                indexes.clear();
+            }
+        }
+        while let Some(&(until, index)) = self.expiring.first()
+            && until <= swarm.kernel.now
+        {
+            self.expiring.pop_first();
+            self.open.push(index);
+        }
+        self.open.order();
+        self.open.dedup();
+        std::mem::take(&mut self.open)
+    }
+
+    /// Notes on what the result of a claim that was just evaluated depends. Claims other than those
+    /// about the numbers of tasks of a whole service are evaluated at every change.
+    fn note(&mut self, swarm: &Swarm, index: usize, claim: &Claim) {
+        let store = &swarm.kernel.store;
+        let claim = match claim {
+            Claim::Service(claim) if claim.node.is_none() && !claim.has_properties() => claim,
+            _ => {
+                self.open.push(index);
+                return;
+            }
+        };
+        // A service that does not exist can only be created, which changes the names.
+        let service = store.service_by_name(&claim.service);
+        let service = service.map_or(NO_SERVICE, |service| service.id);
+        self.by_service.entry(service).or_default().insert(index);
+        if claim.serving.is_some() {
+            let tasks = store.tasks_of_service(service);
+            let containers = tasks.filter_map(|task| swarm.cluster().container_of(task));
+            let changes = containers.filter_map(|one| one.next_state_at(swarm.kernel.now));
+            self.expiring
+                .extend(changes.min().map(|until| (until, index)));
+        }
+    }
+}
+
+/// Stands for services that do not exist.
+const NO_SERVICE: ServiceId = ServiceId(u32::MAX);
+
+impl Expectations {
+    pub(super) fn new(expectations: &[Expectation]) -> Self {
+        let open = Judgement {
+            outcome: Outcome::Open,
+            at: None,
+            seen: String::new(),
+            observed: message::seen(Vec::new()),
+            failing_ns: 0,
+        };
+        let mut due: Vec<(SimTime, usize)> = Vec::new();
+        for (index, expectation) in expectations.iter().enumerate() {
+            match expectation.when {
+                When::At(at) | When::Eventually(at) => due.push((at, index)),
+                When::Always { from, to } | When::Within { from, to } => {
+                    due.push((from, index));
+                    due.extend(to.map(|to| (to, index)));
+                }
+                When::End => {}
+            }
+        }
+        due.order_by(|a, b| b.cmp(a));
+        Self {
+            judgements: vec![open; expectations.len()],
+            list: expectations.into(),
+            due,
+            seen: None,
+            failing: BTreeMap::new(),
+            watched: Watched {
+                open: (0..expectations.len()).collect(),
+                ..Watched::default()
+            },
+        }
+    }
+
+    pub(super) fn judgements(&self) -> &[Judgement] {
+        &self.judgements
+    }
+
+    pub(super) fn next_at(&self) -> Option<SimTime> {
+        self.due.last().map(|&(at, _)| at)
+    }
+
+    pub(super) fn last_moment(&self) -> SimTime {
+        self.due.first().map_or(SimTime::ZERO, |&(at, _)| at)
+    }
+
+    /// Evaluates the next expectation whose time has come.
+    pub(super) fn judge(&mut self, stage: &mut Stage, at: SimTime) {
+        let Some((_, index)) = self.due.pop() else {
+            return;
+        };
+        if self.judgements[index].outcome != Outcome::Open {
+            // Already failed; only the time during which it fails was still being counted.
+            return self.count_failing(index, at, true);
+        }
+        match self.list[index].when {
+            When::At(_) | When::Eventually(_) | When::End => self.settle(stage, index),
+            when @ (When::Always { to, .. } | When::Within { to, .. }) => {
+                let decisive = matches!(when, When::Within { .. });
+                if to == Some(at) || holds(stage, &self.list[index].claim) == decisive {
+                    self.settle(stage, index);
+                }
+                self.watched.open.push(index);
+            }
+        }
+    }
+
+    /// Takes the `always` and `eventually` expectations that changes since the last call concern.
+    pub(super) fn take_concerned(&mut self, swarm: &Swarm) -> Vec<usize> {
+        let version = swarm.kernel.store.version();
+        if self.seen.replace(version) == Some(version) {
+            return Vec::new();
+        }
+        self.watched.take_open(swarm)
+    }
+
+    /// Evaluates the expectations from [`Self::take_concerned`].
+    pub(super) fn watch(&mut self, stage: &mut Stage, concerned: &[usize]) {
+        let now = stage.swarm.kernel.now;
+        let expectations = Arc::clone(&self.list);
+        for &index in concerned {
+            let expectation = &expectations[index];
+            let outcome = self.judgements[index].outcome;
+            let (from, to) = match (expectation.when, outcome) {
+                (When::Always { to, .. }, Outcome::Fails) => (None, to),
+                (When::Eventually(by), Outcome::Open) => (None, Some(by)),
+                // At `from` itself, the claim is evaluated after all events of that moment.
+                (When::Always { from, to } | When::Within { from, to }, Outcome::Open) => {
+                    (Some(from), to)
+                }
+                _ => continue,
+            };
+            if to.is_some_and(|to| now > to) {
+                continue;
+            }
+            if let Some(from) = from.filter(|&from| now <= from) {
+                // Before that moment, `judge` adds it when its time has come.
+                if now == from {
+                    self.watched.open.push(index);
+                }
+                continue;
+            }
+            let holds = holds(stage, &expectation.claim);
+            self.watched.note(&stage.swarm, index, &expectation.claim);
+            match (expectation.when, outcome) {
+                (_, Outcome::Fails) => self.count_failing(index, now, holds),
+                (When::Eventually(_) | When::Within { .. }, _) if holds => {
+                    self.settle(stage, index);
+                }
+                (When::Always { .. }, _) if !holds => self.settle(stage, index),
+                _ => {}
+            }
+        }
+    }
+
+    /// Requests an evaluation after something that the store does not show: a finished request, a
+    /// container that ended, a node that lost power.
+    pub(super) fn invalidate(&mut self) {
+        self.seen = None;
+        self.watched.open_all();
+    }
+
+    /// The same, for changes that only affect containers of these services.
+    pub(super) fn invalidate_services(&mut self, services: impl Iterator<Item = ServiceId>) {
+        self.seen = None;
+        self.watched.touched.extend(services);
+    }
+
+    /// Notes services whose tasks were written.
+    pub(super) fn note_written(&mut self, services: &FlatSet<ServiceId>) {
+        self.watched.touched.extend(services);
+    }
+
+    /// Invalidates earlier evaluations, because something is changed from outside.
+    pub(super) fn invalidate_all(&mut self) {
+        self.watched.open_all();
+    }
+
+    /// Ends the run: evaluates everything that is still open.
+    pub(super) fn finish(&mut self, stage: &mut Stage) {
+        for index in 0..self.list.len() {
+            if self.judgements[index].outcome == Outcome::Open {
+                self.settle(stage, index);
+            }
+            self.count_failing(index, stage.swarm.kernel.now, true);
+        }
+        self.due.clear();
+    }
+
+    /// Adds up the time during which an `always` expectation does not hold.
+    fn count_failing(&mut self, index: usize, now: SimTime, holds: bool) {
+        if !holds {
+            self.failing.entry(index).or_insert(now);
+        } else if let Some(since) = self.failing.remove(&index) {
+            self.judgements[index].failing_ns += now.since(since);
+        }
+    }
+
+    /// Decides an expectation by the current state and records the observed values.
+    fn settle(&mut self, stage: &mut Stage, index: usize) {
+        let now = stage.swarm.kernel.now;
+        let claim = &self.list[index].claim;
+        let is_told = !stage.swarm.kernel.trace.is_off();
+        let (holds, seen) = if !is_told && holds(stage, claim) {
+            (true, message::seen(Vec::new()))
+        } else {
+            look(stage, claim)
+        };
+        let outcome = if holds {
+            Outcome::Holds
+        } else {
+            Outcome::Fails
+        };
+        self.judgements[index] = Judgement {
+            outcome,
+            at: Some(now),
+            seen: seen.to_string(),
+            observed: seen.clone(),
+            failing_ns: 0,
+        };
+        if !holds && matches!(self.list[index].when, When::Always { .. }) {
+            self.count_failing(index, now, false);
+        }
+        let index = u32::try_from(index).expect("the number of expectations is limited");
+        let trace = &mut stage.swarm.kernel.trace;
+        trace.record(now, What::Expectation { index, holds, seen });
+    }
+}

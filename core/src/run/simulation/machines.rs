@@ -1,0 +1,140 @@
+//! The machines of a run, and what each engine believes about its swarm membership.
+//!
+//! Upstream: moby `daemon/cluster/noderunner.go`. A machine keeps its name and address; it becomes
+//! a different node when it leaves and joins again. An engine's belief can be wrong: it is not told
+//! when its node is removed or its swarm no longer exists.
+//!
+//! Not modelled: powering off machines that are not part of the swarm.
+
+use std::sync::Arc;
+
+use crate::base::collections::BTreeMap;
+use crate::base::ids::NodeId;
+use crate::base::time::SimTime;
+use crate::run::scenario::NodeSetup;
+
+/// All machines.
+#[derive(Clone, Debug)]
+pub(super) struct Machines {
+    setups: Arc<[NodeSetup]>,
+    by_name: Arc<BTreeMap<String, usize>>,
+    states: Vec<State>,
+}
+
+/// A machine, by index.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Machine(usize);
+
+/// The changing state of a machine.
+#[derive(Clone, Copy, Debug, Default)]
+struct State {
+    place: Place,
+    /// The most recent node of this machine.
+    last_node: Option<NodeId>,
+}
+
+/// The swarm membership of a machine, as its engine sees it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Place {
+    /// Not part of a swarm.
+    #[default]
+    Outside,
+    /// Part of the swarm, as this node.
+    Member(NodeId),
+    /// Trying to join until `gives_up_at`; after that, the attempt has failed.
+    Joining {
+        /// When it gives up.
+        gives_up_at: SimTime,
+    },
+}
+
+impl Machines {
+    /// Creates the machines of a scenario. `nodes` are the nodes of the machines that are part of
+    /// the swarm from the start, in scenario order.
+    pub(super) fn new(setups: &[NodeSetup], nodes: impl IntoIterator<Item = NodeId>) -> Self {
+        let mut nodes = nodes.into_iter();
+        let states = setups.iter().map(|setup| {
+            let node = setup.joined.then(|| nodes.next()).flatten();
+            State {
+                place: node.map_or(Place::Outside, Place::Member),
+                last_node: node,
+            }
+        });
+        let names = setups.iter().map(|setup| setup.name.clone());
+        Self {
+            states: states.collect(),
+            by_name: Arc::new(names.zip(0..).collect()),
+            setups: setups.into(),
+        }
+    }
+
+    /// Finds a machine by name.
+    pub(super) fn find(&self, name: &str) -> Option<Machine> {
+        self.by_name.get(name).copied().map(Machine)
+    }
+
+    /// Finds a machine by name or address.
+    pub(super) fn at_address(&self, host: &str) -> Option<Machine> {
+        let mut setups = self.setups.iter();
+        let index = setups.position(|setup| setup.address == host);
+        index.map(Machine).or_else(|| self.find(host))
+    }
+
+    /// The machine's definition in the scenario.
+    pub(super) fn setup(&self, machine: Machine) -> &NodeSetup {
+        &self.setups[machine.0]
+    }
+
+    /// The membership of a machine.
+    pub(super) fn place(&self, machine: Machine) -> Place {
+        self.states[machine.0].place
+    }
+
+    /// The node of a machine, if it is part of the swarm.
+    pub(super) fn node(&self, machine: Machine) -> Option<NodeId> {
+        match self.place(machine) {
+            Place::Member(node) => Some(node),
+            Place::Outside | Place::Joining { .. } => None,
+        }
+    }
+
+    /// The machine of a node.
+    pub(super) fn of_node(&self, node: NodeId) -> Option<Machine> {
+        let mut machines = (0..self.states.len()).map(Machine);
+        machines.find(|&machine| self.node(machine) == Some(node))
+    }
+
+    /// The node of the machine with this name.
+    pub(super) fn node_by_name(&self, name: &str) -> Option<NodeId> {
+        self.find(name).and_then(|machine| self.node(machine))
+    }
+
+    /// The most recent node of a machine.
+    pub(super) fn last_node(&self, machine: Machine) -> Option<NodeId> {
+        self.states[machine.0].last_node
+    }
+
+    /// The id of a machine in the network: its most recent node, or a number that no node has.
+    pub(super) fn host(&self, machine: Machine) -> NodeId {
+        let outside = || NodeId(u32::MAX - u32::try_from(machine.0).unwrap_or(0));
+        self.last_node(machine).unwrap_or_else(outside)
+    }
+
+    /// The nodes of all machines that are part of the swarm.
+    pub(super) fn members(&self) -> impl Iterator<Item = NodeId> {
+        let states = self.states.iter();
+        states.filter_map(|state| match state.place {
+            Place::Member(node) => Some(node),
+            Place::Outside | Place::Joining { .. } => None,
+        })
+    }
+
+    /// Changes the membership of a machine.
+    pub(super) fn put(&mut self, machine: Machine, place: Place) {
+        let state = &mut self.states[machine.0];
+        state.place = place;
+        if let Place::Member(node) = place {
+            state.last_node = Some(node);
+        }
+    }
+}

@@ -1,0 +1,448 @@
+//! Simulation: runs a scenario.
+//!
+//! This is the entry point for the command line, the browser and tests. A simulation can run event
+//! by event, seek to any moment, fork, execute commands at any time, and explain placements.
+
+mod ask;
+mod existing;
+mod expectations;
+mod explain;
+mod files;
+mod lines;
+mod machines;
+mod membership;
+mod prepared;
+mod setup;
+mod stage;
+mod unlock;
+
+use std::sync::Arc;
+
+use serde::Serialize;
+
+use crate::base::diagnostic::Diagnostics;
+use crate::base::ids::NodeId;
+use crate::base::kernel::{Fingerprint, History, Moment, World as _};
+use crate::base::time::{HOUR, SimTime};
+use crate::docker::http::{Request, Response};
+use crate::run::scenario::{Action, Scenario, Step};
+use crate::shell::Line;
+use crate::state::context::Amendment;
+use crate::state::context::{Choices, Record, Ties};
+use crate::swarm::Swarm;
+
+pub use expectations::{Judgement, Outcome as ExpectationOutcome};
+pub use explain::Subject;
+pub use files::{bring_files, missing_files};
+pub use lines::{FailedLine, IdleFault};
+pub(crate) use prepared::Prepared;
+pub(crate) use setup::{BUILT_IN, STORAGE};
+pub use stage::{ContainerShell, Stage};
+
+/// A run without `until` ends at the latest this long after its last step.
+pub const OVERTIME_NS: u64 = HOUR;
+/// Maximum number of events in a run.
+pub const EVENT_COUNT_MAX: u64 = 50_000_000;
+
+/// Options that override a scenario.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Options {
+    /// Override the scenario's random seed.
+    pub seed: Option<u64>,
+    /// Override how ties are broken.
+    pub ties: Option<Ties>,
+    /// Override the end of the run.
+    pub until: Option<SimTime>,
+    /// Settings added to all services, regardless of their commands.
+    pub amendment: Amendment,
+    /// Keep only the current state: no records and no earlier moments.
+    pub forget_past: bool,
+    /// With `forget_past`, still collect records, to be fetched with [`Simulation::take_records`].
+    pub hand_over_records: bool,
+    /// Record nothing, for runs of which only the expectations count: there are no records and no
+    /// fingerprint.
+    pub untraced: bool,
+}
+
+/// Why a run ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum End {
+    /// It reached the end set by the scenario or the caller.
+    Until,
+    /// There were no events left.
+    Quiet,
+    /// It exceeded [`OVERTIME_NS`] after the last step.
+    Overtime,
+    /// It reached [`EVENT_COUNT_MAX`] events.
+    TooManyEvents,
+}
+
+/// A running scenario.
+#[derive(Clone, Debug)]
+pub struct Simulation {
+    history: History<Stage>,
+    until: Option<SimTime>,
+}
+
+impl Simulation {
+    /// Prepares a scenario, or returns what in it cannot be simulated.
+    pub fn new(scenario: &Scenario, options: Options) -> Result<Self, Diagnostics> {
+        Self::following(scenario, options, None)
+    }
+
+    /// Like [`Self::new`], with choices taken from a recording.
+    pub fn following(
+        scenario: &Scenario,
+        options: Options,
+        choices: Option<Arc<Choices>>,
+    ) -> Result<Self, Diagnostics> {
+        Self::prepared(scenario, &Prepared::new(scenario), options, choices)
+    }
+
+    /// Like [`Self::following`], for one of many runs of a scenario.
+    pub(crate) fn prepared(
+        scenario: &Scenario,
+        prepared: &Prepared,
+        options: Options,
+        choices: Option<Arc<Choices>>,
+    ) -> Result<Self, Diagnostics> {
+        let stage = setup::stage(scenario, prepared, options, choices)?;
+        let until = options.until.or(scenario.until);
+        let history = if options.forget_past {
+            History::straight(stage)
+        } else {
+            History::new(stage)
+        };
+        Ok(Self { history, until })
+    }
+
+    /// The current state of the swarm.
+    pub fn swarm(&self) -> &Swarm {
+        self.history.world().swarm()
+    }
+
+    /// The current moment.
+    pub fn moment(&self) -> Moment {
+        self.history.moment()
+    }
+
+    /// The time of the next event, if there is one.
+    pub fn next_at(&self) -> Option<SimTime> {
+        self.history.world().next_at()
+    }
+
+    /// Whether no events are left other than background ones.
+    pub fn is_quiet(&self) -> bool {
+        self.history.world().is_quiet()
+    }
+
+    /// Whether nothing is left that changes the swarm by itself. Clients may still send requests,
+    /// and expectations may still be open.
+    pub fn is_settled(&self) -> bool {
+        self.swarm().kernel.queue.is_quiet()
+    }
+
+    /// All records up to the current moment.
+    pub fn records(&self) -> &[Record] {
+        self.history.records()
+    }
+
+    /// Like [`Self::records`], including later ones that were computed before seeking back.
+    pub fn known_records(&self) -> &[Record] {
+        self.history.known_records()
+    }
+
+    /// The number of records up to the current moment.
+    pub(crate) fn record_count(&self) -> usize {
+        self.history.record_count()
+    }
+
+    /// Recent records that include those from number `first` on, and the position of that one.
+    pub(crate) fn records_from(&self, first: usize) -> (&[Record], usize) {
+        self.history.records_from(first)
+    }
+
+    /// Frees the records so far. [`Self::records`] computes them again.
+    pub(crate) fn shed_records(&mut self) {
+        self.history.shed_records();
+    }
+
+    /// Returns the records since the last call and drops them, so a long run can be followed with
+    /// little memory.
+    pub fn take_records(&mut self) -> Vec<Record> {
+        self.history.take_records()
+    }
+
+    /// The hash of everything that has happened up to the current moment.
+    pub fn fingerprint(&self) -> Fingerprint {
+        self.swarm().fingerprint()
+    }
+
+    /// The results of the expectations so far, in scenario order.
+    pub fn judgements(&self) -> &[Judgement] {
+        self.history.world().judgements()
+    }
+
+    /// Processes the next event. False if there is none.
+    pub fn step(&mut self) -> bool {
+        self.history.step()
+    }
+
+    /// Runs to a moment, including its events.
+    pub fn run_until(&mut self, moment: SimTime) {
+        self.history.run_until(moment);
+    }
+
+    /// Runs to just before a moment: none of its events has happened yet.
+    pub(crate) fn run_up_to(&mut self, moment: SimTime) {
+        while self.next_at().is_some_and(|at| at < moment) {
+            self.history.step();
+        }
+    }
+
+    /// Adds future steps, as if the scenario had contained them from the start, and changes the end
+    /// of the run.
+    pub(crate) fn add_steps(&mut self, steps: Vec<Step>, until: Option<SimTime>) {
+        self.history.apply(Input::Add(steps));
+        self.until = until;
+    }
+
+    /// Runs to the end and evaluates all open expectations.
+    pub fn run_to_end(&mut self) -> End {
+        loop {
+            if let Some(end) = self.run_events(u64::MAX) {
+                return end;
+            }
+        }
+    }
+
+    /// Like [`Self::run_to_end`], but processes at most `count` events. None if the run is not
+    /// over.
+    pub fn run_events(&mut self, count: u64) -> Option<End> {
+        let limit = self
+            .until
+            .unwrap_or_else(|| self.last_moment() + OVERTIME_NS);
+        let pause = self.moment().events.saturating_add(count);
+        let end = loop {
+            if self.until.is_none() && self.is_quiet() {
+                break End::Quiet;
+            }
+            let events = self.moment().events;
+            match self.next_at() {
+                None if self.until.is_some() => break End::Until,
+                None => break End::Quiet,
+                Some(at) if at > limit && self.until.is_some() => break End::Until,
+                Some(at) if at > limit => break End::Overtime,
+                Some(_) if events >= EVENT_COUNT_MAX => break End::TooManyEvents,
+                Some(_) if events >= pause => return None,
+                Some(_) => self.history.step(),
+            };
+        };
+        if let (End::Until, Some(until)) = (end, self.until) {
+            self.history.run_until(until);
+        }
+        self.history.apply(Input::Finish);
+        Some(end)
+    }
+
+    /// Evaluates all open expectations as if the run ended now.
+    pub fn finish(&mut self) {
+        self.history.apply(Input::Finish);
+    }
+
+    /// The end of the run, if one is set; otherwise the last moment with a step, request or
+    /// expectation.
+    pub fn last_moment(&self) -> SimTime {
+        self.until
+            .unwrap_or_else(|| self.history.world().last_moment())
+    }
+
+    /// Goes to an earlier or later moment.
+    pub fn seek(&mut self, moment: SimTime) {
+        self.history.seek(moment);
+    }
+
+    /// A copy with the same past that continues on its own.
+    #[must_use]
+    pub fn fork(&self) -> Self {
+        Self {
+            history: self.history.fork(),
+            until: self.until,
+        }
+    }
+
+    /// The commands and faults applied from outside so far, with their times.
+    pub fn inputs(&self) -> impl Iterator<Item = (SimTime, Action)> {
+        let inputs = self.history.inputs().iter();
+        inputs.filter_map(|(moment, input)| match input {
+            Input::Act(action) => Some((moment.time, action.clone())),
+            Input::Type { on, line } => {
+                let (on, line) = (on.clone(), line.text().to_string());
+                Some((moment.time, Action::Run { on, line }))
+            }
+            // Scenario files contain a request as the equivalent command.
+            Input::Ask { on, request } => {
+                let (on, line) = (on.clone(), request.to_line());
+                Some((moment.time, Action::Run { on, line }))
+            }
+            Input::Interrupt { .. } | Input::Add(_) | Input::Finish => None,
+        })
+    }
+
+    /// Sends a request to the engine of a machine and returns its process number.
+    pub fn ask(&mut self, on: &str, request: Request) -> u32 {
+        let process = self.history.world().process_count();
+        self.history.apply(Input::Ask {
+            on: on.to_owned(),
+            request: Arc::new(request),
+        });
+        process
+    }
+
+    /// The response to a request, once it has arrived. Only the most recent ones are kept.
+    pub fn answer(&self, process: u32) -> Option<&Response> {
+        self.history.world().answer(process)
+    }
+
+    /// Whether a command keeps printing until it is interrupted, like `docker service logs -f`.
+    pub fn follows_output(&self, process: u32) -> bool {
+        self.history.world().follows_output(process)
+    }
+
+    /// Runs a command on a machine and returns its process number.
+    pub fn type_line(&mut self, on: &str, line: &str) -> u32 {
+        self.enter(on, line.into())
+    }
+
+    /// The same for a command that is already parsed.
+    pub(crate) fn enter(&mut self, on: &str, line: Line) -> u32 {
+        let process = self.history.world().process_count();
+        let on = on.to_owned();
+        self.history.apply(Input::Type { on, line });
+        process
+    }
+
+    /// The number of commands that have failed.
+    pub fn failed_line_count(&self) -> u32 {
+        u32::try_from(self.history.world().lines.failed().len()).unwrap_or(u32::MAX)
+    }
+
+    /// The commands that failed unexpectedly, in the order in which they ended.
+    pub fn failed_lines(&self) -> &[Arc<FailedLine>] {
+        self.history.world().lines.failed()
+    }
+
+    /// The faults that had no effect, in order of time.
+    pub fn idle_faults(&self) -> &[IdleFault] {
+        self.history.world().lines.idle_faults()
+    }
+
+    /// Commands that should fail but are still running.
+    pub(crate) fn overdue_lines(&self) -> impl Iterator<Item = FailedLine> {
+        self.history.world().lines.overdue()
+    }
+
+    /// The node of a machine, if its engine can answer a request immediately from the leader's
+    /// current state.
+    pub fn answers_at_once(&self, on: &str, request: &Request) -> Option<NodeId> {
+        self.history.world().answers_at_once(on, request)
+    }
+
+    /// The last shell that ended in a container.
+    pub fn container_shell(&self) -> Option<&ContainerShell> {
+        self.history.world().container_shell()
+    }
+
+    /// Whether a command is still running.
+    pub fn is_waiting(&self, process: u32) -> bool {
+        self.history.world().is_waiting(process)
+    }
+
+    /// The commands that are still running, in order.
+    pub fn waiting(&self) -> impl Iterator<Item = u32> {
+        self.history.world().waiting()
+    }
+
+    /// Commands that wait for something that may never happen, each with its node.
+    pub fn waiting_lines(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.history.world().waiting_lines()
+    }
+
+    /// The current output of a running command; empty if it has ended.
+    pub fn screen(&self, process: u32) -> String {
+        self.history.world().screen(process)
+    }
+
+    /// Sends Ctrl-C to a command: it ends, but what it requested continues. No effect if it has
+    /// already ended.
+    pub fn interrupt(&mut self, process: u32) {
+        self.history.apply(Input::Interrupt { process });
+    }
+
+    /// Runs a command or injects a fault now. Drops any future that was already computed.
+    pub fn act(&mut self, action: Action) {
+        self.history.apply(match action {
+            Action::Run { on, line } => Input::Type {
+                on,
+                line: Line::new(line),
+            },
+            action => Input::Act(action),
+        });
+    }
+}
+
+/// Something applied to a stage from outside.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Input {
+    /// An action that a scenario step could contain.
+    Act(Action),
+    /// A command that is typed at a machine.
+    Type {
+        /// The machine.
+        on: String,
+        /// The command.
+        line: Line,
+    },
+    /// An API request.
+    Ask {
+        /// The machine that receives it.
+        on: String,
+        /// The request.
+        request: Arc<Request>,
+    },
+    /// Ctrl-C.
+    Interrupt {
+        /// The process number of the command.
+        process: u32,
+    },
+    /// Additional scenario steps.
+    Add(Vec<Step>),
+    /// The end of the run: evaluates open expectations.
+    Finish,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn shed_records_are_recalled() {
+        let (scenario, _) = Scenario::parse("cluster: {managers: 1}").expect("it is valid");
+        let play = |shed: fn(&mut Simulation)| {
+            let mut run = Simulation::new(&scenario, Options::default()).expect("it can be played");
+            let mut seen = Vec::new();
+            run.type_line("manager1", "docker service create -d alpine false");
+            for (until, back_to) in [(20, 20), (40, 10), (30, 25)] {
+                run.run_until(SimTime::from_secs(until));
+                shed(&mut run);
+                run.seek(SimTime::from_secs(back_to));
+                run.type_line("manager1", "docker service ls");
+                seen.push(format!("{:?}", run.records()));
+            }
+            seen
+        };
+        assert_eq!(play(Simulation::shed_records), play(|_| {}));
+    }
+}

@@ -1,0 +1,64 @@
+//! The part of setting up a run that does not depend on its seed or options.
+
+use std::sync::{Arc, OnceLock};
+
+use super::setup;
+use crate::docker::call::Call;
+use crate::run::scenario::{Action, Scenario, Step};
+use crate::shell::{self, Line};
+use crate::state::model::Node;
+
+/// What all runs of one scenario can share.
+#[derive(Debug)]
+pub(crate) struct Prepared {
+    pub(super) steps: Arc<[StagedStep]>,
+    /// The nodes that are part of the swarm from the start.
+    pub(super) nodes: Vec<Node>,
+}
+
+impl Prepared {
+    pub(crate) fn new(scenario: &Scenario) -> Self {
+        let joined = scenario.nodes.iter().filter(|machine| machine.joined);
+        Self {
+            steps: scenario.steps.iter().cloned().map(Into::into).collect(),
+            nodes: joined.map(setup::node).collect(),
+        }
+    }
+}
+
+/// A step with its command already parsed.
+#[derive(Clone, Debug)]
+pub(super) struct StagedStep {
+    pub(super) step: Step,
+    pub(super) line: Option<Line>,
+    /// The first program that any run of this step called.
+    first_call: OnceLock<Call>,
+}
+
+impl From<Step> for StagedStep {
+    fn from(step: Step) -> Self {
+        let line = match &step.action {
+            Action::Run { line, .. } => Some(line.as_str().into()),
+            _ => None,
+        };
+        Self {
+            step,
+            line,
+            first_call: OnceLock::new(),
+        }
+    }
+}
+
+impl StagedStep {
+    /// As [`Call::of`]. Forks and other seeds reuse the parsed command if it expands to the same words.
+    pub(super) fn call(&self, program: shell::Call) -> Call {
+        if let Some(Call::Docker(command, known)) = self.first_call.get()
+            && (known.program, &known.words) == (program.program, &program.words)
+        {
+            return Call::Docker(Arc::clone(command), Arc::new(program));
+        }
+        let call = Call::of(program);
+        self.first_call.get_or_init(|| call.clone());
+        call
+    }
+}

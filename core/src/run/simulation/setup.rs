@@ -1,0 +1,304 @@
+//! Builds the initial stage from a scenario.
+
+use std::sync::Arc;
+
+use super::existing;
+use super::machines::Machines;
+use super::prepared::{Prepared, StagedStep};
+use super::{Options, Stage};
+use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::diagnostic::{Code, Diagnostic, Diagnostics};
+use crate::base::ids::NodeId;
+use crate::base::units::Duration;
+use crate::run::scenario::{ExistingTask, NodeSetup, Scenario};
+use crate::shell::Line;
+use crate::state::context::{Choices, Components, Settings};
+use crate::state::engine::Timing;
+use crate::state::model::{
+    Annotations, Engine, Meta, Network, NetworkSpec, Node, NodeCsiInfo, NodeDescription, NodeRole,
+    NodeSpec, NodeState, NodeStatus, OVERLAY, PREDEFINED_LABEL, Plugin, Resources,
+};
+use crate::state::registry::image_key;
+use crate::state::store::{Store, Transaction};
+use crate::swarm::{OldTask, Swarm};
+
+/// The simulated engine version.
+const ENGINE_VERSION: &str = "28.2.2";
+
+/// The plugin kind of cluster volume drivers.
+pub(crate) const STORAGE: &str = "CSI";
+
+/// Plugins built into every engine (`moby daemon/cluster/executor/container/executor.go`).
+pub(crate) const BUILT_IN: [(&str, &[&str]); 3] = [
+    (
+        "Log",
+        &[
+            "awslogs",
+            "fluentd",
+            "gcplogs",
+            "gelf",
+            "journald",
+            "json-file",
+            "local",
+            "splunk",
+            "syslog",
+        ],
+    ),
+    (
+        "Network",
+        &["bridge", "host", "ipvlan", "macvlan", "null", "overlay"],
+    ),
+    ("Volume", &["local"]),
+];
+
+/// Builds the stage, or returns what in the scenario cannot be simulated.
+pub(super) fn stage(
+    scenario: &Scenario,
+    prepared: &Prepared,
+    options: Options,
+    choices: Option<Arc<Choices>>,
+) -> Result<Stage, Diagnostics> {
+    let steps = Arc::clone(&prepared.steps);
+    let problems = problems(scenario, &steps);
+    if problems.has_errors() {
+        return Err(problems);
+    }
+    let settings = Settings {
+        seed: options.seed.unwrap_or(scenario.seed),
+        ties: options.ties.unwrap_or(scenario.ties),
+        components: Components::ALL,
+        timing: timing(scenario),
+        images: scenario
+            .images
+            .iter()
+            .map(|(name, image)| (image_key(name, image), image.clone()))
+            .collect(),
+        choices,
+        amendment: options.amendment,
+        paths: paths(scenario),
+        keep_records: !options.forget_past || options.hand_over_records,
+        is_traced: !options.untraced,
+    };
+    let mut swarm = Swarm::new(settings);
+    if let Some(latency) = scenario.timing.network_latency {
+        swarm.kernel.network = crate::state::network::Network::new(latency.0);
+    }
+    swarm.kernel.client = scenario.client();
+    for setup in &scenario.nodes {
+        for &port in &setup.ports_taken {
+            swarm.kernel.ports.take(&setup.name, port);
+        }
+    }
+    let now = swarm.kernel.now;
+    let Ok(nodes) = swarm.kernel.store.update(now, |tx| {
+        tx.update_cluster(|cluster| {
+            if let Some(limit) = scenario.task_history_limit {
+                cluster.spec.orchestration.task_history_retention_limit = limit;
+            }
+            if let Some(period) = scenario.timing.heartbeat_period {
+                cluster.spec.dispatcher.heartbeat_period_ns =
+                    i64::try_from(period.0).unwrap_or(i64::MAX);
+            }
+        });
+        if !prepared.nodes.is_empty() {
+            create_networks(tx);
+        }
+        let nodes = prepared
+            .nodes
+            .iter()
+            .map(|node| tx.create_node(node.clone()));
+        Ok::<Vec<NodeId>, std::convert::Infallible>(nodes.collect())
+    });
+    swarm.settle();
+    let is_manager = |node: &&NodeId| {
+        let node = swarm.kernel.store.node(**node);
+        node.is_some_and(|node| node.role == NodeRole::Manager)
+    };
+    let managers: Vec<NodeId> = nodes.iter().filter(is_manager).copied().collect();
+    swarm.found_managers(&managers);
+    existing::create(&mut swarm.kernel, &scenario.existing)?;
+    match &scenario.existing.tasks {
+        Some(tasks) if !tasks.is_empty() => {
+            let tasks = old_tasks(&swarm.kernel.store, tasks, scenario, &nodes);
+            swarm.adopt(&tasks);
+        }
+        _ => swarm.settle(),
+    }
+    let machines = Machines::new(&scenario.nodes, nodes);
+    Ok(Stage::new(swarm, machines, scenario, steps))
+}
+
+/// The tasks that the swarm starts with. `nodes` are the joined ones, in the order of the scenario.
+fn old_tasks(
+    store: &Store,
+    tasks: &[ExistingTask],
+    scenario: &Scenario,
+    nodes: &[NodeId],
+) -> Vec<OldTask> {
+    let joined = scenario.nodes.iter().filter(|one| one.joined);
+    let joined = joined.map(|setup| setup.name.as_str());
+    let hosts: BTreeMap<&str, NodeId> = joined.zip(nodes.iter().copied()).collect();
+    let old = tasks.iter().filter_map(|task| {
+        Some(OldTask {
+            service: store.service_by_name(&task.service)?.id,
+            slot: task.slot,
+            node: *hosts.get(task.node.as_str())?,
+            is_complete: task.is_complete,
+        })
+    });
+    old.collect()
+}
+
+/// Creates the networks that every new swarm has.
+pub(super) fn create_networks(tx: &mut Transaction<'_>) {
+    tx.create_network(ingress());
+    for name in ["bridge", "host"] {
+        tx.create_network(predefined(name));
+    }
+}
+
+/// Paths that exist only on some machines.
+fn paths(scenario: &Scenario) -> BTreeMap<String, BTreeSet<String>> {
+    let mut paths: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    for setup in &scenario.nodes {
+        for path in &setup.paths {
+            paths
+                .entry(path.clone())
+                .or_default()
+                .insert(setup.name.clone());
+        }
+    }
+    paths
+}
+
+/// The network of the routing mesh.
+fn ingress() -> Network {
+    Network::new(NetworkSpec {
+        annotations: Annotations {
+            name: "ingress".to_owned(),
+            ..Annotations::default()
+        },
+        driver_name: OVERLAY.to_owned(),
+        ingress: true,
+        ..NetworkSpec::default()
+    })
+}
+
+/// A network that exists on every node and is known to the swarm so that services can use it (moby
+/// `daemon/libnetwork/cnmallocator/drivers_network_linux.go`).
+fn predefined(name: &str) -> Network {
+    let label = (PREDEFINED_LABEL.to_owned(), "true".to_owned());
+    Network::new(NetworkSpec {
+        annotations: Annotations {
+            name: name.to_owned(),
+            labels: [label].into(),
+        },
+        driver_name: name.to_owned(),
+        ..NetworkSpec::default()
+    })
+}
+
+/// The node description that a machine reports.
+pub(super) fn description(setup: &NodeSetup) -> NodeDescription {
+    let built_in = BUILT_IN.iter().flat_map(|&(kind, names)| {
+        names.iter().map(move |&name| Plugin {
+            kind: kind.to_owned(),
+            name: name.to_owned(),
+        })
+    });
+    let (storage, own): (Vec<&Plugin>, Vec<&Plugin>) =
+        setup.plugins.iter().partition(|one| one.kind == STORAGE);
+    let csi_info = storage.into_iter().map(|plugin| {
+        let accessible_topology = Some(setup.labels.clone());
+        let info = NodeCsiInfo {
+            accessible_topology,
+        };
+        (plugin.name.clone(), info)
+    });
+    let mut plugins: Vec<Plugin> = built_in.chain(own.into_iter().cloned()).collect();
+    plugins.order_by(|a, b| (&a.kind, &a.name).cmp(&(&b.kind, &b.name)));
+    plugins.dedup();
+    NodeDescription {
+        hostname: setup.name.clone(),
+        platform: Some(setup.platform.clone()),
+        resources: Some(Resources {
+            cpu_nano: setup.cpu_nano,
+            memory_bytes: setup.memory_bytes,
+            generic: setup.generic.clone(),
+        }),
+        engine: Some(Engine {
+            engine_version: ENGINE_VERSION.to_owned(),
+            labels: setup.engine_labels.clone(),
+            plugins,
+        }),
+        csi_info: csi_info.collect(),
+    }
+}
+
+/// The node object of a machine.
+pub(super) fn node(setup: &NodeSetup) -> Node {
+    Node {
+        listen_port: None,
+        id: NodeId(0),
+        meta: Meta::default(),
+        spec: NodeSpec {
+            annotations: Annotations {
+                name: String::new(),
+                labels: setup.labels.clone(),
+            },
+            desired_role: setup.role,
+            availability: setup.availability,
+        },
+        description: Some(Arc::new(description(setup))),
+        status: NodeStatus {
+            state: NodeState::Ready,
+            addr: setup.address.clone(),
+            ..NodeStatus::default()
+        },
+        role: setup.role,
+        attachments: Vec::new(),
+        certificate: crate::state::model::Certificate::default(),
+    }
+}
+
+fn timing(scenario: &Scenario) -> Timing {
+    let default = Timing::default();
+    let set = &scenario.timing;
+    let or = |set: Option<Duration>, default_ns| set.map_or(default_ns, |set| set.0);
+    Timing {
+        container_create_ns: or(set.container_create, default.container_create_ns),
+        container_start_ns: or(set.container_start, default.container_start_ns),
+        container_stop_ns: or(set.container_stop, default.container_stop_ns),
+        image_pull_latency_ns: or(set.image_pull_latency, default.image_pull_latency_ns),
+        image_pull_bytes_per_second: set
+            .image_pull_bandwidth
+            .map_or(default.image_pull_bytes_per_second, |bandwidth| bandwidth.0),
+        node_boot_ns: or(set.node_boot, default.node_boot_ns),
+    }
+}
+
+/// Features of the scenario that cannot be simulated.
+fn problems(scenario: &Scenario, steps: &[StagedStep]) -> Diagnostics {
+    let mut problems = Diagnostics::new();
+    let mut refuse = |span, what: &str| {
+        let message = format!("{what} cannot be simulated yet");
+        problems.push(Diagnostic::new(Code::NotSimulated, span, message));
+    };
+    let start = crate::base::diagnostic::Span {
+        start: 0,
+        end: 0,
+        line: 1,
+        column: 1,
+    };
+    let timing = &scenario.timing;
+    if timing.heartbeat_period.is_some_and(|period| period.0 == 0) {
+        refuse(start, "a heartbeat period of 0 (`timing`)");
+    }
+    for StagedStep { step, line, .. } in steps {
+        if let Some(Err(error)) = line.as_ref().map(Line::script) {
+            let message = format!("this line cannot be read: {error}");
+            problems.push(Diagnostic::new(Code::CommandLine, step.span, message));
+        }
+    }
+    problems
+}

@@ -1,0 +1,271 @@
+//! Faults: crashes, partitions, slow links and other actions on machines and the network.
+
+use super::Stage;
+use crate::base::ids::{NodeId, ServiceId};
+use crate::base::units::Duration;
+use crate::node::agent::EngineEnd;
+use crate::run::scenario::Action;
+use crate::run::simulation::machines::Place;
+use crate::run::simulation::setup;
+use crate::state::message::fault;
+use crate::state::network::Partition;
+
+impl Stage {
+    /// Executes the action of a step.
+    pub(super) fn act(&mut self, action: &Action) {
+        match action {
+            Action::Run { on, line } => self.type_line(on, &line.as_str().into()),
+            Action::Crash { node } => self.crash(node),
+            Action::KillEngine { node } => self.end_engine(node, EngineEnd::Killed),
+            Action::StopEngine { node } => self.end_engine(node, EngineEnd::Stopped),
+            Action::Recover { node } => self.recover(node),
+            Action::Join { node } => self.join(node),
+            Action::Kill { task } => self.kill(task),
+            Action::Freeze { node } => self.freeze(node),
+            Action::Thaw { node } => self.thaw(node),
+            Action::Partition { nodes, one_way } => self.partition(nodes, *one_way),
+            Action::Slow {
+                node,
+                other,
+                latency_ns,
+            } => self.slow_down(node, other, *latency_ns),
+            Action::Wipe { node } => self.wipe(node),
+            Action::Push { image } => self.push(image),
+            Action::BlockData { nodes } => self.block_data(nodes),
+            Action::Heal => self.heal(),
+            Action::Interrupt { node } => self.interrupt_at(node),
+        }
+    }
+
+    /// The nodes that an operand refers to: one by name, or all with a label (`zone=a`).
+    pub(super) fn nodes_of(&self, operand: &str) -> Vec<NodeId> {
+        let Some((key, value)) = operand.split_once('=') else {
+            return self.node_by_name(operand).into_iter().collect();
+        };
+        let nodes = self.swarm.kernel.store.nodes();
+        nodes
+            .filter(|node| {
+                let labels = &node.spec.annotations.labels;
+                labels.get(key).is_some_and(|found| found == value)
+            })
+            .map(|node| node.id)
+            .collect()
+    }
+
+    /// The services with tasks on these nodes.
+    pub(super) fn services_on(&self, nodes: &[NodeId]) -> Vec<ServiceId> {
+        let store = &self.swarm.kernel.store;
+        let tasks = nodes.iter().flat_map(|&node| store.tasks_of_node(node));
+        tasks.filter_map(|task| task.service_id).collect()
+    }
+
+    /// The services whose containers a step of the scenario changes at once. None if it can be any.
+    pub(super) fn services_of_fault(&self, step: usize) -> Option<Vec<ServiceId>> {
+        let later = || self.later_steps.get(step - self.steps.len());
+        match &self.steps.get(step).or_else(later)?.step.action {
+            Action::Crash { node }
+            | Action::Recover { node }
+            | Action::KillEngine { node }
+            | Action::StopEngine { node }
+            | Action::Freeze { node }
+            | Action::Thaw { node } => Some(self.services_on(&self.nodes_of(node))),
+            Action::Kill { task } => {
+                let task = self.running_task(task);
+                let task = task.and_then(|(_, task)| self.swarm.kernel.store.task(task));
+                Some(task.and_then(|task| task.service_id).into_iter().collect())
+            }
+            Action::Partition { .. }
+            | Action::Slow { .. }
+            | Action::BlockData { .. }
+            | Action::Heal => Some(Vec::new()),
+            Action::Run { .. }
+            | Action::Join { .. }
+            | Action::Push { .. }
+            | Action::Wipe { .. }
+            | Action::Interrupt { .. } => None,
+        }
+    }
+
+    /// The network hosts that an operand refers to, including machines outside of the swarm.
+    fn hosts_of(&self, operand: &str) -> Vec<NodeId> {
+        match self.machines.find(operand) {
+            Some(machine) => vec![self.machines.host(machine)],
+            None => self.nodes_of(operand),
+        }
+    }
+
+    /// The hostname of a node, or the operand if the node no longer exists.
+    fn hostname(&self, node: NodeId, operand: &str) -> String {
+        let node = self.swarm.kernel.store.node(node);
+        node.map_or(operand, |node| node.hostname()).to_owned()
+    }
+
+    fn crash(&mut self, operand: &str) {
+        let nodes = self.nodes_of(operand);
+        if nodes.is_empty() {
+            return self.note_idle_fault(fault::unknown_node(operand));
+        }
+        for node in nodes {
+            let name = self.hostname(node, operand);
+            if self.swarm.crash(node) {
+                self.note_loss(fault::power_lost(&name), Some(node));
+                self.lose_lines(node);
+            } else {
+                self.note_idle_fault(fault::no_power(&name));
+            }
+        }
+    }
+
+    fn join(&mut self, name: &str) {
+        let Some(machine) = self.machines.find(name) else {
+            return self.note_idle_fault(fault::unknown_machine(name));
+        };
+        if self.machines.place(machine) != Place::Outside {
+            return self.note_idle_fault(fault::joined_already(name));
+        }
+        if !self.swarm.can_act() {
+            return self.note_idle_fault(fault::no_leader_to_join(name));
+        }
+        if self.swarm.kernel.store.node_count() == 0 {
+            return self.note_idle_fault(fault::no_swarm_to_join(name));
+        }
+        let node = setup::node(self.machines.setup(machine));
+        self.add_node(machine, node);
+    }
+
+    fn push(&mut self, image: &str) {
+        let (context, name) = (
+            &mut self.swarm.kernel,
+            crate::state::registry::familiar(image),
+        );
+        context.images.rebuild(&name, context.now);
+        self.note_fault(fault::image_pushed(&name));
+    }
+
+    fn kill(&mut self, name: &str) {
+        let found = self.running_task(name);
+        if found.is_some_and(|(node, task)| self.swarm.kill(node, task)) {
+            self.note_fault(fault::container_killed(name));
+        } else {
+            self.note_idle_fault(fault::no_container(name));
+        }
+    }
+
+    fn end_engine(&mut self, name: &str, how: EngineEnd) {
+        let node = self.node_by_name(name);
+        let Some(node) = node.filter(|&node| self.swarm.end_engine(node, how)) else {
+            return self.note_idle_fault(fault::no_engine_to_end(name));
+        };
+        self.note_fault(match how {
+            EngineEnd::Killed => fault::engine_killed(name),
+            EngineEnd::Stopped => fault::engine_stopped(name),
+        });
+        self.lose_lines(node);
+    }
+
+    fn recover(&mut self, operand: &str) {
+        let nodes = self.nodes_of(operand);
+        if nodes.is_empty() {
+            return self.note_idle_fault(fault::not_crashed(operand));
+        }
+        for node in nodes {
+            let name = self.hostname(node, operand);
+            let has_power = self.swarm.has_power(node);
+            if !self.swarm.recover(node) {
+                self.note_idle_fault(fault::not_crashed(&name));
+            } else if has_power {
+                self.note_fault(fault::engine_started(&name));
+            } else {
+                self.note_fault(fault::power_restored(&name));
+            }
+        }
+    }
+
+    fn freeze(&mut self, name: &str) {
+        let node = self.node_by_name(name);
+        if node.is_some_and(|node| self.swarm.freeze(node)) {
+            self.note_fault(fault::engine_frozen(name));
+        } else {
+            self.note_idle_fault(fault::no_engine_to_freeze(name));
+        }
+    }
+
+    fn thaw(&mut self, name: &str) {
+        let node = self.node_by_name(name);
+        if node.is_some_and(|node| self.swarm.thaw(node)) {
+            self.note_fault(fault::engine_resumed(name));
+        } else {
+            self.note_idle_fault(fault::not_frozen(name));
+        }
+    }
+
+    fn partition(&mut self, names: &[String], one_way: bool) {
+        let nodes = names.iter().flat_map(|name| self.hosts_of(name)).collect();
+        let partition = Partition {
+            from: nodes,
+            to: None,
+            is_both_ways: !one_way,
+        };
+        let side = names.join(", ");
+        let context = &mut self.swarm.kernel;
+        context
+            .network
+            .partition_at(names.join(" "), partition, context.now);
+        self.note_fault(if one_way {
+            fault::muted(&side)
+        } else {
+            fault::cut_off(&side)
+        });
+        self.swarm.on_network();
+    }
+
+    fn block_data(&mut self, names: &[String]) {
+        let hosts: Vec<NodeId> = names.iter().flat_map(|name| self.hosts_of(name)).collect();
+        if hosts.is_empty() {
+            return self.note_idle_fault(fault::unknown_node(&names.join(", ")));
+        }
+        self.swarm.kernel.network.block_data(hosts);
+        self.note_fault(crate::state::message::event::data_blocked(
+            &names.join(", "),
+        ));
+    }
+
+    fn slow_down(&mut self, name: &str, other: &str, latency_ns: Option<u64>) {
+        let ends = [name, other].map(|name| self.machines.find(name));
+        let [Some(a), Some(b)] = ends else {
+            return self.note_idle_fault(fault::no_link(name, other));
+        };
+        let [a, b] = [a, b].map(|machine| self.machines.host(machine));
+        self.swarm.kernel.network.slow_down(a, b, latency_ns);
+        self.note_fault(match latency_ns {
+            Some(ns) => fault::slow_link(name, other, Duration(ns)),
+            None => fault::usual_link(name, other),
+        });
+        self.swarm.on_network();
+    }
+
+    /// A machine loses its disk: it is no longer part of any swarm, and the managers are not told.
+    fn wipe(&mut self, name: &str) {
+        let Some(machine) = self.machines.find(name) else {
+            return self.note_idle_fault(fault::unknown_machine(name));
+        };
+        self.swarm.kernel.images.wipe(name);
+        let Some(node) = self.machines.node(machine) else {
+            self.machines.put(machine, Place::Outside);
+            return self.note_fault(fault::disk_empty(name));
+        };
+        self.note_loss(fault::disk_lost(name), Some(node));
+        self.lose_lines(node);
+        self.swarm.wipe(node);
+        self.give_up_place(machine);
+    }
+
+    fn heal(&mut self) {
+        if self.swarm.kernel.network.heal_all() {
+            self.note_fault(fault::network_healed());
+            self.swarm.on_network();
+        } else {
+            self.note_idle_fault(fault::network_whole());
+        }
+    }
+}

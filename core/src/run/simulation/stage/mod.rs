@@ -1,0 +1,683 @@
+//! A stage: a swarm with a scenario running on it, including its steps, terminals and expectations.
+
+mod faults;
+mod pending_lines;
+mod planes;
+mod scripts;
+mod terminals;
+
+use std::sync::Arc;
+
+use super::Input;
+use super::expectations::{Expectations, Judgement};
+use super::lines::Lines;
+use super::machines::{Machine, Machines};
+use super::prepared::StagedStep;
+use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::ids::{NodeId, ServiceId, TaskId};
+use crate::base::kernel::{Room, World};
+use crate::base::time::SimTime;
+use crate::docker::call::Call;
+use crate::docker::cli::Outcome;
+use crate::docker::daemon::{self, Execution, NO_NODE, Wait};
+use crate::docker::http::{Request, Response};
+use crate::docker::wait_step::WaitStep;
+use crate::node::traffic::Traffic;
+use crate::run::scenario::{Action, Scenario, Step};
+use crate::shell::Line;
+use crate::state::context::{Event, Record, What};
+use crate::state::message::Message;
+use crate::state::model::{Task, TaskState, Version};
+use crate::swarm::Swarm;
+use pending_lines::PendingLine;
+pub use scripts::ContainerShell;
+use scripts::RunningScript;
+pub(super) use terminals::{Ending, JoinEnd, Typed};
+use terminals::{Terminal, next_poll};
+
+/// Terminal width. Docker draws progress bars only on wider terminals.
+const TERMINAL_COLUMNS: u16 = 100;
+
+/// Number of steps that can be added later and still come before other events at the same time.
+const LATER_STEP_COUNT: u32 = 1 << 16;
+
+/// Number of recent responses kept for callers.
+const ANSWERS_MAX: u32 = 16;
+
+/// The client's error if no engine is running.
+const NO_ENGINE: &str = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the \
+                         docker daemon running?";
+
+/// A swarm and the scenario running on it.
+#[derive(Clone, Debug)]
+pub struct Stage {
+    pub(super) swarm: Swarm,
+    steps: Arc<[StagedStep]>,
+    /// Steps added later. Their numbers continue those of the scenario.
+    later_steps: Vec<StagedStep>,
+    room: Room,
+    pub(super) machines: Machines,
+    expectations: Expectations,
+    /// Running commands: the shell scripts that they consist of.
+    scripts: BTreeMap<u32, RunningScript>,
+    /// The last shell that ended in a container.
+    container_shell: Option<ContainerShell>,
+    /// The processes of standalone containers.
+    supervisor: daemon::Supervisor,
+    /// Programs of these scripts that are waiting for something.
+    pub(super) terminals: BTreeMap<u32, Terminal>,
+    /// Waiting programs by the service that they wait for; under `None`, those that any change can
+    /// end. May name programs that have ended.
+    watchers: BTreeMap<Option<ServiceId>, BTreeSet<u32>>,
+    /// Calls that wait for a manager.
+    pending_lines: BTreeMap<u32, PendingLine>,
+    /// Calls that were reported as failed but may still be committed.
+    lost_lines: BTreeMap<u32, (NodeId, Call)>,
+    /// Changes of membership that an engine completes although their command was interrupted.
+    unattended: BTreeMap<u32, JoinEnd>,
+    /// The most recent API responses, by process number.
+    answers: BTreeMap<u32, Arc<Response>>,
+    /// The number of commands so far.
+    process_count: u32,
+    /// Failed and running commands.
+    pub(super) lines: Lines,
+    /// The scenario step being executed.
+    step: Option<usize>,
+}
+
+impl Stage {
+    pub(super) fn new(
+        mut swarm: Swarm,
+        machines: Machines,
+        scenario: &Scenario,
+        steps: Arc<[StagedStep]>,
+    ) -> Self {
+        for (index, step) in scenario.steps.iter().enumerate() {
+            let index = u32::try_from(index).expect("the number of steps is limited");
+            swarm
+                .kernel
+                .queue
+                .push(step.at, Event::ScenarioStep { index });
+        }
+        let room = swarm.kernel.queue.leave_room(LATER_STEP_COUNT);
+        swarm.traffic = Traffic::new(&scenario.traffic, swarm.kernel.settings.seed);
+        Self {
+            swarm,
+            steps,
+            later_steps: Vec::new(),
+            room,
+            machines,
+            expectations: Expectations::new(&scenario.expectations),
+            scripts: BTreeMap::new(),
+            container_shell: None,
+            supervisor: daemon::Supervisor::default(),
+            terminals: BTreeMap::new(),
+            watchers: BTreeMap::new(),
+            pending_lines: BTreeMap::new(),
+            lost_lines: BTreeMap::new(),
+            unattended: BTreeMap::new(),
+            answers: BTreeMap::new(),
+            process_count: 0,
+            lines: Lines::default(),
+            step: None,
+        }
+    }
+
+    /// The swarm.
+    pub fn swarm(&self) -> &Swarm {
+        &self.swarm
+    }
+
+    /// The results of the expectations so far.
+    pub fn judgements(&self) -> &[Judgement] {
+        self.expectations.judgements()
+    }
+
+    /// The number of commands so far.
+    pub(super) fn process_count(&self) -> u32 {
+        self.process_count
+    }
+
+    /// Whether a command is still running.
+    pub(super) fn is_waiting(&self, process: u32) -> bool {
+        self.terminals.contains_key(&process) || self.pending_lines.contains_key(&process)
+    }
+
+    /// Whether a command waits for a manager.
+    pub(super) fn is_pending(&self, process: u32) -> bool {
+        self.pending_lines.contains_key(&process)
+    }
+
+    /// The commands that are still running, in order.
+    pub(super) fn waiting(&self) -> impl Iterator<Item = u32> {
+        let terminals = self.terminals.keys().chain(self.pending_lines.keys());
+        terminals.copied()
+    }
+
+    /// Commands that wait for something that may never happen, with their nodes.
+    pub(super) fn waiting_lines(&self) -> impl Iterator<Item = (&str, &str)> {
+        let terminals = self.terminals.values();
+        let waiting = terminals.filter(|terminal| {
+            let wait = terminal.waits.front();
+            wait.is_some_and(Wait::hopes)
+        });
+        waiting.filter_map(|terminal| {
+            let node = self.swarm.kernel.store.node(terminal.node)?;
+            Some((node.hostname(), &*terminal.line))
+        })
+    }
+
+    /// The current output of a running command.
+    pub(super) fn screen(&self, process: u32) -> String {
+        let Some(terminal) = self.terminals.get(&process) else {
+            return String::new();
+        };
+        let mut text = terminal.printed.stdout.clone();
+        text.push_str(&terminal.printed.stderr);
+        if let Some(wait) = terminal.waits.front() {
+            text.push_str(&wait.text_at(TERMINAL_COLUMNS, self.swarm.kernel.now));
+        }
+        text
+    }
+
+    /// The last moment with a step, request or expectation.
+    pub(super) fn last_moment(&self) -> SimTime {
+        let steps = self.steps.last().into_iter().chain(&self.later_steps);
+        let last_step = steps
+            .map(|staged| staged.step.at)
+            .max()
+            .unwrap_or(SimTime::ZERO);
+        let last = last_step.max(self.expectations.last_moment());
+        last.max(self.swarm.traffic.ends_at())
+    }
+
+    /// Whether nothing is left to do or to evaluate, except background events.
+    pub(super) fn is_quiet(&self) -> bool {
+        self.swarm.kernel.queue.is_quiet()
+            && self.expectations.next_at().is_none()
+            && self.swarm.traffic.next_at().is_none()
+    }
+
+    /// Adds future steps, ordered after the scenario's own as if they had always been there.
+    fn add_steps(&mut self, steps: Vec<Step>) {
+        for step in steps {
+            let index = self.steps.len() + self.later_steps.len();
+            let index = u32::try_from(index).expect("the number of steps is limited");
+            let event = Event::ScenarioStep { index };
+            self.swarm
+                .kernel
+                .queue
+                .push_into(&mut self.room, step.at, event);
+            self.later_steps.push(step.into());
+        }
+    }
+
+    fn carry_out(&mut self, StagedStep { step, line, .. }: &StagedStep) {
+        match (&step.action, line) {
+            (Action::Run { on, .. }, Some(line)) => self.type_line(on, line),
+            (action, _) => self.act(action),
+        }
+    }
+
+    /// Runs a method of the expectations, which needs access to the whole stage.
+    fn judge(&mut self, judge: impl FnOnce(&mut Expectations, &mut Self)) {
+        let mut expectations = std::mem::take(&mut self.expectations);
+        judge(&mut expectations, self);
+        self.expectations = expectations;
+    }
+
+    fn watch_expectations(&mut self) {
+        let concerned = self.expectations.take_concerned(&self.swarm);
+        if !concerned.is_empty() {
+            self.judge(|expectations, stage| expectations.watch(stage, &concerned));
+        }
+    }
+
+    /// Records a fault.
+    fn note_fault(&mut self, what: Message) {
+        self.note_loss(what, None);
+    }
+
+    /// Records a fault that had no effect, with the reason.
+    fn note_idle_fault(&mut self, what: Message) {
+        let step = self.step.and_then(|index| self.steps.get(index));
+        let step = step.map(|staged| &staged.step);
+        let now = self.swarm.kernel.now;
+        self.lines.note_idle_fault(now, step, &what.to_string());
+        self.note_fault(what);
+    }
+
+    /// Records a fault, with the node that lost its power through it.
+    fn note_loss(&mut self, what: Message, lost: Option<NodeId>) {
+        let now = self.swarm.kernel.now;
+        let fault = What::Fault { what, lost };
+        self.swarm.kernel.trace.record(now, fault);
+        // What it changes has been noted before.
+        self.expectations.invalidate_services(std::iter::empty());
+    }
+
+    /// The newest running task of a slot (`web.1`), or of a global service on a node
+    /// (`web.worker1`).
+    fn running_task(&self, name: &str) -> Option<(NodeId, TaskId)> {
+        let store = &self.swarm.kernel.store;
+        let (service, place) = name.split_once('.')?;
+        let service = store.service_by_name(service)?.id;
+        let slot = place.parse().ok().filter(|slot| *slot != 0);
+        let node = self.machines.node_by_name(place);
+        let is_there = |task: &Task| match (slot, task.slot) {
+            (_, 0) => task.node_id.is_some() && task.node_id == node,
+            (slot, own) => slot == Some(own),
+        };
+        let tasks = store.tasks_of_service(service);
+        let task = tasks
+            .filter(|task| task.status.state == TaskState::Running && is_there(task))
+            .max_by_key(|task| (task.is_wanted(), task.id))?;
+        Some((task.node_id?, task.id))
+    }
+
+    /// Runs a command on a machine in a new terminal.
+    pub(super) fn type_line(&mut self, on: &str, line: &Line) {
+        self.container_shell = None;
+        if let Some((process, machine)) = self.open_terminal(on, line.text()) {
+            match self.with_tokens(machine, line.text()) {
+                Some(text) => self.run_line(process, machine, &Line::new(text)),
+                None => self.run_line(process, machine, line),
+            }
+        }
+    }
+
+    /// Sends an API request to a machine's engine. The trace shows it as the equivalent command.
+    fn send(&mut self, on: &str, request: &Arc<Request>) {
+        let line = request.to_line();
+        if let Some((process, machine)) = self.open_terminal(on, &line) {
+            let call = Call::Request(Arc::clone(request));
+            self.call(process, machine, &line.into(), &call);
+        }
+    }
+
+    /// Records the start of a command. None if no engine answers on the machine.
+    fn open_terminal(&mut self, on: &str, line: &str) -> Option<(u32, Machine)> {
+        let process = self.process_count;
+        self.process_count += 1;
+        let machine = self.machines.find(on);
+        let node = machine.and_then(|machine| self.machines.node(machine));
+        let now = self.swarm.kernel.now;
+        let step = self.step.and_then(|index| self.steps.get(index));
+        let step = step.map(|staged| &staged.step);
+        self.lines.begin(process, now, (on, line), step);
+        let command = What::Command {
+            process,
+            node,
+            host: node.is_none().then(|| on.to_owned()),
+            line: line.to_owned(),
+        };
+        self.swarm.kernel.trace.record(now, command);
+        let Some(machine) = machine else {
+            let refusal = Outcome::refused(format!("there is no node called {on}"));
+            self.end(process, &refusal.as_mistake());
+            return None;
+        };
+        if node.is_some_and(|node| !self.swarm.is_up(node)) {
+            let has_power = node.is_some_and(|node| self.swarm.has_power(node));
+            let refusal = if has_power {
+                Outcome::refused(NO_ENGINE)
+            } else {
+                Outcome::refused(format!("{on} is switched off"))
+            };
+            self.end(process, &refusal);
+            return None;
+        }
+        Some((process, machine))
+    }
+
+    /// Executes a docker command or API request on a machine.
+    fn call(&mut self, process: u32, machine: Machine, line: &Arc<str>, call: &Call) {
+        self.enter_at(machine);
+        // The machine may have left or rejoined since the command started.
+        let node = self.machines.node(machine);
+        match node {
+            // Managers answer when they can, a frozen engine when it is resumed.
+            Some(node) if !self.reads(node, call) || !self.is_about_machines(node, call) => {
+                self.try_line(process, node, line, call);
+            }
+            _ => {
+                let typed = self.run_at(machine, call);
+                self.carry_on(process, node.unwrap_or(NO_NODE), line, typed);
+            }
+        }
+    }
+
+    /// The printed output of an execution. The response to an API request is stored for its sender.
+    pub(super) fn outcome_of(&mut self, process: u32, execution: Execution) -> Outcome {
+        match execution {
+            Execution::Answered(answer, printed) => {
+                let last = process.saturating_sub(ANSWERS_MAX);
+                self.answers.retain(|&process, _| process > last);
+                self.answers.insert(process, Arc::new(answer.response));
+                printed
+            }
+            Execution::Ended(outcome)
+            | Execution::Waits(outcome, _)
+            | Execution::Then(outcome, _) => outcome,
+            Execution::Process(_) => Outcome::default(),
+        }
+    }
+
+    /// The response to a request, if it is a recent one.
+    pub(super) fn answer(&self, process: u32) -> Option<&Response> {
+        self.answers.get(&process).map(|response| &**response)
+    }
+
+    /// Whether a command keeps printing until it is interrupted.
+    pub(super) fn follows_output(&self, process: u32) -> bool {
+        let terminal = self.terminals.get(&process);
+        let wait = terminal.and_then(|terminal| terminal.waits.front());
+        wait.is_some_and(Wait::follows_output)
+    }
+
+    /// Continues a command after its program has started: ends it or lets it wait.
+    fn carry_on(&mut self, process: u32, node: NodeId, line: &Arc<str>, typed: Typed) {
+        let now = self.swarm.kernel.now;
+        self.swarm.settle();
+        let (printed, waits, ending) = match typed {
+            Typed::Runs(Execution::Ended(outcome)) => return self.end(process, &outcome),
+            Typed::Runs(Execution::Process(started)) => {
+                return self.enter_container(process, *started);
+            }
+            Typed::Runs(Execution::Answered(answer, printed)) => {
+                let sent_at = answer.sent_at.filter(|&at| at > now);
+                let execution = Execution::Answered(answer, printed);
+                let Some(at) = sent_at else {
+                    let outcome = self.outcome_of(process, execution);
+                    return self.end(process, &outcome);
+                };
+                let ending = Ending {
+                    at,
+                    execution,
+                    then: None,
+                };
+                (Outcome::default(), Vec::new(), Some(ending))
+            }
+            Typed::Runs(Execution::Then(printed, next)) => {
+                let (printed, waits) = daemon::go_on(&mut self.swarm.kernel, node, printed, &next);
+                self.swarm.settle();
+                if waits.is_empty() {
+                    return self.end(process, &printed);
+                }
+                (printed, waits, None)
+            }
+            Typed::Runs(Execution::Waits(printed, waits)) => (printed, waits, None),
+            Typed::EndsLater(ending) => (Outcome::default(), Vec::new(), Some(ending)),
+        };
+        let mut terminal = Terminal {
+            node,
+            line: Arc::clone(line),
+            started_at: now,
+            waits: waits.into(),
+            printed,
+            told_bytes: 0,
+            seen: Version::default(),
+            alarm: None,
+            ending,
+        };
+        let ends_at = terminal.ending.as_ref().map(|ending| ending.at);
+        terminal.look_again(&mut self.swarm.kernel, process, ends_at, false);
+        self.terminals.insert(process, terminal);
+        if ends_at.is_none() {
+            self.poll(process);
+        }
+    }
+
+    fn node_by_name(&self, name: &str) -> Option<NodeId> {
+        self.machines.node_by_name(name)
+    }
+
+    /// Ends a command whose result was already known.
+    fn end_as_known(&mut self, process: u32, ending: Ending) {
+        self.terminals.remove(&process);
+        let refusal = ending.then.and_then(|then| self.end_join(then));
+        let outcome = self.outcome_of(process, refusal.unwrap_or(ending.execution));
+        self.end(process, &outcome);
+    }
+
+    /// Lets a waiting program check its condition.
+    fn poll(&mut self, process: u32) {
+        let is_seen = self.shows_output(process);
+        let Some(terminal) = self.terminals.get_mut(&process) else {
+            return;
+        };
+        if let Some(ending) = terminal.ending.clone() {
+            // An earlier call of the same command may have left its timeout in the queue.
+            if ending.at <= self.swarm.kernel.now {
+                self.end_as_known(process, ending);
+            }
+            return;
+        }
+        self.swarm.enter_home(terminal.node);
+        terminal.seen = self.swarm.kernel.store.version();
+        while let Some(wait) = terminal.waits.front_mut() {
+            let step = wait.poll(&mut self.swarm);
+            let watchers = self.watchers.entry(wait.service()).or_default();
+            watchers.insert(process);
+            let context = &mut self.swarm.kernel;
+            terminal.printed.stdout.push_str(&wait.take_printed());
+            match wait.take_errors() {
+                text if is_seen && !text.is_empty() => {
+                    let output = What::Output {
+                        process,
+                        is_error: true,
+                        text,
+                    };
+                    context.trace.record(context.now, output);
+                }
+                text => terminal.printed.stderr += &text,
+            }
+            match step {
+                WaitStep::Again(at) => {
+                    let at = at.map(|at| next_poll(terminal.started_at, at));
+                    return terminal.look_again(context, process, at, false);
+                }
+                WaitStep::At(at) => return terminal.look_again(context, process, at, false),
+                WaitStep::Answered(outcome) => {
+                    terminal.printed.append(&outcome);
+                }
+                WaitStep::Background(at) => {
+                    terminal.look_again(context, process, at, true);
+                    // Followed output is recorded as it arrives.
+                    let text = terminal.printed.stdout.get(terminal.told_bytes..);
+                    if let Some(text) = text.filter(|text| is_seen && !text.is_empty()) {
+                        let output = What::Output {
+                            process,
+                            is_error: false,
+                            text: text.to_owned(),
+                        };
+                        terminal.told_bytes = terminal.printed.stdout.len();
+                        context.trace.record(context.now, output);
+                    }
+                    return;
+                }
+                WaitStep::Done => terminal
+                    .printed
+                    .stdout
+                    .push_str(&wait.text(TERMINAL_COLUMNS)),
+                WaitStep::Failed(error) => {
+                    terminal
+                        .printed
+                        .stdout
+                        .push_str(&wait.text(TERMINAL_COLUMNS));
+                    terminal.printed.append(&Outcome::refused(error));
+                }
+            }
+            terminal.waits.pop_front();
+        }
+        if let Some(mut terminal) = self.terminals.remove(&process) {
+            terminal.look_again(&mut self.swarm.kernel, process, None, false);
+            terminal.printed.stdout.drain(..terminal.told_bytes);
+            self.end(process, &terminal.printed);
+        }
+    }
+
+    /// Re-evaluates expectations that an event can affect without writing to the store.
+    fn look_again_after(&mut self, event: &Event) {
+        let store = &self.swarm.kernel.store;
+        let services = match *event {
+            Event::AgentStep { task, .. } => {
+                let service = store.task(task).and_then(|task| task.service_id);
+                return self.expectations.invalidate_services(service.into_iter());
+            }
+            // `after_step` adds the services of the tasks that are written or assigned.
+            Event::SendAssignments { .. } | Event::AssignmentsArrive { .. } | Event::ReapTasks => {
+                Vec::new()
+            }
+            Event::NodeBooted { node }
+            | Event::AgentRegisters { node }
+            | Event::ManagerStarts { node } => self.services_on(&[node]),
+            Event::ScenarioStep { index } => match self.services_of_fault(index as usize) {
+                Some(services) => services,
+                None => return self.expectations.invalidate(),
+            },
+            _ => return self.expectations.invalidate(),
+        };
+        self.expectations.invalidate_services(services.into_iter());
+    }
+
+    fn after_step(&mut self) {
+        if self.swarm.has_others() {
+            self.settle_planes();
+        }
+        self.swarm.settle();
+        self.poll_pending_lines();
+        self.supervise();
+        let (services, concerns_all) = self.swarm.kernel.changed.take_services();
+        self.expectations.note_written(&services);
+        self.wake_terminals(services, concerns_all);
+        let assigned = self.swarm.kernel.changed.take_assigned();
+        if !assigned.is_empty() {
+            self.expectations.invalidate_services(assigned.into_iter());
+        }
+        self.watch_expectations();
+    }
+}
+
+impl World for Stage {
+    type Input = Input;
+    type Record = Record;
+
+    fn now(&self) -> SimTime {
+        self.swarm.kernel.now
+    }
+
+    fn next_at(&self) -> Option<SimTime> {
+        let event = self.swarm.kernel.queue.next_at();
+        let traffic = self.swarm.traffic.next_at();
+        let earlier = |a: Option<SimTime>, b: Option<SimTime>| a.min(b).or(a).or(b);
+        earlier(earlier(event, traffic), self.expectations.next_at())
+    }
+
+    /// At equal times, requests come first, then events, then expectations.
+    fn step(&mut self) -> bool {
+        let traffic_at = self.swarm.traffic.next_at();
+        if self.swarm.traffic.has_clients()
+            && let Some(at) = self.next_at()
+        {
+            self.swarm.play_traffic(at);
+            if traffic_at == Some(at) {
+                self.swarm.kernel.now = self.swarm.kernel.now.max(at);
+                self.expectations.invalidate();
+                self.watch_expectations();
+                return true;
+            }
+        }
+        let event_at = self.swarm.kernel.queue.next_at();
+        if let Some(at) = self.expectations.next_at()
+            && event_at.is_none_or(|event_at| event_at > at)
+        {
+            self.swarm.kernel.now = self.swarm.kernel.now.max(at);
+            self.judge(|expectations, stage| expectations.judge(stage, at));
+            return true;
+        }
+        if self.swarm.has_others() {
+            self.swarm.enter_for_next_event();
+        }
+        let Some((at, event)) = self.swarm.kernel.queue.pop() else {
+            return false;
+        };
+        self.swarm.kernel.now = at;
+        if event.touches_containers() {
+            self.swarm.traffic.note_change();
+            self.look_again_after(&event);
+        }
+        match event {
+            Event::ScenarioStep { index } => {
+                let (steps, index) = (Arc::clone(&self.steps), index as usize);
+                if let Some(step) = steps.get(index) {
+                    self.step = Some(index);
+                    self.carry_out(step);
+                    self.step = None;
+                } else if let Some(step) = self.later_steps.get(index - steps.len()).cloned() {
+                    self.carry_out(&step);
+                }
+            }
+            Event::PollProcess { process } => {
+                if let Some(terminal) = self.terminals.get_mut(&process) {
+                    terminal.alarm = None;
+                    self.poll(process);
+                } else if let Some(end) = self.unattended.remove(&process) {
+                    self.end_join(end);
+                }
+            }
+            // `after_step` does what is due.
+            Event::ContainerStep => {}
+            event => self.swarm.process(event),
+        }
+        self.after_step();
+        true
+    }
+
+    fn wait_until(&mut self, moment: SimTime) {
+        self.swarm.play_traffic(moment);
+        self.swarm.wait_until(moment);
+    }
+
+    fn apply(&mut self, input: Input) {
+        if !matches!(input, Input::Add(_)) {
+            self.swarm.traffic.note_change();
+            self.expectations.invalidate_all();
+        }
+        match input {
+            Input::Act(action) => {
+                self.act(&action);
+                self.after_step();
+            }
+            Input::Type { on, line } => {
+                self.type_line(&on, &line);
+                self.after_step();
+            }
+            Input::Ask { on, request } => {
+                self.send(&on, &request);
+                self.after_step();
+            }
+            Input::Interrupt { process } => {
+                self.interrupt(process);
+                self.swarm.enter_followed();
+            }
+            Input::Add(steps) => self.add_steps(steps),
+            Input::Finish => {
+                self.swarm.finish();
+                self.judge(Expectations::finish);
+            }
+        }
+    }
+
+    fn take_records(&mut self) -> Vec<Record> {
+        self.swarm.take_records()
+    }
+
+    fn record_count(&self) -> u64 {
+        self.swarm.record_count()
+    }
+
+    fn weight(&self) -> u64 {
+        self.swarm.weight()
+    }
+}

@@ -1,0 +1,202 @@
+//! Commands that are still running.
+
+use std::sync::Arc;
+
+use super::{Stage, TERMINAL_COLUMNS};
+use crate::base::collections::{BTreeSet, FlatSet, VecDeque};
+use crate::base::ids::{NodeId, ServiceId};
+use crate::base::kernel::Timer;
+use crate::base::time::SimTime;
+use crate::docker::call::Call;
+use crate::docker::cli::Outcome;
+use crate::docker::daemon::{Execution, NO_NODE, POLL_INTERVAL_NS, Wait};
+use crate::run::simulation::machines::Machine;
+use crate::state::context::{Context, Event};
+use crate::state::message;
+use crate::state::model::{Availability, NodeRole, Version};
+
+/// A program that is waiting for something.
+#[derive(Clone, Debug)]
+pub(in crate::run::simulation) struct Terminal {
+    /// The node that it runs on.
+    pub(in crate::run::simulation) node: NodeId,
+    /// The command that it belongs to.
+    pub(in crate::run::simulation) line: Arc<str>,
+    pub(in crate::run::simulation) started_at: SimTime,
+    /// What it waits for, the current one first.
+    pub(in crate::run::simulation) waits: VecDeque<Wait>,
+    /// What it has printed.
+    pub(in crate::run::simulation) printed: Outcome,
+    /// How many bytes of that are already in the trace.
+    pub(in crate::run::simulation) told_bytes: usize,
+    /// The store version at its last check.
+    pub(in crate::run::simulation) seen: Version,
+    /// The time of its next check.
+    pub(in crate::run::simulation) alarm: Option<(SimTime, Timer)>,
+    /// Its result, if that is known already.
+    pub(in crate::run::simulation) ending: Option<Ending>,
+}
+
+/// A result that is known before its time.
+#[derive(Clone, Debug)]
+pub(in crate::run::simulation) struct Ending {
+    /// When the command ends.
+    pub(in crate::run::simulation) at: SimTime,
+    /// The result.
+    pub(in crate::run::simulation) execution: Execution,
+    /// What happens to a machine that is changing its membership.
+    pub(in crate::run::simulation) then: Option<JoinEnd>,
+}
+
+/// How a change of membership ends that takes time.
+#[derive(Clone, Debug)]
+pub(in crate::run::simulation) enum JoinEnd {
+    /// It gives up.
+    GivesUp(Machine),
+    /// It becomes a node. If that fails, the call returns the error instead.
+    Joins(Machine, NodeRole, Option<Availability>, Option<u16>, Call),
+    /// Its manager has stopped, and starts a new cluster as the call asks.
+    Forces(Machine, Call),
+}
+
+/// How a command continues after it has been entered.
+#[derive(Clone, Debug)]
+pub(in crate::run::simulation) enum Typed {
+    /// It runs.
+    Runs(Execution),
+    /// Its result is known but arrives later.
+    EndsLater(Ending),
+}
+
+impl From<Outcome> for Typed {
+    fn from(outcome: Outcome) -> Self {
+        Self::Runs(outcome.into())
+    }
+}
+
+impl Terminal {
+    /// The output that is not in the trace yet.
+    pub(in crate::run::simulation) fn into_shown(mut self) -> Outcome {
+        if let Some(wait) = self.waits.front() {
+            self.printed.stdout.push_str(&wait.text(TERMINAL_COLUMNS));
+        }
+        self.printed.stdout.drain(..self.told_bytes);
+        self.printed
+    }
+
+    /// Replaces the time of the next check.
+    pub(in crate::run::simulation) fn look_again(
+        &mut self,
+        context: &mut Context,
+        process: u32,
+        at: Option<SimTime>,
+        in_background: bool,
+    ) {
+        if let Some((_, timer)) = self.alarm.take() {
+            context.queue.cancel(timer);
+        }
+        let event = Event::PollProcess { process };
+        self.alarm = at.map(|at| {
+            let timer = if in_background {
+                context.queue.push_background(at, event)
+            } else {
+                context.queue.push(at, event)
+            };
+            (at, timer)
+        });
+    }
+}
+
+impl Stage {
+    /// Sends Ctrl-C to the newest running command on a node.
+    pub(super) fn interrupt_at(&mut self, name: &str) {
+        let node = self.node_by_name(name);
+        let mut terminals = self.terminals.iter().rev();
+        let newest = terminals.find(|(_, terminal)| terminal.node == node.unwrap_or(NO_NODE));
+        match newest.map(|(&process, _)| process) {
+            Some(process) => self.interrupt(process),
+            None => self.note_fault(message::fault::no_line_waits(name)),
+        }
+    }
+
+    /// Sends Ctrl-C to a command: the current wait prints its last message, the others are dropped.
+    pub(super) fn interrupt(&mut self, process: u32) {
+        let Some(mut terminal) = self.terminals.remove(&process) else {
+            return;
+        };
+        self.lines.interrupt(process);
+        match terminal.ending.take().and_then(|ending| ending.then) {
+            Some(end) => drop(self.unattended.insert(process, end)),
+            None => terminal.look_again(&mut self.swarm.kernel, process, None, false),
+        }
+        if let Some(wait) = terminal.waits.front_mut() {
+            terminal.printed.exit_code = wait.interrupt();
+            wait.forward_interrupt(&mut self.swarm);
+        }
+        self.interrupt_line(process, &terminal.into_shown());
+    }
+
+    /// Brings standalone containers up to date, and wakes the commands that follow them.
+    pub(super) fn supervise(&mut self) {
+        if self.supervisor.has_work(&self.swarm) {
+            let plane = self.swarm.plane();
+            self.supervisor
+                .advance(&mut self.swarm, &|host| self.machines.node_by_name(host));
+            self.swarm.enter(plane);
+        }
+        if std::mem::take(&mut self.swarm.standalones_mut().has_changed) {
+            let now = self.swarm.kernel.now;
+            for (&process, terminal) in &mut self.terminals {
+                if terminal.waits.front().is_some_and(Wait::watches_containers) {
+                    terminal.look_again(&mut self.swarm.kernel, process, Some(now), false);
+                }
+            }
+        }
+    }
+
+    /// Schedules the next poll of waiting programs if something that concerns them has changed: one of
+    /// these services, or something that concerns all.
+    pub(super) fn wake_terminals(&mut self, services: FlatSet<ServiceId>, concerns_all: bool) {
+        if self.terminals.is_empty() {
+            if !self.watchers.is_empty() {
+                self.watchers.clear();
+            }
+            return;
+        }
+        let version = self.swarm.kernel.store.version();
+        let mut woken: BTreeSet<u32> = BTreeSet::new();
+        if concerns_all {
+            woken.extend(self.terminals.keys());
+        } else {
+            for service in services.into_iter().map(Some).chain([None]) {
+                if let Some(watchers) = self.watchers.get_mut(&service) {
+                    watchers.retain(|process| self.terminals.contains_key(process));
+                    woken.extend(watchers.iter());
+                }
+            }
+        }
+        for process in woken {
+            let Some(terminal) = self.terminals.get_mut(&process) else {
+                continue;
+            };
+            if terminal.seen == version
+                || terminal.ending.is_some()
+                || !self.swarm.is_home(terminal.node)
+            {
+                continue;
+            }
+            terminal.seen = version;
+            let context = &mut self.swarm.kernel;
+            let at = next_poll(terminal.started_at, context.now + 1);
+            if terminal.alarm.is_none_or(|(alarm_at, _)| at < alarm_at) {
+                terminal.look_again(context, process, Some(at), false);
+            }
+        }
+    }
+}
+
+/// The first time at or after `at` at which the client polls.
+pub(super) fn next_poll(started_at: SimTime, at: SimTime) -> SimTime {
+    let elapsed_ns = at.since(started_at);
+    started_at + elapsed_ns.div_ceil(POLL_INTERVAL_NS) * POLL_INTERVAL_NS
+}

@@ -1,0 +1,60 @@
+//! `docker swarm unlock`: reads the key from standard input (docker/cli
+//! `cli/command/swarm/unlock.go`, moby `daemon/cluster/swarm.go` UnlockSwarm).
+
+use super::machines::{Machine, Place};
+use super::stage::Stage;
+use crate::docker::cli::Outcome;
+use crate::manager::control::{Code, Refusal};
+use crate::state::ca;
+
+/// The error of `docker swarm leave` on a locked engine.
+pub(super) const LEAVE_LOCKED: &str = "Swarm is encrypted and locked. Please unlock it first or \
+                                       use `--force` to ignore this message.";
+/// The length of an unlock key.
+const KEY_LENGTH: usize = 52;
+
+impl Stage {
+    /// `docker swarm unlock`. The client checks the state of the engine first.
+    pub(super) fn unlock_line(&mut self, machine: Machine, key: &str) -> Outcome {
+        if self.machines.place(machine) == Place::Outside {
+            return Outcome::refused("Error: This node is not part of a swarm");
+        }
+        match self.unlock(machine, key) {
+            Ok(()) => Outcome::default(),
+            Err(refusal) if refusal.code == Code::AlreadyExists => {
+                Outcome::refused(format!("Error: {}", refusal.message))
+            }
+            Err(refusal) => {
+                let hint = "the key is read from standard input: echo KEY | docker swarm unlock";
+                let hint = key.is_empty().then(|| hint.to_owned());
+                Outcome::from(refusal).with_hint(hint)
+            }
+        }
+    }
+
+    /// Unlocks the manager of a machine.
+    pub(super) fn unlock(&mut self, machine: Machine, key: &str) -> Result<(), Refusal> {
+        let node = match self.machines.place(machine) {
+            Place::Outside => {
+                let message = "This node is not part of a swarm";
+                return Err(Refusal::new(Code::Unavailable, message));
+            }
+            Place::Joining { .. } => None,
+            Place::Member(node) => Some(node),
+        };
+        let context = &self.swarm.kernel;
+        let awaited = node.and_then(|node| Some((node, context.raft.awaited_key(node)?)));
+        let Some((node, awaited)) = awaited else {
+            return Err(Refusal::new(Code::AlreadyExists, "swarm is not locked"));
+        };
+        if !key.starts_with("SWMKEY-1-") || key.len() != KEY_LENGTH {
+            return Err(Refusal::invalid("invalid key string"));
+        }
+        if key != ca::unlock_key(context.settings.seed, awaited) {
+            let message = "swarm could not be unlocked: invalid key provided";
+            return Err(Refusal::new(Code::Unauthenticated, message));
+        }
+        self.swarm.unlock(node);
+        Ok(())
+    }
+}

@@ -1,0 +1,243 @@
+//! Decodes request bodies like the real engine: by the rules of Go's `encoding/json`, with moby's meaning of
+//! zero values.
+//!
+//! Upstream: Go `encoding/json`; moby `daemon/cluster/convert/{service,container,node}.go`. Keys are matched
+//! ignoring case, unknown keys are ignored, and `null` and empty strings leave the default.
+
+use std::fmt;
+
+use serde::de::value::{MapDeserializer, SeqDeserializer};
+use serde::de::{self, DeserializeOwned, Deserializer, IntoDeserializer, Visitor};
+use serde::forward_to_deserialize_any;
+use serde_json::{Map, Value};
+
+/// Why a request body is rejected. Displays as the message of the error response.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum BodyError {
+    /// The body is not JSON, or a value has the wrong type.
+    Json(String),
+    /// A value is not one of the words that its key accepts.
+    Word(String),
+}
+
+impl fmt::Display for BodyError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Json(why) => write!(f, "invalid JSON: {why}"),
+            Self::Word(message) => f.write_str(message),
+        }
+    }
+}
+
+impl std::error::Error for BodyError {}
+
+impl de::Error for BodyError {
+    fn custom<T: fmt::Display>(message: T) -> Self {
+        Self::Json(message.to_string())
+    }
+}
+
+/// Decodes the body of a request.
+pub fn from_body<T: DeserializeOwned>(body: &str) -> Result<T, BodyError> {
+    let value = match body.trim() {
+        "" => Value::Null,
+        body => serde_json::from_str(body).map_err(|error| BodyError::Json(error.to_string()))?,
+    };
+    T::deserialize(Go(value))
+}
+
+/// A value that is decoded by Go's rules.
+struct Go(Value);
+
+impl IntoDeserializer<'_, BodyError> for Go {
+    type Deserializer = Self;
+
+    fn into_deserializer(self) -> Self {
+        self
+    }
+}
+
+impl<'de> Deserializer<'de> for Go {
+    type Error = BodyError;
+
+    fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, BodyError> {
+        match self.0 {
+            Value::Array(items) => {
+                let mut items = SeqDeserializer::new(items.into_iter().map(Go));
+                visitor.visit_seq(&mut items)
+            }
+            Value::Object(fields) => {
+                let fields = fields.into_iter().map(|(key, value)| (key, Go(value)));
+                visitor.visit_map(MapDeserializer::new(fields))
+            }
+            value => {
+                let read = value.deserialize_any(visitor);
+                read.map_err(|error| BodyError::Json(error.to_string()))
+            }
+        }
+    }
+
+    fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, BodyError> {
+        match self.0 {
+            Value::Null => visitor.visit_none(),
+            _ => visitor.visit_some(self),
+        }
+    }
+
+    fn deserialize_string<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, BodyError> {
+        match self.0 {
+            Value::Null => visitor.visit_str(""),
+            _ => self.deserialize_any(visitor),
+        }
+    }
+
+    fn deserialize_struct<V: Visitor<'de>>(
+        self,
+        name: &'static str,
+        known: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, BodyError> {
+        let given = match self.0 {
+            Value::Null => Map::new(),
+            Value::Object(given) => given,
+            _ => return self.deserialize_any(visitor),
+        };
+        let mut fields = Map::new();
+        for (key, value) in given {
+            let is_meant = |field: &&&str| field.eq_ignore_ascii_case(&key);
+            let is_zero = value.is_null() || value == "";
+            if let Some(field) = known.iter().find(is_meant)
+                && !is_zero
+            {
+                fields.insert((*field).to_owned(), value);
+            }
+        }
+        if name == "UpdateConfig" {
+            // Without `Parallelism`, all tasks are updated at once. `Monitor: 0` means the default.
+            fields.entry("Parallelism").or_insert(Value::from(0));
+            if fields.get("Monitor").and_then(Value::as_u64) == Some(0) {
+                fields.remove("Monitor");
+            }
+        }
+        let fields = fields.into_iter().map(|(key, value)| (key, Go(value)));
+        visitor.visit_map(MapDeserializer::new(fields))
+    }
+
+    fn deserialize_enum<V: Visitor<'de>>(
+        self,
+        name: &'static str,
+        variants: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, BodyError> {
+        let Value::String(word) = self.0 else {
+            let read = self.0.deserialize_enum(name, variants, visitor);
+            return read.map_err(|error| BodyError::Json(error.to_string()));
+        };
+        let is_exact = matches!(name, "FailureAction" | "UpdateOrder");
+        let is_meant =
+            |variant: &&&str| **variant == word || !is_exact && variant.eq_ignore_ascii_case(&word);
+        let meant = match (variants.iter().find(is_meant), name) {
+            (Some(variant), _) => *variant,
+            // The engine treats unknown words as the first variant.
+            (None, "PortProtocol" | "PublishMode") => variants[0],
+            (None, _) => return Err(BodyError::Word(unknown_word(name, &word))),
+        };
+        visitor.visit_enum(meant.into_deserializer())
+    }
+
+    forward_to_deserialize_any! {
+        bool i8 i16 i32 i64 i128 u8 u16 u32 u64 u128 f32 f64 char str bytes byte_buf unit
+        unit_struct newtype_struct seq tuple tuple_struct map identifier ignored_any
+    }
+}
+
+/// The engine's error message for an unknown word.
+fn unknown_word(kind: &str, word: &str) -> String {
+    match kind {
+        "FailureAction" => format!("unrecognized update failure action {word}"),
+        "UpdateOrder" => format!("unrecognized update order {word}"),
+        "EndpointMode" => format!("invalid resolution mode: {word:?}"),
+        "NodeRole" => format!("invalid Role: {word:?}"),
+        kind => format!("invalid {kind}: {word:?}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::state::api::{NodeSpec, ServiceSpec};
+    use crate::state::model::{self, ServiceMode, UpdateOrder};
+
+    fn spec(body: &str) -> model::ServiceSpec {
+        from_body::<ServiceSpec>(body).expect("a spec").to_model()
+    }
+
+    #[test]
+    fn keys_are_matched_ignoring_case() {
+        let sent = r#"{"name": "web", "unknown": 1, "MODE": {"replicated": {"Replicas": 5}},
+            "labels": {"Key": "", "x": null}, "TaskTemplate": null}"#;
+        let spec = spec(sent);
+        assert_eq!(spec.mode, ServiceMode::Replicated { replicas: 5 });
+        let labels: Vec<_> = spec.annotations.labels.into_iter().collect();
+        let pair = |key: &str| (key.to_owned(), String::new());
+        assert_eq!(labels, [pair("Key"), pair("x")]);
+    }
+
+    #[test]
+    fn empty_texts_and_zeros_mean_the_default() {
+        let spec = spec(
+            r#"{"UpdateConfig": {"Parallelism": 2, "Monitor": 0, "FailureAction": "", "Order": ""},
+                "RollbackConfig": {"Order": "start-first"},
+                "TaskTemplate": {"RestartPolicy": {"Condition": ""}},
+                "EndpointSpec": {"Mode": "", "Ports": [{"Protocol": "TCP", "PublishMode": ""}]}}"#,
+        );
+        let update = model::UpdateConfig {
+            parallelism: 2,
+            ..model::UpdateConfig::default()
+        };
+        assert_eq!(spec.update, Some(update));
+        let rollback = spec.rollback.expect("a rollback config");
+        assert_eq!(
+            (rollback.parallelism, rollback.order),
+            (0, UpdateOrder::StartFirst)
+        );
+        assert_eq!(spec.task.restart, Some(model::RestartPolicy::default()));
+    }
+
+    #[test]
+    fn unknown_words_are_refused_as_the_engine_does() {
+        let refused = |body: &str| match from_body::<ServiceSpec>(body) {
+            Ok(_) => String::new(),
+            Err(error) => error.to_string(),
+        };
+        for (body, message) in [
+            (
+                r#"{"UpdateConfig": {"FailureAction": "foo"}}"#,
+                "unrecognized update failure action foo",
+            ),
+            (
+                r#"{"TaskTemplate": {"RestartPolicy": {"Condition": "foo"}}}"#,
+                "invalid RestartCondition: \"foo\"",
+            ),
+            (
+                r#"{"EndpointSpec": {"Mode": "foo"}}"#,
+                "invalid resolution mode: \"foo\"",
+            ),
+            (
+                "{",
+                "invalid JSON: EOF while parsing an object at line 1 column 1",
+            ),
+            (
+                r#"{"Name": 1}"#,
+                "invalid JSON: invalid type: integer `1`, expected a string",
+            ),
+        ] {
+            assert_eq!(refused(body), message, "{body}");
+        }
+        let node = from_body::<NodeSpec>(r#"{"Role": "worker", "Availability": "foo"}"#);
+        assert_eq!(
+            node,
+            Err(BodyError::Word("invalid Availability: \"foo\"".to_owned()))
+        );
+    }
+}

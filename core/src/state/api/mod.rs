@@ -1,0 +1,95 @@
+//! The JSON of the Docker API: the output of `inspect`, the bodies of Engine API requests and responses, and
+//! the objects in scenario files.
+//!
+//! Upstream: moby `api/types`. Only this module knows the names, the order and the omissions of Docker's
+//! JSON. `of` and `From` make these values from the model, `to_model` turns requests into specs.
+//!
+//! Left out: bind options other than the propagation, modes of tmpfs mounts, image mounts, tasks that are
+//! not containers. Callers that must not lose anything report unknown keys.
+
+mod base64;
+mod container;
+mod data;
+mod go_json;
+mod image;
+mod local;
+mod negative;
+mod network;
+mod object;
+mod response;
+mod service;
+mod swarm;
+mod system;
+mod task;
+mod volume;
+
+pub use base64::{decode as from_base64, encode as to_base64};
+pub use container::{
+    Container, ContainerConfig, ContainerRestart, ContainerSettings, ContainerState,
+    ContainerSummary, EndpointIpam, EndpointSettings, Health, HostConfig, HostSummary,
+    INERT_SETTINGS, LogConfig, MountPoint, NetworkSettings, NetworkSummary, Networks, PortBinding,
+    PortMap, PortSummary, parse_port_key, port_key,
+};
+pub use data::{ConfigSpec, DataSpec, SecretSpec};
+pub use go_json::{BodyError, from_body};
+pub use image::{
+    AuthConfig, ImageConfig, ImageDeleted, ImageInspect, ImageSummary, ImagesPruned, LoggedIn,
+    Progress, ProgressError, RootFs,
+};
+pub use local::{
+    Connect, ContainerCreated, ContainerUsage, DiskUsage, FileChange, Input, Pruned, Stats, Top,
+    UsageData, VolumeCreate, VolumeUsage, Waited,
+};
+pub use negative::Signed;
+pub use network::{
+    ConfigFrom, EndpointResource, Ipam, IpamInspect, IpamRange, Network, NetworkInspect, Peer,
+};
+pub use object::{
+    AnyObject, Cluster, Data, Head, JoinTokens, ManagerStatus, Node, NodeSpec, Service,
+    ServiceStatus, Task, TlsInfo,
+};
+pub use response::{
+    Created, Descriptor, Distribution, ErrorResponse, ExecConfig, ExecCreated, ExecInspect,
+    ExecStart, ImagePlatform, NetworkCreated, ProcessConfig, ServiceCreated, ServiceUpdated,
+};
+pub use service::{
+    EndpointSpec, Mode, Nothing, Port, Ratio, Replicated, ReplicatedJob, ServiceSpec, UpdateConfig,
+};
+pub use swarm::{InitRequest, JoinRequest, SwarmSpec, UnlockRequest};
+pub use system::{
+    Actor, ClientVersion, ComponentVersion, EventMessage, Info, Platform, Plugins, RemoteManager,
+    SwarmStatus, Version, VersionInfo,
+};
+pub use task::{
+    Amounts, BindOptions, ConfigReference, ContainerSpec, Discrete, Dns, Driver, Generic,
+    Healthcheck, Limit, Mount, Networking, Placement, PlatformSpec, Preference, Reference,
+    Resources, RestartPolicy, SecretReference, Spread, TaskSpec, TmpfsOptions, VolumeOptions,
+};
+pub use volume::{Volume, VolumeList, mountpoint};
+
+use serde::Serializer;
+
+use crate::base::time::SimTime;
+
+/// Whether a value equals its default.
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
+/// Replaces a default value with `None`.
+fn drop_default<T: Default + PartialEq>(value: &mut Option<T>) {
+    if value.as_ref().is_some_and(is_default) {
+        *value = None;
+    }
+}
+
+/// Writes a time in RFC 3339, or Go's zero time for `None`.
+fn rfc3339<S: Serializer, T: Copy + Into<Option<SimTime>>>(
+    time: &T,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    match (*time).into() {
+        Some(time) => serializer.serialize_str(&time.to_rfc3339()),
+        None => serializer.serialize_str("0001-01-01T00:00:00Z"),
+    }
+}

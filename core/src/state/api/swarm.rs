@@ -1,0 +1,188 @@
+//! The settings of a swarm, and the requests to initialise, join and unlock one (moby
+//! `api/types/swarm/swarm.go`, `daemon/cluster/convert/swarm.go`).
+#![expect(missing_docs, reason = "the fields are those of the Docker API")]
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Driver, is_default};
+use crate::state::model::{Availability, ClusterSpec, ExternalCa, Labels};
+
+/// The settings of a swarm.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub struct SwarmSpec {
+    pub name: String,
+    pub labels: Labels,
+    pub orchestration: Orchestration,
+    pub raft: Raft,
+    pub dispatcher: Dispatcher,
+    #[serde(rename = "CAConfig")]
+    pub ca_config: CaConfig,
+    pub task_defaults: TaskDefaults,
+    pub encryption_config: EncryptionConfig,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub struct Orchestration {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub task_history_retention_limit: Option<i64>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub struct Raft {
+    #[serde(skip_serializing_if = "is_default")]
+    pub snapshot_interval: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub keep_old_snapshots: Option<u64>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub log_entries_for_slow_followers: u64,
+    pub election_tick: u32,
+    pub heartbeat_tick: u32,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub struct Dispatcher {
+    /// In nanoseconds.
+    #[serde(skip_serializing_if = "is_default")]
+    pub heartbeat_period: i64,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub struct CaConfig {
+    /// In nanoseconds.
+    #[serde(skip_serializing_if = "is_default")]
+    pub node_cert_expiry: i64,
+    #[serde(rename = "ExternalCAs", skip_serializing_if = "Vec::is_empty")]
+    pub external_cas: Vec<ExternalCa>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub force_rotate: u64,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub struct TaskDefaults {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub log_driver: Option<Driver>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub struct EncryptionConfig {
+    pub auto_lock_managers: bool,
+}
+
+impl From<&ClusterSpec> for SwarmSpec {
+    fn from(spec: &ClusterSpec) -> Self {
+        Self {
+            name: spec.annotations.name.clone(),
+            labels: spec.annotations.labels.clone(),
+            orchestration: Orchestration {
+                task_history_retention_limit: Some(spec.orchestration.task_history_retention_limit),
+            },
+            raft: Raft {
+                snapshot_interval: spec.raft.snapshot_interval,
+                keep_old_snapshots: Some(spec.raft.keep_old_snapshots),
+                log_entries_for_slow_followers: spec.raft.log_entries_for_slow_followers,
+                election_tick: spec.raft.election_tick,
+                heartbeat_tick: spec.raft.heartbeat_tick,
+            },
+            dispatcher: Dispatcher {
+                heartbeat_period: spec.dispatcher.heartbeat_period_ns,
+            },
+            ca_config: CaConfig {
+                node_cert_expiry: spec.ca_config.node_cert_expiry_ns,
+                external_cas: spec.ca_config.external_cas.clone(),
+                force_rotate: spec.ca_config.force_rotate,
+            },
+            task_defaults: TaskDefaults {
+                log_driver: spec.task_log_driver.as_deref().map(Driver::from),
+            },
+            encryption_config: EncryptionConfig {
+                auto_lock_managers: spec.encryption_config.auto_lock_managers,
+            },
+        }
+    }
+}
+
+impl SwarmSpec {
+    /// Updates a cluster spec. Fields that are absent, empty or zero keep the current value, unless zero is a
+    /// valid setting.
+    pub fn apply(&self, spec: &mut ClusterSpec) {
+        fn set<T: Default + PartialEq + Clone>(field: &mut T, value: &T) {
+            if !is_default(value) {
+                field.clone_from(value);
+            }
+        }
+        let (raft, ca) = (&mut spec.raft, &mut spec.ca_config);
+        set(&mut spec.annotations.name, &self.name);
+        set(&mut spec.annotations.labels, &self.labels);
+        if let Some(limit) = self.orchestration.task_history_retention_limit {
+            spec.orchestration.task_history_retention_limit = limit;
+        }
+        set(&mut raft.snapshot_interval, &self.raft.snapshot_interval);
+        if let Some(count) = self.raft.keep_old_snapshots {
+            raft.keep_old_snapshots = count;
+        }
+        set(
+            &mut raft.log_entries_for_slow_followers,
+            &self.raft.log_entries_for_slow_followers,
+        );
+        set(&mut raft.election_tick, &self.raft.election_tick);
+        set(&mut raft.heartbeat_tick, &self.raft.heartbeat_tick);
+        set(
+            &mut spec.dispatcher.heartbeat_period_ns,
+            &self.dispatcher.heartbeat_period,
+        );
+        set(
+            &mut ca.node_cert_expiry_ns,
+            &self.ca_config.node_cert_expiry,
+        );
+        set(&mut ca.external_cas, &self.ca_config.external_cas);
+        ca.force_rotate = self.ca_config.force_rotate;
+        if let Some(driver) = &self.task_defaults.log_driver {
+            spec.task_log_driver = Some(Arc::new(driver.to_model()));
+        }
+        spec.encryption_config.auto_lock_managers = self.encryption_config.auto_lock_managers;
+    }
+}
+
+/// `POST /swarm/init`
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub struct InitRequest {
+    pub listen_addr: String,
+    pub advertise_addr: String,
+    pub data_path_addr: String,
+    pub data_path_port: u32,
+    pub force_new_cluster: bool,
+    pub spec: SwarmSpec,
+    pub auto_lock_managers: bool,
+    pub availability: Option<Availability>,
+    pub default_addr_pool: Option<Vec<String>>,
+    pub subnet_size: u32,
+}
+
+/// `POST /swarm/join`
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub struct JoinRequest {
+    pub listen_addr: String,
+    pub advertise_addr: String,
+    pub data_path_addr: String,
+    pub remote_addrs: Vec<String>,
+    pub join_token: String,
+    pub availability: Option<Availability>,
+}
+
+/// `POST /swarm/unlock`
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub struct UnlockRequest {
+    pub unlock_key: String,
+}

@@ -1,0 +1,502 @@
+//! Conversion of task specs between the API and the model.
+
+use std::sync::Arc;
+
+use super::super::{drop_default, is_default};
+use super::{
+    Amounts, BindOptions, ConfigReference, ContainerSpec, Discrete, Dns, Driver, Generic,
+    Healthcheck, Limit, Mount, Networking, Placement, PlatformSpec, Preference, Reference,
+    Resources, RestartPolicy, SecretReference, Spread, TaskSpec, TmpfsOptions, VolumeOptions,
+};
+use crate::base::ids::IdTexts;
+use crate::base::time::SECOND;
+use crate::state::model::{
+    self, CredentialSpec, FileReference, GenericRequest, HealthConfig, LABEL_NAMESPACE,
+    MountOptions, NetworkAttachmentConfig, Platform, Privileges, ResourceAmounts,
+    ResourceRequirements, RuntimeOptions, Ulimit,
+};
+
+impl Default for RestartPolicy {
+    fn default() -> Self {
+        model::RestartPolicy::default().into()
+    }
+}
+
+impl From<model::RestartPolicy> for RestartPolicy {
+    fn from(policy: model::RestartPolicy) -> Self {
+        Self {
+            condition: policy.condition,
+            delay: policy.delay_ns,
+            max_attempts: policy.max_attempts,
+            window: policy.window_ns,
+        }
+    }
+}
+
+impl From<&model::Driver> for Driver {
+    fn from(driver: &model::Driver) -> Self {
+        Self {
+            name: driver.name.clone(),
+            options: driver.options.clone(),
+        }
+    }
+}
+
+impl From<&ResourceAmounts> for Amounts {
+    fn from(amounts: &ResourceAmounts) -> Self {
+        let generic = amounts.generic.iter().map(|request| Generic {
+            discrete: Discrete {
+                kind: request.kind.clone(),
+                value: request.value,
+            },
+        });
+        Self {
+            nano_cpus: amounts.cpu_nano,
+            memory_bytes: amounts.memory_bytes,
+            pids: 0,
+            generic_resources: generic.collect(),
+        }
+    }
+}
+
+impl From<&model::Placement> for Placement {
+    fn from(placement: &model::Placement) -> Self {
+        let preferences = placement.preferences.iter().map(|descriptor| Preference {
+            spread: Spread {
+                spread_descriptor: descriptor.clone(),
+            },
+        });
+        let platforms = placement.platforms.iter().map(|platform| PlatformSpec {
+            architecture: platform.architecture.clone(),
+            os: platform.os.clone(),
+        });
+        Self {
+            constraints: placement.constraints.clone(),
+            preferences: preferences.collect(),
+            max_replicas: placement.max_replicas,
+            platforms: platforms.collect(),
+        }
+    }
+}
+
+impl From<&NetworkAttachmentConfig> for Networking {
+    fn from(network: &NetworkAttachmentConfig) -> Self {
+        Self {
+            target: network.target.clone(),
+            aliases: network.aliases.clone(),
+            driver_opts: network.driver_opts.clone(),
+        }
+    }
+}
+
+impl From<&HealthConfig> for Healthcheck {
+    fn from(health: &HealthConfig) -> Self {
+        Self {
+            test: health.test.clone(),
+            interval: health.interval_ns,
+            timeout: health.timeout_ns,
+            start_period: health.start_period_ns,
+            start_interval: health.start_interval_ns,
+            retries: health.retries,
+        }
+    }
+}
+
+impl From<&model::Mount> for Mount {
+    fn from(mount: &model::Mount) -> Self {
+        let options = &mount.options;
+        let driver = Driver {
+            name: mount.volume_driver.clone(),
+            options: options.volume_driver_opts.clone(),
+        };
+        let volume = VolumeOptions {
+            no_copy: options.no_copy,
+            labels: options.volume_labels.clone(),
+            subpath: options.subpath.clone(),
+            driver_config: (!is_default(&driver)).then_some(driver),
+        };
+        let bind = BindOptions {
+            propagation: options.propagation.clone(),
+            non_recursive: options.non_recursive,
+            create_mountpoint: options.create_mountpoint,
+            read_only_non_recursive: options.read_only_non_recursive,
+            read_only_force_recursive: options.read_only_force_recursive,
+        };
+        let tmpfs = TmpfsOptions {
+            size_bytes: options.tmpfs_size_bytes,
+            mode: options.tmpfs_mode,
+            options: options.tmpfs_options.clone(),
+        };
+        Self {
+            kind: mount.kind,
+            source: mount.source.clone(),
+            target: mount.target.clone(),
+            read_only: mount.read_only,
+            consistency: String::new(),
+            bind_options: (!is_default(&bind)).then_some(bind),
+            volume_options: (!is_default(&volume)).then_some(volume),
+            tmpfs_options: (!is_default(&tmpfs)).then_some(tmpfs),
+        }
+    }
+}
+
+impl TaskSpec {
+    /// The spec as the engine shows it. `insert_defaults` adds the defaults of fields that the spec omits.
+    pub(in crate::state::api) fn of(
+        task: &model::TaskSpec,
+        ids: &IdTexts,
+        insert_defaults: bool,
+    ) -> Self {
+        let default = insert_defaults.then(model::RestartPolicy::default);
+        let limits = Amounts {
+            pids: task.container.runtime.pids_limit,
+            ..Amounts::from(&task.resources.limits)
+        };
+        Self {
+            container_spec: ContainerSpec::of(&task.container, ids, insert_defaults),
+            resources: Some(Resources {
+                limits: Some(limits),
+                reservations: Some(Amounts::from(&task.resources.reservations)),
+            }),
+            restart_policy: task.restart.or(default).map(RestartPolicy::from),
+            placement: Some(Placement::from(&task.placement)),
+            networks: task.networks.iter().map(Networking::from).collect(),
+            log_driver: task.log_driver.as_deref().map(Driver::from),
+            force_update: Some(task.force_update),
+            runtime: String::new(),
+        }
+    }
+
+    /// Drops objects and numbers that equal the default.
+    pub(in crate::state::api) fn drop_defaults(&mut self) {
+        if let Some(resources) = &mut self.resources {
+            drop_default(&mut resources.limits);
+            drop_default(&mut resources.reservations);
+        }
+        drop_default(&mut self.resources);
+        drop_default(&mut self.placement);
+        drop_default(&mut self.force_update);
+        drop_default(&mut self.container_spec.dns_config);
+        drop_default(&mut self.container_spec.privileges);
+    }
+
+    /// Converts the spec to the model.
+    pub(in crate::state::api) fn to_model(&self) -> model::TaskSpec {
+        let networks = self.networks.iter().map(|one| NetworkAttachmentConfig {
+            target: one.target.clone(),
+            aliases: one.aliases.clone(),
+            driver_opts: one.driver_opts.clone(),
+        });
+        let restart = self
+            .restart_policy
+            .as_ref()
+            .map(|policy| model::RestartPolicy {
+                condition: policy.condition,
+                delay_ns: policy.delay,
+                max_attempts: policy.max_attempts,
+                window_ns: policy.window,
+            });
+        let mut container = self.container_spec.to_model();
+        let resources = self.resources.clone().unwrap_or_default();
+        let limits = resources.limits.unwrap_or_default();
+        let reservations = resources.reservations.unwrap_or_default();
+        container.runtime.pids_limit = limits.pids;
+        model::TaskSpec {
+            container,
+            resources: ResourceRequirements {
+                limits: limits.to_model(),
+                reservations: reservations.to_model(),
+            },
+            restart,
+            placement: self.placement.clone().unwrap_or_default().to_model(),
+            log_driver: self
+                .log_driver
+                .as_ref()
+                .map(|driver| Arc::new(driver.to_model())),
+            networks: networks.collect(),
+            force_update: self.force_update.unwrap_or_default(),
+        }
+    }
+}
+
+impl Driver {
+    pub(in crate::state::api) fn to_model(&self) -> model::Driver {
+        model::Driver {
+            name: self.name.clone(),
+            options: self.options.clone(),
+        }
+    }
+}
+
+impl Amounts {
+    fn to_model(&self) -> ResourceAmounts {
+        let generic = self.generic_resources.iter().map(|one| GenericRequest {
+            kind: one.discrete.kind.clone(),
+            value: one.discrete.value,
+        });
+        ResourceAmounts {
+            cpu_nano: self.nano_cpus,
+            memory_bytes: self.memory_bytes,
+            generic: generic.collect(),
+        }
+    }
+}
+
+impl Placement {
+    fn to_model(&self) -> model::Placement {
+        let spreads = self.preferences.iter();
+        let platforms = self.platforms.iter().map(|platform| Platform {
+            architecture: platform.architecture.clone(),
+            os: platform.os.clone(),
+        });
+        model::Placement {
+            constraints: self.constraints.clone(),
+            preferences: spreads
+                .map(|one| one.spread.spread_descriptor.clone())
+                .collect(),
+            platforms: platforms.collect(),
+            max_replicas: self.max_replicas,
+        }
+    }
+}
+
+impl ContainerSpec {
+    fn of(container: &model::ContainerSpec, ids: &IdTexts, insert_defaults: bool) -> Self {
+        let runtime = &container.runtime;
+        let isolation = match runtime.isolation.as_str() {
+            "" => "default",
+            word => word,
+        };
+        let id_of = |reference: &FileReference| {
+            let id = reference.id.map(|id| ids.text(id));
+            id.unwrap_or_default()
+        };
+        let secrets = runtime.secrets.iter().map(|reference| SecretReference {
+            file: Reference::from(reference),
+            id: id_of(reference),
+            secret_name: reference.source.clone(),
+        });
+        let configs = runtime.configs.iter().map(|reference| ConfigReference {
+            file: Reference::from(reference),
+            id: id_of(reference),
+            config_name: reference.source.clone(),
+        });
+        let ulimits = runtime.ulimits.iter().map(|ulimit| Limit {
+            name: ulimit.name.clone(),
+            hard: ulimit.hard,
+            soft: ulimit.soft,
+        });
+        Self {
+            image: container.reference(),
+            labels: container.labels.clone(),
+            command: container.command.clone(),
+            args: container.args.clone(),
+            hostname: container.hostname.clone(),
+            env: container.env.clone(),
+            dir: runtime.dir.clone(),
+            user: runtime.user.clone(),
+            groups: runtime.groups.clone(),
+            privileges: privileges_of(container),
+            init: runtime.init,
+            stop_signal: container.stop_signal.clone(),
+            tty: runtime.tty,
+            open_stdin: runtime.open_stdin,
+            read_only: runtime.read_only,
+            mounts: container.mounts.iter().map(Mount::from).collect(),
+            stop_grace_period: container
+                .stop_grace_period_ns
+                .or(insert_defaults.then_some(10 * SECOND)),
+            healthcheck: container.healthcheck.as_ref().map(Healthcheck::from),
+            hosts: runtime.hosts.clone(),
+            dns_config: Some(Dns {
+                nameservers: runtime.dns.nameservers.clone(),
+                search: runtime.dns.search.clone(),
+                options: runtime.dns.options.clone(),
+            }),
+            secrets: secrets.collect(),
+            configs: configs.collect(),
+            isolation: isolation.to_owned(),
+            sysctls: runtime.sysctls.clone(),
+            capability_add: runtime.capability_add.clone(),
+            capability_drop: runtime.capability_drop.clone(),
+            ulimits: ulimits.collect(),
+            oom_score_adj: runtime.oom_score_adj,
+        }
+    }
+
+    fn to_model(&self) -> model::ContainerSpec {
+        let health = self.healthcheck.as_ref().map(|health| HealthConfig {
+            test: health.test.clone(),
+            interval_ns: health.interval,
+            timeout_ns: health.timeout,
+            retries: health.retries,
+            start_period_ns: health.start_period,
+            start_interval_ns: health.start_interval,
+        });
+        model::ContainerSpec {
+            pull: model::PullOptions::default(),
+            image: self.image.clone(),
+            labels: self.labels.clone(),
+            command: self.command.clone(),
+            args: self.args.clone(),
+            env: self.env.clone(),
+            hostname: self.hostname.clone(),
+            mounts: self.mounts.iter().map(Mount::to_model).collect(),
+            healthcheck: health,
+            stop_grace_period_ns: self.stop_grace_period,
+            stop_signal: self.stop_signal.clone(),
+            runtime: self.runtime(),
+        }
+    }
+
+    fn runtime(&self) -> RuntimeOptions {
+        let secrets = self.secrets.iter();
+        let configs = self.configs.iter();
+        let ulimits = self.ulimits.iter().map(|limit| Ulimit {
+            name: limit.name.clone(),
+            soft: limit.soft,
+            hard: limit.hard,
+        });
+        // `inspect` prints `default` for services that set no isolation.
+        let isolation = match self.isolation.as_str() {
+            "default" => String::new(),
+            word => word.to_owned(),
+        };
+        let dns = self.dns_config.clone().unwrap_or_default();
+        let (credential_spec, privileges) = split_privileges(self.privileges.as_ref());
+        RuntimeOptions {
+            dir: self.dir.clone(),
+            user: self.user.clone(),
+            groups: self.groups.clone(),
+            open_stdin: self.open_stdin,
+            tty: self.tty,
+            init: self.init,
+            read_only: self.read_only,
+            isolation,
+            hosts: self.hosts.clone(),
+            dns: model::DnsConfig {
+                nameservers: dns.nameservers,
+                search: dns.search,
+                options: dns.options,
+            },
+            secrets: secrets
+                .map(|one| one.file.to_model(&one.secret_name))
+                .collect(),
+            configs: configs
+                .map(|one| one.file.to_model(&one.config_name))
+                .collect(),
+            sysctls: self.sysctls.clone(),
+            capability_add: self.capability_add.clone(),
+            capability_drop: self.capability_drop.clone(),
+            ulimits: ulimits.collect(),
+            oom_score_adj: self.oom_score_adj,
+            credential_spec,
+            privileges,
+            ..RuntimeOptions::default()
+        }
+    }
+}
+
+/// The privileges as the engine shows them. `docker stack deploy` sends them for every service, even if
+/// they are empty.
+fn privileges_of(container: &model::ContainerSpec) -> Option<Privileges> {
+    let runtime = &container.runtime;
+    if let Some(privileges) = &runtime.privileges {
+        return Some((**privileges).clone());
+    }
+    // A credential spec alone is stored as `kind://name`.
+    let credential_spec = runtime.credential_spec.split_once("://");
+    if credential_spec.is_none() && !container.labels.contains_key(LABEL_NAMESPACE) {
+        return None;
+    }
+    let credential_spec = credential_spec.map(|(kind, name)| {
+        let given = |wanted: &str| if kind == wanted { name } else { "" }.to_owned();
+        CredentialSpec {
+            config: given("config"),
+            file: given("file"),
+            registry: given("registry"),
+        }
+    });
+    Some(Privileges {
+        credential_spec,
+        ..Privileges::default()
+    })
+}
+
+/// Converts privileges to the model: a credential spec alone becomes a string, anything more is kept whole.
+fn split_privileges(privileges: Option<&Privileges>) -> (String, Option<Box<Privileges>>) {
+    let Some(privileges) = privileges else {
+        return (String::new(), None);
+    };
+    let rest = Privileges {
+        credential_spec: None,
+        ..privileges.clone()
+    };
+    if !is_default(&rest) {
+        return (String::new(), Some(Box::new(privileges.clone())));
+    }
+    let spec = privileges.credential_spec.iter().flat_map(|spec| {
+        [
+            ("config", &spec.config),
+            ("file", &spec.file),
+            ("registry", &spec.registry),
+        ]
+    });
+    let mut given = spec.filter(|(_, name)| !name.is_empty());
+    let text = given.next().map(|(kind, name)| format!("{kind}://{name}"));
+    (text.unwrap_or_default(), None)
+}
+
+impl From<&FileReference> for Reference {
+    fn from(reference: &FileReference) -> Self {
+        Self {
+            name: reference.target.clone(),
+            uid: reference.uid.clone(),
+            gid: reference.gid.clone(),
+            mode: reference.mode,
+        }
+    }
+}
+
+impl Reference {
+    fn to_model(&self, source: &str) -> FileReference {
+        FileReference {
+            id: None,
+            source: source.to_owned(),
+            target: self.name.clone(),
+            uid: self.uid.clone(),
+            gid: self.gid.clone(),
+            mode: self.mode,
+        }
+    }
+}
+
+impl Mount {
+    fn to_model(&self) -> model::Mount {
+        let volume = self.volume_options.clone().unwrap_or_default();
+        let driver = volume.driver_config.unwrap_or_default();
+        let bind = self.bind_options.clone().unwrap_or_default();
+        let tmpfs = self.tmpfs_options.clone().unwrap_or_default();
+        model::Mount {
+            kind: self.kind,
+            source: self.source.clone(),
+            target: self.target.clone(),
+            read_only: self.read_only,
+            volume_driver: driver.name,
+            options: MountOptions {
+                volume_labels: volume.labels,
+                volume_driver_opts: driver.options,
+                no_copy: volume.no_copy,
+                subpath: volume.subpath,
+                propagation: bind.propagation,
+                tmpfs_size_bytes: tmpfs.size_bytes,
+                tmpfs_mode: tmpfs.mode,
+                tmpfs_options: tmpfs.options,
+                non_recursive: bind.non_recursive,
+                create_mountpoint: bind.create_mountpoint,
+                read_only_non_recursive: bind.read_only_non_recursive,
+                read_only_force_recursive: bind.read_only_force_recursive,
+            },
+        }
+    }
+}

@@ -1,0 +1,181 @@
+//! State shared by all components: clock, event queue, store, network, random streams and trace.
+//!
+//! Components receive the [`Context`] with every event. They read and write the store, push events
+//! as timers, and draw from the random stream for their purpose. They do not know each other.
+
+mod changed;
+mod choices;
+mod event;
+mod recent;
+mod record;
+mod settings;
+
+pub use changed::Changed;
+pub use choices::{Choices, Failure, Followed, Place, TaskChoice};
+pub use event::Event;
+pub use recent::RecentChanges;
+pub use record::{RaftStep, Record, Trace, What};
+pub use settings::{Amendment, Components, Settings, Ties};
+
+use crate::base::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::base::ids::{IdTexts, NodeId, TaskId};
+use crate::base::kernel::{EventQueue, Timer};
+use crate::base::rng::Stream;
+use crate::base::time::{SECOND, SimTime};
+use crate::shell::Client;
+use crate::state::engine::{HostPorts, Hosts, Images, LocalVolumes};
+use crate::state::model::NodeDescription;
+use crate::state::network::Network;
+use crate::state::raft::{Elections, Group, Snapshots, Surroundings};
+use crate::state::store::{Commit, Store};
+
+/// The maximum time an agent takes to reconnect once a leader is reachable.
+const SESSION_WITHIN_NS: u64 = 40 * SECOND;
+
+/// State shared by all components.
+#[derive(Clone, Debug)]
+pub struct Context {
+    /// The current time.
+    pub now: SimTime,
+    /// Future events.
+    pub queue: EventQueue<Event>,
+    /// The replicated state of the swarm.
+    pub store: Store,
+    /// The records of this run and their hash.
+    pub trace: Trace,
+    /// The settings of this run.
+    pub settings: Arc<Settings>,
+    /// One random stream per purpose.
+    pub streams: Streams,
+    /// Generates the ID texts of objects.
+    pub ids: IdTexts,
+    /// The network between the hosts.
+    pub network: Network,
+    /// The Raft group of the managers.
+    pub raft: Group,
+    /// Nodes whose certificate has expired, with the time. They cannot rejoin.
+    pub expired: BTreeMap<NodeId, SimTime>,
+    /// Local volumes by hostname.
+    pub volumes: LocalVolumes,
+    /// Bridge networks, and the addresses of standalone containers.
+    pub hosts: Hosts,
+    /// The images of machines and registries.
+    pub images: Images,
+    /// The ports of machines.
+    pub ports: HostPorts,
+    /// Recent changes of the store, for `docker events`.
+    pub recent: RecentChanges,
+    /// What has changed since waiting commands were last woken.
+    pub changed: Changed,
+    /// Files and environment variables of the simulated terminals.
+    pub client: Client,
+    /// Whether the standard output of the current command goes nowhere.
+    pub(crate) discards_output: bool,
+    /// Decisions taken from a recording, if the run follows one.
+    pub followed: Option<Followed>,
+}
+
+/// One random stream per purpose.
+#[derive(Clone, Debug)]
+pub struct Streams {
+    /// Breaks ties, with [`Ties::Seeded`].
+    pub ties: Stream,
+    /// When nodes that go silent sent their last heartbeat.
+    pub heartbeats: Stream,
+    /// Raft tick phases, election timeouts and back-off.
+    pub raft: Stream,
+}
+
+impl Context {
+    /// The state at the start of a run.
+    pub fn new(settings: Settings) -> Self {
+        Self {
+            now: SimTime::ZERO,
+            queue: EventQueue::new(),
+            store: Store::new(),
+            trace: if settings.is_traced {
+                Trace::new(record::FORMAT_VERSION, settings.keep_records)
+            } else {
+                Trace::off()
+            },
+            streams: Streams {
+                ties: Stream::new(settings.seed, "ties"),
+                heartbeats: Stream::new(settings.seed, "heartbeats"),
+                raft: Stream::new(settings.seed, "raft"),
+            },
+            ids: IdTexts::new(settings.seed),
+            network: Network::default(),
+            raft: Group::default(),
+            expired: BTreeMap::new(),
+            volumes: LocalVolumes::new(),
+            hosts: Hosts::default(),
+            images: Images::new(&settings.images),
+            ports: HostPorts::default(),
+            recent: RecentChanges::default(),
+            changed: Changed::default(),
+            client: Client::default(),
+            discards_output: false,
+            followed: settings.choices.clone().map(Followed::new),
+            settings: Arc::new(settings),
+        }
+    }
+
+    /// The machine of a node. For an engine outside of the swarm, that at which the current command runs.
+    pub fn machine(&self, at: NodeId) -> &NodeDescription {
+        let known = self
+            .store
+            .node(at)
+            .and_then(|node| node.description.as_ref());
+        known.unwrap_or(&self.hosts.current)
+    }
+
+    /// The Raft group, with everything it needs from the simulation.
+    pub fn raft_mut(&mut self) -> (&mut Group, Surroundings<'_, Event>) {
+        let raft = &self.store.cluster().spec.raft;
+        let around = Surroundings {
+            now: self.now,
+            queue: &mut self.queue,
+            stream: &mut self.streams.raft,
+            network: &self.network,
+            snapshots: Snapshots {
+                interval: raft.snapshot_interval,
+                kept_count: raft.log_entries_for_slow_followers,
+            },
+            elections: (self.followed.as_ref()).map(|followed| Elections {
+                next: followed.election_after(self.now),
+                store: &self.store,
+            }),
+        };
+        (&mut self.raft, around)
+    }
+
+    /// The recorded decisions about a task, if the run follows a recording.
+    pub fn choice(&self, task: TaskId) -> Option<&TaskChoice> {
+        self.followed.as_ref()?.of(task)
+    }
+
+    /// When a disconnected node reconnected in the recording that the run follows. None if that is
+    /// implausibly late.
+    pub fn recorded_session(&self, node: NodeId) -> Option<SimTime> {
+        let followed = self.followed.as_ref()?;
+        let at = followed.session_after(self.store.node(node)?.hostname(), self.now)?;
+        (at.since(self.now) <= SESSION_WITHIN_NS).then_some(at)
+    }
+
+    /// Records a commit before any component reacts to it.
+    pub(crate) fn note_commit(&mut self, commit: &Commit) {
+        self.trace.record_each(commit.at, &commit.changes);
+        self.recent.note(commit);
+        self.changed.note(commit);
+        if let Some(followed) = &mut self.followed {
+            followed.on_changes(&self.store, &commit.changes);
+        }
+    }
+
+    /// Schedules an event after a delay.
+    pub fn after(&mut self, delay_ns: u64, event: Event) -> Timer {
+        self.queue.push(self.now + delay_ns, event)
+    }
+}

@@ -1,0 +1,88 @@
+//! What an engine keeps whether or not it is in a swarm: its bridge networks, and the addresses of its
+//! standalone containers.
+//!
+//! Upstream: moby `libnetwork/{controller,network,endpoint}.go`. Machines are identified by hostname, because
+//! a machine has no node id outside of a swarm and gets a new one each time it joins.
+
+use std::sync::Arc;
+
+use crate::base::collections::BTreeMap;
+use crate::base::ids::{NodeId, TaskId};
+use crate::base::time::SimTime;
+use crate::state::model::{Cidr, NetworkSpec, NodeDescription};
+
+/// The local state of all engines.
+#[derive(Clone, Debug, Default)]
+pub struct Hosts {
+    /// The machine at which the current command or request runs.
+    pub current: Arc<NodeDescription>,
+    /// User-defined bridge networks, by hostname.
+    pub networks: BTreeMap<String, Vec<LocalNetwork>>,
+    /// The endpoints of all running standalone containers.
+    pub endpoints: Vec<LocalEndpoint>,
+    /// The node of each machine when it got its first standalone container, which fixes the ids of its
+    /// predefined networks.
+    pub first_nodes: BTreeMap<String, NodeId>,
+    serial: u32,
+}
+
+impl Hosts {
+    /// A number that was not returned before, to derive an id from.
+    pub fn next_serial(&mut self) -> u32 {
+        self.serial += 1;
+        self.serial
+    }
+
+    /// The endpoints of a standalone container.
+    pub fn endpoints_of(&self, container: TaskId) -> impl Iterator<Item = &LocalEndpoint> {
+        self.endpoints
+            .iter()
+            .filter(move |it| it.container == container)
+    }
+
+    /// The endpoints of standalone containers in the network with this id.
+    pub fn endpoints_in<'h>(&'h self, network: &'h str) -> impl Iterator<Item = &'h LocalEndpoint> {
+        self.endpoints
+            .iter()
+            .filter(move |it| it.network_id == network)
+    }
+}
+
+/// A user-defined bridge network.
+#[derive(Clone, Debug)]
+pub struct LocalNetwork {
+    /// Its id.
+    pub id: String,
+    /// Its settings, with subnet and gateway filled in.
+    pub spec: NetworkSpec,
+    /// When it was created.
+    pub created_at: SimTime,
+}
+
+/// A standalone container in a network.
+#[derive(Clone, Debug)]
+pub struct LocalEndpoint {
+    /// Its id.
+    pub id: String,
+    /// The container.
+    pub container: TaskId,
+    /// The name of the container.
+    pub name: String,
+    /// The hostname of its machine.
+    pub host: String,
+    /// The id of the network.
+    pub network_id: String,
+    /// The name of the network.
+    pub network: String,
+    /// Its address; none in the networks `host` and `none`.
+    pub address: Option<Cidr>,
+    /// The address of the machine in a bridge network; otherwise empty.
+    pub gateway: String,
+    /// Whether the network has no route to the outside.
+    pub is_internal: bool,
+}
+
+/// Whether a name is reserved for a predefined network. These have no name resolution.
+pub fn is_predefined_network(name: &str) -> bool {
+    matches!(name, "bridge" | "host" | "none" | "default")
+}

@@ -1,0 +1,218 @@
+//! The images on each machine, and what was pushed to registries.
+//!
+//! Upstream: moby `daemon/images`, `reference/store.go` (the classic image store). Names are familiar:
+//! `web:1` for a tag, `web@sha256:...` for a digest. An image has one layer, which it shares with no other.
+
+use std::sync::Arc;
+
+use super::Image;
+use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::ids::engine_id;
+use crate::base::time::SimTime;
+
+/// The name under which a scenario declares all images that it does not list.
+pub const ALL_OTHER_IMAGES: &str = "*";
+
+/// An image, whatever names it has.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Content {
+    /// The digest of its manifest.
+    pub digest: Arc<str>,
+    /// Its first name, under which the scenario describes it.
+    pub origin: Arc<str>,
+    /// When it was built.
+    pub created_at: SimTime,
+}
+
+impl Content {
+    /// A build of a tag; build 0 exists from the start. Digests do not depend on the seed, so that
+    /// scenarios can name them.
+    pub fn built(name: &str, build: u64, created_at: SimTime) -> Self {
+        Self {
+            digest: image_id(&format!("{name} {build}")).into(),
+            origin: name.into(),
+            created_at,
+        }
+    }
+}
+
+/// The id of the image with this digest.
+pub fn image_id(digest: &str) -> String {
+    format!("sha256:{}", engine_id(0, digest))
+}
+
+/// Splits a familiar name into its repository and its tag or digest.
+pub fn split_name(name: &str) -> (&str, &str) {
+    name.split_once('@')
+        .or_else(|| name.rsplit_once(':'))
+        .unwrap_or((name, ""))
+}
+
+/// An image on a machine.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LocalImage {
+    /// What it is.
+    pub content: Content,
+    /// Its tags and digests.
+    pub names: BTreeSet<String>,
+    /// Its size; 0 if the scenario gives none.
+    pub size_bytes: u64,
+}
+
+impl LocalImage {
+    /// An image as a pull of this name leaves it.
+    pub fn pulled(name: &str, content: Content, declared: Option<&Image>) -> Self {
+        let by_digest = format!("{}@{}", split_name(name).0, content.digest);
+        Self {
+            content,
+            names: [name.to_owned(), by_digest].into_iter().collect(),
+            size_bytes: declared.and_then(|it| it.size).map_or(0, |size| size.0),
+        }
+    }
+
+    /// Its id.
+    pub fn id(&self) -> String {
+        image_id(&self.content.digest)
+    }
+
+    /// Its names with a tag.
+    pub fn tags(&self) -> impl Iterator<Item = &String> {
+        self.names.iter().filter(|name| !name.contains('@'))
+    }
+
+    /// Its names with a digest. An image that was never pushed has none.
+    pub fn digests(&self) -> impl Iterator<Item = &String> {
+        self.names.iter().filter(|name| name.contains('@'))
+    }
+}
+
+/// The images and logins of a machine.
+#[derive(Clone, Debug, Default)]
+pub struct ImageStore {
+    /// The complete images.
+    pub images: Vec<LocalImage>,
+    /// Downloads, with the time at which each is complete.
+    pub pulls: Vec<(SimTime, LocalImage)>,
+    /// The registries that its docker client is logged in to.
+    pub logins: BTreeSet<String>,
+}
+
+impl ImageStore {
+    /// The image with this name.
+    pub fn named(&self, name: &str) -> Option<&LocalImage> {
+        self.images.iter().find(|image| image.names.contains(name))
+    }
+
+    /// The image with this digest.
+    pub fn with_digest(&self, digest: &str) -> Option<&LocalImage> {
+        self.images
+            .iter()
+            .find(|image| *image.content.digest == *digest)
+    }
+
+    /// Adds an image or more names of it. Other images lose these names.
+    pub fn add(&mut self, image: LocalImage) {
+        for other in &mut self.images {
+            other.names.retain(|name| !image.names.contains(name));
+        }
+        match self
+            .images
+            .iter_mut()
+            .find(|it| it.content.digest == image.content.digest)
+        {
+            Some(known) => known.names.extend(image.names),
+            None => self.images.push(image),
+        }
+    }
+
+    fn complete_pulls(&mut self, now: SimTime) {
+        while let Some(index) = self.pulls.iter().position(|(at, _)| *at <= now) {
+            let (_, image) = self.pulls.remove(index);
+            self.add(image);
+        }
+    }
+}
+
+/// The images of all machines and registries. Clones share their contents.
+#[derive(Clone, Debug, Default)]
+pub struct Images {
+    /// What every machine starts with.
+    common: Arc<ImageStore>,
+    /// The machines that differ from that, by hostname.
+    machines: Arc<BTreeMap<Arc<str>, Arc<ImageStore>>>,
+    pushed: Arc<BTreeMap<String, Content>>,
+}
+
+impl Images {
+    /// The state at the start, from the images of a scenario by familiar name.
+    pub fn new(declared: &BTreeMap<String, Image>) -> Self {
+        let mut all = Self::default();
+        let single = || {
+            declared
+                .iter()
+                .filter(|(name, it)| *name != ALL_OTHER_IMAGES && it.tags.is_empty())
+        };
+        let local = |name: &str, image: &Image| {
+            let mut local =
+                LocalImage::pulled(name, Content::built(name, 0, SimTime::ZERO), Some(image));
+            local.names.retain(|own| !image.missing || own == name);
+            local
+        };
+        for (name, image) in single().filter(|(_, image)| image.is_everywhere()) {
+            Arc::make_mut(&mut all.common)
+                .images
+                .push(local(name, image));
+        }
+        for (name, image) in single() {
+            for host in &image.preloaded_on {
+                all.of_mut(host, SimTime::ZERO).add(local(name, image));
+            }
+        }
+        all
+    }
+
+    /// The images of a machine.
+    pub fn of(&self, host: &str, now: SimTime) -> Arc<ImageStore> {
+        let mut store = Arc::clone(self.machines.get(host).unwrap_or(&self.common));
+        if store.pulls.iter().any(|(at, _)| *at <= now) {
+            Arc::make_mut(&mut store).complete_pulls(now);
+        }
+        store
+    }
+
+    /// The images of a machine, to change them.
+    pub fn of_mut(&mut self, host: &str, now: SimTime) -> &mut ImageStore {
+        let entry = Arc::make_mut(&mut self.machines).entry(host.into());
+        let store = Arc::make_mut(entry.or_insert_with(|| Arc::clone(&self.common)));
+        store.complete_pulls(now);
+        store
+    }
+
+    /// Resets a machine to what every machine starts with.
+    pub fn wipe(&mut self, host: &str) {
+        Arc::make_mut(&mut self.machines).remove(host);
+    }
+
+    /// What was pushed under a name during the run.
+    pub fn pushed(&self, name: &str) -> Option<&Content> {
+        self.pushed.get(name)
+    }
+
+    /// Moves a tag of a registry to an image. The previous one stays available by its digest.
+    pub fn push(&mut self, name: &str, content: Content) {
+        let pushed = Arc::make_mut(&mut self.pushed);
+        pushed.insert(
+            format!("{}@{}", split_name(name).0, content.digest),
+            content.clone(),
+        );
+        pushed.insert(name.to_owned(), content);
+    }
+
+    /// Pushes a new build of a tag.
+    pub fn rebuild(&mut self, name: &str, now: SimTime) {
+        self.push(
+            name,
+            Content::built(name, self.pushed.len() as u64 + 1, now),
+        );
+    }
+}

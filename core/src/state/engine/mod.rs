@@ -1,0 +1,29 @@
+//! Docker engines as data: images, durations, local volumes, and the messages between agents and
+//! the dispatcher.
+//!
+//! [`crate::node::agent`] implements the behaviour.
+
+mod checks;
+mod host;
+mod image;
+mod image_store;
+mod ports;
+mod session;
+pub(crate) mod signal;
+mod timing;
+
+pub use checks::{check_create, check_networks, check_start, check_task};
+pub use host::{Hosts, LocalEndpoint, LocalNetwork, is_predefined_network};
+pub use image::{Behaviour, Health, Image, OnSigterm, Output, SERVICE_TIME, Serving};
+pub use image_store::{
+    ALL_OTHER_IMAGES, Content, ImageStore, Images, LocalImage, image_id, split_name,
+};
+pub use ports::{BoundPort, HostPorts, endpoint_error};
+pub use session::{Assignments, Report};
+pub use timing::{STORAGE_PLUGIN_NS, Timing};
+
+use crate::base::collections::BTreeMap;
+use crate::state::model::LocalVolume;
+
+/// The local volumes of all machines, by hostname and name.
+pub type LocalVolumes = BTreeMap<String, BTreeMap<String, LocalVolume>>;

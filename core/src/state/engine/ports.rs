@@ -1,0 +1,144 @@
+//! The ports of machines that lead to containers.
+//!
+//! Upstream: moby `libnetwork/portallocator/portallocator.go`, `libnetwork/endpoint.go`. The scheduler knows
+//! only the fixed ports of tasks; every other conflict shows when the container starts.
+
+use std::net::{IpAddr, Ipv4Addr};
+
+use crate::base::collections::BTreeMap;
+use crate::base::ids::TaskId;
+use crate::state::model::{PortConfig, PortProtocol};
+
+/// The default `ip_local_port_range` of Linux.
+const EPHEMERAL_FIRST: u32 = 32_768;
+const EPHEMERAL_LAST: u32 = 60_999;
+
+/// A port of a machine that leads to a container.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct BoundPort {
+    /// The port. A published port of 0 asks for any free one.
+    pub port: PortConfig,
+    /// The address that it is bound to; none for all.
+    pub address: Option<IpAddr>,
+}
+
+impl From<PortConfig> for BoundPort {
+    fn from(port: PortConfig) -> Self {
+        Self {
+            port,
+            address: None,
+        }
+    }
+}
+
+/// The ports of all machines that are not held by tasks, by hostname.
+#[derive(Clone, Debug, Default)]
+pub struct HostPorts(BTreeMap<String, Machine>);
+
+#[derive(Clone, Debug, Default)]
+struct Machine {
+    /// Ports with their standalone container; none for those that the scenario takes.
+    held: Vec<(Option<TaskId>, BoundPort)>,
+    /// The ephemeral port that was bound last.
+    last: BTreeMap<PortProtocol, u32>,
+}
+
+impl HostPorts {
+    /// Takes a port for the whole run, for all protocols.
+    pub fn take(&mut self, host: &str, published_port: u32) {
+        let held = &mut self.0.entry(host.to_owned()).or_default().held;
+        for &protocol in PortProtocol::ALL {
+            let port = PortConfig {
+                protocol,
+                published_port,
+                ..PortConfig::default()
+            };
+            held.push((None, port.into()));
+        }
+    }
+
+    /// The ports that a container gets if it starts now. `busy` are those of running tasks.
+    pub fn allocate(
+        &self,
+        host: &str,
+        wanted: &[BoundPort],
+        busy: &[BoundPort],
+    ) -> Result<Vec<BoundPort>, String> {
+        let unused = Machine::default();
+        let machine = self.0.get(host).unwrap_or(&unused);
+        let mut taken: BTreeMap<(PortProtocol, u32), Vec<Option<IpAddr>>> = BTreeMap::new();
+        for BoundPort { port, address } in machine.held.iter().map(|(_, it)| it).chain(busy) {
+            taken
+                .entry((port.protocol, port.published_port))
+                .or_default()
+                .push(*address);
+        }
+        let (mut last, mut bound) = (machine.last.clone(), wanted.to_vec());
+        for BoundPort { port, address } in &mut bound {
+            let is_free = |number: &u32| {
+                let mut others = taken.get(&(port.protocol, *number)).into_iter().flatten();
+                others.all(|other| {
+                    other.zip(*address).is_some_and(|(a, b)| {
+                        a.is_ipv4() != b.is_ipv4()
+                            || a != b && !a.is_unspecified() && !b.is_unspecified()
+                    })
+                })
+            };
+            let mut number = port.published_port;
+            if number == 0 {
+                // The search goes on after the last port, so a replaced container gets another one.
+                let last = last.entry(port.protocol).or_insert(EPHEMERAL_LAST);
+                let mut range = (*last + 1..=EPHEMERAL_LAST).chain(EPHEMERAL_FIRST..=*last);
+                number = range.find(is_free).ok_or("all ports are allocated")?;
+                *last = number;
+            } else if !is_free(&number) {
+                let ip = address.unwrap_or(Ipv4Addr::UNSPECIFIED.into());
+                return Err(format!(
+                    "Bind for {ip}:{number} failed: port is already allocated"
+                ));
+            }
+            port.published_port = number;
+            taken
+                .entry((port.protocol, number))
+                .or_default()
+                .push(*address);
+        }
+        Ok(bound)
+    }
+
+    /// Continues the search for ephemeral ports after these.
+    pub fn advance(&mut self, host: &str, ports: &[BoundPort]) {
+        for BoundPort { port, .. } in ports {
+            if (EPHEMERAL_FIRST..=EPHEMERAL_LAST).contains(&port.published_port) {
+                let machine = self.0.entry(host.to_owned()).or_default();
+                machine.last.insert(port.protocol, port.published_port);
+            }
+        }
+    }
+
+    /// The ports of the standalone containers of a machine.
+    pub fn held(&self, host: &str) -> impl Iterator<Item = (TaskId, &BoundPort)> {
+        let held = self
+            .0
+            .get(host)
+            .into_iter()
+            .flat_map(|machine| &machine.held);
+        held.filter_map(|(owner, port)| Some(((*owner)?, port)))
+    }
+
+    /// Replaces the ports of a standalone container.
+    pub fn hold(&mut self, host: &str, container: TaskId, ports: Vec<BoundPort>) {
+        self.advance(host, &ports);
+        let held = &mut self.0.entry(host.to_owned()).or_default().held;
+        held.retain(|(owner, _)| *owner != Some(container));
+        held.extend(ports.into_iter().map(|port| (Some(container), port)));
+    }
+}
+
+/// The error of a start that could not bind a port.
+pub fn endpoint_error(container: &str, endpoint_id: &str, why: &str) -> String {
+    format!(
+        "failed to set up container networking: driver failed programming external connectivity on \
+         endpoint {container} ({endpoint_id}): {why}"
+    )
+}

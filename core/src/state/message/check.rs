@@ -1,0 +1,83 @@
+//! The requirements that `check` tests under failures, what violates them, and what helps.
+
+use super::{AnyOf, Message, messages};
+use crate::base::units::Duration;
+
+messages! {
+    in "check";
+
+    /// An expectation of the scenario.
+    expected(line: u64, claim: Message) = "line {line}: {claim}";
+    /// At least one task serves at every moment.
+    served(service: &str) = "{service} is served at every moment";
+    /// A service with one task never has two that serve.
+    alone(service: &str) = "{service} never runs twice";
+    /// As many tasks serve at the end as without failures.
+    recovers(service: &str) = "{service} runs again in the end";
+    /// The update of a service ends as it does without failures.
+    updated(service: &str) = "the update of {service} comes to its end";
+    /// No more requests fail than without failures.
+    answered(client: &str) = "no request of {client} fails because of it";
+
+    /// What helps against `served`.
+    spread_replicas() = "replicas on several nodes would go on serving";
+    /// What helps against `alone`.
+    refuse_second() =
+        "swarm does not stop what it cannot reach: whatever keeps the data has to refuse the second \
+         one";
+    /// What helps against `updated`.
+    continue_update() =
+        "`docker service update` goes on with it; --update-failure-action and \
+         --update-max-failure-ratio let it go on by itself";
+    /// What helps against `answered`.
+    retry_requests() =
+        "clients that try again, or a load balancer that asks its nodes for life";
+
+    /// What helps if an expectation about `running` fails.
+    running_and_serving() =
+        "`running` counts as docker does, with tasks on lost nodes; `serving` counts containers that \
+         really run";
+
+    /// For how long no task served.
+    nobody_serves(lasting_ns: Duration) = "no task serves for {lasting_ns}";
+    /// What was seen instead, and for how long.
+    seen_for(seen: Message, lasting_ns: Duration) = "{seen} for {lasting_ns}";
+    /// The state of an update that has not completed.
+    update_state(state: &str) = "{state}";
+    /// How many requests failed.
+    requests_fail(failed: u64, sent: u64) = "{failed} of {sent} fail";
+
+    /// Nothing fails.
+    nothing() = "nothing";
+    /// A node has no power.
+    power(subjects: AnyOf) = "{subjects} loses its power";
+    /// All nodes with a label have no power.
+    zone(subjects: AnyOf) = "every node with {subjects} loses its power";
+    /// A node reaches no other.
+    network(subjects: AnyOf) = "{subjects} is cut off";
+    /// An engine is killed, and its containers run on.
+    engine(subjects: AnyOf) = "the engine of {subjects} is killed";
+    /// An engine hangs, and its containers run on.
+    freeze(subjects: AnyOf) = "the engine of {subjects} freezes";
+    /// The process of a task ends.
+    process(subjects: AnyOf) = "the process of {subjects} ends";
+    /// Several failures in one run.
+    failures(first: Message, others: Message) = "{first}, {others}";
+
+    /// When the failure came.
+    at(at: &str) = "at {at}";
+    /// What failed, and when.
+    subject_at(subject: &str, at: &str) = "{subject} at {at}";
+    /// With which seed, where nothing failed.
+    seed(seed: &str) = "seed {seed}";
+
+    /// How many runs there were, without any failure.
+    runs_without_failure(runs: u64) = "{runs} {runs?run|runs} without a failure";
+    /// How many runs there were.
+    runs(runs: u64, single: u64, lasting_ns: Duration) =
+        "{runs} {runs?run|runs}, {single} of them with one failure that lasts {lasting_ns}";
+    /// Not all possible failures were tried.
+    sampled(runs: Message, possible: u64) = "{runs} (sampled from {possible})";
+    /// Some runs had several failures.
+    with_several(runs: Message, several: u64) = "{runs}, {several} with several";
+}

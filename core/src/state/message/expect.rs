@@ -1,0 +1,64 @@
+//! Expectations of a scenario, and what was seen instead.
+
+use super::{CommandLine, Message, messages};
+use crate::base::units::Duration;
+
+messages! {
+    in "expect";
+
+    /// An expectation does not hold.
+    fails(claim: Message, seen: Message) = "{claim}: seen {seen}";
+    /// The same, with the reason that the scenario gives for it.
+    fails_though(claim: Message, seen: Message, why: &str) = "{claim}: seen {seen}\n{why}";
+
+    /// The observed values.
+    seen(values: Vec<Message>) = "{values}";
+    /// A claim names a service that does not exist.
+    no_service(name: &str) = "there is no service {name}";
+    /// A claim names a node that does not exist.
+    no_node(name: &str) = "there is no node {name}";
+    /// A claim names a task that does not exist.
+    no_task(name: &str) = "there is no task {name}";
+    /// An observed value is empty: a task without a node or an error, a command without output.
+    nothing(what: &str) = "{what} (nothing)";
+
+    /// What should be seen.
+    claim(subject: Message, parts: Vec<Message>) = "{subject}: {parts}";
+    /// A service, a node or a task.
+    subject(name: &str) = "{name}";
+    /// The tasks of a service on one node.
+    on_node(service: &str, node: &str) = "{service} on {node}";
+    /// What a line prints.
+    line(line: CommandLine) = "{line}";
+    /// The page on a port or at an address.
+    page(address: &str) = "page {address}";
+    /// The requests of a client.
+    requests(client: &str) = "requests of {client}";
+    /// The requests of a client that one node answers.
+    requests_on(client: &str, node: &str) = "requests of {client} on {node}";
+
+    /// So many of something: of tasks that are `running`, of requests that have `failed`.
+    exactly(what: &str, count: u64) = "{what} {count}";
+    /// Not fewer.
+    at_least(what: &str, count: u64) = "{what} at least {count}";
+    /// Not more.
+    at_most(what: &str, count: u64) = "{what} at most {count}";
+    /// Limits, both included.
+    between(what: &str, least: u64, most: u64) = "{what} {least} to {most}";
+    /// Any number.
+    any_number(what: &str) = "{what} any number";
+    /// A service exists.
+    exists() = "exists";
+    /// A service does not exist.
+    is_gone() = "does not exist";
+    /// A request for a page is answered.
+    answers() = "answers";
+    /// No request of a client may fail.
+    none_may_fail() = "none may fail";
+    /// A percentile of response times.
+    within(what: &str, limit_ns: Duration) = "{what} at most {limit_ns}";
+    /// An observed percentile of response times.
+    latency(what: &str, duration_ns: Duration) = "{what} {duration_ns}";
+    /// Anything else: a state, an error, a part of the output.
+    value(what: &str, value: &str) = "{what} {value}";
+}

@@ -1,0 +1,82 @@
+//! Faults of machines and of the network, and why a fault has no effect.
+
+use super::messages;
+use crate::base::units::Duration;
+
+messages! {
+    in "fault";
+
+    /// A node crashes.
+    power_lost(node: &str) = "{node} loses its power";
+    /// A node cannot crash, because it has crashed already.
+    no_power(node: &str) = "{node} has no power that it could lose";
+    /// A node cannot crash, because the swarm does not know it.
+    unknown_node(node: &str) = "{node} is no node of the swarm: it cannot crash";
+    /// A crashed node boots.
+    power_restored(node: &str) = "{node} has power again and boots";
+    /// There is nothing to recover.
+    not_crashed(node: &str) = "{node} has not crashed: nothing to recover";
+
+    /// An engine is killed.
+    engine_killed(node: &str) = "the engine of {node} is killed; its containers run on";
+    /// An engine shuts down.
+    engine_stopped(node: &str) = "the engine of {node} stops, and its containers with it";
+    /// An engine cannot end, because none runs.
+    no_engine_to_end(node: &str) = "no engine runs on {node} that could end";
+    /// An engine starts after it was killed or stopped.
+    engine_started(node: &str) = "the engine of {node} is started again";
+    /// An engine hangs.
+    engine_frozen(node: &str) = "the engine of {node} is frozen";
+    /// An engine cannot hang, because none runs.
+    no_engine_to_freeze(node: &str) = "no engine runs on {node} that could be frozen";
+    /// A frozen engine continues.
+    engine_resumed(node: &str) = "the engine of {node} goes on";
+    /// There is nothing to thaw.
+    not_frozen(node: &str) = "the engine of {node} is not frozen";
+
+    /// A tag of a registry moves.
+    image_pushed(image: &str) = "a new build of {image} is pushed";
+
+    /// A container is killed.
+    container_killed(task: &str) = "the process of {task} is killed";
+    /// There is no container to kill.
+    no_container(task: &str) = "no container of {task} runs: nothing to kill";
+
+    /// Nodes neither reach the others nor are reached by them.
+    cut_off(nodes: &str) = "{nodes} cut off from all others";
+    /// Nodes can receive messages but not send any.
+    muted(nodes: &str) = "nothing that {nodes} sends arrives anywhere else";
+    /// All partitions and slow links end.
+    network_healed() = "the network is whole again";
+    /// There is nothing to heal.
+    network_whole() = "the network is whole: nothing to heal";
+    /// A link gets another latency.
+    slow_link(node: &str, other: &str, latency_ns: Duration) =
+        "a message between {node} and {other} takes {latency_ns}";
+    /// A link gets its usual latency.
+    usual_link(node: &str, other: &str) =
+        "the link between {node} and {other} is as fast as usual";
+    /// There is no such link.
+    no_link(node: &str, other: &str) = "{node} and {other} are not both machines";
+
+    /// A node restarts with an empty disk.
+    disk_lost(machine: &str) = "{machine} loses its disk and starts again with an empty one";
+    /// A machine outside of the swarm restarts with an empty disk.
+    disk_empty(machine: &str) = "{machine} has an empty disk, and belongs to no swarm";
+    /// There is no machine with this name.
+    unknown_machine(machine: &str) = "there is no machine called {machine}";
+    /// A machine cannot join, because it is a member.
+    joined_already(machine: &str) = "{machine} belongs to the swarm already";
+    /// A machine cannot join without a leader.
+    no_leader_to_join(machine: &str) = "{machine} finds no leader: it cannot join";
+    /// A machine cannot join, because there is no swarm.
+    no_swarm_to_join(machine: &str) = "there is no swarm that {machine} could join";
+
+    /// There is no line to interrupt.
+    no_line_waits(node: &str) = "no line waits at {node}: nothing to interrupt";
+    /// A task has moved, and its volume has not.
+    volume_left_behind(task: &str, volume: &str, new: &str, old: &str) =
+        "{task} finds an empty volume {volume} on {new}: what it had is on {old}";
+    /// A node cannot come back, because its certificate has expired.
+    certificate_ended(node: &str) = "the certificate of {node} has ended while it was away";
+}

@@ -1,0 +1,91 @@
+//! What can go wrong later in a cluster. Reports put the subject of the risk before the text.
+
+use super::messages;
+use crate::base::units::Duration;
+
+messages! {
+    in "risk";
+
+    /// A task has moved, and its volume has not.
+    data_left_behind(what: &str) = "{what}";
+    /// A network that docker does not update.
+    network_kept(keys: &[&str]) =
+        "exists already, and the file describes it differently ({keys}): docker does not change it. \
+         Remove it first, or choose another name";
+    /// Tasks that cannot move.
+    node_loss(tasks: &str, reason: &str) = "if it fails, {tasks} cannot run elsewhere: {reason}";
+    /// A service that only one node can run.
+    one_node(node: &str) = "can run on {node} only: it is unavailable while that node is away";
+    /// A service with one task.
+    one_task() =
+        "has one task: if its node fails, the service is unavailable until the managers have noticed \
+         it and the task runs elsewhere";
+    /// A service whose tasks share a node.
+    same_node(replicas: u64, node: &str) =
+        "all {replicas} tasks are on {node} and fail together with it";
+    /// A volume of a node, of a service that may move.
+    local_volume(volume: &str, target: &str, nodes: u64) =
+        "the volume {volume} at {target} is local to a node, and {nodes} nodes may run the task: a \
+         task that moves finds an empty volume";
+    /// The same of several tasks.
+    local_volume_not_shared(volume: &str, target: &str, nodes: u64) =
+        "the volume {volume} at {target} is local to a node, and {nodes} nodes may run the tasks: a \
+         task that moves finds an empty volume, and tasks on different nodes do not share it";
+    /// A path that has to exist on several nodes.
+    bind_mount(path: &str, target: &str, nodes: u64) =
+        "{path} at {target} has to exist on all {nodes} nodes that may run the task, or the task is \
+         rejected";
+    /// An update without a task that serves.
+    update_stops_all(replicas: u64) =
+        "an update stops all {replicas} tasks at once; a lower `parallelism` or `order: start-first` \
+         avoids that";
+    /// An old task that may stop for longer than SwarmKit waits.
+    two_in_slot(grace_ns: Duration) =
+        "may take {grace_ns} to stop, but SwarmKit starts the next task after a minute at the latest: \
+         both run at once, with the same volumes";
+    /// A restart policy whose attempts never add up.
+    attempts_never_reached(attempts: u64, window_ns: Duration, delay_ns: Duration) =
+        "a task that fails is restarted without end: with a restart delay of {delay_ns}, the limit of \
+         {attempts} {attempts?attempt|attempts} in {window_ns} is never reached";
+    /// More tasks than nodes with the port.
+    host_port_taken(port: u64, replicas: u64, nodes: u64) =
+        "host port {port} is available once per node, but there are {replicas} tasks and {nodes} \
+         nodes";
+    /// An update that waits for its own old task.
+    host_port_blocks_update(port: u64) =
+        "with `order: start-first` a new task waits for host port {port}, which the old task still \
+         holds: an update never ends";
+    /// An update that waits for its own old task.
+    max_replicas_blocks_update(limit: u64) =
+        "with `order: start-first` a new task starts before the old one stops, but every node has its \
+         {limit} {limit?task|tasks} already (`max_replicas_per_node`): an update never ends";
+    /// An update that waits for room.
+    no_room_for_update(nodes: u64) =
+        "with `order: start-first` a new task starts before the old one stops, but none of the {nodes} \
+         {nodes?node|nodes} that may run it has room for both: an update never ends";
+    /// An update during which two tasks write.
+    two_writers(volume: &str) =
+        "with `order: start-first` the old and the new task write to {volume} at the same time during an \
+         update";
+    /// A service that stays away.
+    never_restarts() =
+        "has the restart condition `none`: a task is not started again, not even after its node failed or \
+         was drained";
+    /// A key without effect.
+    depends_on(services: &[&str]) =
+        "does not wait for {services}: `depends_on` has no effect in a swarm";
+    /// A service without a health check.
+    no_health_check() =
+        "publishes a port without a health check in the stack file: a task counts as running as soon \
+         as its process has started";
+    /// A swarm with one manager.
+    single_manager() =
+        "is the only manager: while it is away, nothing can be changed and no task is replaced";
+    /// A majority that cannot lose a manager.
+    quorum_at_risk(managers: u64, alive: u64, quorum: u64) =
+        "{alive} of {managers} managers answer, and {quorum} must: if one more fails, nothing can be \
+         changed and no task is replaced";
+    /// A manager that runs tasks.
+    busy_manager(tasks: u64) =
+        "is a manager and runs {tasks} {tasks?task|tasks}, which compete with it for CPU and memory";
+}

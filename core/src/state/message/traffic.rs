@@ -1,0 +1,61 @@
+//! Why requests fail, and what helps.
+
+use super::{Message, messages};
+use crate::base::units::Duration;
+
+messages! {
+    in "traffic";
+
+    /// A period in which requests of a client failed, with the ways in which they failed.
+    failed(client: &str, failed: u64, ended: u64, from_ns: Duration, to_ns: Duration, ways: Vec<Message>) =
+        "{client}: {failed} of {ended} requests failed from {from_ns} to {to_ns}: {ways}";
+    /// Connections that were refused.
+    refused(count: u64) = "{count} refused";
+    /// Connections that ended before the answer.
+    reset(count: u64) = "{count} reset";
+    /// Requests without an answer in time.
+    timed_out(count: u64) = "{count} timed out";
+    /// Requests to a name without an address.
+    unresolved(count: u64) = "{count} without an address";
+
+    /// The load balancer has no node to send to.
+    no_node(requests: u64) = "{requests} found no node that answers the load balancer";
+    /// A service without a task that accepts connections.
+    no_task(requests: u64) = "{requests} came while no task accepted connections";
+    /// A port on which the process does not listen.
+    wrong_port(requests: u64) = "{requests} came to a port on which the process does not listen";
+    /// A task that has started and does not listen yet.
+    not_ready(requests: u64) = "{requests} went to a task that ran but did not listen yet";
+    /// A task that shuts down.
+    stopping(requests: u64) = "{requests} went to a task that was shutting down";
+    /// A task that has ended, of which the node asked does not know yet.
+    gone(requests: u64) = "{requests} went to a task that had ended";
+    /// A process that ended before it answered.
+    process_ended(requests: u64) = "{requests} lost the process that worked on them";
+    /// A task with too many requests.
+    busy(requests: u64) = "{requests} waited too long for a busy task";
+    /// A node without power or network.
+    unreachable(requests: u64) = "{requests} went to a node that was down or cut off";
+    /// A connection that IPVS has forgotten.
+    idle(requests: u64) = "{requests} used a connection that IPVS forgot after 900s without a packet";
+    /// A closed data path port.
+    data_path(requests: u64) = "{requests} were dropped on the overlay network between two nodes";
+
+    /// What helps against `idle`.
+    send_keepalives() = "TCP keepalive below 900s, or `--endpoint-mode dnsrr`";
+    /// What helps against `data_path`.
+    open_data_port() = "open the data path port (4789/udp) between all nodes";
+    /// What helps against `wrong_port`.
+    publish_other_port() = "`--publish PUBLISHED:TARGET` sets the port of the process";
+    /// What helps against `not_ready`.
+    add_health_check() = "a health check keeps a task out until it is ready";
+    /// What helps against `no_task` when a node is drained or lost.
+    spread_replicas() = "more replicas, on several nodes";
+    /// What helps against `no_task` during an update.
+    add_replicas_or_start_first() = "more replicas, or `--update-order start-first`";
+    /// What helps against `process_ended`.
+    finish_requests() =
+        "let the process finish its requests on SIGTERM, within `--stop-grace-period`";
+    /// What helps against `busy`.
+    add_replicas() = "more replicas";
+}

@@ -1,0 +1,315 @@
+//! The network between hosts: partitions and latency.
+//!
+//! All hosts can reach each other unless a fault says otherwise, so only exceptions are stored:
+//! links with a different latency, and partitions. Swarm traffic uses connections, which need both
+//! directions ([`Network::connects`]): a one-way partition is enough to separate two nodes.
+//!
+//! Not modelled: bandwidth, and packet loss.
+
+pub mod ipv6;
+mod syn;
+
+pub use syn::{SYN_RETRIES, SYN_TIMEOUT_NS, syn_pause_ns};
+
+use std::hash::{BuildHasherDefault, DefaultHasher};
+
+use petgraph::graphmap::DiGraphMap;
+
+use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::ids::NodeId;
+use crate::base::time::{MICROSECOND, SimTime};
+
+/// Default one-way latency, typical within a data centre; an assumption, not a measurement.
+pub const LATENCY_NS: u64 = 200 * MICROSECOND;
+
+/// A network partition.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Partition {
+    /// Messages from these nodes ...
+    pub from: BTreeSet<NodeId>,
+    /// ... do not arrive at these; `None` means all others.
+    pub to: Option<BTreeSet<NodeId>>,
+    /// Whether the opposite direction is cut, too.
+    pub is_both_ways: bool,
+}
+
+impl Partition {
+    /// Separates a node from all others.
+    pub fn of_node(node: NodeId) -> Self {
+        Self {
+            from: BTreeSet::from([node]),
+            to: None,
+            is_both_ways: true,
+        }
+    }
+
+    fn stops(&self, from: NodeId, to: NodeId) -> bool {
+        let one_way = |from, to| {
+            self.from.contains(&from)
+                && match &self.to {
+                    Some(side) => side.contains(&to),
+                    None => !self.from.contains(&to),
+                }
+        };
+        one_way(from, to) || (self.is_both_ways && one_way(to, from))
+    }
+}
+
+/// The network between hosts.
+#[derive(Clone, Debug)]
+pub struct Network {
+    latency_ns: u64,
+    /// Links with a different latency.
+    slow: DiGraphMap<NodeId, u64, BuildHasherDefault<DefaultHasher>>,
+    partitions: BTreeMap<String, Partition>,
+    /// Hosts whose data path port (4789/udp) is closed.
+    data_blocked: BTreeSet<NodeId>,
+    /// The start of each partition.
+    begun: BTreeMap<String, SimTime>,
+    /// The number of changes so far.
+    changes: u64,
+}
+
+impl Default for Network {
+    fn default() -> Self {
+        Self::new(LATENCY_NS)
+    }
+}
+
+impl Network {
+    /// A network in which all links have this latency.
+    pub fn new(latency_ns: u64) -> Self {
+        Self {
+            latency_ns,
+            slow: DiGraphMap::default(),
+            partitions: BTreeMap::new(),
+            data_blocked: BTreeSet::new(),
+            begun: BTreeMap::new(),
+            changes: 0,
+        }
+    }
+
+    /// The number of changes so far.
+    pub fn changes(&self) -> u64 {
+        self.changes
+    }
+
+    /// The default latency.
+    pub fn usual_latency_ns(&self) -> u64 {
+        self.latency_ns
+    }
+
+    /// Whether a host can communicate with clients outside of the swarm. Hosts that are partitioned
+    /// from all others cannot.
+    pub fn connects_outside(&self, node: NodeId) -> bool {
+        let mut cuts = self.partitions.values();
+        !cuts.any(|cut| cut.to.is_none() && cut.from.contains(&node))
+    }
+
+    /// Since when two hosts cannot communicate; none if they can.
+    pub fn cut_since(&self, a: NodeId, b: NodeId) -> Option<SimTime> {
+        if a == b {
+            return None;
+        }
+        let cuts = self.partitions.iter();
+        let cuts = cuts.filter(|(_, cut)| cut.stops(a, b) || cut.stops(b, a));
+        cuts.map(|(name, _)| self.begun.get(name).copied().unwrap_or_default())
+            .min()
+    }
+
+    /// Whether messages from one host arrive at another.
+    pub fn reaches(&self, from: NodeId, to: NodeId) -> bool {
+        from == to
+            || !self
+                .partitions
+                .values()
+                .any(|partition| partition.stops(from, to))
+    }
+
+    /// Whether two hosts can hold a connection, which needs both directions.
+    pub fn connects(&self, a: NodeId, b: NodeId) -> bool {
+        self.reaches(a, b) && self.reaches(b, a)
+    }
+
+    /// The latency from one host to another.
+    pub fn latency_ns(&self, from: NodeId, to: NodeId) -> u64 {
+        if from == to {
+            return 0;
+        }
+        let slow = self.slow.edge_weight(from, to);
+        slow.copied().unwrap_or(self.latency_ns)
+    }
+
+    /// The latency above the default. Except for Raft, the default is already part of the measured
+    /// durations.
+    pub fn extra_ns(&self, from: NodeId, to: NodeId) -> u64 {
+        self.latency_ns(from, to).saturating_sub(self.latency_ns)
+    }
+
+    /// The round-trip time above the default.
+    pub fn extra_round_trip_ns(&self, a: NodeId, b: NodeId) -> u64 {
+        self.extra_ns(a, b).saturating_add(self.extra_ns(b, a))
+    }
+
+    /// Whether the round-trip time is above the default.
+    pub fn is_slow(&self, a: NodeId, b: NodeId) -> bool {
+        self.extra_round_trip_ns(a, b) > 0
+    }
+
+    /// The round-trip time between two hosts.
+    pub fn round_trip_ns(&self, a: NodeId, b: NodeId) -> u64 {
+        self.latency_ns(a, b).saturating_add(self.latency_ns(b, a))
+    }
+
+    /// Starts a partition. It replaces one with the same name.
+    pub fn partition(&mut self, name: impl Into<String>, partition: Partition) {
+        self.partition_at(name, partition, SimTime::ZERO);
+    }
+
+    /// Starts a partition and records its time for [`Self::cut_since`].
+    pub fn partition_at(&mut self, name: impl Into<String>, partition: Partition, now: SimTime) {
+        let name = name.into();
+        self.changes += 1;
+        self.begun.insert(name.clone(), now);
+        self.partitions.insert(name, partition);
+    }
+
+    /// Closes the data path port of hosts. Sessions, Raft and gossip use other ports.
+    pub fn block_data(&mut self, hosts: impl IntoIterator<Item = NodeId>) {
+        self.changes += 1;
+        self.data_blocked.extend(hosts);
+    }
+
+    /// Whether the overlay traffic of a host is dropped.
+    pub fn is_data_blocked(&self, host: NodeId) -> bool {
+        self.data_blocked.contains(&host)
+    }
+
+    /// Whether a closed data path port drops the overlay traffic between two hosts.
+    pub fn blocks_data(&self, a: NodeId, b: NodeId) -> bool {
+        a != b && (self.data_blocked.contains(&a) || self.data_blocked.contains(&b))
+    }
+
+    /// Ends a partition. False if there is none with this name.
+    pub fn heal(&mut self, name: &str) -> bool {
+        self.changes += 1;
+        self.begun.remove(name);
+        self.partitions.remove(name).is_some()
+    }
+
+    /// Ends all partitions, opens all ports and resets all latencies. False if there was nothing to do.
+    pub fn heal_all(&mut self) -> bool {
+        let had_any = !self.partitions.is_empty()
+            || self.slow.edge_count() > 0
+            || !self.data_blocked.is_empty();
+        self.data_blocked.clear();
+        self.changes += 1;
+        self.begun.clear();
+        self.partitions.clear();
+        self.slow.clear();
+        had_any
+    }
+
+    /// Changes the ID of a host, keeping its partitions and latencies.
+    pub fn renumber(&mut self, before: NodeId, now: NodeId) {
+        if self.data_blocked.remove(&before) {
+            self.data_blocked.insert(now);
+        }
+        for partition in self.partitions.values_mut() {
+            for side in std::iter::once(&mut partition.from).chain(&mut partition.to) {
+                if side.remove(&before) {
+                    side.insert(now);
+                }
+            }
+        }
+        let links: Vec<(NodeId, NodeId, u64)> = self
+            .slow
+            .all_edges()
+            .map(|(a, b, &ns)| (a, b, ns))
+            .collect();
+        self.slow.remove_node(before);
+        let number = |node| if node == before { now } else { node };
+        for (from, to, latency_ns) in links {
+            self.slow.add_edge(number(from), number(to), latency_ns);
+        }
+    }
+
+    /// The partitions, by name.
+    pub fn partitions(&self) -> impl Iterator<Item = (&str, &Partition)> {
+        let partitions = self.partitions.iter();
+        partitions.map(|(name, partition)| (name.as_str(), partition))
+    }
+
+    /// Sets the latency between two hosts; `None` resets it to the default.
+    pub fn slow_down(&mut self, a: NodeId, b: NodeId, latency_ns: Option<u64>) {
+        self.changes += 1;
+        for (from, to) in [(a, b), (b, a)] {
+            match latency_ns {
+                Some(latency_ns) => drop(self.slow.add_edge(from, to, latency_ns)),
+                None => drop(self.slow.remove_edge(from, to)),
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const A: NodeId = NodeId(0);
+    const B: NodeId = NodeId(1);
+    const C: NodeId = NodeId(2);
+
+    #[test]
+    fn a_partition_has_sides_and_heals() {
+        let mut network = Network::default();
+        network.partition(
+            "rack",
+            Partition {
+                from: [A].into(),
+                to: Some([B].into()),
+                is_both_ways: true,
+            },
+        );
+        assert!(!network.reaches(A, B) && !network.reaches(B, A));
+        assert!(network.reaches(A, C) && network.reaches(C, B));
+        network.partition("alone", Partition::of_node(C));
+        assert!(!network.connects(A, C) && !network.connects(B, C));
+        assert!(network.heal("rack") && !network.heal("rack"));
+        assert!(network.connects(A, B) && !network.connects(A, C));
+        assert!(network.heal_all() && !network.heal_all());
+        assert!(network.connects(A, C));
+    }
+
+    #[test]
+    fn a_one_way_partition_separates_two_hosts() {
+        let mut network = Network::default();
+        network.partition(
+            "one way",
+            Partition {
+                from: [A].into(),
+                to: None,
+                is_both_ways: false,
+            },
+        );
+        assert!(!network.reaches(A, B) && network.reaches(B, A));
+        assert!(!network.connects(B, A) && network.connects(B, C));
+        assert!(network.reaches(A, A));
+    }
+
+    #[test]
+    fn a_slow_link_is_slow_in_both_directions_until_it_is_not() {
+        let mut network = Network::default();
+        network.slow_down(A, B, Some(7));
+        assert_eq!(network.round_trip_ns(B, A), 14);
+        assert_eq!(network.latency_ns(A, C), LATENCY_NS);
+        network.slow_down(B, A, None);
+        assert_eq!(network.round_trip_ns(A, B), 2 * LATENCY_NS);
+        assert_eq!(network.latency_ns(A, A), 0);
+        network.slow_down(A, B, Some(LATENCY_NS + 5));
+        network.renumber(A, C);
+        assert_eq!((network.extra_ns(B, C), network.extra_ns(B, A)), (5, 0));
+        assert!(network.heal_all());
+        assert_eq!(network.extra_ns(B, C), 0);
+    }
+}

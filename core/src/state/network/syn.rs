@@ -1,0 +1,34 @@
+//! Retries of a TCP connection attempt that is not answered.
+//!
+//! Upstream: linux `net/ipv4/tcp_timer.c` and its `ip-sysctl.rst`, since version 6.5. The first SYN
+//! packets are sent a second apart (`tcp_syn_linear_timeouts`: 4), then the intervals double
+//! (`tcp_syn_retries`: 6).
+
+use crate::base::time::SECOND;
+
+/// Number of intervals of one second.
+const EQUAL_PAUSES: u32 = 5;
+/// Maximum number of retries.
+pub const SYN_RETRIES: u32 = 10;
+/// When the attempt times out.
+pub const SYN_TIMEOUT_NS: u64 = 131 * SECOND;
+
+/// The interval after a number of retries.
+pub const fn syn_pause_ns(retries: u32) -> u64 {
+    let doublings = (retries + 1).saturating_sub(EQUAL_PAUSES);
+    // Longer intervals would exceed the timeout.
+    SECOND << if doublings > 6 { 6 } else { doublings }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_pauses_add_up_to_the_whole_time() {
+        let pauses: Vec<u64> = (0..=SYN_RETRIES).map(syn_pause_ns).collect();
+        let seconds: Vec<u64> = pauses.iter().map(|pause| pause / SECOND).collect();
+        assert_eq!(seconds, [1, 1, 1, 1, 1, 2, 4, 8, 16, 32, 64]);
+        assert_eq!(pauses.iter().sum::<u64>(), SYN_TIMEOUT_NS);
+    }
+}

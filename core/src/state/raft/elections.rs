@@ -1,0 +1,60 @@
+//! Elections that follow a recording: who wins next, and when.
+
+use crate::base::ids::NodeId;
+use crate::base::time::{MILLISECOND, SECOND, SimTime};
+use crate::state::store::Store;
+
+/// Time from the start of a successful campaign until the winner acts as leader.
+const CAMPAIGN_NS: u64 = MILLISECOND;
+/// Tolerance for the tick phases of the three members, which a recording does not contain.
+const PHASES_NS: u64 = 3 * SECOND;
+/// If a recorded election took too long for one campaign, an earlier one failed this long before
+/// it.
+const FAILED_BEFORE_NS: u64 = 15 * SECOND;
+
+/// The next election in a recording.
+#[derive(Clone, Copy, Debug)]
+pub struct Elections<'s> {
+    /// When the next leader was elected, and its hostname. None after the last election.
+    pub next: Option<(SimTime, &'s str)>,
+    /// Resolves hostnames.
+    pub store: &'s Store,
+}
+
+impl Elections<'_> {
+    /// When a member that has lost its leader starts a campaign, between `earliest` and `latest`.
+    /// The recorded winner goes first. If the recording implies a failed election before, all
+    /// members campaign at the same time.
+    pub(super) fn campaign_at(
+        &self,
+        host: NodeId,
+        [earliest, latest]: [SimTime; 2],
+    ) -> Option<SimTime> {
+        let (won_at, _) = self.next?;
+        if won_at + PHASES_NS < earliest {
+            return None;
+        }
+        if won_at > latest {
+            let fails_at = SimTime(won_at.0.saturating_sub(FAILED_BEFORE_NS));
+            // Each member has its own `earliest`, and campaigns at different times would succeed.
+            let at = if fails_at + PHASES_NS < earliest {
+                earliest
+            } else {
+                fails_at
+            };
+            return (fails_at <= latest).then_some(at);
+        }
+        Some(if self.is_next(host) {
+            SimTime(won_at.0.saturating_sub(CAMPAIGN_NS))
+        } else {
+            latest
+        })
+    }
+
+    /// Whether the next leader is on this host.
+    pub(super) fn is_next(&self, host: NodeId) -> bool {
+        let node = self.store.node(host);
+        node.zip(self.next)
+            .is_some_and(|(node, (_, winner))| node.hostname() == winner)
+    }
+}

@@ -1,0 +1,178 @@
+//! Connections between members (`manager/state/raft/transport/peer.go`).
+//!
+//! Each member connects to every other one. A broken connection is retried with a back-off that
+//! grows with its downtime (gRPC's back-off with SwarmKit's limit); a process that starts connects
+//! to all others at once. A suspended process keeps its connections, but nothing is received until
+//! it resumes.
+
+use super::{Group, Process, RaftEvent, Surroundings};
+use crate::base::ids::NodeId;
+use crate::base::kernel::Timer;
+use crate::base::time::{SECOND, SimTime};
+use crate::state::raft::MemberId;
+
+/// The initial reconnection delay.
+const REDIAL_MIN_NS: u64 = SECOND;
+/// The maximum reconnection delay.
+const REDIAL_MAX_NS: u64 = 8 * SECOND;
+
+/// A broken connection.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::state::raft) struct BrokenConnection {
+    /// When it broke.
+    pub(in crate::state::raft) since: SimTime,
+    /// Whether the only cause is a suspended process.
+    is_frozen: bool,
+    /// Whether the process that accepted it has been running since, so that it still has its end.
+    is_half_open: bool,
+    redial: Option<Timer>,
+}
+
+impl Group {
+    /// Whether two members can communicate.
+    pub(super) fn is_usable(
+        &self,
+        a: MemberId,
+        b: MemberId,
+        around: &Surroundings<'_, impl From<RaftEvent>>,
+    ) -> bool {
+        self.are_linked(a, b, around, |process| *process == Process::Runs)
+    }
+
+    /// Whether the network connects two members whose processes are in a suitable state.
+    fn are_linked(
+        &self,
+        a: MemberId,
+        b: MemberId,
+        around: &Surroundings<'_, impl From<RaftEvent>>,
+        is_suitable: impl Fn(&Process) -> bool,
+    ) -> bool {
+        match (self.seats.get(&a), self.seats.get(&b)) {
+            (Some(one), Some(other)) => {
+                is_suitable(&one.process)
+                    && is_suitable(&other.process)
+                    && around.network.connects(one.host, other.host)
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether the connection from one member to another is up.
+    pub(in crate::state::raft) fn is_up(&self, from: MemberId, to: MemberId) -> bool {
+        !self.broken.contains_key(&(from, to))
+    }
+
+    /// The nodes of the members whose connection to this one broke while it was running.
+    pub fn half_open_at(&self, id: MemberId) -> impl Iterator<Item = NodeId> {
+        let broken = self.broken.iter();
+        let open = broken.filter(move |((_, to), it)| *to == id && it.is_half_open);
+        open.filter_map(|((from, _), _)| Some(self.seats.get(from)?.host))
+    }
+
+    /// Whether the connection is up and something has been received over it.
+    pub(super) fn is_proven(&self, from: MemberId, to: MemberId) -> bool {
+        self.is_up(from, to) && !self.fresh.contains(&(from, to))
+    }
+
+    /// Updates all connections: breaks them or schedules reconnects.
+    pub(super) fn refresh_connections(
+        &mut self,
+        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        let ids: Vec<MemberId> = self.seats.keys().copied().collect();
+        self.broken
+            .retain(|(from, to), _| ids.contains(from) && ids.contains(to));
+        self.fresh
+            .retain(|(from, to)| ids.contains(from) && ids.contains(to));
+        for &from in &ids {
+            for &to in ids.iter().filter(|&&to| to != from) {
+                self.refresh_connection(from, to, around);
+            }
+        }
+    }
+
+    fn refresh_connection(
+        &mut self,
+        from: MemberId,
+        to: MemberId,
+        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        let is_usable = self.is_usable(from, to, around);
+        let is_frozen = self.is_only_frozen(from, to, around);
+        let is_half_open = (self.seats.get(&to)).is_some_and(|seat| seat.process != Process::Gone);
+        let Some(connection) = self.broken.get_mut(&(from, to)) else {
+            if !is_usable {
+                let connection = BrokenConnection {
+                    since: around.now,
+                    is_frozen,
+                    is_half_open,
+                    redial: None,
+                };
+                self.broken.insert((from, to), connection);
+            }
+            return;
+        };
+        if !is_usable {
+            connection.is_frozen &= is_frozen;
+            connection.is_half_open &= is_half_open;
+            around.cancel(&mut connection.redial);
+        } else if connection.is_frozen {
+            self.come_up(from, to);
+        } else if connection.redial.is_none() {
+            let away_ns = around.now.since(connection.since);
+            let wait_ns = REDIAL_MIN_NS.saturating_add(away_ns.saturating_mul(3) / 5);
+            let delay_ns = around.stream.below(wait_ns.min(REDIAL_MAX_NS));
+            let at = around.now + delay_ns;
+            connection.redial = Some(around.push(at, RaftEvent::Redial(from, to)));
+        }
+    }
+
+    /// Whether only a suspended process keeps two members from communicating.
+    fn is_only_frozen(
+        &self,
+        a: MemberId,
+        b: MemberId,
+        around: &Surroundings<'_, impl From<RaftEvent>>,
+    ) -> bool {
+        self.are_linked(a, b, around, |process| *process != Process::Gone)
+    }
+
+    /// Handles a scheduled reconnect.
+    pub(super) fn redial(
+        &mut self,
+        from: MemberId,
+        to: MemberId,
+        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        if let Some(connection) = self.broken.get_mut(&(from, to)) {
+            connection.redial = None;
+            if self.is_usable(from, to, around) {
+                self.come_up(from, to);
+            }
+        }
+    }
+
+    /// Connects a newly started process to all others.
+    pub(super) fn connect_new(
+        &mut self,
+        id: MemberId,
+        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        self.refresh_connections(around);
+        let others: Vec<MemberId> = self.seats.keys().copied().collect();
+        for other in others.into_iter().filter(|&other| other != id) {
+            if self.is_usable(id, other, around) && !self.is_up(id, other) {
+                if let Some(connection) = self.broken.get_mut(&(id, other)) {
+                    around.cancel(&mut connection.redial);
+                }
+                self.come_up(id, other);
+            }
+        }
+    }
+
+    /// Marks a connection as up. A leader's next heartbeat is the first message on it.
+    fn come_up(&mut self, from: MemberId, to: MemberId) {
+        self.broken.remove(&(from, to));
+        self.fresh.insert((from, to));
+    }
+}

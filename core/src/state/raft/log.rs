@@ -1,0 +1,212 @@
+//! The log of a member, without the contents of most entries.
+//!
+//! Upstream: `go.etcd.io/raft/v3` `log.go`. Most entries are store transactions, and all members
+//! share one store (see the module), so the log only keeps their terms. Only membership changes and
+//! awaited writes have a payload. Consecutive entries of the same term are stored as one range, so
+//! even a long log is small.
+
+use crate::base::collections::FlatMap;
+
+use super::{Index, MemberId, Term};
+
+/// The payload of an entry.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Payload {
+    /// None, or a transaction that the store has already applied.
+    #[default]
+    Plain,
+    /// An awaited write, by number.
+    Write(u64),
+    /// Adds a member.
+    Add(MemberId),
+    /// Removes a member.
+    Remove(MemberId),
+}
+
+/// An entry in a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Entry {
+    /// Its term.
+    pub term: Term,
+    /// Its payload.
+    pub payload: Payload,
+}
+
+/// The log of a member.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Log {
+    /// The last entry covered by the snapshot.
+    start: (Index, Term),
+    /// The start of each range of entries with the same term.
+    rows: Vec<(Index, Term)>,
+    last_index: Index,
+    payloads: FlatMap<Index, Payload>,
+}
+
+impl Log {
+    /// A log whose entries up to `index` are covered by a snapshot.
+    pub fn from_snapshot(index: Index, term: Term) -> Self {
+        Self {
+            start: (index, term),
+            last_index: index,
+            ..Self::default()
+        }
+    }
+
+    /// The index of the last entry.
+    pub fn last_index(&self) -> Index {
+        self.last_index
+    }
+
+    /// The term of the last entry.
+    pub fn last_term(&self) -> Term {
+        self.rows.last().map_or(self.start.1, |&(_, term)| term)
+    }
+
+    /// The last entry covered by the snapshot.
+    pub fn snapshot(&self) -> (Index, Term) {
+        self.start
+    }
+
+    /// The term of an entry; none if it does not exist or was compacted.
+    pub fn term_at(&self, index: Index) -> Option<Term> {
+        if index == self.start.0 {
+            return Some(self.start.1);
+        }
+        if index < self.start.0 || index > self.last_index {
+            return None;
+        }
+        let after = self.rows.partition_point(|&(first, _)| first <= index);
+        let row = after.checked_sub(1)?;
+        self.rows.get(row).map(|&(_, term)| term)
+    }
+
+    /// The payload of an entry.
+    pub fn payload_at(&self, index: Index) -> Payload {
+        self.payloads.get(&index).copied().unwrap_or_default()
+    }
+
+    /// The index of the last entry with a payload; 0 if there is none.
+    pub fn last_payload_index(&self) -> Index {
+        self.payloads
+            .last_key_value()
+            .map_or(0, |(&index, _)| index)
+    }
+
+    /// The entries with a payload, starting at an index.
+    pub fn payloads_from(&self, from: Index) -> impl Iterator<Item = (Index, Payload)> {
+        let payloads = self.payloads.range(from..);
+        payloads.map(|(&index, &payload)| (index, payload))
+    }
+
+    /// Appends an entry.
+    pub fn append(&mut self, entry: Entry) -> Index {
+        self.last_index += 1;
+        if self.rows.is_empty() || self.last_term() != entry.term {
+            self.rows.push((self.last_index, entry.term));
+        }
+        if entry.payload != Payload::Plain {
+            self.payloads.insert(self.last_index, entry.payload);
+        }
+        self.last_index
+    }
+
+    /// Removes an entry and all later ones.
+    pub fn truncate(&mut self, from: Index) {
+        self.last_index = self
+            .last_index
+            .min(from.saturating_sub(1))
+            .max(self.start.0);
+        let last = self.last_index;
+        self.rows.retain(|&(first, _)| first <= last);
+        self.payloads.retain(|&index, _| index <= last);
+    }
+
+    /// At most `count_max` entries starting at an index; none if they were compacted.
+    pub fn entries(&self, from: Index, count_max: u64) -> Option<Vec<Entry>> {
+        if from <= self.start.0 {
+            return None;
+        }
+        let to = self.last_index.min(from.saturating_add(count_max) - 1);
+        let entries = (from..=to).filter_map(|index| {
+            Some(Entry {
+                term: self.term_at(index)?,
+                payload: self.payload_at(index),
+            })
+        });
+        Some(entries.collect())
+    }
+
+    /// Compacts the log: drops the entries up to an index.
+    pub fn compact(&mut self, to: Index) {
+        let Some(term) = self.term_at(to).filter(|_| to > self.start.0) else {
+            return;
+        };
+        let next = to + 1;
+        let next_term = self.term_at(next);
+        self.rows.retain(|&(first, _)| first > to);
+        if let Some(term) = next_term
+            && self.rows.first().is_none_or(|&(first, _)| first > next)
+        {
+            self.rows.insert(0, (next, term));
+        }
+        self.payloads = self.payloads.split_off(&next);
+        self.start = (to, term);
+    }
+
+    /// Whether a log that ends with this entry is at least as up to date as this one.
+    pub fn is_behind_or_equal(&self, last_index: Index, last_term: Term) -> bool {
+        (last_term, last_index) >= (self.last_term(), self.last_index)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn log(terms: &[Term]) -> Log {
+        let mut log = Log::default();
+        for &term in terms {
+            log.append(Entry {
+                term,
+                payload: Payload::Write(term * 100 + log.last_index()),
+            });
+        }
+        log
+    }
+
+    fn terms(log: &Log) -> Vec<Option<Term>> {
+        (0..=log.last_index() + 1).map(|i| log.term_at(i)).collect()
+    }
+
+    #[test]
+    fn rows_remember_every_term() {
+        let mut log = log(&[1, 1, 2, 2, 5]);
+        let all = [Some(0), Some(1), Some(1), Some(2), Some(2), Some(5), None];
+        assert_eq!(terms(&log), all);
+        log.truncate(4);
+        assert_eq!(terms(&log), [Some(0), Some(1), Some(1), Some(2), None]);
+        assert_eq!(log.payload_at(4), Payload::Plain);
+        log.append(Entry {
+            term: 2,
+            payload: Payload::Plain,
+        });
+        assert_eq!((log.last_index(), log.last_term()), (4, 2));
+    }
+
+    #[test]
+    fn what_is_compacted_is_only_in_the_snapshot() {
+        let mut log = log(&[1, 1, 2, 2, 5]);
+        log.compact(3);
+        assert_eq!(log.snapshot(), (3, 2));
+        let kept = [None, None, None, Some(2), Some(2), Some(5), None];
+        assert_eq!(terms(&log), kept);
+        assert_eq!(log.entries(3, 10), None);
+        assert_eq!(log.entries(4, 10).map(|entries| entries.len()), Some(2));
+        assert_eq!(log.entries(6, 10), Some(Vec::new()));
+        log.compact(5);
+        assert_eq!((log.last_index(), log.last_term()), (5, 5));
+        log.truncate(2);
+        assert_eq!(log.last_index(), 5);
+    }
+}

@@ -1,0 +1,660 @@
+//! One Raft member as a pure state machine, without time or randomness.
+//!
+//! Upstream: `go.etcd.io/raft/v3` `raft.go`, with check-quorum and without pre-vote, as configured
+//! by `manager/state/raft/raft.go`. The owner tracks time: it starts campaigns
+//! ([`Member::campaign`]), decides whether the leader's lease is still valid (`has_lease`), and
+//! makes a leader without a quorum step down ([`Member::step_down`]).
+
+use crate::base::collections::{FlatMap, FlatSet};
+
+use super::log::{Entry, Log, Payload};
+use super::message::{Envelope, Message};
+use super::{Index, MemberId, Snapshots, Term};
+
+/// Maximum number of entries per message.
+const APPEND_COUNT_MAX: u64 = 1_000;
+
+/// The role of a member.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Role {
+    /// Follows a leader, or waits for one.
+    #[default]
+    Follower,
+    /// Campaigns to become the leader.
+    Candidate,
+    /// Leads.
+    Leader,
+}
+
+impl Role {
+    /// The name of the role.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Follower => "follower",
+            Self::Candidate => "candidate",
+            Self::Leader => "leader",
+        }
+    }
+}
+
+/// A leader's knowledge of a follower.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Progress {
+    /// The last entry known to be replicated.
+    pub match_index: Index,
+    /// The next entry to send, assuming that sent messages arrive.
+    pub next_index: Index,
+    /// Whether it has the whole log. Then it receives new entries immediately.
+    pub is_in_sync: bool,
+}
+
+/// A Raft member.
+#[derive(Clone, Debug)]
+pub struct Member {
+    /// Its ID.
+    pub id: MemberId,
+    /// Its current term.
+    pub term: Term,
+    /// The member it voted for in this term.
+    pub vote: Option<MemberId>,
+    /// Its role.
+    pub role: Role,
+    /// The leader it knows.
+    pub leader: Option<MemberId>,
+    /// Its log.
+    pub log: Log,
+    /// The last entry known to be committed. Committed entries are applied immediately.
+    pub commit: Index,
+    /// The last entry in its latest snapshot.
+    pub snapshot: Index,
+    /// All members, including itself, as it knows them.
+    pub voters: FlatSet<MemberId>,
+    /// For a leader: the progress of the followers.
+    pub progress: FlatMap<MemberId, Progress>,
+    /// For a candidate: the votes received.
+    pub votes: FlatMap<MemberId, bool>,
+    /// For a leader: the member that leadership is being transferred to.
+    pub transferee: Option<MemberId>,
+    /// The index of the latest membership change; only one can be pending.
+    pending_change: Index,
+    /// Messages to send.
+    outbox: Vec<Envelope>,
+    /// Applied entries with a payload.
+    applied: Vec<(Index, Payload)>,
+    /// Whether its role or term changed, so its election timeout has to be reset.
+    is_reset: bool,
+}
+
+impl Member {
+    /// Creates a follower.
+    pub fn new(id: MemberId, voters: FlatSet<MemberId>, log: Log, term: Term) -> Self {
+        Self {
+            id,
+            term,
+            vote: None,
+            role: Role::Follower,
+            leader: None,
+            commit: log.snapshot().0,
+            snapshot: log.snapshot().0,
+            log,
+            voters,
+            progress: FlatMap::new(),
+            votes: FlatMap::new(),
+            transferee: None,
+            pending_change: 0,
+            outbox: Vec::new(),
+            applied: Vec::new(),
+            is_reset: true,
+        }
+    }
+
+    /// The messages to send since the last call.
+    pub fn take_outbox(&mut self) -> Vec<Envelope> {
+        std::mem::take(&mut self.outbox)
+    }
+
+    /// The applied entries with a payload since the last call.
+    pub fn take_applied(&mut self) -> Vec<(Index, Payload)> {
+        std::mem::take(&mut self.applied)
+    }
+
+    /// Whether the role or term changed since the last call.
+    pub fn take_reset(&mut self) -> bool {
+        std::mem::take(&mut self.is_reset)
+    }
+
+    /// Takes a snapshot if it is due and compacts the log.
+    pub(super) fn take_snapshot(&mut self, rules: Snapshots) {
+        if rules.interval > 0 && self.commit >= self.snapshot.saturating_add(rules.interval) {
+            self.snapshot = self.commit;
+            let to = self.commit.saturating_sub(rules.kept_count);
+            self.log.compact(to);
+        }
+    }
+
+    /// Whether this many members are a majority.
+    pub fn is_majority(&self, count: usize) -> bool {
+        count > self.voters.len() / 2
+    }
+
+    /// Whether it is a leader that has committed an entry of its own term.
+    pub fn is_established(&self) -> bool {
+        self.role == Role::Leader && self.log.term_at(self.commit) == Some(self.term)
+    }
+
+    fn send(&mut self, to: MemberId, message: Message) {
+        self.outbox.push(Envelope {
+            from: self.id,
+            to,
+            term: self.term,
+            message,
+        });
+    }
+
+    fn others(&self) -> Vec<MemberId> {
+        let others = self.voters.iter().copied();
+        others.filter(|&other| other != self.id).collect()
+    }
+
+    fn become_follower(&mut self, term: Term, leader: Option<MemberId>) {
+        if term != self.term {
+            self.term = term;
+            self.vote = None;
+        }
+        self.role = Role::Follower;
+        self.leader = leader;
+        self.progress.clear();
+        self.votes.clear();
+        self.transferee = None;
+        self.is_reset = true;
+    }
+
+    /// Makes it the leader of a group in which all members are in sync.
+    pub(super) fn lead_in_sync(&mut self) {
+        self.lead();
+        self.outbox.clear();
+        let last_index = self.log.last_index();
+        for progress in self.progress.values_mut() {
+            *progress = Progress {
+                match_index: last_index,
+                next_index: last_index + 1,
+                is_in_sync: true,
+            };
+        }
+        self.update_commit_index();
+    }
+
+    /// Whether it is a leader that can propose a membership change.
+    pub fn can_change_members(&self) -> bool {
+        self.role == Role::Leader && self.transferee.is_none() && self.pending_change <= self.commit
+    }
+
+    /// Loses its volatile state, because its process has ended. Log, term and vote are kept.
+    pub fn forget(&mut self) {
+        self.become_follower(self.term, None);
+        self.outbox.clear();
+    }
+
+    /// Makes it the only member, keeping only committed entries. Returns the removed members.
+    pub(super) fn force_new_cluster(&mut self) -> Vec<MemberId> {
+        self.forget();
+        self.log.truncate(self.commit + 1);
+        let others = self.others();
+        for &other in &others {
+            self.log.append(Entry {
+                term: self.term,
+                payload: Payload::Remove(other),
+            });
+        }
+        self.apply(self.log.last_index());
+        self.voters.insert(self.id);
+        others
+    }
+
+    /// Steps down because it has lost its quorum.
+    pub fn step_down(&mut self) {
+        self.become_follower(self.term, None);
+    }
+
+    /// Starts a campaign after an election timeout or a transfer of leadership.
+    pub fn campaign(&mut self, is_transfer: bool) {
+        if self.role == Role::Leader || !self.voters.contains(&self.id) {
+            return;
+        }
+        self.term += 1;
+        self.role = Role::Candidate;
+        self.leader = None;
+        self.vote = Some(self.id);
+        self.votes = FlatMap::from([(self.id, true)]);
+        self.is_reset = true;
+        let (last_index, last_term) = (self.log.last_index(), self.log.last_term());
+        for other in self.others() {
+            self.send(
+                other,
+                Message::VoteRequest {
+                    last_index,
+                    last_term,
+                    is_transfer,
+                },
+            );
+        }
+        self.count_votes();
+    }
+
+    fn count_votes(&mut self) {
+        let is_voter = |(id, _): &(&MemberId, &bool)| self.voters.contains(id);
+        let granted = self.votes.iter().filter(|vote| is_voter(vote) && *vote.1);
+        let granted = granted.count();
+        let refused = self.votes.iter().filter(|vote| is_voter(vote) && !*vote.1);
+        let refused = refused.count();
+        if self.is_majority(granted) {
+            self.lead();
+        } else if self.is_majority(refused) {
+            self.become_follower(self.term, None);
+        }
+    }
+
+    fn lead(&mut self) {
+        self.role = Role::Leader;
+        self.leader = Some(self.id);
+        self.votes.clear();
+        self.transferee = None;
+        self.is_reset = true;
+        let next_index = self.log.last_index() + 1;
+        let progress = Progress {
+            match_index: 0,
+            next_index,
+            is_in_sync: false,
+        };
+        self.progress = self.others().into_iter().map(|id| (id, progress)).collect();
+        // An uncommitted membership change may be in the log, so no other is allowed before it is
+        // committed.
+        self.pending_change = self.log.last_index();
+        self.log.append(Entry {
+            term: self.term,
+            payload: Payload::Plain,
+        });
+        for other in self.others() {
+            self.send_entries(other);
+        }
+        self.update_commit_index();
+    }
+
+    /// Appends an entry to the leader's log. None if it is not the leader, is transferring
+    /// leadership, or already has a pending membership change.
+    ///
+    /// Followers in sync are not sent a message: the owner passes the entry on
+    /// ([`Member::follow_in_sync`]).
+    pub fn propose(&mut self, payload: Payload) -> Option<Index> {
+        let is_change = matches!(payload, Payload::Add(_) | Payload::Remove(_));
+        let is_busy = is_change && self.pending_change > self.commit;
+        if self.role != Role::Leader || self.transferee.is_some() || is_busy {
+            return None;
+        }
+        let term = self.term;
+        let index = self.log.append(Entry { term, payload });
+        if is_change {
+            self.pending_change = index;
+        }
+        self.update_commit_index();
+        Some(index)
+    }
+
+    /// Sends new entries to a follower on a slow link.
+    pub fn send_new_entries(&mut self, follower: MemberId) {
+        if let Some(progress) = self.progress.get_mut(&follower) {
+            progress.is_in_sync = false;
+            self.send_entries(follower);
+        }
+    }
+
+    /// Whether there are messages to send.
+    pub fn has_messages(&self) -> bool {
+        !self.outbox.is_empty()
+    }
+
+    /// Appends a new entry of the leader, as a follower in sync.
+    pub fn follow_in_sync(&mut self, entry: Entry) {
+        self.log.append(entry);
+    }
+
+    /// Notes that a follower in sync has appended the last entry.
+    pub fn note_in_sync(&mut self, follower: MemberId) {
+        let last_index = self.log.last_index();
+        if let Some(progress) = self.progress.get_mut(&follower) {
+            progress.match_index = last_index;
+            progress.next_index = last_index + 1;
+        }
+        self.update_commit_index();
+    }
+
+    /// Notes that a follower is no longer in sync.
+    pub fn lose_sync(&mut self, follower: MemberId) {
+        if let Some(progress) = self.progress.get_mut(&follower) {
+            progress.is_in_sync = false;
+            progress.next_index = progress.match_index + 1;
+        }
+        if self.transferee == Some(follower) {
+            self.transferee = None;
+        }
+    }
+
+    /// Transfers leadership to another member. False if it is unknown.
+    pub fn transfer_to(&mut self, other: MemberId) -> bool {
+        let Some(progress) = self.progress.get(&other) else {
+            return false;
+        };
+        self.transferee = Some(other);
+        if progress.match_index == self.log.last_index() {
+            self.send(other, Message::TimeoutNow);
+        } else {
+            self.send_entries(other);
+        }
+        true
+    }
+
+    /// Sends a heartbeat.
+    pub fn beat(&mut self, to: MemberId) {
+        let Some(progress) = self.progress.get(&to) else {
+            return;
+        };
+        let commit = progress.match_index.min(self.commit);
+        self.send(to, Message::Heartbeat { commit });
+    }
+
+    fn send_entries(&mut self, to: MemberId) {
+        let Some(progress) = self.progress.get(&to).copied() else {
+            return;
+        };
+        let prev_index = progress.next_index - 1;
+        let entries = self.log.entries(progress.next_index, APPEND_COUNT_MAX);
+        match (self.log.term_at(prev_index), entries) {
+            (Some(prev_term), Some(entries)) => {
+                let commit = self.commit;
+                if let Some(progress) = self.progress.get_mut(&to) {
+                    progress.next_index += entries.len() as Index;
+                }
+                self.send(
+                    to,
+                    Message::Append {
+                        prev_index,
+                        prev_term,
+                        entries,
+                        commit,
+                    },
+                );
+            }
+            _ => {
+                let index = self.commit;
+                let term = self.log.term_at(index).unwrap_or_default();
+                if let Some(progress) = self.progress.get_mut(&to) {
+                    progress.next_index = index + 1;
+                }
+                let voters = self.voters.iter().copied().collect();
+                self.send(
+                    to,
+                    Message::Snapshot {
+                        index,
+                        term,
+                        voters,
+                    },
+                );
+            }
+        }
+    }
+
+    fn update_commit_index(&mut self) {
+        if self.role != Role::Leader || self.commit == self.log.last_index() {
+            return;
+        }
+        let indices = self.voters.iter().map(|id| match self.progress.get(id) {
+            Some(progress) => progress.match_index,
+            None if *id == self.id => self.log.last_index(),
+            None => 0,
+        });
+        // The greatest index that a majority has. It is the last one unless followers lag.
+        let mut index = self.log.last_index();
+        loop {
+            let (mut greatest, mut count) = (0, 0);
+            for own in indices.clone() {
+                if own >= index {
+                    count += 1;
+                } else {
+                    greatest = greatest.max(own);
+                }
+            }
+            if self.is_majority(count) {
+                break;
+            }
+            if greatest <= self.commit {
+                return;
+            }
+            index = greatest;
+        }
+        // Entries of earlier terms are only committed together with one of the current term.
+        if index > self.commit && self.log.term_at(index) == Some(self.term) {
+            self.apply(index);
+        }
+    }
+
+    /// Applies the log up to a committed index.
+    pub fn apply(&mut self, to: Index) {
+        let to = to.min(self.log.last_index());
+        if to <= self.commit {
+            return;
+        }
+        if self.log.last_payload_index() <= self.commit {
+            self.commit = to;
+            return;
+        }
+        let said: Vec<_> = self
+            .log
+            .payloads_from(self.commit + 1)
+            .take_while(|&(index, _)| index <= to)
+            .collect();
+        self.commit = to;
+        for &(_, payload) in &said {
+            match payload {
+                Payload::Add(id) => {
+                    self.voters.insert(id);
+                    if self.role == Role::Leader && id != self.id {
+                        let progress = Progress {
+                            match_index: 0,
+                            next_index: self.log.last_index() + 1,
+                            is_in_sync: false,
+                        };
+                        self.progress.entry(id).or_insert(progress);
+                        self.send_entries(id);
+                    }
+                }
+                Payload::Remove(id) => {
+                    self.voters.remove(&id);
+                    self.progress.remove(&id);
+                    if self.transferee == Some(id) {
+                        self.transferee = None;
+                    }
+                }
+                Payload::Plain | Payload::Write(_) => {}
+            }
+        }
+        self.applied.extend(said);
+    }
+
+    /// Handles a message. With `has_lease`, it has heard from its leader recently and ignores other
+    /// candidates.
+    pub fn receive(&mut self, envelope: Envelope, has_lease: bool) {
+        let Envelope {
+            from,
+            term,
+            message,
+            ..
+        } = envelope;
+        if term > self.term {
+            match message {
+                Message::VoteRequest { is_transfer, .. } => {
+                    if has_lease && !is_transfer {
+                        return;
+                    }
+                    self.become_follower(term, None);
+                }
+                Message::Append { .. } | Message::Heartbeat { .. } | Message::Snapshot { .. } => {
+                    self.become_follower(term, Some(from));
+                }
+                _ => self.become_follower(term, None),
+            }
+        } else if term < self.term {
+            // Lets a stale leader learn the current term.
+            if matches!(message, Message::Append { .. } | Message::Heartbeat { .. }) {
+                let (index, hint) = (0, self.commit);
+                self.send(from, Message::Rejected { index, hint });
+            }
+            return;
+        }
+        match message {
+            Message::VoteRequest {
+                last_index,
+                last_term,
+                ..
+            } => self.decide_vote(from, last_index, last_term),
+            Message::Vote { is_granted } => {
+                if self.role == Role::Candidate {
+                    self.votes.entry(from).or_insert(is_granted);
+                    self.count_votes();
+                }
+            }
+            Message::Append {
+                prev_index,
+                prev_term,
+                entries,
+                commit,
+            } => {
+                self.hear(from);
+                self.take_entries(from, (prev_index, prev_term), &entries, commit);
+            }
+            Message::Heartbeat { commit } => {
+                self.hear(from);
+                self.apply(commit);
+                self.send(from, Message::HeartbeatAnswer);
+            }
+            Message::Snapshot {
+                index,
+                term,
+                voters,
+            } => {
+                self.hear(from);
+                if index > self.commit {
+                    self.log = Log::from_snapshot(index, term);
+                    self.commit = index;
+                    self.snapshot = index;
+                    self.voters = voters.into_iter().collect();
+                }
+                let index = self.commit;
+                self.send(from, Message::Appended { index });
+            }
+            Message::TimeoutNow => self.campaign(true),
+            Message::Appended { index } => self.on_appended(from, index),
+            Message::Rejected { index, hint } => self.on_rejected(from, index, hint),
+            Message::HeartbeatAnswer => {
+                let behind = self.progress.get_mut(&from);
+                if let Some(progress) = behind {
+                    progress.is_in_sync = progress.match_index == self.log.last_index();
+                    if !progress.is_in_sync {
+                        self.send_entries(from);
+                    }
+                }
+            }
+        }
+    }
+
+    fn decide_vote(&mut self, from: MemberId, last_index: Index, last_term: Term) {
+        let is_free = self.vote == Some(from) || (self.vote.is_none() && self.leader.is_none());
+        let is_granted = is_free && self.log.is_behind_or_equal(last_index, last_term);
+        if is_granted {
+            self.vote = Some(from);
+        }
+        self.send(from, Message::Vote { is_granted });
+    }
+
+    /// Accepts the sender as the leader of the current term.
+    fn hear(&mut self, leader: MemberId) {
+        if self.role != Role::Follower {
+            self.become_follower(self.term, Some(leader));
+        }
+        self.leader = Some(leader);
+    }
+
+    fn take_entries(
+        &mut self,
+        from: MemberId,
+        (mut prev_index, mut prev_term): (Index, Term),
+        mut entries: &[Entry],
+        commit: Index,
+    ) {
+        // Skip entries that are already committed.
+        while prev_index < self.commit {
+            let Some((entry, others)) = entries.split_first() else {
+                let index = self.commit;
+                return self.send(from, Message::Appended { index });
+            };
+            (prev_index, prev_term, entries) = (prev_index + 1, entry.term, others);
+        }
+        if self.log.term_at(prev_index) != Some(prev_term) {
+            let (index, hint) = (prev_index, self.hint(prev_index, prev_term));
+            return self.send(from, Message::Rejected { index, hint });
+        }
+        let mut index = prev_index;
+        for &entry in entries {
+            index += 1;
+            if self.log.term_at(index) != Some(entry.term) {
+                self.log.truncate(index);
+                self.log.append(entry);
+            }
+        }
+        self.apply(commit.min(index));
+        self.send(from, Message::Appended { index });
+    }
+
+    /// The last position before `index` where this log may match one whose entry there has `term`.
+    fn hint(&self, index: Index, term: Term) -> Index {
+        let mut hint = index.saturating_sub(1).min(self.log.last_index());
+        while hint > self.commit && self.log.term_at(hint).is_some_and(|own| own > term) {
+            hint -= 1;
+        }
+        hint.max(self.commit)
+    }
+
+    fn on_appended(&mut self, from: MemberId, index: Index) {
+        let last_index = self.log.last_index();
+        let Some(progress) = self.progress.get_mut(&from) else {
+            return;
+        };
+        progress.match_index = progress.match_index.max(index);
+        progress.next_index = progress.next_index.max(progress.match_index + 1);
+        progress.is_in_sync = progress.match_index == last_index;
+        let is_in_sync = progress.is_in_sync;
+        let has_more = progress.next_index <= last_index;
+        let commit = self.commit;
+        self.update_commit_index();
+        if self.commit > commit {
+            for other in self.others() {
+                self.send_entries(other);
+            }
+        } else if has_more {
+            self.send_entries(from);
+        }
+        if is_in_sync && self.transferee == Some(from) {
+            self.send(from, Message::TimeoutNow);
+        }
+    }
+
+    fn on_rejected(&mut self, from: MemberId, index: Index, hint: Index) {
+        let known = self.progress.get_mut(&from);
+        // Ignore a rejection that is outdated by later progress.
+        let Some(progress) = known.filter(|progress| index > progress.match_index) else {
+            return;
+        };
+        progress.next_index = index.min(hint + 1).max(progress.match_index + 1);
+        progress.is_in_sync = false;
+        self.send_entries(from);
+    }
+}

@@ -1,0 +1,213 @@
+//! The state of the Raft group, as shown to users.
+
+use std::fmt::Write as _;
+
+use super::group::Group;
+use super::{Index, LOST_QUORUM_TICKS, MemberId, Process, Role, Term};
+use crate::base::ids::NodeId;
+use crate::base::time::{SECOND, SimTime};
+
+/// Timeout after which an unanswered message counts as failed (`SendTimeout`).
+const SEND_TIMEOUT_NS: u64 = 2 * SECOND;
+
+/// Whether one manager can reach another, as far as it knows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reachability {
+    /// Its last message was answered.
+    Reachable,
+    /// Its last message was not answered.
+    Unreachable,
+}
+
+/// The state of one member.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Standing {
+    /// The node it runs on.
+    pub host: NodeId,
+    /// Its role or process state.
+    pub role: String,
+    /// Its current term.
+    pub term: Term,
+    /// The index of the last entry in its log.
+    pub last_index: Index,
+    /// The last entry that it knows to be committed.
+    pub commit: Index,
+    /// The last entry in its latest snapshot.
+    pub snapshot: Index,
+    /// The node it voted for in this term.
+    pub vote: Option<NodeId>,
+    /// The leader it knows.
+    pub leader: Option<NodeId>,
+    /// The other members that it believes it can reach.
+    pub reaches: Vec<NodeId>,
+}
+
+impl Group {
+    /// Whether a member believes it can reach another one. It notices a failure at its next
+    /// message, after a timeout.
+    pub fn reachability(&self, of: MemberId, as_seen_by: MemberId, now: SimTime) -> Reachability {
+        let Some(connection) = self.broken.get(&(as_seen_by, of)) else {
+            return Reachability::Reachable;
+        };
+        let seat = self.seat_of(as_seen_by);
+        let noticed_at = seat.map_or(connection.since, |seat| {
+            seat.ticks.nth_after(connection.since, 1) + SEND_TIMEOUT_NS
+        });
+        if now < noticed_at {
+            Reachability::Reachable
+        } else {
+            Reachability::Unreachable
+        }
+    }
+
+    /// Whether a node leads and is reachable, as seen by the queried manager. None if the node is
+    /// not a member.
+    pub fn standing(&self, host: NodeId, now: SimTime) -> Option<(bool, Reachability)> {
+        let viewer = self.asked.or_else(|| self.leader())?;
+        let seat = self.seat_of(viewer)?;
+        let id = self.member_on(host)?;
+        if !seat.member.voters.contains(&id) {
+            return None;
+        }
+        let reachability = if id == viewer {
+            Reachability::Reachable
+        } else {
+            self.reachability(id, viewer, now)
+        };
+        Some((seat.member.leader == Some(id), reachability))
+    }
+
+    /// The node of the member that the manager on a node takes for the leader.
+    pub fn leader_known_at(&self, host: NodeId) -> Option<NodeId> {
+        let leader = self.seat_of(self.member_on(host)?)?.member.leader?;
+        Some(self.seat_of(leader)?.host)
+    }
+
+    /// The numbers of reachable and unreachable members that the manager on a node gets from its
+    /// leader. None if no leader answers (moby `daemon/cluster/cluster.go` managerStats).
+    pub fn member_counts(&self, host: NodeId, now: SimTime) -> Option<(u64, u64)> {
+        let own = self.member_on(host)?;
+        let leader = self.seat_of(own)?.member.leader?;
+        let member = &self.seat_of(leader)?.member;
+        let is_reachable =
+            |id: &&MemberId| self.reachability(**id, leader, now) == Reachability::Reachable;
+        let reachable = member.voters.iter().filter(is_reachable).count() as u64;
+        (member.role == Role::Leader && self.connects(own, leader))
+            .then_some((reachable, member.voters.len() as u64 - reachable))
+    }
+
+    /// Whether a member has been without a leader for so long that it refuses requests at once.
+    pub fn has_lost_quorum(&self, id: MemberId, now: SimTime) -> bool {
+        let Some(seat) = self.seat_of(id) else {
+            return true;
+        };
+        let since = seat.leaderless_since;
+        since.is_some_and(|since| seat.ticks.count(since, now) > LOST_QUORUM_TICKS)
+    }
+
+    /// Whether a member can be removed without losing the quorum (`CanRemoveMember`).
+    pub fn can_remove(&self, id: MemberId, now: SimTime) -> bool {
+        let Some(leader) = self.leader() else {
+            return false;
+        };
+        let Some(seat) = self.seat_of(leader) else {
+            return false;
+        };
+        let voters = &seat.member.voters;
+        let reachable = voters.iter().filter(|&&other| {
+            other != id
+                && (other == leader
+                    || self.reachability(other, leader, now) == Reachability::Reachable)
+        });
+        let others = voters
+            .len()
+            .saturating_sub(usize::from(voters.contains(&id)));
+        reachable.count() > others / 2
+    }
+
+    /// The state of all members.
+    pub fn standings(&self, now: SimTime) -> impl Iterator<Item = Standing> + '_ {
+        self.seats().map(move |(id, seat)| {
+            let member = &seat.member;
+            let host_of = |id: MemberId| self.seat_of(id).map(|seat| seat.host);
+            let role = match seat.process {
+                Process::Runs if member.role == Role::Candidate => {
+                    let granted = member.votes.values().filter(|granted| **granted).count();
+                    format!("candidate ({granted}/{})", member.voters.len())
+                }
+                Process::Runs => member.role.as_str().to_owned(),
+                Process::Frozen(_) => format!("{} (frozen)", member.role.as_str()),
+                Process::Gone if seat.is_locked() => "locked".to_owned(),
+                Process::Gone => "down".to_owned(),
+            };
+            let reached = member.voters.iter().filter(|&&other| {
+                other != id
+                    && seat.process == Process::Runs
+                    && self.seat_of(other).is_some()
+                    && self.reachability(other, id, now) == Reachability::Reachable
+            });
+            Standing {
+                host: seat.host,
+                role,
+                term: member.term,
+                last_index: member.log.last_index(),
+                commit: member.commit,
+                snapshot: member.snapshot,
+                vote: member.vote.and_then(host_of),
+                leader: member.leader.and_then(host_of),
+                reaches: reached.filter_map(|&other| host_of(other)).collect(),
+            }
+        })
+    }
+
+    /// A table of all members.
+    pub fn table(&self, hostname: impl Fn(NodeId) -> String, now: SimTime) -> String {
+        let mut rows = vec![
+            [
+                "MANAGER",
+                "ROLE",
+                "TERM",
+                "LOG",
+                "COMMITTED",
+                "SNAPSHOT",
+                "VOTE",
+                "LEADER",
+                "REACHES",
+            ]
+            .map(str::to_owned),
+        ];
+        let or_dash = |names: Vec<String>| match names.as_slice() {
+            [] => "-".to_owned(),
+            names => names.join(" "),
+        };
+        for standing in self.standings(now) {
+            let names = |nodes: &[NodeId]| nodes.iter().map(|&node| hostname(node)).collect();
+            rows.push([
+                hostname(standing.host),
+                standing.role,
+                standing.term.to_string(),
+                standing.last_index.to_string(),
+                standing.commit.to_string(),
+                standing.snapshot.to_string(),
+                or_dash(names(standing.vote.as_slice())),
+                or_dash(names(standing.leader.as_slice())),
+                or_dash(names(&standing.reaches)),
+            ]);
+        }
+        table(&rows)
+    }
+}
+
+fn table(rows: &[[String; 9]]) -> String {
+    let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max();
+    let widths: Vec<usize> = (0..9).map(|column| width(column).unwrap_or(0)).collect();
+    let mut text = String::new();
+    for row in rows {
+        let mut line = String::new();
+        for (cell, width) in row.iter().zip(&widths) {
+            let _ = write!(line, "{cell:<width$}  ");
+        }
+        let _ = writeln!(text, "{}", line.trim_end());
+    }
+    text
+}

@@ -1,0 +1,219 @@
+//! Templates in specs: environment, mounts and hostname can contain the names of the task, service
+//! and node.
+//!
+//! Upstream: `template/expand.go`, `template/context.go`. Managers validate templates with
+//! placeholder names, and nodes expand them.
+//!
+//! Not supported: blocks, which [`Template`] rejects by name, and templates in secrets and configs.
+
+use std::borrow::Cow;
+use std::sync::Arc;
+
+use serde_json::{Value, json};
+
+use crate::base::go_template::Template;
+use crate::base::ids::NodeId;
+use crate::state::context::Context;
+use crate::state::model::{ContainerSpec, Labels, Mount, Task, TaskSpec};
+use crate::state::naming::container_name;
+
+/// The spec of a task with its templates expanded.
+pub(crate) fn fill_in(
+    context: &Context,
+    node: NodeId,
+    task: &Task,
+) -> Result<Arc<TaskSpec>, String> {
+    if !has_templates(&task.spec.container) {
+        return Ok(Arc::clone(&task.spec));
+    }
+    let container = expand(&task.spec.container, &names(context, node, task))?;
+    Ok(Arc::new(TaskSpec {
+        container,
+        ..TaskSpec::clone(&task.spec)
+    }))
+}
+
+/// The spec that a task's container was created from.
+pub(crate) fn spec_on_node(context: &Context, task: &Task) -> Arc<TaskSpec> {
+    let filled = task.node_id.map(|node| fill_in(context, node, task));
+    filled
+        .and_then(Result::ok)
+        .unwrap_or_else(|| Arc::clone(&task.spec))
+}
+
+/// Expands the templates of a container spec with placeholder names, to validate them.
+pub(crate) fn try_out(container: &ContainerSpec) -> Result<Cow<'_, ContainerSpec>, String> {
+    if !has_templates(container) {
+        return Ok(Cow::Borrowed(container));
+    }
+    let names = json!({
+        "Service": {"ID": "serviceid", "Name": "servicename", "Labels": {}},
+        "Node": {
+            "ID": "nodeid",
+            "Hostname": "nodeHostname",
+            "Platform": {"Architecture": "architecture", "OS": "os"},
+        },
+        "Task": {"ID": "", "Name": "taskname", "Slot": "1"},
+    });
+    expand(container, &names).map(Cow::Owned)
+}
+
+fn has_templates(container: &ContainerSpec) -> bool {
+    let mounts = container.mounts.iter().flat_map(|mount| {
+        let options = &mount.options;
+        let labels = options.volume_labels.values();
+        let texts = labels.chain(options.volume_driver_opts.values());
+        texts.chain([&mount.source, &mount.target])
+    });
+    let mut texts = mounts.chain(&container.env).chain([&container.hostname]);
+    texts.any(|text| text.contains("{{"))
+}
+
+fn names(context: &Context, node: NodeId, task: &Task) -> Value {
+    let (store, ids) = (&context.store, &context.ids);
+    let service = task.service_id.and_then(|id| store.service(id));
+    let service_name = service.map_or("", |service| service.name());
+    let named = (service_name, task.service_id);
+    let description = store
+        .node(node)
+        .and_then(|node| node.description.as_deref());
+    let platform = description.and_then(|description| description.platform.as_ref());
+    json!({
+        "Service": {
+            "ID": task.service_id.map(|id| ids.text(id)).unwrap_or_default(),
+            "Name": service_name,
+            "Labels": service.map(|service| &service.spec.annotations.labels),
+        },
+        "Node": {
+            "ID": ids.text(node),
+            "Hostname": description.map(|description| &description.hostname),
+            "Platform": {
+                "Architecture": platform.map(|platform| &platform.architecture),
+                "OS": platform.map(|platform| &platform.os),
+            },
+        },
+        "Task": {
+            "ID": ids.text(task.id),
+            "Name": container_name(ids, node, task.id, named, task.slot),
+            "Slot": match task.slot {
+                0 => ids.text(node),
+                slot => slot.to_string(),
+            },
+        },
+    })
+}
+
+fn expand(container: &ContainerSpec, names: &Value) -> Result<ContainerSpec, String> {
+    let mut container = container.clone();
+    for entry in &mut container.env {
+        if let Some((name, value)) = entry.split_once('=') {
+            let value = fill(value, names)
+                .map_err(|why| format!("expanding env failed: expanding env {entry:?}: {why}"))?;
+            *entry = format!("{name}={value}");
+        }
+    }
+    for mount in &mut container.mounts {
+        expand_mount(mount, names).map_err(|why| format!("expanding mounts failed: {why}"))?;
+    }
+    container.hostname = fill(&container.hostname, names)
+        .map_err(|why| format!("expanding hostname failed: {why}"))?;
+    Ok(container)
+}
+
+fn expand_mount(mount: &mut Mount, names: &Value) -> Result<(), String> {
+    let (source, target) = (&mount.source, &mount.target);
+    let filled = (
+        fill(source, names).map_err(|why| format!("expanding mount source {source:?}: {why}"))?,
+        fill(target, names).map_err(|why| format!("expanding mount target {target:?}: {why}"))?,
+    );
+    (mount.source, mount.target) = filled;
+    let expand_all = |labels: &mut Labels| {
+        for (key, value) in labels {
+            *value = fill(value, names)
+                .map_err(|why| format!("expanding map entry {key:?}={value:?}: {why}"))?;
+        }
+        Ok::<(), String>(())
+    };
+    expand_all(&mut mount.options.volume_labels)
+        .map_err(|why| format!("expanding volume labels: {why}"))?;
+    expand_all(&mut mount.options.volume_driver_opts)
+        .map_err(|why| format!("expanding volume driver config: {why}"))
+}
+
+fn fill(text: &str, names: &Value) -> Result<String, String> {
+    if !text.contains("{{") {
+        return Ok(text.to_owned());
+    }
+    Template::parse_in_spec(text)?.fill_in(names)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fmt::Write as _;
+
+    use expect_test::expect;
+
+    use super::*;
+
+    #[test]
+    fn specs_are_tried_out_before_they_are_taken() {
+        let mut text = String::new();
+        for hostname in [
+            "plain",
+            "{{.Node.Hostname}}-{{.Task.Slot}}",
+            "{{.Service.Name}}.{{.Node.Platform.OS}}",
+            r#"{{join "-" .Service.Name .Task.Name}}"#,
+            r#"{{index .Service.Labels "zone"}}x"#,
+            "{{slice .Node.Hostname 0 4}}",
+            r#"{{"{{.Name}}"}}"#,
+            "{{.Service.Labels.zone}}",
+            "{{.Node.hostname}}",
+            "{{.Container.Config.Hostname}}",
+            "{{slice .Node.ID 0 12}}",
+            "{{test}}",
+            "{{upper .Node.ID}}",
+            "{{if .Node.ID}}a{{end}}",
+            "{{.Node.ID",
+        ] {
+            let container = ContainerSpec {
+                hostname: hostname.to_owned(),
+                ..ContainerSpec::default()
+            };
+            let tried = try_out(&container);
+            let tried = tried.map(|container| container.hostname.clone());
+            let _ = writeln!(text, "{hostname}\n  {}", tried.unwrap_or_else(|why| why));
+        }
+        expect![[r#"
+            plain
+              plain
+            {{.Node.Hostname}}-{{.Task.Slot}}
+              nodeHostname-1
+            {{.Service.Name}}.{{.Node.Platform.OS}}
+              servicename.os
+            {{join "-" .Service.Name .Task.Name}}
+              servicename-taskname
+            {{index .Service.Labels "zone"}}x
+              x
+            {{slice .Node.Hostname 0 4}}
+              node
+            {{"{{.Name}}"}}
+              {{.Name}}
+            {{.Service.Labels.zone}}
+              expanding hostname failed: template: expansion:1:10: executing "expansion" at <.Service.Labels.zone>: map has no entry for key "zone"
+            {{.Node.hostname}}
+              expanding hostname failed: template: expansion:1:7: executing "expansion" at <.Node.hostname>: can't evaluate field hostname in type struct { ID string; Hostname string; Platform template.Platform }
+            {{.Container.Config.Hostname}}
+              expanding hostname failed: template: expansion:1:12: executing "expansion" at <.Container.Config.Hostname>: can't evaluate field Container in type *template.Context
+            {{slice .Node.ID 0 12}}
+              expanding hostname failed: template: expansion:1:2: executing "expansion" at <slice .Node.ID 0 12>: error calling slice: index out of range: 12
+            {{test}}
+              expanding hostname failed: template: expansion:1: function "test" not defined
+            {{upper .Node.ID}}
+              expanding hostname failed: template: expansion:1: function "upper" not defined
+            {{if .Node.ID}}a{{end}}
+              expanding hostname failed: template: expansion:1: {{if}} is not understood here
+            {{.Node.ID
+              expanding hostname failed: template: expansion:1: unclosed action
+        "#]].assert_eq(&text);
+    }
+}

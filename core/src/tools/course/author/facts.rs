@@ -1,0 +1,138 @@
+//! Claims that may describe a solved lesson. The simulation decides which of them do.
+
+use crate::base::units::{Bytes, Cpus};
+use crate::run::scenario::{
+    Claim, Count, NodeClaim, PageClaim, Reserved, Roles, Scenario, ServiceClaim, TrafficClaim,
+};
+use crate::state::model::{Service, TaskState};
+use crate::state::registry::familiar;
+use crate::state::store::Store;
+
+/// In larger clusters, the nodes of a service's tasks are not offered as goals.
+const PLACES_MAX: usize = 10;
+
+/// The candidates, from the final states with and without the solution.
+pub(super) fn of(scenario: &Scenario, solved: &Store, unsolved: &Store) -> Vec<Claim> {
+    let mut claims = Vec::new();
+    for service in solved.services() {
+        claims.extend(of_service(solved, service).map(Claim::Service));
+        let ports = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
+        claims.extend(ports.map(|port| {
+            Claim::Page(PageClaim {
+                address: port.published_port.to_string(),
+                on: scenario.first_manager().to_owned(),
+                ..PageClaim::default()
+            })
+        }));
+    }
+    claims.extend(unsolved.services().map(|service| {
+        Claim::Service(ServiceClaim {
+            exists: Some(false),
+            ..about(service)
+        })
+    }));
+    for machine in &scenario.nodes {
+        claims.extend(of_node(solved, &machine.name).map(Claim::Node));
+    }
+    claims.extend(scenario.traffic.iter().map(|client| {
+        Claim::Traffic(TrafficClaim {
+            client: client.name.clone(),
+            failed: Some(Count::Exactly(0)),
+            ..TrafficClaim::default()
+        })
+    }));
+    if scenario.nodes.len() <= PLACES_MAX {
+        claims.extend(
+            solved
+                .services()
+                .flat_map(|service| places(scenario, service)),
+        );
+    }
+    claims
+}
+
+fn about(service: &Service) -> ServiceClaim {
+    ServiceClaim {
+        service: service.name().to_owned(),
+        ..ServiceClaim::default()
+    }
+}
+
+fn of_service(store: &Store, service: &Service) -> impl Iterator<Item = ServiceClaim> {
+    let tasks = store.tasks_of_service(service.id);
+    let running = tasks.filter(|task| task.status.state == TaskState::Running);
+    let spec = &service.spec.task;
+    let mounts = spec.container.mounts.iter();
+    let reserved = &spec.resources.reservations;
+    let memory = u64::try_from(reserved.memory_bytes).ok();
+    let claims = [
+        ServiceClaim {
+            running: Some(Count::Exactly(running.count() as u64)),
+            ..about(service)
+        },
+        ServiceClaim {
+            image: Some(familiar(&spec.container.image)),
+            ..about(service)
+        },
+        ServiceClaim {
+            update: service.update_status.as_ref().map(|status| status.state),
+            ..about(service)
+        },
+        ServiceClaim {
+            mounts: mounts.map(|mount| mount.target.clone()).collect(),
+            ..about(service)
+        },
+        ServiceClaim {
+            reserves: Reserved {
+                cpus: (reserved.cpu_nano > 0).then_some(Cpus(reserved.cpu_nano)),
+                memory: memory.filter(|&bytes| bytes > 0).map(Bytes),
+            },
+            ..about(service)
+        },
+    ];
+    claims
+        .into_iter()
+        .filter(|claim| claim.counts_tasks() || claim.has_properties())
+}
+
+fn of_node(store: &Store, name: &str) -> impl Iterator<Item = NodeClaim> {
+    let node = store.nodes().rfind(|node| node.hostname() == name);
+    let about = || NodeClaim {
+        node: name.to_owned(),
+        ..NodeClaim::default()
+    };
+    let role = NodeClaim {
+        role: Some(Roles(vec![node.map(|node| node.role).into()])),
+        ..about()
+    };
+    let others = node.map(|node| {
+        [
+            NodeClaim {
+                availability: Some(node.spec.availability),
+                ..about()
+            },
+            NodeClaim {
+                state: Some(node.status.state),
+                ..about()
+            },
+        ]
+    });
+    std::iter::once(role).chain(others.into_iter().flatten())
+}
+
+/// That a service runs on a node, and that it does not, for each node.
+fn places(scenario: &Scenario, service: &Service) -> impl Iterator<Item = Claim> {
+    const SOME: Count = Count::Between {
+        at_least: Some(1),
+        at_most: None,
+    };
+    scenario.nodes.iter().flat_map(move |machine| {
+        [Count::Exactly(0), SOME].map(|count| {
+            Claim::Service(ServiceClaim {
+                node: Some(machine.name.clone()),
+                running: Some(count),
+                ..about(service)
+            })
+        })
+    })
+}

@@ -1,0 +1,160 @@
+//! Makes a lesson from a session: what a teacher built up to a moment is the start, what was typed since is
+//! the solution, and the goals are chosen from what it changed.
+
+mod facts;
+#[cfg(test)]
+mod tests;
+
+use serde::{Deserialize, Serialize};
+
+use crate::base::time::{SECOND, SimTime};
+use crate::run::console::Console;
+use crate::run::scenario::{Action, Claim, Expectation, Lesson, Scenario, Step, Translated, When};
+use crate::run::simulation::{ExpectationOutcome, Options, Simulation};
+use crate::state::message::Message;
+
+/// How long after the last line the goals are judged.
+const AFTER_LAST_LINE_NS: u64 = 30 * SECOND;
+
+/// What a teacher says about a new lesson.
+#[derive(Clone, Debug, Default, Deserialize)]
+pub struct Draft {
+    /// When the learner begins to type.
+    pub begins_ns: u64,
+    /// Its title.
+    pub title: String,
+    /// What has to be achieved.
+    pub task: String,
+    /// The goals: positions among the differences, each with what a learner reads while it is not reached.
+    pub goals: Vec<(usize, String)>,
+}
+
+/// A difference that a session has made, as a possible goal.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct PossibleGoal {
+    /// The claim in English.
+    pub text: String,
+    /// The claim as data, for translations.
+    pub message: Message,
+}
+
+/// What has changed in a session since a moment.
+pub fn differences(console: &Console, begins: SimTime) -> Vec<PossibleGoal> {
+    let claims = claims(console, begins);
+    let differences = claims.iter().map(|claim| PossibleGoal {
+        text: claim.to_string(),
+        message: claim.message(),
+    });
+    differences.collect()
+}
+
+/// The session, up to when the goals are judged.
+fn solved(console: &Console) -> Scenario {
+    Scenario {
+        until: Some(console.simulation().moment().time + AFTER_LAST_LINE_NS),
+        expectations: Vec::new(),
+        ..console.scenario()
+    }
+}
+
+/// The session without the lines that were typed since a moment, and these lines.
+fn unsolved(console: &Console, begins: SimTime) -> (Scenario, Vec<String>) {
+    let mut scenario = solved(console);
+    let mut solution = Vec::new();
+    let first_manager = scenario.first_manager().to_owned();
+    let own = &console.script().steps;
+    let is_typed = |step: &Step| {
+        let mut own = own.iter();
+        !own.any(|known| (known.at, &known.action) == (step.at, &step.action))
+    };
+    // The steps of the scenario, and faults, belong to the lesson, whenever they happen.
+    scenario.steps.retain(|step| match &step.action {
+        Action::Run { on, line } if step.at >= begins && is_typed(step) => {
+            solution.push(if *on == first_manager {
+                line.clone()
+            } else {
+                format!("@{on} {line}")
+            });
+            false
+        }
+        Action::Interrupt { .. } => step.at < begins || !is_typed(step),
+        _ => true,
+    });
+    (scenario, solution)
+}
+
+fn at_end(claim: Claim, why: &str) -> Expectation {
+    Expectation {
+        when: When::End,
+        claim,
+        why: (!why.is_empty()).then(|| why.to_owned()),
+        translations: translated(why),
+        goal: Translated::default(),
+        span: <_>::default(),
+        place: <_>::default(),
+    }
+}
+
+/// Writes the lesson.
+pub fn write(console: &Console, draft: &Draft) -> Scenario {
+    let begins = SimTime(draft.begins_ns);
+    let (mut scenario, solution) = unsolved(console, begins);
+    let claims = claims(console, begins);
+    let goals = draft.goals.iter();
+    let goals = goals.filter_map(|(index, why)| Some(at_end(claims.get(*index)?.clone(), why)));
+    scenario.expectations = goals.collect();
+    scenario.title = Some(draft.title.clone());
+    scenario.description = None;
+    scenario.lesson = Some(Lesson {
+        begins,
+        task: translated(&draft.task),
+        solution: solution.join("\n"),
+        ..Lesson::default()
+    });
+    scenario
+}
+
+/// An empty text is none.
+fn translated(text: &str) -> Translated {
+    if text.trim().is_empty() {
+        return Translated::default();
+    }
+    text.to_owned().into()
+}
+
+/// What holds at the end with the teacher's solution, and does not without it. So any choice of these goals
+/// can be reached, and not by waiting.
+fn claims(console: &Console, begins: SimTime) -> Vec<Claim> {
+    let mut scenarios = [solved(console), unsolved(console, begins).0];
+    let [Some(with), Some(without)] = scenarios.each_ref().map(play) else {
+        return Vec::new();
+    };
+    let facts = facts::of(
+        console.script(),
+        &with.swarm().kernel.store,
+        &without.swarm().kernel.store,
+    );
+    for scenario in &mut scenarios {
+        scenario.expectations = facts.iter().map(|fact| at_end(fact.clone(), "")).collect();
+    }
+    let [Some(with), Some(without)] = scenarios.each_ref().map(play) else {
+        return Vec::new();
+    };
+    let holds = |run: &Simulation, index: usize| {
+        run.judgements()[index].outcome == ExpectationOutcome::Holds
+    };
+    let facts = facts.into_iter().enumerate();
+    let made = facts.filter(|&(index, _)| holds(&with, index) && !holds(&without, index));
+    made.map(|(_, fact)| fact).collect()
+}
+
+fn play(scenario: &Scenario) -> Option<Simulation> {
+    let options = Options {
+        forget_past: true,
+        ..Options::default()
+    };
+    let mut simulation = Simulation::new(scenario, options).ok()?;
+    simulation.run_to_end();
+    Some(simulation)
+}

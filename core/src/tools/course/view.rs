@@ -1,0 +1,144 @@
+//! Lessons in one language, as a page shows them.
+
+use serde::Serialize;
+
+use super::{Error, prediction, title};
+use crate::base::time::SimTime;
+use crate::run::scenario::{Expectation, Scenario, Translated, When};
+use crate::state::message::Message;
+
+/// A lesson in one language.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct LessonView {
+    /// The number of its chapter in a course.
+    pub chapter: Option<u32>,
+    /// How many minutes a newcomer needs.
+    pub minutes: Option<u32>,
+    /// When the learner begins to type.
+    pub begins_ns: u64,
+    /// When its goals are judged; later if the learner types later.
+    pub ends_ns: u64,
+    /// Its title.
+    pub title: String,
+    /// What the learner has understood afterwards.
+    pub idea: String,
+    /// What has to be achieved.
+    pub task: String,
+    /// Hints, each closer to the solution.
+    pub hints: Vec<String>,
+    /// Lines that solve it.
+    pub solution: Vec<String>,
+    /// Lines with a typical mistake.
+    pub wrong: Vec<String>,
+    /// For teachers: why learners make this mistake.
+    pub mistake: String,
+    /// What is asked before the learner begins; often empty.
+    pub question: String,
+    /// The possible answers.
+    pub answers: Vec<String>,
+    /// The goals, in the order in which they are judged.
+    pub goals: Vec<GoalView>,
+    /// When the time is up, if it can be played against the clock.
+    pub countdown_ns: Option<u64>,
+    /// What happens then.
+    pub countdown: String,
+}
+
+/// The name of a goal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct GoalView {
+    /// The name that the lesson gives it, or else the claim in English.
+    pub text: String,
+    /// The claim as data, for translations; absent if the lesson names the goal.
+    pub message: Option<Message>,
+}
+
+impl GoalView {
+    pub(super) fn of(expectation: &Expectation, language: &str) -> Self {
+        match expectation.goal.in_language(language).trim() {
+            "" => Self {
+                text: expectation.claim.to_string(),
+                message: Some(expectation.claim.message()),
+            },
+            text => Self {
+                text: text.to_owned(),
+                message: None,
+            },
+        }
+    }
+}
+
+/// The run that answers the question of a lesson.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Prediction {
+    /// The run, as a scenario.
+    pub yaml: String,
+    /// The positions of the answers that come true.
+    pub right: Vec<usize>,
+    /// When they are known.
+    pub ends_ns: u64,
+}
+
+impl LessonView {
+    /// A lesson in a language. Texts that lack there are English.
+    pub fn of(scenario: &Scenario, language: &str) -> Result<Self, Error> {
+        let lesson = scenario.lesson.as_ref().ok_or(Error::NoLesson)?;
+        let text = |text: &Translated| text.in_language(language).trim().to_owned();
+        let lines = |text: &str| text.lines().map(str::to_owned).collect();
+        let ask = lesson.ask.as_ref();
+        let answers = ask.into_iter().flat_map(|ask| &ask.answers);
+        let countdown = lesson.countdown.as_ref();
+        let goals = scenario.expectations.iter();
+        Ok(Self {
+            chapter: lesson.chapter,
+            minutes: lesson.minutes,
+            begins_ns: lesson.begins.as_nanos(),
+            ends_ns: scenario.until.unwrap_or(lesson.begins).as_nanos(),
+            title: title(scenario, language),
+            idea: text(&lesson.idea),
+            task: text(&lesson.task),
+            hints: lesson.hints.iter().map(text).collect(),
+            solution: lines(&lesson.solution),
+            wrong: lines(&lesson.wrong),
+            mistake: text(&lesson.mistake),
+            question: ask.map(|ask| text(&ask.question)).unwrap_or_default(),
+            answers: answers.map(|(answer, _)| text(answer)).collect(),
+            goals: goals.map(|goal| GoalView::of(goal, language)).collect(),
+            countdown_ns: countdown.map(|countdown| countdown.to.as_nanos()),
+            countdown: countdown.map(|one| text(&one.text)).unwrap_or_default(),
+        })
+    }
+}
+
+impl Prediction {
+    /// Plays the question of a lesson. `None` if it has none.
+    pub fn of(scenario: &Scenario) -> Result<Option<Self>, Error> {
+        let lesson = scenario.lesson.as_ref().ok_or(Error::NoLesson)?;
+        let Some(ask) = &lesson.ask else {
+            return Ok(None);
+        };
+        let right = super::right_answers(scenario, ask).map_err(Error::Scenario)?;
+        let mut run = prediction(scenario, ask);
+        let ends = ask.answers.iter().map(|(_, answer)| match answer.when {
+            When::At(at) | When::Eventually(at) => Some(at),
+            When::Always { to, .. } | When::Within { to, .. } => to,
+            When::End => None,
+        });
+        let ends = match ends.collect::<Option<Vec<SimTime>>>() {
+            Some(ends) => ends.into_iter().max().unwrap_or_default(),
+            None => scenario.until.unwrap_or_default(),
+        };
+        // The page tells the result itself, and shows nothing of the lesson that comes later.
+        run.steps.retain(|step| step.at <= ends);
+        run.expectations.clear();
+        run.lesson = None;
+        Ok(Some(Self {
+            yaml: run.to_yaml(),
+            right,
+            ends_ns: ends.as_nanos(),
+        }))
+    }
+}

@@ -1,0 +1,78 @@
+//! Puts the records of several shards together.
+
+use std::fmt;
+
+use super::record::{Header, WHAT_DIFFERS, from_line};
+use crate::base::collections::BTreeMap;
+
+/// An error names this many missing runs.
+const NAMED_COUNT_MAX: usize = 5;
+
+/// Orders the records of one batch. It keeps where each record is (`P`), not the record itself.
+#[derive(Debug)]
+pub struct Merge<P> {
+    first: Option<(Header, P)>,
+    runs: BTreeMap<usize, (blake3::Hash, P)>,
+}
+
+impl<P> Default for Merge<P> {
+    fn default() -> Self {
+        Self {
+            first: None,
+            runs: BTreeMap::new(),
+        }
+    }
+}
+
+impl<P: Clone + fmt::Display> Merge<P> {
+    /// Adds a record, in any order. A run may come twice if both records are equal.
+    pub fn add(&mut self, record: &str, place: P) -> Result<(), String> {
+        let header: Header = from_line(record)?;
+        let (first, first_place) = self
+            .first
+            .get_or_insert_with(|| (header.clone(), place.clone()));
+        let Header {
+            batch,
+            run,
+            run_count,
+        } = header;
+        if batch != first.batch || run_count != first.run_count {
+            return Err(format!(
+                "this run is from another batch than {first_place}: {WHAT_DIFFERS}"
+            ));
+        }
+        if run >= run_count {
+            return Err(format!("a batch of {run_count} runs has no run {run}"));
+        }
+        let hash = blake3::hash(record.as_bytes());
+        let (known, known_place) = self.runs.entry(run).or_insert((hash, place));
+        if *known != hash {
+            return Err(format!(
+                "run {run} differs from the same run at {known_place}: a file was changed, or \
+                 different builds of swarmlab wrote them"
+            ));
+        }
+        Ok(())
+    }
+
+    /// The places of all records in the order of their runs. It is an error if a run is missing.
+    pub fn finish(self) -> Result<impl Iterator<Item = P>, String> {
+        let (Header { run_count, .. }, _) = self.first.ok_or("there are no runs to merge")?;
+        let missing_count = run_count - self.runs.len();
+        if missing_count > 0 {
+            let missing = (0..run_count).filter(|run| !self.runs.contains_key(run));
+            let named = missing.take(NAMED_COUNT_MAX).map(|run| run.to_string());
+            let named = named.collect::<Vec<_>>().join(", ");
+            let more = if missing_count > NAMED_COUNT_MAX {
+                ", ..."
+            } else {
+                ""
+            };
+            return Err(format!(
+                "missing {missing_count} of {run_count} runs ({named}{more}): name the file of every \
+                 shard, and finish interrupted ones with --resume"
+            ));
+        }
+        Ok(self.runs.into_values().map(|(_, place)| place))
+    }
+}

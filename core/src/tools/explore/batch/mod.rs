@@ -1,0 +1,120 @@
+//! Batches: the numbered runs of a sweep or a check, to be run in parts and on several machines.
+//!
+//! A run depends only on its [`Batch`] and its number. Its *record* is one line of JSON that names both.
+//! A [`Shard`] selects runs, a [`Cursor`] reads their records back in order, and [`Merge`] puts the
+//! records of several shards together. Threads and files are up to the caller.
+
+mod merge;
+mod record;
+mod shard;
+
+pub use merge::Merge;
+pub use record::{Cursor, Header};
+pub(super) use record::{from_line, to_line};
+pub use shard::Shard;
+
+use crate::base::collections::BTreeMap;
+use crate::base::diagnostic::Diagnostics;
+use crate::run::scenario::{Scenario, Setting};
+use crate::run::simulation::Options;
+
+/// The maximum number of runs in a batch.
+pub const RUN_COUNT_MAX: usize = 100_000_000;
+
+/// Independent runs, numbered from 0.
+pub trait Batch: Sync {
+    /// What a thread keeps from run to run. It is fastest if the numbers ascend.
+    type Player: Default + Send;
+    /// What the report of the batch needs of a run.
+    type Summary: Send;
+
+    /// A hash of everything that the results depend on.
+    fn id(&self) -> &str;
+
+    /// The number of runs.
+    fn run_count(&self) -> usize;
+
+    /// Simulates a run, and appends its record to `records` if that is given. `number` must be below
+    /// [`Self::run_count`].
+    fn play(
+        &self,
+        player: &mut Self::Player,
+        number: usize,
+        records: Option<&mut String>,
+    ) -> Result<Self::Summary, Invalid>;
+
+    /// Reads a record back. [`Cursor::read`] also checks which run it is.
+    fn read(&self, record: &str) -> Result<Self::Summary, String>;
+}
+
+/// A scenario that cannot be simulated with some settings.
+#[derive(Clone, Debug)]
+pub struct Invalid {
+    /// The settings.
+    pub settings: Vec<Setting>,
+    /// The errors.
+    pub diagnostics: Diagnostics,
+}
+
+/// Parses a scenario with settings, and returns it with its warnings. `bring` adds the files that its
+/// commands read; the settings may name variables of these.
+pub fn parse(
+    text: &str,
+    settings: &[Setting],
+    bring: impl Fn(&mut Scenario),
+) -> Result<(Scenario, Diagnostics), Diagnostics> {
+    let (mut scenario, warnings) = Scenario::parse_with(text, settings).or_else(|errors| {
+        let (mut plain, _) = Scenario::parse(text).map_err(|_| errors)?;
+        bring(&mut plain);
+        Scenario::parse_beside(text, settings, &plain.files)
+    })?;
+    bring(&mut scenario);
+    Ok((scenario, warnings))
+}
+
+/// What all runs of a batch start from.
+#[derive(Clone, Debug, Default)]
+pub struct Input {
+    /// The text of the scenario file.
+    pub text: String,
+    /// Overrides of its keys and variables.
+    pub settings: Vec<Setting>,
+    /// The files that its commands read, by name.
+    pub files: BTreeMap<String, String>,
+    /// Overrides of its seed, ties and end.
+    pub options: Options,
+}
+
+impl Input {
+    /// Parses the scenario with further settings, and adds the files.
+    pub fn scenario(&self, further: &[Setting]) -> Result<Scenario, Diagnostics> {
+        let settings = [&self.settings, further].concat();
+        let (mut scenario, _) = Scenario::parse_beside(&self.text, &settings, &self.files)?;
+        for (name, content) in &self.files {
+            let own = scenario.files.entry(name.clone());
+            own.or_insert_with(|| content.clone());
+        }
+        Ok(scenario)
+    }
+
+    /// The id of a batch with this input and these parameters. The path of the scenario is not part of
+    /// it, since it differs between machines.
+    pub(super) fn id(&self, parameters: &serde_json::Value) -> String {
+        let settings: Vec<String> = self.settings.iter().map(ToString::to_string).collect();
+        let Options {
+            seed, ties, until, ..
+        } = self.options;
+        let version = env!("CARGO_PKG_VERSION");
+        let all = (
+            version,
+            &self.text,
+            settings,
+            &self.files,
+            seed,
+            ties,
+            until,
+            parameters,
+        );
+        blake3::hash(to_line(&all).as_bytes()).to_hex()[..16].to_owned()
+    }
+}

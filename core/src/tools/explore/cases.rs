@@ -1,0 +1,176 @@
+//! Chooses the cases of a check: single faults, or a sample of them, and random combinations.
+
+use super::check::{Case, Search};
+use super::fault::{Fault, Mishap, Target};
+use super::undisturbed;
+use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::rng::Stream;
+use crate::run::scenario::{Action, Scenario};
+
+/// After this many draws in a row without a new combination, all count as found.
+const MISS_COUNT_MAX: usize = 200_000;
+
+/// All single faults in order of time.
+pub(super) fn singles(
+    scenario: &Scenario,
+    run: &undisturbed::Undisturbed,
+    search: &Search,
+) -> Vec<Fault> {
+    let mut faults = Vec::new();
+    let kinds = |target: Target| {
+        let kinds = search.kinds.iter().copied();
+        kinds.filter(move |kind| kind.target() == target)
+    };
+    let zones = zones(scenario);
+    for moment in &run.moments {
+        let until_ns = moment.at + search.lasting_ns;
+        let is_typed_at = |name: &str| {
+            scenario.steps.iter().any(|step| {
+                let is_then = step.at >= moment.at && step.at <= until_ns;
+                is_then && matches!(&step.action, Action::Run { on, .. } if on == name)
+            })
+        };
+        let nodes = scenario.nodes.iter().map(|node| &node.name);
+        let nodes = nodes.filter(|name| !is_typed_at(name));
+        let of_nodes =
+            nodes.flat_map(|name| kinds(Target::Node).map(move |kind| (kind, name, until_ns)));
+        let zones = zones
+            .iter()
+            .filter(|(_, nodes)| !nodes.iter().any(|name| is_typed_at(name)));
+        let of_zones = zones
+            .flat_map(|(label, _)| kinds(Target::Zone).map(move |kind| (kind, label, until_ns)));
+        let tasks = moment.running.iter();
+        let of_tasks =
+            tasks.flat_map(|name| kinds(Target::Task).map(move |kind| (kind, name, moment.at)));
+        let all = of_nodes.chain(of_zones).chain(of_tasks);
+        faults.extend(all.map(|(kind, subject, until_ns)| Fault {
+            at_ns: moment.at,
+            until_ns,
+            mishap: Mishap {
+                kind,
+                subject: subject.clone(),
+            },
+        }));
+    }
+    faults
+}
+
+/// The labels that several nodes have in common, but not all, with these nodes. Of labels for the same
+/// nodes, only the first counts.
+fn zones(scenario: &Scenario) -> Vec<(String, Vec<&str>)> {
+    let mut by_label: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    for node in &scenario.nodes {
+        for (key, value) in &node.labels {
+            let nodes = by_label.entry(format!("{key}={value}")).or_default();
+            nodes.push(&node.name);
+        }
+    }
+    let mut zones: Vec<(String, Vec<&str>)> = Vec::new();
+    for (label, nodes) in by_label {
+        let is_part = nodes.len() > 1 && nodes.len() < scenario.nodes.len();
+        if is_part && zones.iter().all(|(_, known)| *known != nodes) {
+            zones.push((label, nodes));
+        }
+    }
+    zones
+}
+
+/// The runs without faults, then every single fault with every seed, or a random sample if there are too
+/// many, then random combinations.
+pub(super) fn cases(singles: &[Fault], seeds: &[u64], search: &Search) -> Vec<Case> {
+    let mut lots = Stream::new(seeds.first().copied().unwrap_or_default(), "explore");
+    let case = |seed, faults| Case { seed, faults };
+    let mut cases: Vec<Case> = seeds.iter().map(|&seed| case(seed, Vec::new())).collect();
+    let left = search.run_count_max - cases.len();
+    if search.fault_count_max == 0 || left == 0 {
+        return cases;
+    }
+    let alone = singles
+        .iter()
+        .flat_map(|fault| seeds.iter().map(move |&seed| (seed, fault)));
+    let mut alone: Vec<(u64, &Fault)> = alone.collect();
+    let is_sampled = alone.len() > left;
+    if is_sampled {
+        lots.shuffle(&mut alone);
+        alone = different_first(alone);
+        alone.truncate(left);
+    }
+    cases.extend(
+        alone
+            .into_iter()
+            .map(|(seed, fault)| case(seed, vec![fault.clone()])),
+    );
+    if is_sampled {
+        cases.order();
+        return cases;
+    }
+    let mut by_subject: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
+    for (index, fault) in singles.iter().enumerate() {
+        by_subject
+            .entry(&fault.mishap.subject)
+            .or_default()
+            .push(index);
+    }
+    for count in 2..=search.fault_count_max {
+        let left = (search.run_count_max - cases.len()) / (search.fault_count_max + 1 - count);
+        let mut known: BTreeSet<Case> = BTreeSet::new();
+        let mut miss_count = 0;
+        // Some combinations are drawn twice.
+        for _ in 0..left.saturating_mul(2) {
+            if known.len() >= left || miss_count >= MISS_COUNT_MAX {
+                break;
+            }
+            let seed = seeds[pick(&mut lots, seeds.len())];
+            let faults = together(singles, &by_subject, count, &mut lots);
+            let is_new = faults.is_some_and(|faults| known.insert(case(seed, faults)));
+            miss_count = if is_new { 0 } else { miss_count + 1 };
+        }
+        cases.extend(known);
+    }
+    cases
+}
+
+/// Orders seeds with faults so that each fault comes once before any comes again. Zones are few and
+/// matter most, so they come first.
+fn different_first(cases: Vec<(u64, &Fault)>) -> Vec<(u64, &Fault)> {
+    let mut counts: BTreeMap<&Mishap, usize> = BTreeMap::new();
+    let mut rounds = Vec::new();
+    for (seed, fault) in cases {
+        let count = counts.entry(&fault.mishap).or_default();
+        let is_zone = fault.mishap.kind.target() == Target::Zone;
+        rounds.push(((*count, !is_zone), (seed, fault)));
+        *count += 1;
+    }
+    rounds.order_by_key(|(round, _)| *round);
+    rounds.into_iter().map(|(_, case)| case).collect()
+}
+
+/// Faults of different nodes and tasks that overlap in time. `by_subject` has indexes of `singles`.
+fn together(
+    singles: &[Fault],
+    by_subject: &BTreeMap<&str, Vec<usize>>,
+    count: usize,
+    lots: &mut Stream,
+) -> Option<Vec<Fault>> {
+    let first = singles.get(pick(lots, singles.len()))?;
+    let start = singles.partition_point(|other| other.at_ns < first.at_ns);
+    let overlapping = start..singles.partition_point(|other| other.at_ns <= first.until_ns);
+    let mut faults = vec![first.clone()];
+    let mut excluded: Vec<usize> = Vec::new();
+    for _ in 1..count {
+        let same = by_subject.get(faults.last()?.mishap.subject.as_str())?;
+        excluded.extend(same.iter().filter(|index| overlapping.contains(index)));
+        excluded.order();
+        let mut index = start + pick(lots, overlapping.len() - excluded.len());
+        for &skipped in &excluded {
+            index += usize::from(skipped <= index);
+        }
+        faults.push(singles[..overlapping.end].get(index)?.clone());
+    }
+    faults.order();
+    Some(faults)
+}
+
+fn pick(lots: &mut Stream, count: usize) -> usize {
+    usize::try_from(lots.below(count as u64)).expect("an index below the length")
+}

@@ -1,0 +1,121 @@
+//! The cases of a check as a batch.
+
+use serde::{Deserialize, Serialize};
+
+use super::batch::{Batch, Header, Input, Invalid, from_line, to_line};
+use super::check::{Case, Check, Player, Search, Verdict};
+use super::findings::Findings;
+use super::requirement::{Cost, Requirement};
+use crate::base::diagnostic::Diagnostics;
+use crate::run::scenario::Scenario;
+use crate::state::message::Message;
+
+/// The runs of a check, by seed and then by the time of their first fault.
+#[derive(Clone, Debug)]
+pub struct CheckBatch {
+    id: String,
+    check: Check,
+    /// The index of the case of each run.
+    order: Vec<usize>,
+}
+
+#[derive(Serialize)]
+struct Record<'c> {
+    #[serde(flatten)]
+    header: Header,
+    #[serde(flatten)]
+    case: &'c Case,
+    broken: Vec<Violation<&'c Requirement, &'c Message>>,
+}
+
+/// The part of a record that the batch does not know already.
+#[derive(Deserialize)]
+struct Stored {
+    broken: Vec<Violation<serde::de::IgnoredAny, Message>>,
+}
+
+/// A violated requirement: written from references, read as values.
+#[derive(Serialize, Deserialize)]
+struct Violation<R, M> {
+    /// The index in [`Findings::promises`].
+    index: usize,
+    promise: R,
+    size: u64,
+    message: M,
+    remedy: Option<M>,
+}
+
+impl CheckBatch {
+    /// Lists the runs. `scenario` is the parsed `input`.
+    pub fn new(input: &Input, scenario: &Scenario, search: &Search) -> Result<Self, Diagnostics> {
+        let check = Check::new(scenario, input.options, search)?;
+        Ok(Self {
+            id: input.id(&serde_json::json!({ "check": search })),
+            order: check.play_order(),
+            check,
+        })
+    }
+
+    /// The search.
+    pub const fn check(&self) -> &Check {
+        &self.check
+    }
+
+    /// The findings from the verdicts on the first runs. They do not hold unless these are all runs.
+    pub fn findings(&self, verdicts: Vec<Verdict>) -> Findings {
+        let mut by_case = vec![None; self.order.len()];
+        for (&case, verdict) in self.order.iter().zip(verdicts) {
+            by_case[case] = Some(verdict);
+        }
+        self.check.clone().findings_of_played(by_case)
+    }
+}
+
+impl Batch for CheckBatch {
+    type Player = Player;
+    type Summary = Verdict;
+
+    fn id(&self) -> &str {
+        &self.id
+    }
+
+    fn run_count(&self) -> usize {
+        self.order.len()
+    }
+
+    fn play(
+        &self,
+        player: &mut Player,
+        number: usize,
+        records: Option<&mut String>,
+    ) -> Result<Verdict, Invalid> {
+        let case = &self.check.cases[self.order[number]];
+        let verdict = player.play(&self.check, case);
+        if let Some(records) = records {
+            let broken = verdict.iter().map(|(index, cost)| Violation {
+                index: *index,
+                promise: &self.check.promises[*index].promise,
+                size: cost.size,
+                message: &cost.message,
+                remedy: cost.remedy.as_ref(),
+            });
+            records.push_str(&to_line(&Record {
+                header: Header::of(self, number),
+                case,
+                broken: broken.collect(),
+            }));
+        }
+        Ok(verdict)
+    }
+
+    fn read(&self, record: &str) -> Result<Verdict, String> {
+        let Stored { broken } = from_line(record)?;
+        let broken = broken.into_iter().map(|one| {
+            if one.index >= self.check.promises.len() {
+                return Err(format!("there is no requirement {}", one.index));
+            }
+            Ok((one.index, Cost::new(one.size, one.message, one.remedy)))
+        });
+        broken.collect()
+    }
+}

@@ -1,0 +1,586 @@
+//! Aligns the events of two runs by subject, so that equal events are found whatever happens between
+//! them.
+//!
+//! Each subject (a task, a node, a service) has a sequence of events. The next event of a sequence in one
+//! run is compared with the next one in the other. Equal events are dropped, so only those are kept that
+//! the other run has not reached, or never reaches.
+
+use super::reason::Placed;
+use super::{Both, Parting, Side};
+use crate::base::collections::{BTreeMap, BTreeSet, Order as _, VecDeque};
+use crate::base::ids::{ID_LENGTH, TaskId};
+use crate::base::time::{MILLISECOND, SimTime};
+use crate::docker::cli::print::natural;
+use crate::run::report::timeline::{Kind, Line, Piece, together};
+use crate::run::scenario::Scenario;
+use crate::state::context::{Record, What};
+use crate::state::model::{TaskState, Version};
+use crate::state::store::{Change, Delta};
+
+/// The maximum number of open sequences. An event after so many differences is not the first one.
+const OPEN_COUNT_MAX: usize = 500_000;
+/// The maximum number of events kept for a subject: more than can happen in one turn.
+const AHEAD_COUNT_MAX: usize = 4096;
+/// The maximum number of actions shown as the cause of a difference: the last ones before it.
+const DONE_COUNT_MAX: usize = 4;
+
+/// The subject of an event, by names that mean the same in both runs.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Subject {
+    /// A command that is typed at a moment, or a fault that is injected then.
+    Done(u64, String),
+    /// A command that fails.
+    Failure(String),
+    /// The managers: elections and the leader.
+    Managers,
+    Node(String),
+    Service(String),
+    Volume(String),
+    /// The states of a task.
+    Task(Member),
+    /// The scheduler's decision about a task.
+    Place(Member),
+}
+
+/// A task. Several tasks of one slot differ in `generation`, which counts the versions of the service,
+/// and in `copy`, which counts the earlier tasks of the same version.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Member {
+    name: String,
+    generation: u32,
+    copy: u32,
+}
+
+/// An event.
+#[derive(Debug)]
+struct Fact {
+    piece: Piece,
+    /// The text that is compared.
+    text: String,
+    /// The task, if the event is a decision of the scheduler.
+    decided: Option<TaskId>,
+    /// The position of the event in its run.
+    number: u64,
+}
+
+impl Fact {
+    /// The counterpart of a decision in the other run, where the task still waits for a node.
+    fn still_waits(&self, member: &Member, task: TaskId) -> Self {
+        let piece = Piece::Line(Line {
+            at: self.piece.at(),
+            kind: Kind::Trouble,
+            text: format!("{}  still waits for a node", member.name),
+            terminal: None,
+            message: None,
+        });
+        Self {
+            text: piece.text(),
+            piece,
+            decided: Some(task),
+            number: self.number,
+        }
+    }
+}
+
+/// The events of a subject in one run that the other run has not reached yet.
+#[derive(Debug)]
+struct Sequence {
+    side: Side,
+    ahead: VecDeque<Fact>,
+    /// Whether the two runs already differ here. Later events follow from that and are ignored.
+    has_parted: bool,
+}
+
+/// The events of a subject that differ, one for each run that has any.
+#[derive(Debug)]
+struct Apart {
+    subject: Subject,
+    facts: Both<Option<Fact>>,
+}
+
+/// The differences at the earliest moment that has any.
+#[derive(Debug, Default)]
+struct First(Vec<Apart>);
+
+/// Compares the events of two runs as they arrive.
+#[derive(Debug, Default)]
+pub(super) struct Alignment {
+    open: BTreeMap<Subject, Sequence>,
+    /// Whether `open` has reached its limit. New subjects are then ignored in both runs.
+    is_full: bool,
+    seen: Both<Seen>,
+    /// Equal events at different moments.
+    shifted: First,
+    parted: First,
+    decided: First,
+}
+
+/// The differences that were found.
+pub(super) struct Found {
+    pub(super) done: Parting,
+    pub(super) shifted: Option<Parting>,
+    pub(super) parting: Option<Parting>,
+    pub(super) placement: Option<Placed>,
+}
+
+impl Alignment {
+    /// Adds the next record of a run, with its lines of the timeline.
+    pub(super) fn see(&mut self, side: Side, record: &Record, pieces: Vec<Piece>) {
+        let seen = match side {
+            Side::A => &mut self.seen.a,
+            Side::B => &mut self.seen.b,
+        };
+        for (subject, fact) in seen.facts(record, pieces) {
+            self.add(side, subject, fact);
+        }
+    }
+
+    fn add(&mut self, side: Side, subject: Subject, fact: Fact) {
+        let Some(sequence) = self.open.get_mut(&subject) else {
+            self.is_full |= self.open.len() >= OPEN_COUNT_MAX;
+            if !self.is_full {
+                let sequence = Sequence {
+                    side,
+                    ahead: VecDeque::from([fact]),
+                    has_parted: false,
+                };
+                self.open.insert(subject, sequence);
+            }
+            return;
+        };
+        if sequence.has_parted {
+            return;
+        }
+        if sequence.side == side {
+            sequence.ahead.push_back(fact);
+            if sequence.ahead.len() > AHEAD_COUNT_MAX {
+                sequence.ahead.truncate(1);
+                sequence.has_parted = true;
+            }
+            return;
+        }
+        let Some(other) = sequence.ahead.pop_front() else {
+            return;
+        };
+        let is_same = other.text == fact.text;
+        if !is_same {
+            sequence.ahead.clear();
+            sequence.has_parted = true;
+        } else if sequence.ahead.is_empty() {
+            self.open.remove(&subject);
+        }
+        let is_shifted = moment(&other) != moment(&fact);
+        let (a, b) = match side {
+            Side::A => (fact, other),
+            Side::B => (other, fact),
+        };
+        let apart = |subject| Apart {
+            subject,
+            facts: Both {
+                a: Some(a),
+                b: Some(b),
+            },
+        };
+        match (is_same, &subject) {
+            (true, _) if !is_shifted => {}
+            (true, _) => self.shifted.add(apart(subject)),
+            (false, Subject::Place(_)) => self.decided.add(apart(subject)),
+            (false, _) => self.parted.add(apart(subject)),
+        }
+    }
+
+    /// Returns the differences. `until` is the time up to which the events of each run are known.
+    pub(super) fn finish(mut self, until: &Both<SimTime>, scenarios: &Both<&Scenario>) -> Found {
+        let lone = std::mem::take(&mut self.open);
+        let own_lines: BTreeSet<String> = lone.keys().filter_map(Subject::line).collect();
+        let waiting = self.seen.as_ref().map(Seen::waiting);
+        let mut done = Vec::new();
+        for (subject, mut sequence) in lone {
+            let until = match sequence.side {
+                Side::A => until.b,
+                Side::B => until.a,
+            };
+            let fact = sequence.ahead.pop_front();
+            let Some(fact) = fact.filter(|fact| fact.piece.at() <= until) else {
+                continue;
+            };
+            let is_shared = match &subject {
+                Subject::Failure(line) => !own_lines.contains(line),
+                subject => self.is_shared(subject, scenarios),
+            };
+            let others = match sequence.side {
+                Side::A => &waiting.b,
+                Side::B => &waiting.a,
+            };
+            let still_waits = match &subject {
+                Subject::Place(member) => others
+                    .get(member)
+                    .map(|&task| fact.still_waits(member, task)),
+                _ => None,
+            };
+            let is_decision = still_waits.is_some();
+            let (a, b) = match sequence.side {
+                Side::A => (Some(fact), still_waits),
+                Side::B => (still_waits, Some(fact)),
+            };
+            let is_done = matches!(subject, Subject::Done(..));
+            let facts = Both { a, b };
+            let apart = Apart { subject, facts };
+            if is_done {
+                done.push(apart);
+            } else if is_decision {
+                self.decided.add(apart);
+            } else if is_shared {
+                self.parted.add(apart);
+            }
+        }
+        self.found(done)
+    }
+
+    fn found(mut self, mut done: Vec<Apart>) -> Found {
+        let placement = self.decided.placed();
+        let first = self.parted.at().min(self.decided.at());
+        // A decision that is the first difference is shown like any other, and explained as well.
+        if first == self.decided.at() {
+            for apart in self.decided.0 {
+                self.parted.add(apart);
+            }
+        }
+        let first = first.min(self.shifted.at());
+        // Commands and faults that only one run has up to the first difference, and the same ones of the
+        // other run, even if they come later.
+        let mut by_then: BTreeMap<String, Both<bool>> = BTreeMap::new();
+        for apart in done.iter().filter(|apart| apart.at() <= first) {
+            by_then.extend(apart.subject.line().map(|line| (line, Both::default())));
+        }
+        done.retain(|apart| {
+            let line = apart.subject.line();
+            let Some(of) = line.and_then(|line| by_then.get_mut(&line)) else {
+                return false;
+            };
+            of.a |= apart.facts.a.is_some();
+            of.b |= apart.facts.b.is_some();
+            true
+        });
+        done.order_by_key(Apart::at);
+        // A delayed action also delays its effects, so these need no mention.
+        let is_delayed = by_then.values().any(|of| of.a && of.b);
+        let is_news = self.shifted.at() < self.parted.at() && !is_delayed;
+        let done = done.split_off(done.len().saturating_sub(DONE_COUNT_MAX));
+        Found {
+            done: lines(done),
+            shifted: is_news.then(|| lines(self.shifted.0)),
+            parting: (!self.parted.0.is_empty()).then(|| lines(self.parted.at_once())),
+            placement,
+        }
+    }
+
+    /// Whether both runs have the object that an event is about.
+    fn is_shared(&self, subject: &Subject, scenarios: &Both<&Scenario>) -> bool {
+        let Both { a, b } = &self.seen;
+        let have_made = |subject: &Subject| a.made.contains(subject) && b.made.contains(subject);
+        let have_node = |name: &str| {
+            let has = |scenario: &Scenario| scenario.nodes.iter().any(|node| node.name == name);
+            has(scenarios.a) && has(scenarios.b)
+        };
+        match subject {
+            Subject::Service(_) | Subject::Volume(_) => have_made(subject),
+            Subject::Node(name) => have_node(name),
+            Subject::Task(task) | Subject::Place(task) => {
+                let (service, slot) = task.name.split_once('.').unwrap_or((&task.name, ""));
+                let service = Subject::Service(service.to_owned());
+                have_made(&service) && (slot.parse::<u64>().is_ok() || have_node(slot))
+            }
+            Subject::Done(..) | Subject::Failure(_) | Subject::Managers => true,
+        }
+    }
+}
+
+impl Subject {
+    /// The text of a command or a fault.
+    fn line(&self) -> Option<String> {
+        match self {
+            Self::Done(_, line) => Some(line.clone()),
+            _ => None,
+        }
+    }
+
+    /// The name of the task, if the event is about one.
+    fn task(&self) -> Option<&str> {
+        match self {
+            Self::Task(task) | Self::Place(task) => Some(&task.name),
+            _ => None,
+        }
+    }
+}
+
+impl Apart {
+    fn at(&self) -> Option<u64> {
+        let Both { a, b } = self.facts.as_ref().map(|fact| fact.as_ref().map(moment));
+        a.into_iter().chain(b).min()
+    }
+}
+
+impl First {
+    /// Adds a difference, unless an earlier one is known. Later ones are dropped.
+    fn add(&mut self, apart: Apart) {
+        if self.0.is_empty() || apart.at() < self.at_any() {
+            self.0 = vec![apart];
+        } else if apart.at() == self.at_any() {
+            self.0.push(apart);
+        }
+    }
+
+    fn at_any(&self) -> Option<u64> {
+        self.0.first().and_then(Apart::at)
+    }
+
+    /// The moment of the differences; the maximum if there are none.
+    fn at(&self) -> Option<u64> {
+        self.at_any().or(Some(u64::MAX))
+    }
+
+    /// The differences without events that one run has later than the other. Those about the leader and
+    /// about placements stay: there the runs answer the same question differently.
+    fn at_once(self) -> Vec<Apart> {
+        let first = self.at_any();
+        let mut aparts = self.0;
+        for apart in &mut aparts {
+            if !matches!(apart.subject, Subject::Managers | Subject::Place(_)) {
+                let Both { a, b } = &mut apart.facts;
+                for fact in [a, b] {
+                    fact.take_if(|fact| Some(moment(fact)) > first);
+                }
+            }
+        }
+        aparts
+    }
+
+    /// The first task that was placed differently. Later placements may only follow from the room that it
+    /// left.
+    fn placed(&self) -> Option<Placed> {
+        let number = |apart: &&Apart| apart.facts.a.as_ref().map(|fact| fact.number);
+        let first = self.0.iter().min_by_key(number)?;
+        let decision = |fact: &Option<Fact>| {
+            let fact = fact.as_ref()?;
+            Some((fact.piece.at(), fact.decided?))
+        };
+        let Both { a, b } = first.facts.as_ref().map(decision);
+        Some(Placed {
+            name: first.subject.task()?.to_owned(),
+            decisions: Both { a: a?, b: b? },
+        })
+    }
+}
+
+/// The time in milliseconds, as the timeline shows it.
+fn moment(fact: &Fact) -> u64 {
+    fact.piece.at().0 / MILLISECOND
+}
+
+/// The lines of the timeline for each run.
+fn lines(mut aparts: Vec<Apart>) -> Parting {
+    aparts.order_by(|a, b| match (a.subject.task(), b.subject.task()) {
+        (Some(a), Some(b)) => natural(a, b),
+        _ => a.subject.cmp(&b.subject),
+    });
+    let mut pieces = Both::<Vec<Piece>>::default();
+    for apart in aparts {
+        pieces.a.extend(apart.facts.a.map(|fact| fact.piece));
+        pieces.b.extend(apart.facts.b.map(|fact| fact.piece));
+    }
+    pieces.map(|mut pieces| {
+        pieces.order_by_key(Piece::at);
+        together(pieces)
+    })
+}
+
+/// What the records of a run have shown so far.
+#[derive(Debug, Default)]
+struct Seen {
+    /// The services and volumes that exist or have existed.
+    made: BTreeSet<Subject>,
+    tasks: BTreeMap<TaskId, Known>,
+    slots: BTreeMap<String, Slot>,
+    /// Running commands by process, each with its last error output.
+    lines: BTreeMap<u32, (String, String)>,
+    /// The number of events so far.
+    count: u64,
+}
+
+/// What the records have shown of a task.
+#[derive(Debug)]
+struct Known {
+    member: Member,
+    /// Whether the scheduler has reported that no node can take it.
+    waits: bool,
+}
+
+/// The newest task of a slot.
+#[derive(Clone, Copy, Debug, Default)]
+struct Slot {
+    version: Option<Version>,
+    generation: u32,
+    copy: u32,
+}
+
+impl Seen {
+    /// The tasks for which the scheduler has reported that no node can take them.
+    fn waiting(&self) -> BTreeMap<Member, TaskId> {
+        let tasks = self.tasks.iter().filter(|(_, known)| known.waits);
+        tasks
+            .map(|(&id, known)| (known.member.clone(), id))
+            .collect()
+    }
+
+    /// The events of a record that are compared.
+    fn facts(&mut self, record: &Record, pieces: Vec<Piece>) -> Vec<(Subject, Fact)> {
+        match &record.what {
+            What::Output {
+                process,
+                is_error: true,
+                text,
+            } => {
+                if let Some((_, complaint)) = self.lines.get_mut(process) {
+                    text.clone_into(complaint);
+                }
+            }
+            What::Exit { process, code } => {
+                let line = self.lines.remove(process).filter(|_| *code != 0);
+                return line
+                    .map(|(line, complaint)| failure(record.at, line, &complaint, *code))
+                    .into_iter()
+                    .collect();
+            }
+            _ => {}
+        }
+        let mut facts = Vec::new();
+        for piece in pieces {
+            if matches!(&piece, Piece::Line(line) if line.kind == Kind::Note) {
+                continue;
+            }
+            let text = without_ids(piece.text());
+            self.count += 1;
+            let mut fact = Fact {
+                piece,
+                text,
+                decided: None,
+                number: self.count,
+            };
+            if let Some(subject) = self.subject(record, &mut fact) {
+                facts.push((subject, fact));
+            }
+        }
+        if let What::Change(Change::Task(Delta::Deleted(task))) = &record.what {
+            self.tasks.remove(&task.id);
+        }
+        facts
+    }
+
+    /// The subject of an event; `None` if the event is not compared.
+    fn subject(&mut self, record: &Record, fact: &mut Fact) -> Option<Subject> {
+        Some(match &record.what {
+            What::Command { process, .. } => {
+                let line = fact.text.clone();
+                self.lines.insert(*process, (line.clone(), String::new()));
+                Subject::Done(moment(fact), line)
+            }
+            What::Fault { .. } => Subject::Done(moment(fact), fact.text.clone()),
+            What::Raft { .. } => Subject::Managers,
+            What::Change(Change::Node(delta)) => {
+                Subject::Node(delta.object().hostname().to_owned())
+            }
+            What::Change(Change::Volume(delta)) => {
+                let volume = Subject::Volume(delta.object().annotations.name.clone());
+                self.made.insert(volume.clone());
+                volume
+            }
+            What::Change(Change::Service(delta)) => {
+                let service = Subject::Service(delta.object().name().to_owned());
+                self.made.insert(service.clone());
+                service
+            }
+            What::Change(Change::Task(delta)) => {
+                let task = delta.object();
+                if let Delta::Created(_) = delta {
+                    let name = fact.piece.name()?.to_owned();
+                    let slot = self.slots.entry(name.clone()).or_default();
+                    slot.next(task.spec_version);
+                    let member = Member {
+                        name,
+                        generation: slot.generation,
+                        copy: slot.copy,
+                    };
+                    let waits = false;
+                    self.tasks.insert(task.id, Known { member, waits });
+                }
+                let known = self.tasks.get_mut(&task.id)?;
+                if let Delta::Updated { old, new } = delta {
+                    let (before, state) = (old.status.state, new.status.state);
+                    if state == TaskState::Pending && !new.status.err.is_empty() {
+                        // The reason changes with every node that comes or goes, so only the first report
+                        // counts.
+                        if std::mem::replace(&mut known.waits, true) {
+                            return None;
+                        }
+                        "waits".clone_into(&mut fact.text);
+                        fact.decided = Some(task.id);
+                    } else if before < TaskState::Assigned && state == TaskState::Assigned {
+                        fact.decided = Some(task.id);
+                    }
+                }
+                let member = known.member.clone();
+                match fact.decided {
+                    Some(_) => Subject::Place(member),
+                    None => Subject::Task(member),
+                }
+            }
+            _ => return None,
+        })
+    }
+}
+
+impl Slot {
+    fn next(&mut self, version: Option<Version>) {
+        if self.version == version {
+            self.copy += 1;
+        } else {
+            (self.version, self.copy) = (version, 0);
+            self.generation += 1;
+        }
+    }
+}
+
+/// The event of a failed command.
+fn failure(at: SimTime, line: String, complaint: &str, code: i32) -> (Subject, Fact) {
+    let told = format!("{}\nexit code {code}", complaint.trim());
+    let piece = Piece::Line(Line {
+        at,
+        kind: Kind::Error,
+        text: told.trim().to_owned(),
+        terminal: None,
+        message: None,
+    });
+    let fact = Fact {
+        piece,
+        text: format!("exit code {code}"),
+        decided: None,
+        number: 0,
+    };
+    (Subject::Failure(line), fact)
+}
+
+/// A text without object IDs, which differ in every run.
+fn without_ids(text: String) -> String {
+    let is_id = |word: &str| {
+        let is_digit = |c: u8| c.is_ascii_digit() || c.is_ascii_lowercase();
+        word.len() == ID_LENGTH && word.bytes().all(is_digit)
+    };
+    let is_between = |c: char| !c.is_ascii_alphanumeric();
+    if text.len() < ID_LENGTH || !text.split(is_between).any(is_id) {
+        return text;
+    }
+    let words = text.split_inclusive(is_between);
+    let words = words.filter(|word| !is_id(word.trim_end_matches(is_between)));
+    words.collect()
+}

@@ -1,0 +1,378 @@
+//! How two scenarios differ in what affects a run. Compares nodes, services, steps and settings, not the
+//! text of the files.
+//!
+//! Left out: titles, notes and expectations.
+
+use std::fmt::{self, Write as _};
+
+use serde::Serialize;
+use serde_json::{Map, Value};
+
+use crate::base::collections::{BTreeMap, VecDeque};
+use crate::base::time::{SimTime, format_duration};
+use crate::base::units::Cpus;
+use crate::docker::cli::print::binary_size;
+use crate::run::scenario::{NodeSetup, Scenario};
+use crate::state::message::listed;
+
+/// Longer values are not shown.
+const VALUE_LENGTH_MAX: usize = 40;
+/// The number of words that name a command: `docker service create`.
+const NAME_WORD_COUNT: usize = 3;
+
+/// A difference between two scenarios.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Change {
+    /// The kind of difference.
+    #[serde(rename = "said_by")]
+    pub sign: Sign,
+    /// The difference in words.
+    pub text: String,
+}
+
+/// The kind of a difference, seen from the first scenario.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub enum Sign {
+    /// Only the first scenario has it.
+    #[serde(rename = "a")]
+    Removed,
+    /// Only the second scenario has it.
+    #[serde(rename = "b")]
+    Added,
+    /// Both have it, with different values.
+    #[serde(rename = "both")]
+    Changed,
+}
+
+impl fmt::Display for Change {
+    /// As in a patch: `+ node worker3`.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let sign = match self.sign {
+            Sign::Removed => '-',
+            Sign::Added => '+',
+            Sign::Changed => '~',
+        };
+        write!(f, "{sign} {}", self.text)
+    }
+}
+
+/// All differences.
+pub(super) fn between(a: &Scenario, b: &Scenario) -> Vec<Change> {
+    let mut found = Changes::default();
+    found.value("seed", &a.seed.to_string(), &b.seed.to_string());
+    let values = [a, b].map(|scenario| serde_json::to_value(scenario).unwrap_or_default());
+    let [from, to] = values.each_ref().map(Value::as_object);
+    let (Some(from), Some(to)) = (from, to) else {
+        return found.0;
+    };
+    found.field("ties", from, to, "by-name");
+    found.field("until", from, to, "nothing is left to do");
+    found.nodes(&a.nodes, &b.nodes);
+    let [old, new] = [from, to].map(|file| file.get("cluster").and_then(Value::as_object));
+    if let (Some(old), Some(new)) = (old, new) {
+        for key in [
+            "task_history_limit",
+            "networks",
+            "configs",
+            "secrets",
+            "services",
+        ] {
+            found.field(key, old, new, "nothing");
+        }
+    }
+    for (key, noun) in [
+        ("timing", "timing of"),
+        ("images", "image"),
+        ("files", "file"),
+        ("environment", "variable"),
+    ] {
+        let entries = |file: &Map<String, Value>| match file.get(key) {
+            Some(Value::Object(entries)) => entries.clone(),
+            _ => Map::new(),
+        };
+        found.entries(noun, &entries(from), &entries(to));
+    }
+    let clients = |file: &Map<String, Value>| -> Map<String, Value> {
+        let clients = file.get("traffic").and_then(Value::as_array);
+        let clients = clients.into_iter().flatten().filter_map(|client| {
+            let name = client.get("name")?.as_str()?;
+            Some((name.to_owned(), client.clone()))
+        });
+        clients.collect()
+    };
+    found.entries("client", &clients(from), &clients(to));
+    found.steps(&steps(a, from), &steps(b, to));
+    found.0
+}
+
+#[derive(Default)]
+struct Changes(Vec<Change>);
+
+/// The time and the text of a step.
+type Done = (SimTime, String);
+
+/// The steps of a scenario: commands as they are typed, the others with their keys.
+fn steps(scenario: &Scenario, file: &Map<String, Value>) -> Vec<Done> {
+    let written = file.get("steps").and_then(Value::as_array);
+    let steps = scenario.steps.iter().zip(written.into_iter().flatten());
+    let steps = steps.map(|(step, written)| {
+        let mut words = String::new();
+        for (key, value) in written.as_object().into_iter().flatten() {
+            let value = value.as_str().unwrap_or_default().split_whitespace();
+            let value = value.collect::<Vec<_>>().join(" ");
+            match key.as_str() {
+                "at" | "note" => {}
+                "run" => words.push_str(&value),
+                "on" => words = format!("{value}$ {words}"),
+                key => {
+                    let _ = write!(words, "{} {value}", key.replace('_', " "));
+                }
+            }
+        }
+        (step.at, words)
+    });
+    steps.collect()
+}
+
+impl Changes {
+    fn add(&mut self, sign: Sign, text: String) {
+        self.0.push(Change { sign, text });
+    }
+
+    /// Adds a value if it differs.
+    fn value(&mut self, name: &str, a: &str, b: &str) {
+        if a == b {
+            return;
+        }
+        let is_long = |text: &str| text.chars().count() > VALUE_LENGTH_MAX;
+        let text = if is_long(a) || is_long(b) {
+            name.to_owned()
+        } else {
+            format!("{name}: {a} → {b}")
+        };
+        self.add(Sign::Changed, text);
+    }
+
+    fn field(&mut self, key: &str, a: &Map<String, Value>, b: &Map<String, Value>, usual: &str) {
+        let [a, b] = [a, b].map(|of| shown(of.get(key), usual));
+        self.value(&key.replace('_', " "), &a, &b);
+    }
+
+    /// Compares objects by name.
+    fn entries(&mut self, noun: &str, a: &Map<String, Value>, b: &Map<String, Value>) {
+        for (name, old) in a {
+            match (old, b.get(name)) {
+                (old, None) => self.add(Sign::Removed, format!("{noun} {name}{}", set(old))),
+                (Value::Object(old), Some(Value::Object(new))) => {
+                    let mut keys: Vec<&String> = old.keys().collect();
+                    keys.extend(new.keys().filter(|key| !old.contains_key(*key)));
+                    for key in keys {
+                        let [old, new] = [old, new].map(|of| shown(of.get(key), "nothing"));
+                        self.value(&format!("{noun} {name}, {key}"), &old, &new);
+                    }
+                }
+                (old, new) => {
+                    let [old, new] = [Some(old), new].map(|value| shown(value, "nothing"));
+                    self.value(&format!("{noun} {name}"), &old, &new);
+                }
+            }
+        }
+        for (name, new) in b.iter().filter(|(name, _)| !a.contains_key(*name)) {
+            self.add(Sign::Added, format!("{noun} {name}{}", set(new)));
+        }
+    }
+
+    fn nodes(&mut self, a: &[NodeSetup], b: &[NodeSetup]) {
+        let by_name = |nodes| -> BTreeMap<&str, &NodeSetup> {
+            let nodes: &[NodeSetup] = nodes;
+            nodes
+                .iter()
+                .map(|node| (node.name.as_str(), node))
+                .collect()
+        };
+        let (old, new) = (by_name(a), by_name(b));
+        let without = |all: &[NodeSetup], others: &BTreeMap<&str, &NodeSetup>| -> Vec<String> {
+            let own = all.iter().map(|node| &node.name);
+            own.filter(|name| !others.contains_key(name.as_str()))
+                .cloned()
+                .collect()
+        };
+        for (sign, names) in [
+            (Sign::Removed, without(a, &new)),
+            (Sign::Added, without(b, &old)),
+        ] {
+            let noun = if names.len() == 1 { "node" } else { "nodes" };
+            if !names.is_empty() {
+                self.add(sign, format!("{noun} {}", listed(&names)));
+            }
+        }
+        for node in a {
+            if let Some(other) = new.get(node.name.as_str()) {
+                for (what, old, new) in fields(node, other) {
+                    self.value(&format!("{what} of {}", node.name), &old, &new);
+                }
+            }
+        }
+    }
+
+    fn steps(&mut self, a: &[Done], b: &[Done]) {
+        let removed = beyond(a, b);
+        let mut by_words: BTreeMap<&str, VecDeque<&Done>> = BTreeMap::new();
+        for step in beyond(b, a) {
+            by_words.entry(&step.1).or_default().push_back(step);
+        }
+        // The same step at another moment.
+        let mut moved: BTreeMap<i128, Vec<(&Done, &Done)>> = BTreeMap::new();
+        let mut gone = Vec::new();
+        for step in removed {
+            let same = by_words.get_mut(step.1.as_str());
+            match same.and_then(VecDeque::pop_front) {
+                Some(same) => {
+                    let later_ns = i128::from(same.0.0) - i128::from(step.0.0);
+                    moved.entry(later_ns).or_default().push((step, same));
+                }
+                None => gone.push(step),
+            }
+        }
+        let mut new: Vec<&Done> = by_words.into_values().flatten().collect();
+        new.sort_by_key(|step| step.0);
+        // Another command at the same moment.
+        for step in gone {
+            let near = new.iter().position(|other| other.0 == step.0);
+            let edit = near.and_then(|near| Some((near, edit(&step.1, &new[near].1)?)));
+            let at = step.0;
+            match edit {
+                Some((near, edit)) => {
+                    new.remove(near);
+                    self.add(Sign::Changed, format!("at {at}  {edit}"));
+                }
+                None => self.add(Sign::Removed, format!("at {at}  {}", step.1)),
+            }
+        }
+        for (at, words) in new {
+            self.add(Sign::Added, format!("at {at}  {words}"));
+        }
+        for (later_ns, steps) in moved {
+            let text = match steps.as_slice() {
+                [(old, new)] => format!("{}: at {} → at {}", old.1, old.0, new.0),
+                steps => {
+                    let by = u64::try_from(later_ns.unsigned_abs()).unwrap_or(u64::MAX);
+                    let word = if later_ns > 0 { "later" } else { "earlier" };
+                    format!("{} steps {} {word}", steps.len(), format_duration(by))
+                }
+            };
+            self.add(Sign::Changed, text);
+        }
+    }
+}
+
+/// The steps of `all` that `others` lacks, or has less often.
+fn beyond<'d>(all: &'d [Done], others: &[Done]) -> Vec<&'d Done> {
+    let mut counts: BTreeMap<&Done, usize> = BTreeMap::new();
+    for other in others {
+        *counts.entry(other).or_default() += 1;
+    }
+    let own = all.iter().filter(|one| match counts.get_mut(one) {
+        Some(count) if *count > 0 => {
+            *count -= 1;
+            false
+        }
+        _ => true,
+    });
+    own.collect()
+}
+
+/// The difference between two commands that differ in one place only.
+fn edit(a: &str, b: &str) -> Option<String> {
+    let [a, b]: [Vec<&str>; 2] = [a, b].map(|line| line.split_whitespace().collect());
+    let mut from = a.iter().zip(&b).take_while(|(a, b)| a == b).count();
+    let rest = a.len().min(b.len()) - from;
+    let ends = a.iter().rev().zip(b.iter().rev());
+    let after = ends.take(rest).take_while(|(a, b)| a == b).count();
+    if from < NAME_WORD_COUNT {
+        return None;
+    }
+    let name = a[..NAME_WORD_COUNT].join(" ");
+    // A value without its flag says little.
+    if from > NAME_WORD_COUNT && a[from - 1].starts_with('-') {
+        from -= 1;
+    }
+    let [old, new] = [&a, &b].map(|line| line[from..line.len() - after].join(" "));
+    Some(match (old.as_str(), new.as_str()) {
+        ("", new) => format!("{name} with {new}"),
+        (old, "") => format!("{name} without {old}"),
+        (old, new) => format!("{name}: {old} → {new}"),
+    })
+}
+
+/// The settings of an object that only one scenario has, if they are short.
+fn set(value: &Value) -> String {
+    let mut value = value.clone();
+    if let Value::Object(fields) = &mut value {
+        fields.remove("name");
+    }
+    match shown(Some(&value), "") {
+        text if text.is_empty() || text.chars().count() > VALUE_LENGTH_MAX => String::new(),
+        text => format!(" ({text})"),
+    }
+}
+
+/// A value as text: `after 2s, code 1`. Without a value, `usual`.
+fn shown(value: Option<&Value>, usual: &str) -> String {
+    let all = |values: Vec<String>| values.join(", ");
+    match value {
+        None => usual.to_owned(),
+        Some(Value::String(text)) => text.clone(),
+        Some(Value::Array(values)) => {
+            all(values.iter().map(|value| shown(Some(value), "")).collect())
+        }
+        Some(Value::Object(fields)) => {
+            let fields = fields.iter();
+            all(fields
+                .map(|(key, value)| format!("{key} {}", shown(Some(value), "")))
+                .collect())
+        }
+        Some(value) => value.to_string(),
+    }
+}
+
+/// The fields in which two nodes differ.
+fn fields(a: &NodeSetup, b: &NodeSetup) -> Vec<(&'static str, String, String)> {
+    let all = |node: &NodeSetup| {
+        let memory = binary_size(node.memory_bytes.max(0).unsigned_abs());
+        let place = if node.joined {
+            "in the swarm"
+        } else {
+            "outside"
+        };
+        [
+            ("role", node.role.to_string()),
+            ("availability", node.availability.to_string()),
+            ("CPUs", ToString::to_string(&Cpus(node.cpu_nano))),
+            ("memory", memory),
+            ("labels", format!("{:?}", node.labels)),
+            ("engine labels", format!("{:?}", node.engine_labels)),
+            ("resources", format!("{:?}", node.generic)),
+            (
+                "platform",
+                format!("{}/{}", node.platform.os, node.platform.architecture),
+            ),
+            ("plugins", format!("{:?}", node.plugins)),
+            ("paths", node.paths.join(", ")),
+            (
+                "ports_taken",
+                node.ports_taken
+                    .iter()
+                    .map(u32::to_string)
+                    .collect::<Vec<_>>()
+                    .join(", "),
+            ),
+            ("place", place.to_owned()),
+        ]
+    };
+    let fields = all(a).into_iter().zip(all(b));
+    let changed = fields.filter(|(a, b)| a != b);
+    changed.map(|((what, a), (_, b))| (what, a, b)).collect()
+}

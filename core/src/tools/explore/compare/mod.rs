@@ -1,0 +1,257 @@
+//! Two runs side by side: where they diverge, why, and how the results differ.
+//!
+//! Events are aligned by subject ([`alignment`]): tasks by service and slot, nodes by hostname. Object
+//! numbers would not do, because one additional object shifts them. An object that only one run has is
+//! one difference, and not another one with each of its tasks.
+//!
+//! The runs take turns, so neither has to be stored. The events of the timeline are compared. Left out:
+//! the output of commands, which contains IDs, and single requests, whose sums are compared.
+
+mod alignment;
+mod changes;
+mod reason;
+mod results;
+mod text;
+mod view;
+
+use serde::Serialize;
+
+pub use changes::{Change, Sign};
+pub use reason::{Decision, Placement};
+pub use results::Difference;
+pub use text::render;
+pub use view::{ComparisonView, PartLine};
+
+use crate::base::diagnostic::Diagnostics;
+use crate::base::kernel::Fingerprint;
+use crate::base::time::SimTime;
+use crate::run::report::availability;
+use crate::run::report::outcome::Outcome;
+use crate::run::report::problems::Problem;
+use crate::run::report::timeline::{Line, Teller};
+use crate::run::report::traffic;
+use crate::run::scenario::Scenario;
+use crate::run::simulation::{End, Options, Simulation};
+use alignment::Alignment;
+
+/// The version of a comparison as data.
+pub const SCHEMA_VERSION: u32 = 1;
+/// The number of events that one run simulates before it is the other's turn.
+const EVENTS_PER_TURN: u64 = 1024;
+
+/// A value for each of the two runs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Both<T> {
+    /// The value of the first run.
+    pub a: T,
+    /// The value of the second run.
+    pub b: T,
+}
+
+impl<T> Both<T> {
+    /// Applies a function to both values.
+    pub fn map<U>(self, mut into: impl FnMut(T) -> U) -> Both<U> {
+        Both {
+            a: into(self.a),
+            b: into(self.b),
+        }
+    }
+
+    /// References to both values.
+    pub const fn as_ref(&self) -> Both<&T> {
+        Both {
+            a: &self.a,
+            b: &self.b,
+        }
+    }
+
+    /// Pairs the values of each run.
+    pub fn zip<U>(self, other: Both<U>) -> Both<(T, U)> {
+        Both {
+            a: (self.a, other.a),
+            b: (self.b, other.b),
+        }
+    }
+}
+
+/// The differences between two runs.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Comparison {
+    /// The version of this format.
+    pub schema_version: u32,
+    /// The fingerprint of each run. If they are equal, so are all events.
+    pub fingerprints: Both<Fingerprint>,
+    /// The end of each run.
+    pub ended_at_ns: Both<SimTime>,
+    /// The problems of each run.
+    pub problems: Both<Vec<Problem>>,
+    /// The differences between the scenarios.
+    pub changes: Vec<Change>,
+    /// Commands and faults before the first other difference that only one run has, or that come at
+    /// another moment.
+    pub done: Parting,
+    /// The first event that comes earlier in one run, if nothing else differs by then.
+    pub shifted: Option<Parting>,
+    /// The first event that differs, about something that both runs have.
+    pub parting: Option<Parting>,
+    /// The first task that the scheduler places differently, and why.
+    pub placement: Option<Placement>,
+    /// The differences between the results.
+    pub results: Vec<Difference>,
+    /// Services and clients without any difference.
+    pub same: Vec<String>,
+}
+
+/// Events of each run, as lines of the timeline.
+pub type Parting = Both<Vec<Line>>;
+
+impl Comparison {
+    /// Whether both runs have the same events.
+    pub fn is_same(&self) -> bool {
+        let done = self.done.a.is_empty() && self.done.b.is_empty();
+        let parting = self.shifted.is_none() && self.parting.is_none();
+        done && parting && self.placement.is_none() && self.results.is_empty()
+    }
+}
+
+/// A comparison in progress.
+#[derive(Debug)]
+pub struct Comparing<'s> {
+    runs: Both<Run<'s>>,
+    alignment: Alignment,
+}
+
+/// One of the two runs.
+#[derive(Debug)]
+struct Run<'s> {
+    scenario: &'s Scenario,
+    simulation: Simulation,
+    teller: Teller<'s>,
+    watch: availability::Watch,
+    end: Option<End>,
+}
+
+impl<'s> Comparing<'s> {
+    /// Prepares both runs. Fails if a scenario cannot be simulated.
+    pub fn new(a: &'s Scenario, b: &'s Scenario) -> Result<Self, Diagnostics> {
+        Ok(Self {
+            runs: Both {
+                a: Run::new(a)?,
+                b: Run::new(b)?,
+            },
+            alignment: Alignment::default(),
+        })
+    }
+
+    /// Advances the run that is behind. Returns false if both have ended.
+    pub fn go_on(&mut self) -> bool {
+        let Both { a, b } = &mut self.runs;
+        let is_behind = a.simulation.moment().time <= b.simulation.moment().time;
+        let (side, run) = match (a.end, b.end) {
+            (Some(_), Some(_)) => return false,
+            (None, Some(_)) => (Side::A, a),
+            (None, None) if is_behind => (Side::A, a),
+            _ => (Side::B, b),
+        };
+        run.end = run.simulation.run_events(EVENTS_PER_TURN);
+        for record in run.simulation.take_records() {
+            run.watch.see(&record);
+            let pieces = run.teller.see_alone(&record);
+            self.alignment.see(side, &record, pieces);
+        }
+        true
+    }
+
+    /// The run that is behind, to show the progress.
+    pub fn behind(&self) -> &Simulation {
+        let Both { a, b } = self.runs.as_ref().map(|run| &run.simulation);
+        if a.moment().time <= b.moment().time {
+            a
+        } else {
+            b
+        }
+    }
+
+    /// Simulates the rest and returns the differences.
+    pub fn finish(mut self) -> Comparison {
+        while self.go_on() {}
+        let Self { runs, alignment } = self;
+        let scenarios = runs.as_ref().map(|run| run.scenario);
+        let found = alignment.finish(&runs.as_ref().map(Run::last_seen), &scenarios);
+        let placement = found
+            .placement
+            .and_then(|placed| reason::explain(placed, &scenarios));
+        let ends = runs.map(Run::into_end);
+        let (results, same) = results::compare(&ends);
+        Comparison {
+            schema_version: SCHEMA_VERSION,
+            fingerprints: ends.as_ref().map(|end| end.outcome.fingerprint),
+            ended_at_ns: ends.as_ref().map(|end| end.outcome.ended_at_ns),
+            problems: ends.as_ref().map(|end| end.outcome.problems.clone()),
+            changes: changes::between(scenarios.a, scenarios.b),
+            done: found.done,
+            shifted: found.shifted,
+            parting: found.parting,
+            placement,
+            results,
+            same,
+        }
+    }
+}
+
+/// Simulates two scenarios and compares the runs.
+pub fn compare(a: &Scenario, b: &Scenario) -> Result<Comparison, Diagnostics> {
+    Ok(Comparing::new(a, b)?.finish())
+}
+
+/// The first or the second run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Side {
+    A,
+    B,
+}
+
+/// A run that has ended.
+struct Ended {
+    simulation: Simulation,
+    outcome: Outcome,
+}
+
+impl<'s> Run<'s> {
+    fn new(scenario: &'s Scenario) -> Result<Self, Diagnostics> {
+        let options = Options {
+            forget_past: true,
+            hand_over_records: true,
+            ..Options::default()
+        };
+        Ok(Self {
+            scenario,
+            simulation: Simulation::new(scenario, options)?,
+            teller: Teller::new(scenario),
+            watch: availability::Watch::without_series(),
+            end: None,
+        })
+    }
+
+    /// The time up to which all events are known. If the run ended because nothing was left to do, there
+    /// is no limit.
+    fn last_seen(&self) -> SimTime {
+        match self.end {
+            Some(End::Quiet) => SimTime::MAX,
+            _ => self.simulation.moment().time,
+        }
+    }
+
+    fn into_end(self) -> Ended {
+        let services = self.watch.services(self.simulation.moment().time);
+        let traffic = traffic::sums(&self.simulation);
+        let end = self.end.unwrap_or(End::Quiet);
+        let outcome = Outcome::of(self.scenario, &self.simulation, end, services, traffic);
+        Ended {
+            simulation: self.simulation,
+            outcome,
+        }
+    }
+}

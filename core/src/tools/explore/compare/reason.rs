@@ -1,0 +1,152 @@
+//! Why the scheduler places the same task on different nodes in two runs.
+
+use serde::Serialize;
+
+use super::Both;
+use crate::base::ids::TaskId;
+use crate::base::time::SimTime;
+use crate::manager::scheduler::explain::{Explanation, Ranked, Verdict, text};
+use crate::manager::scheduler::filters::Finding;
+use crate::run::scenario::Scenario;
+use crate::run::simulation::{Options, Simulation};
+use crate::state::context::Ties;
+use crate::state::message::{Message, joined, placement as message};
+
+/// A task that the scheduler places differently in two runs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Placement {
+    /// The name of the task: `web.3`.
+    pub task: String,
+    /// The decision in each run.
+    #[serde(flatten)]
+    pub decisions: Both<Decision>,
+}
+
+/// A decision of the scheduler about a task.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Decision {
+    /// The time of the decision.
+    #[cfg_attr(feature = "schema", schemars(with = "u64"))]
+    pub at_ns: SimTime,
+    /// The chosen node; none if the task has to wait.
+    pub node: Option<String>,
+    /// Why the scheduler chose this node and not that of the other run.
+    pub why: String,
+    /// `why` as data.
+    pub message: Message,
+}
+
+/// A task that was placed differently, with the time of the decision and the ID of the task in each run.
+pub(super) struct Placed {
+    pub(super) name: String,
+    pub(super) decisions: Both<(SimTime, TaskId)>,
+}
+
+/// Explains the decision of each run. Both are run again up to it, so no state has to be kept.
+pub(super) fn explain(placed: Placed, scenarios: &Both<&Scenario>) -> Option<Placement> {
+    let asked = placed.decisions.zip(*scenarios);
+    let Both { a, b } = asked.map(|((at, task), scenario)| decided(scenario, at, task));
+    let whys = Both { a: a?, b: b? };
+    let nodes = whys.as_ref().map(node);
+    let others = Both {
+        a: nodes.b,
+        b: nodes.a,
+    };
+    let all = whys.as_ref().zip(others).zip(*scenarios);
+    let reasons = all.map(|((why, other), scenario)| reason(why, other, scenario.ties));
+    let decisions = placed.decisions.zip(nodes).zip(reasons);
+    Some(Placement {
+        task: placed.name,
+        decisions: decisions.map(|(((at_ns, _), node), message)| Decision {
+            at_ns,
+            node: node.map(str::to_owned),
+            why: message.to_string(),
+            message,
+        }),
+    })
+}
+
+fn decided(scenario: &Scenario, at: SimTime, task: TaskId) -> Option<Explanation> {
+    let options = Options {
+        forget_past: true,
+        ..Options::default()
+    };
+    // The scenario has been simulated before, so this does not fail.
+    let mut simulation = Simulation::new(scenario, options).ok()?;
+    simulation.run_until(SimTime(at.0.saturating_sub(1)));
+    if let Some(explanation) = simulation.clone().explain_next(task, at) {
+        return Some(explanation);
+    }
+    simulation.run_until(at);
+    simulation.explain(task).map(|(_, explanation)| explanation)
+}
+
+fn node(why: &Explanation) -> Option<&str> {
+    match &why.verdict {
+        Verdict::Placed { hostname, .. } | Verdict::Confirmed { hostname, .. } => Some(hostname),
+        Verdict::Unplaced { .. } => None,
+    }
+}
+
+/// Why a task is placed on its node and not on that of the other run.
+fn reason(why: &Explanation, other: Option<&str>, ties: Ties) -> Message {
+    let failure = other.and_then(|other| failure(why, other));
+    let (own, turn) = match &why.verdict {
+        Verdict::Placed { hostname, turn, .. } => (hostname.as_str(), *turn),
+        Verdict::Confirmed { hostname, .. } => return message::belongs_to(hostname),
+        Verdict::Unplaced { err } => return failure.unwrap_or_else(|| message::no_node(err)),
+    };
+    let Some(other) = other else {
+        return message::can_take();
+    };
+    if let Some(failure) = failure {
+        return failure;
+    }
+    let ranked = |name: &str| why.ranking.iter().find(|ranked| ranked.hostname == name);
+    let better = ranked(own).zip(ranked(other)).and_then(|(own, other)| {
+        let is_elsewhere = !other.is_candidate && !why.branches.is_empty();
+        if is_elsewhere {
+            Some(message::other_branch(&other.hostname))
+        } else {
+            better(own, other, ties)
+        }
+    });
+    better.unwrap_or_else(|| text::why(turn))
+}
+
+/// Why a node cannot take the task; `None` if it can.
+fn failure(why: &Explanation, name: &str) -> Option<Message> {
+    let Some(report) = why.matrix.iter().find(|report| report.hostname == name) else {
+        return Some(message::no_such_node(name));
+    };
+    let mut filters = report.filters.iter();
+    let filter = filters.find(|filter| !filter.failed.is_empty())?;
+    let reasons = joined(filter.failed.iter().map(Finding::message), message::reasons)?;
+    Some(message::cannot_take(name, reasons))
+}
+
+/// The reason for preferring a node to another, if there is one.
+fn better(own: &Ranked, other: &Ranked, ties: Ties) -> Option<Message> {
+    type Fewer = fn(u64, &str, u64) -> Message;
+    let compared: [(u32, u32, Fewer); 3] = [
+        (own.failures, other.failures, message::fewer_failures),
+        (
+            own.service_tasks,
+            other.service_tasks,
+            message::fewer_service_tasks,
+        ),
+        (own.active_tasks, other.active_tasks, message::fewer_tasks),
+    ];
+    let decisive = compared.into_iter().find(|(own, other, _)| own != other);
+    match decisive {
+        Some((own, its, fewer)) => {
+            (own < its).then(|| fewer(own.into(), &other.hostname, its.into()))
+        }
+        None => Some(match ties {
+            Ties::ByName => message::tie_by_name(&other.hostname),
+            Ties::Seeded => message::tie_by_chance(&other.hostname),
+        }),
+    }
+}

@@ -1,0 +1,167 @@
+//! Renders a comparison as text.
+
+use std::fmt::Write as _;
+
+use super::results::{Difference, NOTHING};
+use super::{Both, Comparison, Parting};
+use crate::docker::cli::print::Table;
+use crate::run::report::timeline::Line;
+use crate::state::message::listed;
+
+/// The maximum number of differences between the scenarios.
+const CHANGE_COUNT_MAX: usize = 8;
+/// The maximum number of lines of each run where the two diverge.
+const LINE_COUNT_MAX: usize = 6;
+/// The maximum number of results.
+const RESULT_COUNT_MAX: usize = 40;
+/// Longer values are printed below the table.
+const CELL_WIDTH_MAX: usize = 36;
+
+/// Renders a comparison. `names` are the names of the two runs.
+pub fn render(comparison: &Comparison, names: Both<&str>) -> String {
+    let mut text = format!("A  {}\nB  {}\n", names.a, names.b);
+    if !comparison.changes.is_empty() {
+        text.push_str("\nHow the scenarios differ:\n");
+        for change in comparison.changes.iter().take(CHANGE_COUNT_MAX) {
+            let _ = writeln!(text, "  {change}");
+        }
+        write_rest(&mut text, comparison.changes.len(), CHANGE_COUNT_MAX);
+    }
+    if comparison.is_same() {
+        let Both { a, b } = comparison.fingerprints;
+        let _ = if a == b {
+            writeln!(text, "\nThe same, event by event: fingerprint {a}")
+        } else {
+            writeln!(
+                text,
+                "\nThe same happens at the same moments. Only ids and what is printed can differ: \
+                 fingerprints {a} and {b}"
+            )
+        };
+        return text;
+    }
+    let has_parted = write_parting(&mut text, comparison);
+    let heading = match (comparison.results.is_empty(), has_parted) {
+        (true, _) => "No result differs.",
+        (false, true) => "Results:",
+        (false, false) => "Different results:",
+    };
+    let _ = writeln!(text, "\n{heading}");
+    write_results(&mut text, &comparison.results);
+    if !comparison.same.is_empty() {
+        let _ = writeln!(text, "The same: {}", listed(&comparison.same));
+    }
+    text
+}
+
+fn write_rest(text: &mut String, count: usize, told: usize) {
+    if count > told {
+        let _ = writeln!(text, "  and {} more", count - told);
+    }
+}
+
+/// Writes where the two diverge. False if they do not.
+fn write_parting(text: &mut String, comparison: &Comparison) -> bool {
+    let Comparison {
+        done,
+        shifted,
+        parting,
+        placement,
+        ..
+    } = comparison;
+    let partings = [Some(done), shifted.as_ref(), parting.as_ref()];
+    let lines = partings.into_iter().flatten();
+    let first = lines.flat_map(|both| both.a.iter().chain(&both.b));
+    let Some(at) = first.map(|line| line.at).min() else {
+        let Both { a, b } = comparison.ended_at_ns;
+        let ending = if a == b {
+            ""
+        } else {
+            ", as long as both go on"
+        };
+        let _ = writeln!(
+            text,
+            "\nThe same happens in the swarm at the same moments{ending}."
+        );
+        return false;
+    };
+    let _ = writeln!(text, "\nEverything is the same before {at}.");
+    if !(done.a.is_empty() && done.b.is_empty()) {
+        text.push_str("\nDifferent actions:\n");
+        write_lines(text, done);
+    }
+    if let Some(shifted) = shifted {
+        text.push_str("\nThe first event at another time:\n");
+        write_lines(text, shifted);
+    }
+    if let Some(parting) = parting {
+        text.push_str("\nThe first difference:\n");
+        write_lines(text, parting);
+    }
+    if let Some(placement) = placement {
+        let _ = writeln!(text, "\nWhy {} goes elsewhere:", placement.task);
+        let Both { a, b } = &placement.decisions;
+        for (name, decision) in [("A", a), ("B", b)] {
+            let node = decision.node.as_deref().unwrap_or("nowhere");
+            let (at, why) = (decision.at_ns, &decision.why);
+            let _ = writeln!(text, "  {name} {:>9}  {node}: {why}", at.to_string());
+        }
+    }
+    true
+}
+
+fn write_lines(text: &mut String, parting: &Parting) {
+    for (name, lines) in [("A", &parting.a), ("B", &parting.b)] {
+        for Line {
+            at,
+            kind,
+            text: words,
+            ..
+        } in lines.iter().take(LINE_COUNT_MAX)
+        {
+            let mut at = at.to_string();
+            let mut mark = kind.mark();
+            for row in words.lines() {
+                let _ = writeln!(text, "  {name} {at:>9}  {mark} {row}");
+                at.clear();
+                mark = ' ';
+            }
+        }
+        write_rest(text, lines.len(), LINE_COUNT_MAX);
+    }
+}
+
+fn write_results(text: &mut String, results: &[Difference]) {
+    let is_long = |value: &str| value.chars().count() > CELL_WIDTH_MAX;
+    let (long, short): (Vec<&Difference>, Vec<&Difference>) = results
+        .iter()
+        .take(RESULT_COUNT_MAX)
+        .partition(|row| is_long(&row.subject) || is_long(&row.values.a) || is_long(&row.values.b));
+    if !short.is_empty() {
+        let mut table = Table::new(["", "", "A", "B"]);
+        let mut last = "";
+        for row in short {
+            let subject = if row.subject == last {
+                ""
+            } else {
+                &row.subject
+            };
+            last = &row.subject;
+            table.line([subject, &row.what, &row.values.a, &row.values.b]);
+        }
+        for line in table.render().lines() {
+            let _ = writeln!(text, "  {line}");
+        }
+    }
+    for row in long {
+        let _ = writeln!(text, "  {} {}:", row.subject, row.what);
+        for (name, value) in [("A", &row.values.a), ("B", &row.values.b)] {
+            let mut name = name;
+            for line in value.lines().filter(|_| value != NOTHING) {
+                let _ = writeln!(text, "    {name}  {}", line.trim_end());
+                name = " ";
+            }
+        }
+    }
+    write_rest(text, results.len(), RESULT_COUNT_MAX);
+}

@@ -1,0 +1,333 @@
+//! The findings of `check` as a document: grouped by what fails, the worst first.
+
+use std::fmt::Write as _;
+
+use super::check::Case as Run;
+use super::fault::{Kind, Mishap, Target};
+use super::findings::{Finding, Findings, Way};
+use super::requirement::{Cost, Requirement};
+use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::time::{briefly, format_duration};
+use crate::run::report::document::{Case, Document, Item, Part, Place, Verdict};
+use crate::run::report::problems::Severity;
+use crate::state::message::listed;
+
+/// How much a document shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Extent {
+    /// The maximum number of failures; the others are counted.
+    pub failure_count_max: usize,
+    /// Whether to say what each failure breaks, and what helps.
+    pub has_details: bool,
+}
+
+impl Extent {
+    /// As much as a person reads in a terminal.
+    pub const SHORT: Self = Self {
+        failure_count_max: 8,
+        has_details: true,
+    };
+    /// A line for each failure.
+    pub const BRIEF: Self = Self {
+        failure_count_max: usize::MAX,
+        has_details: false,
+    };
+    /// Everything.
+    pub const FULL: Self = Self {
+        failure_count_max: usize::MAX,
+        has_details: true,
+    };
+}
+
+/// What fails. The processes of all tasks are one cause: a restart is the same on every node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Cause<'f> {
+    Nothing,
+    Node(&'f str),
+    Zone(&'f str),
+    Process,
+    Several(&'f [Mishap]),
+}
+
+impl<'f> Cause<'f> {
+    fn of(mishaps: &'f [Mishap]) -> Self {
+        match mishaps {
+            [] => Self::Nothing,
+            [mishap] => match mishap.kind.target() {
+                Target::Node => Self::Node(&mishap.subject),
+                Target::Zone => Self::Zone(&mishap.subject),
+                Target::Task => Self::Process,
+            },
+            several => Self::Several(several),
+        }
+    }
+
+    fn text(self) -> String {
+        match self {
+            Self::Nothing => "Without any failure".to_owned(),
+            Self::Node(name) => format!("If {name} fails"),
+            Self::Zone(label) => format!("If all nodes with {label} fail"),
+            Self::Process => "If the process of a task ends".to_owned(),
+            Self::Several(mishaps) => {
+                let mishaps: Vec<String> = mishaps.iter().map(Mishap::to_string).collect();
+                format!("If {}", mishaps.join(" and "))
+            }
+        }
+    }
+}
+
+/// What one cause does to one requirement.
+struct Effect<'f> {
+    promise: &'f Requirement,
+    /// The worst case.
+    cost: &'f Cost,
+    worst: &'f Run,
+    kinds: BTreeSet<Kind>,
+}
+
+impl<'f> Effect<'f> {
+    fn add(&mut self, way: &'f Way) {
+        self.kinds.extend(way.mishaps.iter().map(|one| one.kind));
+        if way.cost.size > self.cost.size {
+            (self.cost, self.worst) = (&way.cost, &way.worst);
+        }
+    }
+
+    /// The effect within a list of effects of the same kind.
+    fn text(&self) -> String {
+        let lasting = || format_duration(briefly(self.cost.size));
+        match self.promise {
+            Requirement::Served { service } | Requirement::Alone { service } => {
+                format!("{service} for {}", lasting())
+            }
+            Requirement::Recovers { service } | Requirement::Updated { service } => {
+                format!("{service} ({})", self.cost.text)
+            }
+            Requirement::Answered { client } => format!("{client} ({})", self.cost.text),
+            Requirement::Expected { .. } => self.cost.text.clone(),
+        }
+    }
+}
+
+/// What a requirement of this kind is called when it is violated.
+fn heading(promise: &Requirement) -> String {
+    match promise {
+        Requirement::Served { .. } => "no task serves".to_owned(),
+        Requirement::Alone { .. } => "runs twice".to_owned(),
+        Requirement::Recovers { .. } => "does not recover".to_owned(),
+        Requirement::Updated { .. } => "the update does not end".to_owned(),
+        Requirement::Answered { .. } => "requests fail".to_owned(),
+        promise @ Requirement::Expected { .. } => promise.to_string(),
+    }
+}
+
+/// A cause with its effects, the worst first.
+struct Group<'f> {
+    cause: Cause<'f>,
+    effects: Vec<Effect<'f>>,
+}
+
+impl Group<'_> {
+    /// The greater, the worse: what does not end by itself counts first, then how long the rest lasts.
+    fn harm(&self) -> (bool, usize, u64, usize) {
+        let is_lasting = |effect: &&Effect<'_>| match effect.promise {
+            Requirement::Recovers { .. } | Requirement::Updated { .. } => true,
+            Requirement::Expected { .. } => effect.cost.size == 0,
+            _ => false,
+        };
+        let lasting = self.effects.iter().filter(is_lasting).count();
+        let durations = self
+            .effects
+            .iter()
+            .filter(|effect| !matches!(effect.promise, Requirement::Answered { .. }));
+        let sum_ns = durations.map(|effect| effect.cost.size).sum();
+        let is_calm = self.cause == Cause::Nothing;
+        (is_calm, lasting, sum_ns, self.effects.len())
+    }
+
+    /// A line for each kind of effect, with the kinds of faults that cause it.
+    fn details(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        let mut kinds_of_effects: Vec<String> = Vec::new();
+        for effect in &self.effects {
+            let heading = heading(effect.promise);
+            if !kinds_of_effects.contains(&heading) {
+                kinds_of_effects.push(heading);
+            }
+        }
+        for kind in kinds_of_effects {
+            let alike = self
+                .effects
+                .iter()
+                .filter(|effect| heading(effect.promise) == kind);
+            let texts: Vec<String> = alike.clone().map(Effect::text).collect();
+            let kinds: BTreeSet<Kind> = alike.flat_map(|effect| &effect.kinds).copied().collect();
+            let mut line = format!("{kind}: {}", listed(&texts));
+            if matches!(self.cause, Cause::Node(_)) {
+                let kinds: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
+                let _ = write!(line, " [{}]", kinds.join(", "));
+            }
+            lines.push(line);
+        }
+        lines
+    }
+}
+
+/// The violations by cause, the worst first.
+fn groups(findings: &Findings) -> Vec<Group<'_>> {
+    let mut groups: BTreeMap<Cause<'_>, BTreeMap<usize, Effect<'_>>> = BTreeMap::new();
+    for (number, finding) in findings.promises.iter().enumerate() {
+        // What is violated without any failure is not the fault of one.
+        let calm = finding.ways.iter().find(|way| way.mishaps.is_empty());
+        let ways = match calm {
+            Some(calm) => std::slice::from_ref(calm),
+            None => &finding.ways[..],
+        };
+        for way in ways {
+            let effects = groups.entry(Cause::of(&way.mishaps)).or_default();
+            let effect = effects.entry(number).or_insert_with(|| Effect {
+                promise: &finding.promise,
+                cost: &way.cost,
+                worst: &way.worst,
+                kinds: BTreeSet::new(),
+            });
+            effect.add(way);
+        }
+    }
+    let groups = groups.into_iter().map(|(cause, effects)| {
+        let mut effects: Vec<Effect<'_>> = effects.into_values().collect();
+        effects.order_by(|a, b| b.cost.size.cmp(&a.cost.size));
+        Group { cause, effects }
+    });
+    let mut groups: Vec<Group<'_>> = groups.collect();
+    groups.order_by(|a, b| b.harm().cmp(&a.harm()));
+    groups
+}
+
+/// The findings as a document. `file` is the path of the scenario.
+pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
+    let groups = groups(findings);
+    let mut parts = Vec::new();
+    let problems = findings.problems.iter().map(|problem| {
+        let verdict = match problem.severity() {
+            Severity::Error => Verdict::Bad,
+            Severity::Warning | Severity::Expected => Verdict::Warning,
+        };
+        let remedy = problem.remedy().map(|remedy| format!("→ {remedy}"));
+        let details = problem.why().map(|why| why.trim_end().to_owned());
+        let details = details.into_iter().chain(remedy);
+        Item::judged(verdict, problem.to_string()).with(details.filter(|_| extent.has_details))
+    });
+    let problems: Vec<Item> = problems.collect();
+    if !problems.is_empty() {
+        parts.push(Part::List(problems));
+    }
+    let shown = groups.iter().take(extent.failure_count_max);
+    let items = shown.map(|group| {
+        let details = if extent.has_details {
+            group.details()
+        } else {
+            Vec::new()
+        };
+        Item::judged(Verdict::Bad, group.cause.text()).with(details)
+    });
+    let mut items: Vec<Item> = items.collect();
+    if groups.len() > items.len() {
+        let left = groups.len() - items.len();
+        let plural = if left == 1 { "" } else { "s" };
+        let text = format!("and {left} more failure{plural} with less effect");
+        items.push(Item::new(text));
+    }
+    if !items.is_empty() {
+        parts.push(Part::List(items));
+    }
+    let broken = || findings.promises.iter().filter(|one| !one.ways.is_empty());
+    if extent.has_details {
+        let remedies: Vec<Item> = remedies(broken());
+        if !remedies.is_empty() {
+            parts.push(Part::Heading("What helps".to_owned()));
+            parts.push(Part::List(remedies));
+        }
+        parts.push(Part::Paragraph(findings.tried().to_string()));
+    }
+    let (bad, all) = (broken().count(), findings.promises.len());
+    Document {
+        title: match findings.title() {
+            Some(title) => format!("{title}: what breaks if something fails"),
+            None => "What breaks if something fails".to_owned(),
+        },
+        headline: match (bad, findings.hold()) {
+            _ if findings.missing > 0 => format!(
+                "Interrupted with {} runs left: so far, {bad} of {all} requirements do not hold",
+                findings.missing
+            ),
+            (0, true) => format!("Nothing breaks: {all} of {all} requirements hold in every run"),
+            (0, false) => "The scenario has problems even without a failure".to_owned(),
+            _ => format!("{bad} of {all} requirements do not hold in every run"),
+        },
+        verdict: if findings.hold() {
+            Verdict::Good
+        } else {
+            Verdict::Bad
+        },
+        parts,
+        cases: findings
+            .promises
+            .iter()
+            .map(|one| case(one, file))
+            .chain((findings.missing > 0).then(|| interrupted(findings.missing)))
+            .collect(),
+    }
+}
+
+/// What helps, each remedy once, with the kind of violation that it is for.
+fn remedies<'f>(broken: impl Iterator<Item = &'f Finding>) -> Vec<Item> {
+    let mut texts: Vec<String> = Vec::new();
+    for finding in broken {
+        if let Some(remedy) = finding.remedy() {
+            let text = match &finding.promise {
+                Requirement::Expected { .. } => remedy.to_string(),
+                promise => format!("{}: {remedy}", heading(promise)),
+            };
+            if !texts.contains(&text) {
+                texts.push(text);
+            }
+        }
+    }
+    texts.into_iter().map(Item::new).collect()
+}
+
+/// A requirement as a case of a test report.
+fn case(finding: &Finding, file: &str) -> Case {
+    let rows = finding.rows();
+    let rows = rows.iter().map(|row| {
+        let (what, cost, when) = (&row.what, &row.cost, &row.when);
+        format!("{what}: {cost} ({when})")
+    });
+    Case {
+        name: finding.promise.to_string(),
+        verdict: if finding.ways.is_empty() {
+            Verdict::Good
+        } else {
+            Verdict::Bad
+        },
+        text: rows.collect::<Vec<_>>().join("\n"),
+        place: match finding.promise {
+            Requirement::Expected { line, .. } => Some(Place {
+                file: file.to_owned(),
+                line: Some(line),
+            }),
+            _ => None,
+        },
+    }
+}
+
+/// The case that keeps the test report of an interrupted search from passing.
+fn interrupted(missing: usize) -> Case {
+    Case {
+        name: "the search is complete".to_owned(),
+        verdict: Verdict::Bad,
+        text: format!("interrupted with {missing} runs left"),
+        place: None,
+    }
+}

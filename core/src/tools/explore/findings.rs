@@ -1,0 +1,293 @@
+//! The result of `check`: for each requirement the failures that violate it, the worst first.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use super::check::{Case, Check, Verdict};
+use super::document::{Extent, document};
+use super::fault::{Kind, Mishap};
+use super::requirement::{Cost, Requirement};
+use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::units::Duration;
+use crate::run::report::document::text;
+use crate::run::report::problems::Problem;
+use crate::run::scenario::Scenario;
+use crate::state::message::{AnyOf, Message, check as message, joined};
+
+/// The version of findings as data.
+pub const SCHEMA_VERSION: u32 = 1;
+/// The width of the findings as text.
+const TEXT_WIDTH: usize = 100;
+
+/// The result of a search.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Findings {
+    /// The version of this format.
+    pub schema_version: u32,
+    /// The number of runs without faults, with one fault, with two, and so on.
+    pub runs: Vec<usize>,
+    /// The number of runs that were not simulated because the search was interrupted.
+    pub missing: usize,
+    /// The number of possible runs with one fault, including those that were not simulated.
+    pub single_count: usize,
+    /// How long each fault lasted.
+    pub lasting_ns: u64,
+    /// Problems of the scenario without any fault: commands that fail, services that lack tasks.
+    pub problems: Vec<Problem>,
+    /// All requirements in order, with the faults that violate them.
+    pub promises: Vec<Finding>,
+    /// The search that was made.
+    #[serde(skip)]
+    check: Check,
+}
+
+/// A requirement and the faults that violate it.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Finding {
+    /// The requirement.
+    pub promise: Requirement,
+    /// The number of runs that violated it.
+    pub broken: usize,
+    /// The faults of these runs: single faults first, then by effect, the worst first.
+    pub ways: Vec<Way>,
+}
+
+/// The same faults, injected at different moments.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Way {
+    /// The faults; empty if the requirement is violated without any.
+    pub mishaps: Vec<Mishap>,
+    /// The number of runs with these faults that violated the requirement.
+    pub broken: usize,
+    /// The number of runs with these faults.
+    pub of: usize,
+    /// The worst effect.
+    pub cost: Cost,
+    /// The run with the worst effect.
+    pub worst: Case,
+}
+
+impl Findings {
+    pub(super) fn new(check: Check, verdicts: Vec<Verdict>) -> Self {
+        let mut broken: Vec<BTreeMap<Vec<&Mishap>, Broken>> = Vec::new();
+        broken.resize_with(check.promises.len(), BTreeMap::new);
+        for (case, verdict) in check.cases.iter().zip(verdicts) {
+            for (promise, cost) in verdict {
+                let ways = broken[promise].entry(mishaps(case));
+                let way = ways.or_insert_with(|| Broken {
+                    count: 0,
+                    cost: cost.clone(),
+                    worst: case,
+                });
+                way.count += 1;
+                if cost.size > way.cost.size {
+                    (way.cost, way.worst) = (cost, case);
+                }
+            }
+        }
+        let mut tried: BTreeMap<Vec<&Mishap>, Vec<&Case>> = BTreeMap::new();
+        for case in &check.cases {
+            tried.entry(mishaps(case)).or_default().push(case);
+        }
+        let findings = check.promises.iter().zip(broken);
+        let findings = findings.map(|(judged, ways)| {
+            let ways = ways.into_iter().map(|(mishaps, way)| Way {
+                broken: way.count,
+                of: tried
+                    .get(&mishaps)
+                    .into_iter()
+                    .flatten()
+                    .filter(|case| judged.is_about(case))
+                    .count(),
+                cost: way.cost,
+                worst: way.worst.clone(),
+                mishaps: mishaps.into_iter().cloned().collect(),
+            });
+            let mut ways: Vec<Way> = ways.collect();
+            ways.order_by(|a, b| {
+                (a.mishaps.len().cmp(&b.mishaps.len())).then(b.cost.size.cmp(&a.cost.size))
+            });
+            Finding {
+                promise: judged.promise.clone(),
+                broken: ways.iter().map(|way| way.broken).sum(),
+                ways,
+            }
+        });
+        let promises = findings.collect();
+        let mut runs = Vec::new();
+        for case in &check.cases {
+            runs.resize(runs.len().max(case.faults.len() + 1), 0);
+            runs[case.faults.len()] += 1;
+        }
+        Self {
+            schema_version: SCHEMA_VERSION,
+            promises,
+            problems: check.problems.clone(),
+            runs,
+            missing: 0,
+            single_count: check.single_count,
+            lasting_ns: check.lasting_ns,
+            check,
+        }
+    }
+
+    /// Whether every run was simulated and met every requirement, and the scenario itself has no
+    /// problems. A command that the cluster refuses is not a problem of the scenario.
+    pub fn hold(&self) -> bool {
+        self.missing == 0
+            && self.promises.iter().all(|finding| finding.ways.is_empty())
+            && self.check.failing_problems().next().is_none()
+    }
+
+    /// The run with the worst effect as a scenario, with the requirement as its expectation. `promise`
+    /// and `way` are indexes.
+    pub fn scenario(&self, promise: usize, way: usize) -> Option<Scenario> {
+        let way = self.promises.get(promise)?.ways.get(way)?;
+        Some(self.check.kept(&way.worst, promise))
+    }
+
+    /// The title of the scenario.
+    pub(super) fn title(&self) -> Option<&str> {
+        self.check.title()
+    }
+
+    /// A sentence about the runs that were made.
+    pub fn tried(&self) -> Message {
+        let counts = || self.runs.iter().map(|&count| count as u64);
+        let single = counts().nth(1).unwrap_or_default();
+        let several: u64 = counts().skip(2).sum();
+        if single == 0 {
+            return message::runs_without_failure(counts().sum());
+        }
+        let mut tried = message::runs(counts().sum(), single, Duration(self.lasting_ns));
+        let possible = self.single_count as u64;
+        if single < possible {
+            tried = message::sampled(tried, possible);
+        }
+        if several > 0 {
+            tried = message::with_several(tried, several);
+        }
+        tried
+    }
+}
+
+/// How often some failures violated a requirement, and the worst case.
+struct Broken<'c> {
+    count: usize,
+    cost: Cost,
+    worst: &'c Case,
+}
+
+fn mishaps(case: &Case) -> Vec<&Mishap> {
+    case.faults.iter().map(|one| &one.mishap).collect()
+}
+
+impl fmt::Display for Findings {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let document = document(self, "", Extent::SHORT);
+        f.write_str(&text(&document, TEXT_WIDTH))
+    }
+}
+
+/// Ways to violate a requirement that differ only in the node or the task, in words.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Row {
+    /// What fails: `worker1 or worker2 loses its power`.
+    pub what: String,
+    /// The number of runs that violated the requirement.
+    pub broken: usize,
+    /// The number of runs with these faults.
+    pub of: usize,
+    /// The worst effect.
+    pub cost: String,
+    /// What failed in the worst case, and when.
+    pub when: String,
+    /// `what`, `cost` and `when` as data.
+    pub messages: RowMessages,
+    /// The index of the way with the worst case.
+    pub way: usize,
+}
+
+/// The texts of a row as data.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct RowMessages {
+    /// What fails.
+    pub what: Message,
+    /// The worst effect.
+    pub cost: Message,
+    /// What failed in the worst case, and when.
+    pub when: Message,
+}
+
+impl Finding {
+    /// What helps, if known.
+    pub fn remedy(&self) -> Option<Message> {
+        let mut of_ways = self.ways.iter().filter_map(|way| way.cost.remedy.clone());
+        self.promise.remedy().or_else(|| of_ways.next())
+    }
+
+    /// The faults that violate the requirement, the worst first.
+    pub fn rows(&self) -> Vec<Row> {
+        let mut groups: Vec<Vec<usize>> = Vec::new();
+        for (number, way) in self.ways.iter().enumerate() {
+            let is_alike = |group: &&mut Vec<usize>| {
+                let (a, b) = (&way.mishaps[..], &self.ways[group[0]].mishaps[..]);
+                matches!((a, b), ([a], [b]) if a.kind == b.kind)
+            };
+            // Only single faults are grouped. They come first, after the run without any.
+            match groups.iter_mut().take(1 + Kind::ALL.len()).find(is_alike) {
+                Some(group) => group.push(number),
+                None => groups.push(vec![number]),
+            }
+        }
+        let row = |group: Vec<usize>| {
+            let ways: Vec<&Way> = group.iter().map(|&number| &self.ways[number]).collect();
+            let messages = RowMessages {
+                what: what(&ways),
+                cost: ways[0].cost.message.clone(),
+                when: when(&ways[0].worst, ways.len() == 1),
+            };
+            Row {
+                what: messages.what.to_string(),
+                broken: ways.iter().map(|way| way.broken).sum(),
+                of: ways.iter().map(|way| way.of).sum(),
+                cost: messages.cost.to_string(),
+                when: messages.when.to_string(),
+                messages,
+                way: group[0],
+            }
+        };
+        groups.into_iter().map(row).collect()
+    }
+}
+
+/// The common description of similar faults.
+fn what(ways: &[&Way]) -> Message {
+    if let [mishap] = &ways[0].mishaps[..] {
+        let subjects = ways.iter().flat_map(|way| &way.mishaps);
+        let mut subjects: Vec<&str> = subjects.map(|one| &*one.subject).collect();
+        subjects.order();
+        return mishap.kind.happens_to(AnyOf::names(&subjects));
+    }
+    let mishaps = ways[0].mishaps.iter().map(Mishap::message);
+    joined(mishaps, message::failures).unwrap_or_else(message::nothing)
+}
+
+/// When the faults were injected: `at 44.000s`, `worker1 at 44.000s`. Without faults, the seed of the
+/// run.
+fn when(case: &Case, has_one_subject: bool) -> Message {
+    let times = case.faults.iter().map(|fault| {
+        let at = fault.at_ns.to_string();
+        match case.faults.len() {
+            1 if has_one_subject => message::at(&at),
+            _ => message::subject_at(&fault.mishap.subject, &at),
+        }
+    });
+    joined(times, message::failures).unwrap_or_else(|| message::seed(&case.seed.to_string()))
+}

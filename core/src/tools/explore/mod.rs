@@ -1,0 +1,18 @@
+//! Many runs of one scenario: under failures, with other parameters, or compared with another one.
+//!
+//! The modules list the runs and evaluate their outcomes
+//! ([`Outcome`](crate::run::report::outcome::Outcome)). Each run depends on its scenario only, so callers can
+//! run them in parallel; the core has no threads.
+
+pub mod batch;
+mod cases;
+pub mod check;
+pub mod check_batch;
+pub mod compare;
+pub mod document;
+pub mod fault;
+pub mod findings;
+pub mod requirement;
+pub mod summary;
+pub mod sweep;
+mod undisturbed;

@@ -1,0 +1,369 @@
+//! The requirements that have to hold under failures.
+//!
+//! Some come from the scenario: its expectations for `always` and `end`. Those for a certain moment
+//! belong to the run without failures. The others apply to any swarm: services are available, recover,
+//! finish their updates and answer requests. Each is an expectation, so a run judges it like any other,
+//! and a scenario that violates it can be saved.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use super::check::Case;
+use super::undisturbed::{Undisturbed, served_since};
+use crate::base::diagnostic::{Diagnostics, Span};
+use crate::base::time::{SimTime, briefly};
+use crate::base::units::Duration;
+use crate::base::yaml::ScalarPlace;
+use crate::run::report::availability::{Availability, Point};
+use crate::run::report::outcome::Update;
+use crate::run::report::traffic;
+use crate::run::scenario::{
+    Claim, Count, Expectation, Scenario, ServiceClaim, TrafficClaim, Translated, When,
+};
+use crate::run::simulation::{ExpectationOutcome, Options, Simulation};
+use crate::state::message::{Message, check as message};
+use crate::state::model::{NodeState, TaskState};
+
+/// Something that must hold.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+pub enum Requirement {
+    /// An expectation of the scenario.
+    Expected {
+        /// Its line in the scenario.
+        line: u32,
+        /// The expectation in words.
+        claim: String,
+        /// `claim` as data.
+        #[serde(skip)]
+        message: Message,
+    },
+    /// At least one task of a service serves at every moment.
+    Served {
+        /// The service.
+        service: String,
+    },
+    /// A service with one task never has two that serve. Databases, for example, need this.
+    Alone {
+        /// The service.
+        service: String,
+    },
+    /// At the end, as many tasks of a service serve as without failures.
+    Recovers {
+        /// The service.
+        service: String,
+    },
+    /// The update of a service ends as it does without failures.
+    Updated {
+        /// The service.
+        service: String,
+    },
+    /// No more requests of a client fail than without failures.
+    Answered {
+        /// The client.
+        client: String,
+    },
+}
+
+/// A requirement with the expectation that judges it.
+#[derive(Clone, Debug)]
+pub(super) struct Judged {
+    pub(super) promise: Requirement,
+    pub(super) expectation: Expectation,
+    /// Failures before this moment do not count.
+    pub(super) from: SimTime,
+}
+
+/// The effect of a violated requirement.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Cost {
+    /// A duration or a number; greater is worse.
+    pub size: u64,
+    /// In words.
+    pub text: String,
+    /// `text` as data.
+    pub message: Message,
+    /// What would have helped in this case.
+    #[serde(skip)]
+    pub remedy: Option<Message>,
+}
+
+impl Cost {
+    pub(super) fn new(size: u64, message: Message, remedy: Option<Message>) -> Self {
+        Self {
+            size,
+            // The output of a command may have several lines.
+            text: message.to_string().replace('\n', " / "),
+            message,
+            remedy,
+        }
+    }
+}
+
+/// The requirements for a scenario: the general ones, then its own. Runs with failures last up to
+/// `longest`; a general requirement that fails within that time without any failure is left out.
+pub(super) fn requirements(
+    scenario: &Scenario,
+    run: &Undisturbed,
+    longest: Option<SimTime>,
+    options: Options,
+    only_expected: bool,
+) -> Result<Vec<Judged>, Diagnostics> {
+    let own = own(scenario);
+    let mut promises = Vec::new();
+    if !only_expected {
+        let implied = implied(run);
+        let mut prolonged = scenario.clone();
+        prolonged.until = scenario.until.max(longest);
+        let expectations = implied.iter().map(|judged| judged.expectation.clone());
+        prolonged.expectations = expectations.collect();
+        let options = Options {
+            until: None,
+            forget_past: true,
+            untraced: true,
+            ..options
+        };
+        let mut run = Simulation::new(&prolonged, options)?;
+        run.run_to_end();
+        let both = implied.into_iter().enumerate();
+        let both = both.filter(|(_, judged)| !own.iter().any(|own| own.says_more(judged)));
+        let holding = both.filter(|(number, judged)| judged.cost(*number, &run).is_none());
+        promises.extend(holding.map(|(_, judged)| judged));
+    }
+    promises.extend(own);
+    Ok(promises)
+}
+
+/// The expectations of the scenario.
+fn own(scenario: &Scenario) -> Vec<Judged> {
+    let lasting =
+        |expectation: &&Expectation| matches!(expectation.when, When::Always { .. } | When::End);
+    let own = scenario.expectations.iter().filter(lasting);
+    own.map(|expectation| Judged {
+        promise: Requirement::Expected {
+            line: expectation.span.line,
+            claim: expectation.claim.to_string(),
+            message: expectation.claim.message(),
+        },
+        expectation: expectation.clone(),
+        from: match expectation.when {
+            When::Always { from, .. } => from,
+            _ => SimTime::ZERO,
+        },
+    })
+    .collect()
+}
+
+/// The general requirements.
+fn implied(run: &Undisturbed) -> Vec<Judged> {
+    let services = run.outcome.services.iter();
+    let mut promises: Vec<Judged> = services.flat_map(of_service).collect();
+    for update in &run.outcome.updates {
+        if update.took_ns.is_some() {
+            promises.push(ends(update));
+        }
+    }
+    for client in &run.outcome.traffic {
+        let most = Count::Between {
+            at_least: None,
+            at_most: Some(client.counts.failed()),
+        };
+        let claim = TrafficClaim {
+            client: client.client.clone(),
+            failed: Some(most),
+            ..TrafficClaim::default()
+        };
+        let promise = Requirement::Answered {
+            client: client.client.clone(),
+        };
+        promises.push(judged(promise, When::End, Claim::Traffic(claim)));
+    }
+    promises
+}
+
+/// A service that exists at the end stays available and recovers; a single task stays single.
+fn of_service(service: &Availability) -> Vec<Judged> {
+    let (Some(from), Some(last)) = (served_since(service), service.series.last()) else {
+        return Vec::new();
+    };
+    let name = || service.service.clone();
+    let serving = |when, promise, count| {
+        let claim = ServiceClaim {
+            service: name(),
+            serving: Some(count),
+            ..ServiceClaim::default()
+        };
+        judged(promise, when, Claim::Service(claim))
+    };
+    let between = |at_least, at_most| Count::Between { at_least, at_most };
+    let always = When::Always { from, to: None };
+    let served = Requirement::Served { service: name() };
+    let recovers = Requirement::Recovers { service: name() };
+    let mut promises = vec![
+        serving(always, served, between(Some(1), None)),
+        serving(When::End, recovers, Count::Exactly(last.running)),
+    ];
+    let is_one = |point: &Point| point.running.max(point.desired) <= 1;
+    if service.series.iter().all(is_one) {
+        let alone = Requirement::Alone { service: name() };
+        promises.push(serving(always, alone, between(None, Some(1))));
+    }
+    promises
+}
+
+/// An update that ends without failures also ends with them, in the same state.
+fn ends(update: &Update) -> Judged {
+    let claim = ServiceClaim {
+        service: update.service.clone(),
+        update: Some(update.state),
+        ..ServiceClaim::default()
+    };
+    let promise = Requirement::Updated {
+        service: update.service.clone(),
+    };
+    judged(promise, When::End, Claim::Service(claim))
+}
+
+fn judged(promise: Requirement, when: When, claim: Claim) -> Judged {
+    let from = match when {
+        When::Always { from, .. } => from,
+        _ => SimTime::ZERO,
+    };
+    let expectation = Expectation {
+        when,
+        claim,
+        why: Some(promise.to_string()),
+        goal: Translated::default(),
+        translations: Translated::default(),
+        span: Span::default(),
+        place: ScalarPlace::default(),
+    };
+    Judged {
+        promise,
+        expectation,
+        from,
+    }
+}
+
+impl Judged {
+    /// Whether an expectation of the scenario covers a general requirement, which is then left out.
+    fn says_more(&self, implied: &Self) -> bool {
+        let (own, implied) = (&self.expectation, &implied.expectation);
+        match (&own.claim, &implied.claim) {
+            (Claim::Traffic(own), Claim::Traffic(implied)) => {
+                own.client == implied.client && own.failed.is_some()
+            }
+            (Claim::Service(claim), Claim::Service(other)) => {
+                let is_always = |when| matches!(when, When::Always { .. });
+                claim.service == other.service
+                    && claim.serving.is_some()
+                    && other.serving.is_some()
+                    && is_always(own.when) == is_always(implied.when)
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether the failures of a run count.
+    pub(super) fn is_about(&self, case: &Case) -> bool {
+        let first = case.faults.first();
+        first.is_none_or(|fault| self.from <= fault.at_ns)
+    }
+
+    /// The effect of a violation in a run, if there was one. `number` is that of the expectation.
+    pub(super) fn cost(&self, number: usize, run: &Simulation) -> Option<Cost> {
+        let judgement = &run.judgements()[number];
+        if judgement.outcome != ExpectationOutcome::Fails {
+            return None;
+        }
+        let seen = judgement.observed.clone();
+        let failing_ns = judgement.failing_ns;
+        let lasting = Duration(briefly(failing_ns));
+        let (size, message) = match &self.promise {
+            Requirement::Served { .. } => (failing_ns, message::nobody_serves(lasting)),
+            Requirement::Expected { .. } | Requirement::Alone { .. } if failing_ns > 0 => {
+                (failing_ns, message::seen_for(seen, lasting))
+            }
+            Requirement::Updated { service } => {
+                let service = run.swarm().kernel.store.service_by_name(service);
+                let status = service.and_then(|service| service.update_status.as_ref());
+                let state = status.map(|status| message::update_state(&status.state.to_string()));
+                (0, state.unwrap_or(seen))
+            }
+            Requirement::Expected { .. }
+            | Requirement::Alone { .. }
+            | Requirement::Answered { .. }
+            | Requirement::Recovers { .. } => match self.failed_requests(run) {
+                Some((failed, sent)) => (failed, message::requests_fail(failed, sent)),
+                None => (0, seen),
+            },
+        };
+        let remedy = self
+            .counts_lost_tasks(run)
+            .then(message::running_and_serving);
+        Some(Cost::new(size, message, remedy))
+    }
+
+    /// Whether it expects a number of running tasks, and some of those are on nodes that are down.
+    fn counts_lost_tasks(&self, run: &Simulation) -> bool {
+        let store = &run.swarm().kernel.store;
+        let service = match &self.expectation.claim {
+            Claim::Service(claim) if claim.running.is_some() => &claim.service,
+            _ => return false,
+        };
+        let tasks = store.service_by_name(service).into_iter();
+        let mut tasks = tasks.flat_map(|service| store.tasks_of_service(service.id));
+        tasks.any(|task| {
+            let node = task.node_id.and_then(|node| store.node(node));
+            let is_lost = node.is_some_and(|node| node.status.state == NodeState::Down);
+            is_lost && task.status.state == TaskState::Running
+        })
+    }
+
+    /// The numbers of failed and of sent requests, if the requirement is about failed requests.
+    fn failed_requests(&self, run: &Simulation) -> Option<(u64, u64)> {
+        let Claim::Traffic(claim) = &self.expectation.claim else {
+            return None;
+        };
+        claim.failed?;
+        let clients = traffic::sums(run);
+        let own = clients.iter().find(|one| one.client == claim.client)?;
+        Some((own.counts.failed(), own.counts.sent))
+    }
+}
+
+impl Requirement {
+    /// The requirement in words.
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Expected { line, message, .. } => {
+                message::expected(u64::from(*line), message.clone())
+            }
+            Self::Served { service } => message::served(service),
+            Self::Alone { service } => message::alone(service),
+            Self::Recovers { service } => message::recovers(service),
+            Self::Updated { service } => message::updated(service),
+            Self::Answered { client } => message::answered(client),
+        }
+    }
+
+    /// What helps if the requirement is violated.
+    pub fn remedy(&self) -> Option<Message> {
+        match self {
+            Self::Served { .. } => Some(message::spread_replicas()),
+            Self::Alone { .. } => Some(message::refuse_second()),
+            Self::Updated { .. } => Some(message::continue_update()),
+            Self::Answered { .. } => Some(message::retry_requests()),
+            Self::Expected { .. } | Self::Recovers { .. } => None,
+        }
+    }
+}
+
+impl fmt::Display for Requirement {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.message().fmt(f)
+    }
+}

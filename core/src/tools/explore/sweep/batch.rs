@@ -1,0 +1,133 @@
+//! The runs of a sweep as a batch.
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+use super::{Summary, Sweep, Variation};
+use crate::run::report::outcome::Outcome;
+use crate::run::scenario::Scenario;
+use crate::run::simulation::Prepared;
+use crate::state::context::Ties;
+use crate::tools::explore::batch::{Batch, Header, Input, Invalid, from_line, to_line};
+
+/// The runs of a sweep: variant by variant, seed by seed.
+#[derive(Clone, Debug)]
+pub struct SweepBatch {
+    id: String,
+    input: Input,
+    sweep: Sweep,
+    /// The values of each variation as JSON.
+    values: Vec<Vec<Value>>,
+}
+
+/// Keeps the scenario of the last variant, so that it is parsed once for all seeds.
+#[derive(Debug, Default)]
+pub struct Player(Option<(usize, Scenario, Prepared)>);
+
+/// A run.
+#[derive(Debug, Serialize)]
+#[cfg_attr(
+    feature = "schema",
+    derive(schemars::JsonSchema),
+    schemars(rename = "Run")
+)]
+pub struct Record<'r> {
+    #[serde(flatten)]
+    header: Header,
+    /// The values of the parameters, by name.
+    values: Map<String, Value>,
+    /// The seed.
+    seed: u64,
+    /// The result.
+    outcome: &'r Outcome,
+    /// What `--resume` reads back. Its form may change with any version.
+    #[cfg_attr(feature = "schema", schemars(with = "Map<String, Value>"))]
+    summary: &'r Summary,
+}
+
+#[derive(Deserialize)]
+struct Stored {
+    summary: Summary,
+}
+
+impl SweepBatch {
+    /// The runs of a sweep over a scenario.
+    pub fn new(input: Input, sweep: Sweep) -> Self {
+        let variations = sweep.variations.iter();
+        let named: Vec<_> = variations
+            .clone()
+            .map(|one| (&one.name, &one.values))
+            .collect();
+        Self {
+            id: input.id(&serde_json::json!({ "sweep": (named, sweep.seeds) })),
+            values: variations.map(Variation::json_values).collect(),
+            input,
+            sweep,
+        }
+    }
+
+    /// The parameters.
+    pub const fn sweep(&self) -> &Sweep {
+        &self.sweep
+    }
+}
+
+impl Batch for SweepBatch {
+    type Player = Player;
+    type Summary = Summary;
+
+    fn id(&self) -> &str {
+        &self.id
+    }
+
+    fn run_count(&self) -> usize {
+        self.sweep.run_count()
+    }
+
+    fn play(
+        &self,
+        player: &mut Player,
+        number: usize,
+        records: Option<&mut String>,
+    ) -> Result<Summary, Invalid> {
+        let Self { input, sweep, .. } = self;
+        let invalid = |diagnostics| Invalid {
+            settings: sweep.settings(number),
+            diagnostics,
+        };
+        let variant = number / sweep.runs_per_variant();
+        let known = match player.0.take() {
+            Some(known) if known.0 == variant => known,
+            _ => {
+                let scenario = input.scenario(&sweep.settings(number)).map_err(invalid)?;
+                let prepared = Prepared::new(&scenario);
+                (variant, scenario, prepared)
+            }
+        };
+        let (_, scenario, prepared) = player.0.insert(known);
+        let mut options = input.options;
+        let offset = (number % sweep.runs_per_variant()) as u64;
+        let seed = options.seed.unwrap_or(scenario.seed).wrapping_add(offset);
+        options.seed = Some(seed);
+        options.ties = options.ties.or(sweep.seeds.map(|_| Ties::Seeded));
+        let outcome = Outcome::play_prepared(scenario, prepared, options).map_err(invalid)?;
+        let summary = Summary::of(seed, &outcome);
+        if let Some(records) = records {
+            let values = sweep.choices(number).zip(&self.values);
+            let values =
+                values.map(|((one, index), values)| (one.name.clone(), values[index].clone()));
+            records.push_str(&to_line(&Record {
+                header: Header::of(self, number),
+                values: values.collect(),
+                seed,
+                outcome: &outcome,
+                summary: &summary,
+            }));
+        }
+        Ok(summary)
+    }
+
+    fn read(&self, record: &str) -> Result<Summary, String> {
+        from_line(record).map(|Stored { summary }| summary)
+    }
+}

@@ -1,0 +1,93 @@
+//! One scenario with many parameter values: how the result depends on them.
+//!
+//! A [`Sweep`] numbers the runs, and a [`SweepBatch`] simulates them. Their summaries become a table
+//! ([`Sweep::table`]) or records for other programs ([`Sweep::csv_rows`]).
+
+mod batch;
+mod measure;
+mod run;
+mod summary;
+mod table;
+#[cfg(test)]
+mod tests;
+mod variation;
+mod verdict;
+
+pub use batch::{Player, Record, SweepBatch};
+pub use run::{Played, Run};
+pub use summary::{Mistake, Summary, mistakes};
+pub use variation::Variation;
+
+use crate::run::scenario::Setting;
+
+/// The maximum number of runs.
+pub const RUN_COUNT_MAX: u64 = super::batch::RUN_COUNT_MAX as u64;
+
+/// The parameters and the number of runs for each combination of values.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Sweep {
+    variations: Vec<Variation>,
+    /// The number of seeds for each variant. If absent, the scenario's own seed and ties are used.
+    seeds: Option<u32>,
+}
+
+impl Sweep {
+    /// An error if a parameter is given twice, or if there would be no runs or too many.
+    pub fn new(variations: Vec<Variation>, seeds: Option<u32>) -> Result<Self, String> {
+        for (index, variation) in variations.iter().enumerate() {
+            let name = &variation.name;
+            if variations[..index].iter().any(|other| other.name == *name) {
+                return Err(format!(
+                    "`{name}` is varied twice: give all its values at once, such as {name}=1,2,5..8"
+                ));
+            }
+        }
+        let counts = variations.iter().map(|one| one.values.len() as u128);
+        let count = counts.fold(seeds.unwrap_or(1).into(), u128::saturating_mul);
+        if count == 0 {
+            return Err(
+                "a sweep needs at least one seed, and a value for each parameter".to_owned(),
+            );
+        }
+        if count > u128::from(RUN_COUNT_MAX) {
+            return Err(format!(
+                "that makes {count} runs, and the limit is {RUN_COUNT_MAX}: vary less, or in larger \
+                 steps (10..100..10)"
+            ));
+        }
+        Ok(Self { variations, seeds })
+    }
+
+    /// The parameters with their values.
+    pub fn variations(&self) -> &[Variation] {
+        &self.variations
+    }
+
+    fn run_count(&self) -> usize {
+        let counts = self.variations.iter().map(|one| one.values.len());
+        counts.product::<usize>() * self.runs_per_variant()
+    }
+
+    /// How many runs each variant has.
+    fn runs_per_variant(&self) -> usize {
+        self.seeds.unwrap_or(1) as usize
+    }
+
+    /// Each variation with the index of its value in a run. The last variation changes first.
+    fn choices(&self, number: usize) -> impl Iterator<Item = (&Variation, usize)> {
+        let mut stride = self.run_count();
+        self.variations.iter().map(move |one| {
+            stride /= one.values.len();
+            (one, number / stride % one.values.len())
+        })
+    }
+
+    /// The values of the parameters in a run, in the order of the variations.
+    pub fn settings(&self, number: usize) -> Vec<Setting> {
+        let settings = self.choices(number).map(|(one, index)| Setting {
+            name: one.name.clone(),
+            value: one.values[index].clone(),
+        });
+        settings.collect()
+    }
+}

@@ -1,0 +1,84 @@
+//! Single runs of a sweep with their whole outcome, for callers that need more than a summary.
+
+use super::{Summary, Sweep};
+use crate::base::collections::BTreeMap;
+use crate::base::diagnostic::Diagnostics;
+use crate::run::report::outcome::Outcome;
+use crate::run::scenario::{Scenario, Setting};
+use crate::run::simulation::Options;
+use crate::state::context::Ties;
+
+/// A run of a sweep.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Run {
+    /// The values of the parameters, in the order of the variations.
+    pub settings: Vec<Setting>,
+    /// The difference between its seed and that of the scenario, if there are several seeds.
+    seed_offset: Option<u32>,
+}
+
+/// A finished run.
+#[derive(Clone, Debug)]
+pub struct Played {
+    /// Its seed.
+    pub seed: u64,
+    /// Its result.
+    pub outcome: Outcome,
+}
+
+impl Sweep {
+    /// All runs: variant by variant, seed by seed.
+    pub fn runs(&self) -> Vec<Run> {
+        let offsets = (0..self.seeds.unwrap_or(1)).cycle();
+        let runs = (0..self.run_count())
+            .zip(offsets)
+            .map(|(number, offset)| Run {
+                settings: self.settings(number),
+                seed_offset: self.seeds.map(|_| offset),
+            });
+        runs.collect()
+    }
+
+    /// The [table](Self::table) of finished runs, at any width.
+    pub fn tell(&self, played: &[Played]) -> String {
+        self.table(&summaries(played), usize::from(u16::MAX))
+    }
+
+    /// The [rows](Self::csv_rows) of finished runs.
+    pub fn records(&self, played: &[Played]) -> Vec<Vec<String>> {
+        self.csv_rows(&summaries(played)).collect()
+    }
+}
+
+fn summaries(played: &[Played]) -> Vec<Summary> {
+    let summary = |run: &Played| Summary::of(run.seed, &run.outcome);
+    played.iter().map(summary).collect()
+}
+
+impl Run {
+    /// Runs it. `text` is the scenario, `given` the settings of all runs, `files` the files beside the
+    /// scenario that its commands read.
+    pub fn play(
+        &self,
+        text: &str,
+        given: &[Setting],
+        files: &BTreeMap<String, String>,
+        options: Options,
+    ) -> Result<Played, Diagnostics> {
+        let settings = [given, &self.settings].concat();
+        let (mut scenario, _) = Scenario::parse_with(text, &settings)?;
+        for (name, content) in files {
+            let own = scenario.files.entry(name.clone());
+            own.or_insert_with(|| content.clone());
+        }
+        let mut options = options;
+        let mut seed = options.seed.unwrap_or(scenario.seed);
+        if let Some(offset) = self.seed_offset {
+            seed = seed.wrapping_add(offset.into());
+            options.ties = options.ties.or(Some(Ties::Seeded));
+        }
+        options.seed = Some(seed);
+        let outcome = Outcome::play(&scenario, options)?;
+        Ok(Played { seed, outcome })
+    }
+}

@@ -1,0 +1,151 @@
+//! What tables need of a run. Unlike the outcome it is small, and can be read back from a record.
+
+use serde::{Deserialize, Serialize};
+
+use super::measure::distinct;
+use crate::run::report::outcome::Outcome;
+use crate::run::report::stalls::StallKind;
+use crate::run::simulation::End;
+
+/// The summary of a run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Summary {
+    /// Its seed.
+    pub seed: u64,
+    /// Commands that are wrong in any cluster: such a run does not show what was asked for.
+    pub mistakes: Vec<Mistake>,
+    /// The expectations that fail, with their lines.
+    pub failed: Vec<(u32, String)>,
+    pub(super) expectation_count: usize,
+    pub(super) fingerprint: String,
+    pub(super) ended_at_ns: u64,
+    /// When the swarm settled. Absent if the run had a fixed end and did not wait for that.
+    pub(super) rest: Option<Took>,
+    pub(super) failed_lines: u32,
+    pub(super) services: Vec<(String, Shortage)>,
+    pub(super) unplaced: Vec<(String, u64)>,
+    pub(super) updates: Vec<(String, Took)>,
+    pub(super) clients: Vec<(String, Requests)>,
+    pub(super) stuck: Vec<String>,
+}
+
+/// A wrong command.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Mistake {
+    /// The command and its error.
+    pub text: String,
+    /// What helps, if known.
+    pub remedy: Option<String>,
+}
+
+/// How long something took.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Took {
+    Ns(u64),
+    Forever,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Shortage {
+    pub(super) short_ns: u64,
+    /// Running and desired tasks at the worst moment.
+    pub(super) lowest: Option<(u64, u64)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Requests {
+    pub(super) sent: u64,
+    pub(super) failed: u64,
+    pub(super) p99_ns: u64,
+}
+
+impl Summary {
+    pub(super) fn of(seed: u64, outcome: &Outcome) -> Self {
+        let mistakes = outcome.problems.iter().filter(|one| one.is_mistake());
+        let mistakes = mistakes.map(|problem| Mistake {
+            text: problem.to_string(),
+            remedy: problem.remedy().map(|remedy| remedy.to_string()),
+        });
+        let services = outcome.services.iter().map(|one| {
+            let shortage = Shortage {
+                short_ns: one.short_ns,
+                lowest: one.lowest.map(|lowest| (lowest.running, lowest.of)),
+            };
+            (one.service.clone(), shortage)
+        });
+        let clients = outcome.traffic.iter().map(|one| {
+            let requests = Requests {
+                sent: one.counts.sent,
+                failed: one.counts.failed(),
+                p99_ns: one.latency.p99_ns,
+            };
+            (one.client.clone(), requests)
+        });
+        let updates = outcome.updates.iter().map(|one| {
+            let took = one.took_ns.map_or(Took::Forever, Took::Ns);
+            (one.service.clone(), took)
+        });
+        let ended_at_ns = outcome.ended_at_ns.as_nanos();
+        Self {
+            seed,
+            mistakes: mistakes.collect(),
+            failed: outcome
+                .failed()
+                .map(|one| (one.line, one.claim.clone()))
+                .collect(),
+            expectation_count: outcome.expectations.len(),
+            fingerprint: outcome.fingerprint.to_string(),
+            ended_at_ns,
+            rest: match outcome.end {
+                End::Quiet => Some(Took::Ns(ended_at_ns)),
+                End::Until => None,
+                End::Overtime | End::TooManyEvents => Some(Took::Forever),
+            },
+            failed_lines: outcome.failed_lines,
+            services: services.collect(),
+            unplaced: outcome
+                .unplaced
+                .iter()
+                .map(|one| (one.service.clone(), one.count))
+                .collect(),
+            updates: updates.collect(),
+            clients: clients.collect(),
+            stuck: stuck(outcome),
+        }
+    }
+}
+
+/// Each mistake once, in order of appearance, with the number of runs that have it.
+pub fn mistakes(runs: &[Summary]) -> Vec<(&Mistake, usize)> {
+    let mut indexes = crate::base::collections::BTreeMap::new();
+    let mut counts = Vec::new();
+    for mistake in runs.iter().flat_map(|run| &run.mistakes) {
+        let index = *indexes.entry(mistake).or_insert_with(|| {
+            counts.push((mistake, 0));
+            counts.len() - 1
+        });
+        counts[index].1 += 1;
+    }
+    counts
+}
+
+/// What waits forever, except what has its own column: tasks without a node, updates, and the commands
+/// that wait for them.
+fn stuck(outcome: &Outcome) -> Vec<String> {
+    let told = outcome.stalls.iter().filter_map(|stall| {
+        let why = match stall.kind {
+            StallKind::NoAddress => "has no address",
+            StallKind::GivenUp => "is given up",
+            StallKind::Job => "waits for a node",
+            StallKind::Update
+            | StallKind::Stopped
+            | StallKind::Status
+            | StallKind::Unplaced
+            | StallKind::Line
+            | StallKind::Pitfall => return None,
+        };
+        Some(format!("{} {why}", stall.subject))
+    });
+    distinct(told)
+}

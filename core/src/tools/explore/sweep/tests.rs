@@ -1,0 +1,310 @@
+//! How variations are written, and the tables of sweeps.
+
+use std::fmt::Write as _;
+
+use expect_test::{Expect, expect};
+
+use super::{Player, Summary, Sweep, SweepBatch, Variation};
+use crate::run::scenario::Setting;
+use crate::tools::explore::batch::{Batch as _, Input, Invalid};
+
+#[test]
+fn values_are_lists_and_ranges() {
+    for (text, want) in [
+        ("N=2,4,8", "2 4 8"),
+        ("N=2..6", "2 3 4 5 6"),
+        ("N=10..45..10", "10 20 30 40"),
+        ("N=3..1,1,8", "3 2 1 8"),
+        ("N=-1..1", "-1 0 1"),
+        ("N=0..200ms..100ms", "0ms 100ms 200ms"),
+        ("N=0.5..2..0.5", "0.5 1 1.5 2"),
+        ("N=1.27,latest,a..b", "1.27 latest a..b"),
+        ("N=a\\,b,c", "a,b c"),
+        ("labels=zone=a", "zone=a"),
+        ("N=", ""),
+    ] {
+        let variation: Variation = text.parse().expect(text);
+        assert_eq!(variation.values.join(" "), want, "{text}");
+    }
+}
+
+#[test]
+fn mistakes_in_variations() {
+    let mut all = String::new();
+    for text in [
+        "REPLICAS",
+        "=1,2",
+        "N=1..x",
+        "N=1..2..3..4",
+        "N=1..5..0",
+        "N=0.5..2",
+        "N=1s..5ms",
+        "N=1m30s..2m",
+        "N=0..1000000",
+    ] {
+        let wrong = text.parse::<Variation>();
+        let _ = match wrong {
+            Ok(variation) => writeln!(all, "{text}: {:?}", variation.values),
+            Err(error) => writeln!(all, "{text}: {error}"),
+        };
+    }
+    let sweep = |variations: &[&str], seeds| {
+        let variations = variations.iter().map(|text| text.parse().expect(text));
+        Sweep::new(variations.collect(), seeds).expect_err("it is refused")
+    };
+    let _ = writeln!(all, "{}", sweep(&["N=1", "N=2"], None));
+    let _ = writeln!(all, "{}", sweep(&["N=1..100", "M=1..60"], Some(20_000)));
+    expect![[r#"
+        REPLICAS: write a name and its values, such as REPLICAS=2..6
+        =1,2: write a name and its values, such as REPLICAS=2..6
+        N=1..x: `1..x` is no range: write FIRST..LAST or FIRST..LAST..STEP, such as 10..50 or 10..50..10
+        N=1..2..3..4: `1..2..3..4` is no range: write FIRST..LAST or FIRST..LAST..STEP, such as 10..50 or 10..50..10
+        N=1..5..0: a range with a step of 0 never ends
+        N=0.5..2: a range with decimals needs a step, such as 0.5..2..0.5
+        N=1s..5ms: a range has one unit, and `s` is not `ms`
+        N=1m30s..2m: `1m30s..2m` is no range: write FIRST..LAST or FIRST..LAST..STEP, such as 10..50 or 10..50..10
+        N=0..1000000: `0..1000000` has more than 1000000 values: use a larger step
+        `N` is varied twice: give all its values at once, such as N=1,2,5..8
+        that makes 120000000 runs, and the limit is 100000000: vary less, or in larger steps (10..100..10)
+    "#]]
+    .assert_eq(&all);
+}
+
+const SCENARIO: &str = "\
+cluster: {managers: 1, workers: 2}
+environment: {REPLICAS: 2}
+images: {'shop/web:2': {warm_up: 1s}}
+traffic:
+- {name: people, to: 80, rate: 10, from: 5s, until: 30s}
+steps:
+- run: >-
+    docker service create --detach --name web --publish 80:80 --replicas $REPLICAS
+    --reserve-memory 3GiB shop/web:${TAG:-1}
+- {at: 10s, run: docker service update --detach --image shop/web:2 web}
+expect:
+- {at: end, service: web, running: {at_least: 4}}
+- {at: end, traffic: people, failed: {at_most: 10}}
+";
+
+fn play(sweep: &Sweep) -> Result<Vec<Summary>, Invalid> {
+    let input = Input {
+        text: SCENARIO.to_owned(),
+        ..Input::default()
+    };
+    let batch = SweepBatch::new(input, sweep.clone());
+    let mut player = Player::default();
+    (0..batch.run_count())
+        .map(|number| batch.play(&mut player, number, None))
+        .collect()
+}
+
+/// The table of a sweep, or the errors of the first run that cannot be simulated.
+fn told(variations: &[&str], seeds: Option<u32>) -> String {
+    let variations = variations.iter().map(|text| text.parse().expect(text));
+    let sweep = Sweep::new(variations.collect(), seeds).expect("a sweep");
+    match play(&sweep) {
+        Ok(played) => sweep.table(&played, 100),
+        Err(wrong) => wrong.diagnostics.iter().fold(String::new(), |text, one| {
+            let is_meant = Setting::is_meant(one, SCENARIO);
+            let place = if is_meant { 0 } else { one.span.line };
+            let help = one.help.as_deref().unwrap_or_default();
+            format!("{text}{place}: {}; {help}\n", one.message)
+        }),
+    }
+}
+
+fn check(variations: &[&str], seeds: Option<u32>, want: &Expect) {
+    want.assert_eq(&told(variations, seeds));
+}
+
+#[test]
+fn what_depends_on_the_values_is_a_table() {
+    check(
+        &["REPLICAS=2..8..2"],
+        None,
+        &expect![[r#"
+                      expect   web                                  people     run
+            REPLICAS  line 12  unplaced  lowest  short for  update  failed     at rest
+            2         fails    0         1 of 2  1.2s       13.2s   11 of 250  30s
+            4         holds    0         3 of 4  2.4s       21.1s   12 of 250  31.1s
+            6         holds    0         5 of 6  6.6s       32s     12 of 250  42s
+            8         holds    2         5 of 6  6.6s       never   12 of 250  37.2s
+
+            line 12: web: running at least 4
+            line 13: requests of people: failed at most 10
+
+            The same in all of them:
+              expect: line 13 fails
+              people: 99% within 11ms
+
+            No variant meets both expectations.
+        "#]],
+    );
+    let both = ["cluster.workers=1..3", "REPLICAS=4,6"];
+    check(
+        &both,
+        None,
+        &expect![[r#"
+                                       expect   web                                  people     run
+            cluster.workers  REPLICAS  line 13  unplaced  lowest  short for  update  failed     at rest
+            1                4         holds    0         3 of 4  4.4s       23s     9 of 250   33s
+            1                6         fails    2         3 of 4  4.4s       never   12 of 250  30s
+            2                4         fails    0         3 of 4  2.4s       21.1s   12 of 250  31.1s
+            2                6         fails    0         5 of 6  6.6s       32s     12 of 250  42s
+            3                4         holds    0         3 of 4  2.4s       21.4s   10 of 250  31.4s
+            3                6         holds    0         5 of 6  3.6s       29.1s   9 of 250   39.1s
+
+            line 13: requests of people: failed at most 10
+
+            The same in all of them: people: 99% within 11ms
+
+            Both expectations hold for
+              cluster.workers 1 with REPLICAS 4
+              cluster.workers 3 with any REPLICAS
+        "#]],
+    );
+    check(
+        &["images.shop/web:2.warm_up=0s,2s"],
+        Some(5),
+        &expect![[r#"
+                                       expect   people
+            images.shop/web:2.warm_up  line 13  failed
+            0s                         holds    0 of 250
+            2s                         fails    23 (25) of 250
+
+            line 12: web: running at least 4
+            line 13: requests of people: failed at most 10
+
+            Numbers are the median of 5 seeds (and the worst of them).
+
+            The same in all of them:
+              expect: line 12 fails
+              web: lowest 1 of 2, short of tasks for 1.2s, update took 13.1s
+              people: 99% within 11ms
+              at rest after 30s
+
+            No variant meets both expectations with every seed.
+        "#]],
+    );
+}
+
+#[test]
+fn what_does_not_depend_on_them_is_told_once() {
+    check(
+        &["TAG=1,3"],
+        None,
+        &expect![[r#"
+            Both variants come to the same, whatever TAG is.
+
+            line 12: web: running at least 4
+            line 13: requests of people: failed at most 10
+
+            The same in all of them:
+              expect: line 12 fails, line 13 fails
+              web: lowest 1 of 2, short of tasks for 1.2s, update took 13.2s
+              people: failed 11 of 250, 99% within 11ms
+              at rest after 30s
+
+            No variant meets both expectations.
+        "#]],
+    );
+    check(
+        &["traffic.people.timeout=5s,6s"],
+        None,
+        &expect![[r#"
+            Both variants are the very same run: nothing depends on traffic.people.timeout.
+
+            line 12: web: running at least 4
+            line 13: requests of people: failed at most 10
+
+            The same in all of them:
+              expect: line 12 fails, line 13 fails
+              web: lowest 1 of 2, short of tasks for 1.2s, update took 13.2s
+              people: failed 11 of 250, 99% within 11ms
+              at rest after 30s
+
+            No variant meets both expectations.
+        "#]],
+    );
+}
+
+#[test]
+fn names_that_are_not_there() {
+    let mut all = String::new();
+    for variation in [
+        "REPLCAS=1",
+        "workers=1",
+        "other=1",
+        "cluster.wokrers=1",
+        "cluster.workers.count=1",
+        "traffic.pople.rate=1",
+        "images.shop/wbe:2.warm_up=1s",
+        "images.shop/web.warm_up=1s",
+        "images.shop/web:1.27.warm_pu=1s",
+        "cluster.workers=many",
+        "images.shop/web:2.warm_up=5",
+        "traffic.0.nodes=worker1",
+    ] {
+        let _ = write!(all, "{variation}\n  {}", told(&[variation], None));
+    }
+    expect![[r#"
+        REPLCAS=1
+          0: no line and no file of the scenario uses a variable `REPLCAS`; did you mean `REPLICAS`?
+        workers=1
+          0: no line and no file of the scenario uses a variable `workers`; did you mean `cluster.workers`?
+        other=1
+          0: no line and no file of the scenario uses a variable `other`; expected `REPLICAS` or `TAG`, or the path of a key such as `cluster.workers`
+        cluster.wokrers=1
+          0: unknown key `wokrers`; did you mean `workers`?
+        cluster.workers.count=1
+          0: `cluster.workers` is `2`, which has nothing inside; vary `cluster.workers` itself
+        traffic.pople.rate=1
+          0: there is no `pople` in the list `traffic`; did you mean `traffic.people`?
+        images.shop/wbe:2.warm_up=1s
+          0: the scenario has no image `shop/wbe:2`; did you mean `images.shop/web:2`?
+        images.shop/web.warm_up=1s
+          0: the scenario has no image `shop/web`; did you mean `images.shop/web:2`?
+        images.shop/web:1.27.warm_pu=1s
+          0: unknown key `warm_pu`; did you mean `warm_up`?
+        cluster.workers=many
+          0: `cluster.workers`: expected a number of nodes or a list of them, found the text `many`; 
+        images.shop/web:2.warm_up=5
+          0: `images.shop/web:2.warm_up`: `5` is not a duration: the unit is missing; write `5s` for seconds
+        traffic.0.nodes=worker1
+          0: `traffic[0].nodes`: expected a list, found the text `worker1`; 
+    "#]].assert_eq(&all);
+}
+
+#[test]
+fn records_are_for_programs() {
+    let variations = vec!["REPLICAS=2,8".parse().expect("a variation")];
+    let sweep = Sweep::new(variations, Some(2)).expect("a sweep");
+    let played = play(&sweep).expect("valid variants");
+    let records = sweep.csv_rows(&played);
+    let lines: Vec<String> = records.map(|record| record.join(",")).collect();
+    expect![[r#"
+        REPLICAS,seed,web.unplaced,web.lowest,web.short_s,web.update_s,people.sent,people.failed,people.p99_s,lines_failed,stuck,rest_s,expectations,expectations_failed,ended_at_s,fingerprint
+        2,1,0,1,1.2,13.1,250,12,0.011775,0,0,30,2,2,30,05329c3441b5cfd5
+        2,2,0,1,1.2,13.1,250,11,0.011775,0,0,30,2,2,30,69b76c09d16eaf6f
+        8,1,2,5,3.3,,250,8,0.011775,0,0,30,2,0,30,94009fef9bac987a
+        8,2,2,5,3.3,,250,8,0.011775,0,0,30,2,0,30,fb828f9838d7fbe8"#]].assert_eq(&lines.join("\n"));
+}
+
+#[test]
+fn single_runs_give_the_records_of_the_batch() {
+    let workers = "cluster.workers=2,3".parse().expect("a variation");
+    let sweep = Sweep::new(vec![workers], Some(2)).expect("a sweep");
+    let files = crate::base::collections::BTreeMap::new();
+    let played: Result<Vec<_>, _> = (sweep.runs().iter())
+        .map(|run| {
+            run.play(
+                SCENARIO,
+                &[],
+                &files,
+                crate::run::simulation::Options::default(),
+            )
+        })
+        .collect();
+    let batch: Vec<_> = sweep.csv_rows(&play(&sweep).expect("runs")).collect();
+    assert_eq!(sweep.records(&played.expect("runs")), batch);
+}

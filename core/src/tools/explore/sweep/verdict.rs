@@ -1,0 +1,94 @@
+//! The sentence that says for which parameter values all expectations hold.
+
+use super::{Summary, Sweep, Variation};
+use crate::base::collections::BTreeSet;
+
+impl Sweep {
+    /// `Both expectations hold for REPLICAS 2 to 4.`; nothing if nothing is expected.
+    pub(super) fn verdict(&self, variants: &[&[Summary]]) -> Option<String> {
+        let first = variants.first()?.first()?;
+        let (all, hold) = match first.expectation_count {
+            0 => return None,
+            1 => ("the expectation".to_owned(), "holds"),
+            2 => ("both expectations".to_owned(), "hold"),
+            count => (format!("all {count} expectations"), "hold"),
+        };
+        let seeds = if self.runs_per_variant() > 1 {
+            " with every seed"
+        } else {
+            ""
+        };
+        let holds = |runs: &&[Summary]| runs.iter().all(|run| run.failed.is_empty());
+        let good: Vec<bool> = variants.iter().map(holds).collect();
+        let described = described(&self.variations, &good);
+        let values = match described.as_slice() {
+            // Its row says which of them fail.
+            [] if good.len() == 1 => return None,
+            [] => return Some(format!("No variant meets {all}{seeds}.")),
+            _ if good.len() == 1 => ".".to_owned(),
+            _ if !good.contains(&false) => " in every variant.".to_owned(),
+            [only] => format!(" for {only}."),
+            lines => format!(" for\n  {}", lines.join("\n  ")),
+        };
+        let (initial, rest) = all.split_at(1);
+        let initial = initial.to_uppercase();
+        Some(format!("{initial}{rest} {hold}{seeds}{values}"))
+    }
+}
+
+/// The selected combinations in as few lines as possible: `cluster.workers 3 to 6 with any REPLICAS`.
+fn described(variations: &[Variation], is_meant: &[bool]) -> Vec<String> {
+    let Some((first, others)) = variations.split_first() else {
+        return is_meant
+            .iter()
+            .filter(|&&it| it)
+            .map(|_| String::new())
+            .collect();
+    };
+    let parts = is_meant.chunks(is_meant.len() / first.values.len());
+    let parts: Vec<Vec<String>> = parts.map(|part| described(others, part)).collect();
+    let mut lines = Vec::new();
+    let mut seen = BTreeSet::new();
+    for part in &parts {
+        if !seen.insert(part) {
+            continue;
+        }
+        let alike: Vec<bool> = parts.iter().map(|other| other == part).collect();
+        let values = listed(first, &alike);
+        lines.extend(part.iter().map(|rest| match rest.as_str() {
+            "" => values.clone(),
+            rest => format!("{values} with {rest}"),
+        }));
+    }
+    lines
+}
+
+/// The selected values of a parameter, with three or more in a row as a range: `REPLICAS 2 to 4 or 6`.
+fn listed(variation: &Variation, is_meant: &[bool]) -> String {
+    let Variation { name, values } = variation;
+    if values.len() > 1 && is_meant.iter().all(|&is_meant| is_meant) {
+        return format!("any {name}");
+    }
+    let mut parts = Vec::new();
+    let mut at = 0;
+    for row in is_meant.chunk_by(|one, next| one == next) {
+        let values = &values[at..at + row.len()];
+        at += row.len();
+        match values {
+            _ if !row[0] => {}
+            [first, _, .., last] => parts.push(format!("{} to {}", shown(first), shown(last))),
+            few => parts.extend(few.iter().map(|value| shown(value))),
+        }
+    }
+    match parts.split_last() {
+        Some((last, others)) if !others.is_empty() => {
+            format!("{name} {} or {last}", others.join(", "))
+        }
+        _ => format!("{name} {}", parts.concat()),
+    }
+}
+
+/// A value, with quotes if it is empty.
+pub(super) fn shown(value: &str) -> String {
+    if value.is_empty() { "\"\"" } else { value }.to_owned()
+}

@@ -1,0 +1,105 @@
+//! The run without failures: the moments at which a failure is worth trying, the tasks that run then,
+//! and the outcome that other runs are compared with.
+
+use crate::base::diagnostic::Diagnostics;
+use crate::base::time::{MILLISECOND, SECOND, SimTime};
+use crate::run::report::availability::Availability;
+use crate::run::report::outcome::Outcome;
+use crate::run::scenario::Scenario;
+use crate::run::simulation::{Options, Simulation};
+use crate::state::context::What;
+use crate::state::model::TaskState;
+use crate::state::store::Change;
+
+/// Moments are rounded to tenths of a second.
+const GRID_NS: u64 = 100 * MILLISECOND;
+/// How long after the last change the swarm counts as settled.
+const REST_NS: u64 = 10 * SECOND;
+
+/// A moment at which a failure is injected.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Moment {
+    pub(super) at: SimTime,
+    /// The tasks that run then, by name.
+    pub(super) running: Vec<String>,
+}
+
+/// The run and its outcome.
+pub(super) struct Undisturbed {
+    pub(super) outcome: Outcome,
+    pub(super) moments: Vec<Moment>,
+}
+
+impl Undisturbed {
+    /// Runs a scenario and chooses at most `count_max` moments: right after tasks have changed, and when
+    /// the swarm has settled.
+    pub(super) fn play(
+        scenario: &Scenario,
+        options: Options,
+        count_max: usize,
+    ) -> Result<Self, Diagnostics> {
+        let mut changes: Vec<SimTime> = Vec::new();
+        let outcome = Outcome::play_and_see(scenario, options, |record| {
+            if let What::Change(Change::Task(_)) = record.what {
+                let at = SimTime(record.at.as_nanos().next_multiple_of(GRID_NS));
+                if changes.last() != Some(&at) {
+                    changes.push(at);
+                }
+            }
+        })?;
+        // Before the first service is available, a fault affects no client.
+        let served_at = first_served(&outcome);
+        changes.retain(|&at| at >= served_at);
+        changes.extend(changes.last().map(|&last| last + REST_NS));
+        let mut simulation = Simulation::new(
+            scenario,
+            Options {
+                forget_past: true,
+                untraced: true,
+                ..options
+            },
+        )?;
+        let moments = spread(&changes, count_max).map(|at| {
+            simulation.run_until(at);
+            let store = &simulation.swarm().kernel.store;
+            let running = store
+                .tasks()
+                .filter(|task| task.status.state == TaskState::Running && task.is_wanted());
+            Moment {
+                at,
+                running: running.map(|task| store.task_name(task)).collect(),
+            }
+        });
+        Ok(Self {
+            moments: moments.collect(),
+            outcome,
+        })
+    }
+}
+
+fn first_served(outcome: &Outcome) -> SimTime {
+    let served = outcome.services.iter().filter_map(|service| {
+        let mut points = service.series.iter();
+        points.find(|point| point.running > 0 && point.running >= point.desired)
+    });
+    served.map(|point| point.at_ns).min().unwrap_or_default()
+}
+
+/// At most `count_max` of the moments, evenly spaced, always including the last.
+fn spread(all: &[SimTime], count_max: usize) -> impl Iterator<Item = SimTime> {
+    let count = all.len().min(count_max);
+    (1..=count).map(move |number| all[number * all.len() / count - 1])
+}
+
+/// Since when a service has had a running task without interruption, up to the end.
+pub(super) fn served_since(service: &Availability) -> Option<SimTime> {
+    let mut since = None;
+    for point in &service.series {
+        if point.running == 0 {
+            since = None;
+        } else if since.is_none() {
+            since = Some(point.at_ns);
+        }
+    }
+    since
+}

@@ -1,0 +1,74 @@
+//! The errors of a lab and its sessions.
+
+use std::fmt;
+
+use super::Report;
+use crate::base::diagnostic::Diagnostics;
+use crate::run::report::problems::Problem;
+use crate::run::simulation::FailedLine;
+
+/// An error of a lab or a session.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum Error {
+    /// The scenario has errors. The text shows each with its line.
+    Scenario(String),
+    /// A run has failed: [`Outcome::problems`](super::Outcome::problems) and
+    /// [`Outcome::missing_files`](super::Outcome::missing_files) say why.
+    Failed(Box<Report>),
+    /// A command has failed.
+    Command(Box<FailedLine>),
+    /// A fault had no effect. The text says why.
+    Fault(String),
+    /// Services still lack tasks, and nothing more happens or an hour has passed.
+    NotConverged(Vec<Problem>),
+    /// There is no such node, service or task. For nodes and services, the text suggests existing names.
+    Unknown(String),
+}
+
+impl From<Diagnostics> for Error {
+    fn from(mistakes: Diagnostics) -> Self {
+        Self::Scenario(mistakes.to_string())
+    }
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Scenario(mistakes) => write!(f, "the scenario has mistakes:\n{mistakes}"),
+            Self::Failed(report) => {
+                f.write_str("the run has failed:")?;
+                write_problems(f, &report.outcome.problems)
+            }
+            Self::Command(line) => {
+                write!(f, "{}: {}", line.command, line.error)?;
+                // The rest of its output helps, too, such as the usage or what a service waits for.
+                let message = line.message.trim_end();
+                match message.strip_prefix(line.error.as_str()) {
+                    Some(rest) => f.write_str(rest),
+                    None => write!(f, "\n{message}"),
+                }
+            }
+            Self::NotConverged(problems) => {
+                f.write_str("not converged:")?;
+                write_problems(f, problems)
+            }
+            Self::Fault(text) | Self::Unknown(text) => f.write_str(text),
+        }
+    }
+}
+
+fn write_problems(f: &mut fmt::Formatter<'_>, problems: &[Problem]) -> fmt::Result {
+    for problem in problems {
+        write!(f, "\n  {problem}")?;
+        if let Some(why) = problem.why() {
+            write!(f, "\n    {}", why.trim_end())?;
+        }
+        if let Some(remedy) = problem.remedy() {
+            write!(f, "\n    → {remedy}")?;
+        }
+    }
+    Ok(())
+}
+
+impl std::error::Error for Error {}

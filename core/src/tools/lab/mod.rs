@@ -1,0 +1,205 @@
+//! The API for tests and tools: deploy a stack, inject faults, and fork a cluster to compare outcomes.
+//!
+//! A [`Lab`] holds a scenario: a cluster and the steps to run on it. [`Lab::run`] runs all steps and fails as
+//! a test should: on a missing file, a failed command, or an expectation that does not hold. [`Lab::start`]
+//! returns a [`Session`] instead, in which a test runs commands, advances the time, injects faults and
+//! inspects the cluster. [`Lab::check`] searches for faults that the scenario does not survive.
+//!
+//! ```
+//! use std::time::Duration;
+//! use swarmlab_core::lab::{Fault, Lab};
+//!
+//! # fn main() -> Result<(), swarmlab_core::lab::Error> {
+//! let mut swarm = Lab::cluster(1, 2).start()?;
+//! swarm.docker("docker service create --name web --replicas 3 nginx")?;
+//! swarm.inject(Fault::crash("worker1"))?;
+//! swarm.advance(Duration::from_secs(60));
+//! assert_eq!(swarm.running("web")?, 3);
+//! # Ok(())
+//! # }
+//! ```
+//!
+//! Core does no I/O: files come from [`Lab::files`].
+
+mod error;
+mod fault;
+mod session;
+
+use std::fmt;
+use std::sync::Arc;
+
+pub use error::Error;
+pub use fault::Fault;
+pub use session::{Output, Session, Task};
+
+pub use crate::run::report::outcome::Outcome;
+pub use crate::run::report::problems::Problem;
+pub use crate::run::scenario::Scenario;
+pub use crate::state::model::TaskState;
+pub use crate::tools::explore::check::Search;
+pub use crate::tools::explore::findings::Findings;
+
+use crate::run::report::document::Document;
+use crate::run::report::outcome_document::{self, Story};
+use crate::run::report::{availability, traffic};
+use crate::run::simulation;
+use crate::run::simulation::Options;
+use crate::tools::explore::check::check;
+
+/// Returns the content of a file by its name.
+type ReadFile = Arc<dyn Fn(&str) -> Option<String> + Send + Sync>;
+
+/// A cluster and the steps to run on it.
+#[derive(Clone)]
+pub struct Lab {
+    scenario: Result<Scenario, Error>,
+    files: ReadFile,
+}
+
+/// The result of a run.
+#[derive(Clone, Debug)]
+pub struct Report {
+    /// Expectations, problems, services, requests: the data that `swarmlab run --format json` prints.
+    pub outcome: Outcome,
+    /// The cluster at the end of the run. It is a session, so commands can be run there.
+    pub end: Session,
+}
+
+impl Report {
+    /// The report with charts and a picture, as `swarmlab run --report` writes it.
+    pub fn document(&self) -> Document {
+        let story = Story {
+            scenario: self.end.script(),
+            file: "scenario",
+            lines: &self.end.timeline(),
+            picture: self.end.picture(),
+        };
+        // A refused command fails a lab, as it fails a strict run.
+        outcome_document::document(&self.outcome, story, self.has_failed())
+    }
+
+    fn has_failed(&self) -> bool {
+        let mut problems = self.outcome.problems.iter();
+        problems.any(|problem| matches!(problem, Problem::Line(_) | Problem::Expectation(_)))
+    }
+}
+
+/// The source of a scenario: its text, or a parsed [`Scenario`].
+#[derive(Clone, Debug)]
+pub struct Source(Result<Scenario, Error>);
+
+impl From<&str> for Source {
+    fn from(text: &str) -> Self {
+        let parsed = Scenario::parse(text).map(|(scenario, _warnings)| scenario);
+        Self(parsed.map_err(|mistakes| Error::Scenario(mistakes.render(text, "scenario", false))))
+    }
+}
+
+impl From<&String> for Source {
+    fn from(text: &String) -> Self {
+        text.as_str().into()
+    }
+}
+
+impl From<String> for Source {
+    fn from(text: String) -> Self {
+        text.as_str().into()
+    }
+}
+
+impl From<Scenario> for Source {
+    fn from(scenario: Scenario) -> Self {
+        Self(Ok(scenario))
+    }
+}
+
+impl Lab {
+    /// A lab for a scenario: the text of a scenario file, or a [`Scenario`]. [`run`](Self::run),
+    /// [`start`](Self::start) and [`check`](Self::check) return its errors.
+    pub fn new(scenario: impl Into<Source>) -> Self {
+        Self {
+            scenario: scenario.into().0,
+            files: Arc::new(|_| None),
+        }
+    }
+
+    /// A cluster without any steps. Its nodes are named `manager1`, `worker1` and so on.
+    pub fn cluster(managers: u32, workers: u32) -> Self {
+        Self::new(format!(
+            "cluster: {{managers: {managers}, workers: {workers}}}"
+        ))
+    }
+
+    /// Provides the files that commands read, and those that these refer to. `read` gets a name as written,
+    /// such as `shop.yml`, and returns `None` if there is no such file.
+    ///
+    /// ```
+    /// # use swarmlab_core::lab::Lab;
+    /// let lab = Lab::cluster(1, 2).files(|name| std::fs::read_to_string(name).ok());
+    /// ```
+    #[must_use]
+    pub fn files(mut self, read: impl Fn(&str) -> Option<String> + Send + Sync + 'static) -> Self {
+        self.files = Arc::new(read);
+        self
+    }
+
+    /// Sets the seed of everything that SwarmKit leaves to chance. With another seed, the scheduler may
+    /// choose other nodes that are equally suitable.
+    #[must_use]
+    pub fn seed(mut self, seed: u64) -> Self {
+        if let Ok(scenario) = &mut self.scenario {
+            scenario.seed = seed;
+            scenario.ties = crate::state::context::Ties::Seeded;
+        }
+        self
+    }
+
+    /// Runs the scenario to its end. Returns an error if a command fails or an expectation does not hold;
+    /// steps with `fails: true` are expected to fail. Services that lack tasks at the end are listed in
+    /// [`Outcome::problems`], but are no error.
+    pub fn run(&self) -> Result<Report, Error> {
+        let mut session = self.start()?;
+        let end = session.simulation_mut().run_to_end();
+        let scenario = session.script();
+        let simulation = session.simulation();
+        let now = simulation.moment().time;
+        let services = availability::of(simulation.records(), now);
+        let traffic = traffic::of(simulation);
+        let outcome = Outcome::of(scenario, simulation, end, services, traffic);
+        let report = Report {
+            outcome,
+            end: session,
+        };
+        if report.has_failed() {
+            return Err(Error::Failed(Box::new(report)));
+        }
+        Ok(report)
+    }
+
+    /// Starts a session at the beginning of the scenario.
+    pub fn start(&self) -> Result<Session, Error> {
+        Session::new(self.scenario()?, Arc::clone(&self.files))
+    }
+
+    /// Runs the scenario many times, with one or more faults at each moment that matters, and returns the
+    /// requirements that they violate. Tests assert [`Findings::hold`].
+    pub fn check(&self, search: &Search) -> Result<Findings, Error> {
+        let scenario = self.scenario()?;
+        Ok(check(&scenario, Options::default(), search)?)
+    }
+
+    /// The scenario with the files that its commands read.
+    fn scenario(&self) -> Result<Scenario, Error> {
+        let mut scenario = self.scenario.clone()?;
+        simulation::bring_files(&mut scenario, |name| (self.files)(name));
+        Ok(scenario)
+    }
+}
+
+impl fmt::Debug for Lab {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Lab")
+            .field("scenario", &self.scenario)
+            .finish_non_exhaustive()
+    }
+}

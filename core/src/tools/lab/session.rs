@@ -1,0 +1,281 @@
+//! A simulated cluster in which a test runs commands, advances the time and injects faults.
+
+use std::fmt;
+use std::time::Duration;
+
+use super::{Error, Fault, ReadFile};
+use crate::base::collections::{BTreeSet, Order as _};
+use crate::base::diagnostic::nearest;
+use crate::base::ids::TaskId;
+use crate::base::time::SimTime;
+use crate::docker::cli::print::natural;
+use crate::run::console::Console;
+use crate::run::report::picture;
+use crate::run::report::problems::{self, Problem};
+use crate::run::report::timeline::{self, Line};
+use crate::run::report::why::{self, Why};
+use crate::run::scenario::Scenario;
+use crate::run::simulation::{FailedLine, Simulation};
+use crate::state::model::{Service, SlotKey, TaskState};
+
+/// A simulated cluster at a point in time.
+///
+/// Simulated time passes only when a command waits for something, or when [`advance`](Self::advance) or
+/// [`converge`](Self::converge) ask for it.
+#[derive(Clone)]
+pub struct Session {
+    console: Console,
+    files: ReadFile,
+}
+
+/// What a command printed.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Output {
+    /// Its standard output.
+    pub stdout: String,
+    /// Its standard error.
+    pub stderr: String,
+}
+
+/// A task as the managers see it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Task {
+    /// Its id.
+    pub id: TaskId,
+    /// Its name: `web.1`, or `web.worker1` for global services.
+    pub name: String,
+    /// The node that it is assigned to. `None` while it is pending.
+    pub node: Option<String>,
+    /// Its state.
+    pub state: TaskState,
+    /// Its error; empty if there is none.
+    pub error: String,
+}
+
+impl Session {
+    pub(super) fn new(scenario: Scenario, files: ReadFile) -> Result<Self, Error> {
+        let console = Console::new(scenario)?;
+        Ok(Self { console, files })
+    }
+
+    /// Runs a command on the first manager and waits until it returns. A failed command is an error:
+    /// [`Error::Command`] has its output.
+    pub fn docker(&mut self, line: &str) -> Result<Output, Error> {
+        let node = self.script().first_manager().to_owned();
+        self.docker_at(&node, line)
+    }
+
+    /// Runs a command on a node and waits until it returns.
+    pub fn docker_at(&mut self, node: &str, line: &str) -> Result<Output, Error> {
+        self.check_node(node)?;
+        let mut asked = BTreeSet::new();
+        // The files that a stack file refers to are known only after it has been read.
+        while let Some(name) = self
+            .console
+            .files_of(line)
+            .into_iter()
+            .find(|name| asked.insert(name.clone()))
+        {
+            if let Some(text) = (self.files)(&name) {
+                self.console.bring(line, &name, &text);
+            }
+        }
+        let typed_at_ns = self.now_ns();
+        let failed_count = self.simulation().failed_lines().len();
+        let typed = self.console.present_mut().enter(node, line.into());
+        let failed = self.simulation().failed_lines()[failed_count..].iter();
+        let mut failed = failed.filter(|one| one.command == line && one.on == node);
+        match failed.next() {
+            Some(failed) => Err(Error::Command(Box::new((**failed).clone()))),
+            None if typed.is_stuck => Err(Error::Command(Box::new(FailedLine {
+                line: None,
+                column: None,
+                at_ns: SimTime(typed_at_ns),
+                on: node.to_owned(),
+                command: line.to_owned(),
+                exit_code: None,
+                failure: None,
+                error: "it never returns".to_owned(),
+                message: typed.note,
+                hint: None,
+                missing_files: Vec::new(),
+            }))),
+            None => Ok(Output {
+                stdout: typed.stdout,
+                stderr: typed.stderr,
+            }),
+        }
+    }
+
+    /// Advances the simulated time.
+    pub fn advance(&mut self, duration: Duration) {
+        let moment = SimTime(self.now_ns().saturating_add(nanoseconds(duration)));
+        self.console.present_mut().go_to_moment(moment);
+    }
+
+    /// Advances the time until every service has all its tasks. The error lists those that do not converge.
+    pub fn converge(&mut self) -> Result<(), Error> {
+        // Steps that are due now, as at the start, may create the services to wait for.
+        let now = SimTime(self.now_ns());
+        self.simulation_mut().run_until(now);
+        if self.console.present_mut().converge() {
+            return Ok(());
+        }
+        let problems = problems::of(self.simulation(), &[]).into_iter();
+        let of_services = |one: &Problem| matches!(one, Problem::Short(_) | Problem::Loop(_));
+        Err(Error::NotConverged(problems.filter(of_services).collect()))
+    }
+
+    /// Injects a fault, or ends one. A fault without effect is an error, such as the crash of a node that has
+    /// already crashed.
+    pub fn inject(&mut self, fault: Fault) -> Result<(), Error> {
+        for node in fault.0.nodes() {
+            self.check_node(&node)?;
+        }
+        if let crate::run::scenario::Action::Kill { task } = &fault.0 {
+            self.check_task(task)?;
+        }
+        let idle_count = self.simulation().idle_faults().len();
+        self.console.present_mut().act(fault.0);
+        match self.simulation().idle_faults().get(idle_count) {
+            Some(idle) => Err(Error::Fault(idle.why.clone())),
+            None => Ok(()),
+        }
+    }
+
+    /// The newest task of each slot of a service, or of each node of a global one, sorted by name. An older
+    /// task that still runs while its replacement is prepared is listed, too.
+    pub fn tasks(&self, service: &str) -> Result<Vec<Task>, Error> {
+        let service = self.service(service)?;
+        let store = &self.simulation().swarm().kernel.store;
+        let mut places: BTreeSet<SlotKey> = BTreeSet::new();
+        let mut tasks: Vec<_> = store.tasks_of_service(service.id).collect();
+        tasks.order_by(|a, b| b.id.cmp(&a.id));
+        tasks.retain(|task| {
+            let is_newest = places.insert(task.slot_key());
+            let is_wanted = task.desired_state <= TaskState::Running;
+            is_newest || is_wanted && task.status.state == TaskState::Running
+        });
+        let mut tasks: Vec<Task> = tasks
+            .into_iter()
+            .map(|task| Task {
+                id: task.id,
+                name: store.task_name(task),
+                node: (task.node_id.and_then(|id| store.node(id)))
+                    .map(|node| node.hostname().to_owned()),
+                state: task.status.state,
+                error: task.status.err.to_string(),
+            })
+            .collect();
+        tasks.order_by(|a, b| natural(&a.name, &b.name));
+        Ok(tasks)
+    }
+
+    /// The number of running tasks of a service.
+    pub fn running(&self, service: &str) -> Result<usize, Error> {
+        let tasks = self.tasks(service)?.into_iter();
+        Ok(tasks
+            .filter(|task| task.state == TaskState::Running)
+            .count())
+    }
+
+    /// Explains why a task is on its node, or on none. `task` is a name such as `web.3`, or the beginning of
+    /// an id. The result implements `Display`.
+    pub fn explain(&self, task: &str) -> Result<Why, Error> {
+        why::ask(self.simulation(), task).map_err(Error::Unknown)
+    }
+
+    /// Copies the cluster, to try something else in the copy.
+    #[must_use]
+    pub fn fork(&self) -> Self {
+        self.clone()
+    }
+
+    /// The simulated time since the start.
+    pub fn now(&self) -> Duration {
+        Duration::from_nanos(self.now_ns())
+    }
+
+    /// The events so far, as `swarmlab run` prints them.
+    pub fn timeline(&self) -> Vec<Line> {
+        let simulation = self.simulation();
+        let store = &simulation.swarm().kernel.store;
+        timeline::lines(simulation.records(), store, self.script())
+    }
+
+    /// The nodes and their tasks as SVG.
+    pub fn picture(&self) -> String {
+        picture::svg(self.simulation(), self.script())
+    }
+
+    /// The session so far as a scenario. [`Scenario::to_yaml`] converts it to a file for `swarmlab run`.
+    pub fn scenario(&self) -> Scenario {
+        self.console.scenario()
+    }
+
+    /// The simulation itself, for everything that has no method here.
+    pub fn simulation(&self) -> &Simulation {
+        self.console.simulation()
+    }
+
+    pub(super) fn simulation_mut(&mut self) -> &mut Simulation {
+        &mut self.console.present_mut().simulation
+    }
+
+    /// The scenario that is simulated.
+    pub(super) fn script(&self) -> &Scenario {
+        self.console.script()
+    }
+
+    fn now_ns(&self) -> u64 {
+        self.simulation().moment().time.as_nanos()
+    }
+
+    fn service(&self, name: &str) -> Result<&Service, Error> {
+        let store = &self.simulation().swarm().kernel.store;
+        let service = store.service_by_name(name);
+        service.map(|service| &**service).ok_or_else(|| {
+            let names: Vec<&str> = store.services().map(|service| service.name()).collect();
+            unknown("service", name, &names)
+        })
+    }
+
+    fn check_node(&self, name: &str) -> Result<(), Error> {
+        let nodes = self.script().nodes.iter();
+        let names: Vec<&str> = nodes.map(|node| node.name.as_str()).collect();
+        if names.contains(&name) {
+            Ok(())
+        } else {
+            Err(unknown("node", name, &names))
+        }
+    }
+
+    fn check_task(&self, name: &str) -> Result<(), Error> {
+        match self.simulation().find_task(name) {
+            Some(_) => Ok(()),
+            None => Err(Error::Unknown(format!("there is no task {name}"))),
+        }
+    }
+}
+
+pub(super) fn unknown(what: &str, name: &str, known: &[&str]) -> Error {
+    let hint = match nearest(name, known.iter().copied()) {
+        Some(near) => format!("; did you mean {near}?"),
+        None if known.is_empty() => String::new(),
+        None => format!("; there are {}", known.join(", ")),
+    };
+    Error::Unknown(format!("there is no {what} {name}{hint}"))
+}
+
+/// Converts a duration to nanoseconds, the unit of simulated time.
+pub(super) fn nanoseconds(duration: Duration) -> u64 {
+    u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX)
+}
+
+impl fmt::Debug for Session {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Session")
+            .field("now", &self.now())
+            .finish_non_exhaustive()
+    }
+}

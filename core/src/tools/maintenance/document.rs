@@ -1,0 +1,304 @@
+//! A maintenance as a document.
+
+use super::play::command;
+use super::{Maintenance, Turn};
+use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::time::{SECOND, SimTime, format_duration};
+use crate::run::report::document::{Case, Chart, Document, Item, Part, Table, Verdict};
+use crate::shell::quoted;
+use crate::state::message::listed;
+use crate::state::model::Availability;
+use crate::tools::plan::Short;
+
+/// The document of a maintenance. `others` are the orders that were tried as well.
+pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
+    let count = maintenance.nodes.len();
+    let plural = if count == 1 { "" } else { "s" };
+    let mut parts = vec![Part::Table(turns(maintenance))];
+    let mut section = |heading: &str, items: Vec<Item>| {
+        if !items.is_empty() {
+            parts.push(Part::Heading(heading.to_owned()));
+            parts.push(Part::List(items));
+        }
+    };
+    section("Needs attention", trouble(maintenance));
+    section("Does not recover", lasting(maintenance));
+    section("Without a running task for a while", unserved(maintenance));
+    section("Fewer tasks than before for a while", short(maintenance));
+    let until = SimTime(maintenance.began_at.as_nanos() + maintenance.duration_ns);
+    let chart = Chart::of(&maintenance.services, maintenance.began_at, until);
+    if !chart.lines.is_empty() {
+        parts.push(Part::Heading("Running tasks over time".to_owned()));
+        parts.push(Part::Chart(chart));
+    }
+    if !others.is_empty() {
+        parts.push(Part::Heading("Orders compared".to_owned()));
+        parts.push(Part::Table(orders(maintenance, others)));
+    }
+    parts.push(Part::Heading("Commands".to_owned()));
+    parts.push(Part::Commands(commands(maintenance)));
+    Document {
+        title: format!("Maintenance of {count} node{plural}, one after the other"),
+        headline: headline(maintenance),
+        verdict: if maintenance.succeeds() {
+            Verdict::Good
+        } else {
+            Verdict::Bad
+        },
+        parts,
+        cases: maintenance.nodes.iter().map(case).collect(),
+    }
+}
+
+fn rounded(duration_ns: u64) -> String {
+    format_duration(duration_ns.next_multiple_of(SECOND))
+}
+
+fn turns(maintenance: &Maintenance) -> Table {
+    let mut table = Table::new(&[
+        "node",
+        "#starts after",
+        "#drained in",
+        "#takes",
+        "#tasks moved",
+    ]);
+    let has_requests = maintenance.requests > 0;
+    if has_requests {
+        table.columns.push(("failed requests".to_owned(), true));
+    }
+    for turn in &maintenance.nodes {
+        let mut cells = vec![
+            turn.node.clone(),
+            rounded(turn.after_ns),
+            rounded(turn.drain_ns),
+            rounded(turn.duration_ns),
+            turn.moved_tasks.to_string(),
+        ];
+        if has_requests {
+            cells.push(turn.failed_requests.to_string());
+        }
+        table.row(cells);
+    }
+    table
+}
+
+/// What an operator has to prevent before the maintenance.
+fn trouble(maintenance: &Maintenance) -> Vec<Item> {
+    let mut items = Vec::new();
+    for turn in &maintenance.nodes {
+        let node = &turn.node;
+        if let Some(managers) = turn.managers.filter(|_| turn.loses_quorum()) {
+            let text = format!(
+                "While {node} is away, {} of the {} managers that must agree are reachable: nothing can be \
+                 changed, and no task is replaced",
+                managers.reachable, managers.quorum
+            );
+            items.push(Item::judged(Verdict::Bad, text));
+        }
+        for refusal in &turn.refusals {
+            items.push(Item::judged(Verdict::Bad, refusal.clone()));
+        }
+        if !turn.is_back {
+            let text = format!("{node} does not become ready again");
+            items.push(Item::judged(Verdict::Bad, text));
+        }
+        for volume in &turn.left_behind {
+            items.push(Item::judged(Verdict::Bad, volume.to_string()));
+        }
+    }
+    items
+}
+
+/// Services that lack tasks when everything is done.
+fn lasting(maintenance: &Maintenance) -> Vec<Item> {
+    let item = |one: &Short| {
+        let text = format!("{}: {} of {} run", one.service, one.running, one.wanted);
+        let why = Some(&one.why).filter(|why| !why.is_empty()).cloned();
+        let way_out = Some(&one.way_out).filter(|way_out| !way_out.is_empty());
+        let details = why.into_iter().chain(way_out.map(|it| format!("→ {it}")));
+        Item::judged(Verdict::Bad, text).with(details)
+    };
+    maintenance.short.iter().map(item).collect()
+}
+
+/// Services without a running task, with the nodes that are away meanwhile.
+fn unserved(maintenance: &Maintenance) -> Vec<Item> {
+    let mut services: BTreeMap<&str, Vec<(&Turn, u64)>> = BTreeMap::default();
+    for turn in &maintenance.nodes {
+        for one in turn.interruptions.iter().filter(|one| one.running == 0) {
+            services
+                .entry(&one.service)
+                .or_default()
+                .push((turn, one.short_ns));
+        }
+    }
+    let longest_ns = |turns: &[(&Turn, u64)]| {
+        let times = turns.iter().map(|(_, short_ns)| *short_ns);
+        times.max().unwrap_or(0)
+    };
+    let mut services: Vec<_> = services.into_iter().collect();
+    services.order_by_key(|(_, turns)| std::cmp::Reverse(longest_ns(turns)));
+    let item = |(service, turns): (&str, Vec<(&Turn, u64)>)| {
+        let nodes: Vec<&str> = turns.iter().map(|(turn, _)| turn.node.as_str()).collect();
+        let times = match turns.len() {
+            1 => String::new(),
+            count => format!("{count} times, for up to "),
+        };
+        let text = format!(
+            "{service}: {times}{}, with {}",
+            rounded(longest_ns(&turns)),
+            listed(&nodes)
+        );
+        let waits = turns.iter().flat_map(|(turn, _)| &turn.unplaced);
+        let mut waits = waits.filter(|one| one.service() == service);
+        let why = waits.next().map(|one| one.why.clone());
+        Item::judged(Verdict::Bad, text).with(why)
+    };
+    services.into_iter().map(item).collect()
+}
+
+/// Services with fewer tasks than before that keep at least one.
+fn short(maintenance: &Maintenance) -> Vec<Item> {
+    let mut services: BTreeMap<&str, (u64, u64, u64)> = BTreeMap::default();
+    for turn in &maintenance.nodes {
+        for one in turn.interruptions.iter().filter(|one| one.running > 0) {
+            let lowest = services
+                .entry(&one.service)
+                .or_insert((one.running, one.of, 0));
+            if one.running < lowest.0 {
+                (lowest.0, lowest.1) = (one.running, one.of);
+            }
+            lowest.2 += one.short_ns;
+        }
+    }
+    let item = |(service, (running, of, short_ns)): (&str, (u64, u64, u64))| {
+        Item::new(format!(
+            "{service}: {running} of {of} at the fewest, {} in all",
+            rounded(short_ns)
+        ))
+    };
+    services.into_iter().map(item).collect()
+}
+
+fn orders(chosen: &Maintenance, others: &[Maintenance]) -> Table {
+    let mut table = Table::new(&[
+        "order",
+        "#takes",
+        "#tasks moved",
+        "#failed requests",
+        "#services interrupted",
+    ]);
+    for one in std::iter::once(chosen).chain(others) {
+        let moved: u64 = one.nodes.iter().map(|turn| turn.moved_tasks).sum();
+        table.row([
+            one.order_by.as_str().to_owned(),
+            rounded(one.duration_ns),
+            moved.to_string(),
+            one.failed_requests.to_string(),
+            unserved(one).len().to_string(),
+        ]);
+    }
+    table
+}
+
+/// A loop over the nodes. Those that were paused or drained get their availability back after it.
+fn commands(maintenance: &Maintenance) -> Vec<String> {
+    let names = maintenance.nodes.iter().map(|turn| quoted(&turn.node));
+    let names: Vec<String> = names.collect();
+    let lines = [
+        &format!("for node in {}; do", names.join(" ")),
+        "  docker node update --availability drain \"$node\"",
+        "  # 1. Wait until `docker node ps $node` lists no running task.",
+        "  # 2. Reboot the node, and wait until `docker node ls` lists it as Ready.",
+        "  docker node update --availability active \"$node\"",
+        "done",
+    ];
+    let others = maintenance.nodes.iter();
+    let others = others.filter(|turn| turn.availability != Availability::Active);
+    let others = others.map(|turn| command(&turn.node, turn.availability));
+    lines.into_iter().map(str::to_owned).chain(others).collect()
+}
+
+fn headline(maintenance: &Maintenance) -> String {
+    let takes = rounded(maintenance.duration_ns);
+    let turns = || maintenance.nodes.iter();
+    let (failed, sent) = (maintenance.failed_requests, maintenance.requests);
+    let counted = |count: usize, one: &str, many: &str| match count {
+        0 => None,
+        1 => Some(format!("1 {one}")),
+        count => Some(format!("{count} {many}")),
+    };
+    let troubles = [
+        counted(
+            turns().filter(|turn| turn.loses_quorum()).count(),
+            "node takes the quorum with it",
+            "nodes take the quorum with them",
+        ),
+        counted(
+            turns().map(|turn| turn.left_behind.len()).sum(),
+            "task loses its data",
+            "tasks lose their data",
+        ),
+        counted(
+            unserved(maintenance).len(),
+            "service is interrupted",
+            "services are interrupted",
+        ),
+        counted(
+            maintenance.short.len(),
+            "service does not recover",
+            "services do not recover",
+        ),
+        (failed > 0).then(|| format!("{failed} of {sent} requests fail")),
+        counted(
+            turns().map(|turn| turn.refusals.len()).sum(),
+            "command is refused",
+            "commands are refused",
+        ),
+        counted(
+            turns().filter(|turn| !turn.is_back).count(),
+            "node does not come back",
+            "nodes do not come back",
+        ),
+    ];
+    let troubles: Vec<String> = troubles.into_iter().flatten().collect();
+    if troubles.is_empty() {
+        let requests = if sent > 0 {
+            ", and no request fails"
+        } else {
+            ""
+        };
+        format!("It takes {takes}. Every service keeps a running task{requests}.")
+    } else {
+        format!("It takes {takes}, and {}.", troubles.join(", "))
+    }
+}
+
+fn case(turn: &Turn) -> Case {
+    let mut lines = Vec::new();
+    if turn.loses_quorum() {
+        lines.push("the managers lose their quorum".to_owned());
+    }
+    for one in turn.interruptions.iter().filter(|one| one.running == 0) {
+        let (service, short) = (&one.service, rounded(one.short_ns));
+        lines.push(format!("{service} has no running task for {short}"));
+    }
+    lines.extend(turn.left_behind.iter().map(ToString::to_string));
+    lines.extend(turn.refusals.iter().cloned());
+    if !turn.is_back {
+        lines.push("the node does not become ready again".to_owned());
+    }
+    if turn.failed_requests > 0 {
+        lines.push(format!("{} requests fail", turn.failed_requests));
+    }
+    Case {
+        name: turn.node.clone(),
+        verdict: if turn.succeeds() {
+            Verdict::Good
+        } else {
+            Verdict::Bad
+        },
+        text: lines.join("\n"),
+        place: None,
+    }
+}

@@ -1,0 +1,273 @@
+//! Rehearses maintenance: drains, reboots and reactivates every node, one after the other.
+//!
+//! A [`Rehearsal`] prepares the cluster and proposes orders; [`Rehearsal::play`] plays one of them on a
+//! fork, so callers can compare several in parallel ([`best`]). Clients send requests to every published
+//! port meanwhile, through a load balancer that checks the nodes each second.
+//!
+//! Left out: nodes that are maintained at the same time, and upgrades of the engine.
+
+mod document;
+mod order;
+mod play;
+
+use std::fmt;
+
+use serde::Serialize;
+
+pub use document::document;
+pub use order::{Order, OrderBy, best};
+
+use crate::base::diagnostic::Diagnostics;
+use crate::base::time::{MINUTE, SECOND, SimTime};
+use crate::base::units::{Duration, Rate};
+use crate::node::traffic::{Arrivals, ClientSetup, Target};
+use crate::run::report::availability::{self, Watch};
+use crate::run::scenario::Scenario;
+use crate::run::simulation::{End, Options, Simulation};
+use crate::state::context::What;
+use crate::state::message::Message;
+use crate::state::model::{Availability, NodeRole, PublishMode};
+use crate::tools::plan::{Interruption, Short, Unplaced};
+
+/// The version of this format.
+pub const SCHEMA_VERSION: u32 = 1;
+/// Requests per second to each published port, in thousandths.
+const RATE_MILLI: u64 = 10_000;
+/// Clients of a large cluster send fewer requests, so that there are about this many in all.
+const REQUEST_COUNT: u64 = 1_000_000;
+
+/// The maintenance to rehearse.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Question {
+    /// How long a node is away, in nanoseconds.
+    pub reboot_ns: u64,
+    /// The order of the nodes.
+    pub order: Order,
+}
+
+/// Why a maintenance cannot be rehearsed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Error {
+    /// The scenario cannot be simulated.
+    Scenario(Diagnostics),
+    /// No node has this name or label.
+    UnknownNode(String),
+    /// No node of the cluster is ready.
+    NoNode,
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Scenario(diagnostics) => write!(f, "{diagnostics}"),
+            Self::UnknownNode(name) => write!(
+                f,
+                "no node that is ready has the name `{name}`, and none has it as a label such as `zone=a`"
+            ),
+            Self::NoNode => write!(f, "no node of the cluster is ready"),
+        }
+    }
+}
+
+/// The effects of a maintenance.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Maintenance {
+    /// The version of this format.
+    pub schema_version: u32,
+    /// How the order of the nodes was chosen.
+    pub order_by: OrderBy,
+    /// How long each node is away, in nanoseconds.
+    pub reboot_ns: u64,
+    /// How long everything takes, in nanoseconds.
+    pub duration_ns: u64,
+    /// The nodes in their order.
+    pub nodes: Vec<Turn>,
+    /// The number of requests that clients sent; 0 if no service publishes a port.
+    pub requests: u64,
+    /// The number of requests that failed.
+    pub failed_requests: u64,
+    /// Services that lack tasks when everything is done, and did not before.
+    pub short: Vec<Short>,
+    /// The running tasks of each service over time.
+    pub services: Vec<availability::Availability>,
+    #[serde(skip)]
+    began_at: SimTime,
+}
+
+/// The maintenance of one node.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Turn {
+    /// The node.
+    pub node: String,
+    /// Its role.
+    pub role: NodeRole,
+    /// Its availability, which it gets back at the end.
+    pub availability: Availability,
+    /// When it begins, in nanoseconds since the start of the maintenance.
+    pub after_ns: u64,
+    /// How long its tasks take to move to other nodes, in nanoseconds.
+    pub drain_ns: u64,
+    /// How long its turn takes in all, in nanoseconds.
+    pub duration_ns: u64,
+    /// The number of tasks that leave it.
+    pub moved_tasks: u64,
+    /// The number of requests that fail meanwhile.
+    pub failed_requests: u64,
+    /// Services that have fewer tasks than before for a while.
+    pub interruptions: Vec<Interruption>,
+    /// Tasks that fit on no other node and wait for this one.
+    pub unplaced: Vec<Unplaced>,
+    /// Tasks that find an empty volume on another node.
+    pub left_behind: Vec<Message>,
+    /// The managers that are left while a manager is away.
+    pub managers: Option<Managers>,
+    /// The errors of docker's commands.
+    pub refusals: Vec<String>,
+    /// Whether the node is ready again at the end of its turn.
+    pub is_back: bool,
+}
+
+/// The managers that are left while one of them is away.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Managers {
+    /// The number of reachable managers.
+    pub reachable: usize,
+    /// The number that must be reachable to change anything.
+    pub quorum: usize,
+}
+
+impl Turn {
+    /// Whether the managers that are left cannot change anything.
+    pub fn loses_quorum(&self) -> bool {
+        self.managers
+            .is_some_and(|managers| managers.reachable < managers.quorum)
+    }
+
+    /// Whether everything runs on in the meantime.
+    pub fn succeeds(&self) -> bool {
+        self.is_back
+            && !self.loses_quorum()
+            && self.failed_requests == 0
+            && self.refusals.is_empty()
+            && self.left_behind.is_empty()
+            && self.interruptions.iter().all(|one| one.running > 0)
+    }
+}
+
+impl Maintenance {
+    /// Whether every service keeps a running task and its data, and recovers, no request fails and the managers keep
+    /// their quorum.
+    pub fn succeeds(&self) -> bool {
+        self.short.is_empty() && self.nodes.iter().all(Turn::succeeds)
+    }
+}
+
+/// A cluster that is ready for maintenance.
+#[derive(Clone, Debug)]
+pub struct Rehearsal {
+    simulation: Simulation,
+    /// The availability of the services so far.
+    watch: Watch,
+    reboot_ns: u64,
+    orders: Vec<(OrderBy, Vec<String>)>,
+    /// Whether something in the cluster never comes to rest, such as a service that crashes.
+    is_restless: bool,
+}
+
+impl Rehearsal {
+    /// Runs the steps of a scenario and waits until the cluster has settled.
+    pub fn new(scenario: &Scenario, options: Options, question: &Question) -> Result<Self, Error> {
+        let mut scenario = scenario.clone();
+        scenario.expectations.clear();
+        scenario.until = None;
+        let options = Options {
+            until: None,
+            forget_past: true,
+            ..options
+        };
+        let mut settled = Simulation::new(&scenario, options).map_err(Error::Scenario)?;
+        let is_restless = settled.run_to_end() != End::Quiet;
+        let began_at = settled.moment().time;
+        let orders = question.order.candidates(settled.swarm())?;
+        let node_count = orders.first().map_or(0, |(_, nodes)| nodes.len()) as u64;
+        send_requests(
+            &mut scenario,
+            &settled,
+            node_count * (question.reboot_ns + MINUTE),
+        );
+        let options = Options {
+            hand_over_records: true,
+            ..options
+        };
+        let mut simulation = Simulation::new(&scenario, options).map_err(Error::Scenario)?;
+        simulation.run_until(began_at);
+        let mut watch = Watch::default();
+        for record in simulation.take_records() {
+            watch.see(&record);
+        }
+        watch.begin_anew(began_at);
+        Ok(Self {
+            simulation,
+            watch,
+            reboot_ns: question.reboot_ns,
+            orders,
+            is_restless,
+        })
+    }
+
+    /// The orders to compare.
+    pub fn orders(&self) -> &[(OrderBy, Vec<String>)] {
+        &self.orders
+    }
+}
+
+/// Adds a client for each published port, or lets the scenario's own clients go on.
+fn send_requests(scenario: &mut Scenario, settled: &Simulation, duration_ns: u64) {
+    let from = settled.moment().time;
+    let until = SimTime(
+        from.as_nanos()
+            .saturating_add(duration_ns.saturating_mul(10)),
+    );
+    if !scenario.traffic.is_empty() {
+        for client in &mut scenario.traffic {
+            client.until = until;
+        }
+        return;
+    }
+    let services = settled.swarm().kernel.store.services();
+    let ports: Vec<(String, u32)> = services
+        .flat_map(|service| {
+            let ports = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
+            let ports = ports.filter(|port| port.publish_mode == PublishMode::Ingress);
+            ports.map(|port| (service.name().to_owned(), port.published_port))
+        })
+        .collect();
+    let count = ports.len() as u64 * (duration_ns / SECOND).max(1);
+    let rate = (REQUEST_COUNT * 1_000 / count.max(1)).clamp(100, RATE_MILLI);
+    scenario.traffic = ports
+        .into_iter()
+        .map(|(service, port)| ClientSetup {
+            name: format!("{service}:{port}"),
+            target: Target::Port {
+                port,
+                nodes: Vec::new(),
+            },
+            rate: Rate(rate),
+            arrivals: Arrivals::Constant,
+            from,
+            until,
+            check_every: Some(Duration(SECOND)),
+            keep_alive: 0,
+            tcp_keepalive: None,
+            protocol: crate::state::model::PortProtocol::Tcp,
+            timeout: Duration(10 * SECOND),
+            retries: 0,
+            retry_after: Duration(0),
+            log: false,
+            span: crate::base::diagnostic::Span::default(),
+        })
+        .collect();
+}

@@ -1,0 +1,150 @@
+//! The order in which nodes are maintained.
+
+use serde::Serialize;
+
+use super::{Error, Maintenance};
+use crate::base::collections::Order as _;
+use crate::state::model::{Node, NodeRole, NodeState, TaskState};
+use crate::swarm::Swarm;
+
+/// The requested order.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Order {
+    /// The one with the least harm, of several that are tried.
+    Best,
+    /// These nodes or labels (`zone=a`) only, in this order.
+    Given(Vec<String>),
+}
+
+/// How an order was chosen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub enum OrderBy {
+    /// The caller gave it.
+    Given,
+    /// As the cluster lists its nodes, the leader last.
+    Listed,
+    /// Nodes with few tasks first, the leader last.
+    FewestTasks,
+    /// Nodes with many tasks first, the leader last.
+    MostTasks,
+}
+
+impl OrderBy {
+    /// The rule in words.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Given => "as given",
+            Self::Listed => "as listed, the leader last",
+            Self::FewestTasks => "fewest tasks first, the leader last",
+            Self::MostTasks => "most tasks first, the leader last",
+        }
+    }
+}
+
+impl Order {
+    /// The orders to try. There is at least one, and all have the same nodes.
+    pub(super) fn candidates(&self, swarm: &Swarm) -> Result<Vec<(OrderBy, Vec<String>)>, Error> {
+        let store = &swarm.kernel.store;
+        let is_ready = |node: &Node| node.status.state == NodeState::Ready;
+        let mut ready: Vec<&Node> = store
+            .nodes()
+            .map(|node| &**node)
+            .filter(|node| is_ready(node))
+            .collect();
+        if ready.is_empty() {
+            return Err(Error::NoNode);
+        }
+        let names = |nodes: &[&Node]| {
+            nodes
+                .iter()
+                .map(|node| node.hostname().to_owned())
+                .collect()
+        };
+        if let Self::Given(operands) = self {
+            let mut given: Vec<&Node> = Vec::new();
+            for operand in operands {
+                let before = given.len();
+                for node in &ready {
+                    let is_new = given.iter().all(|one| one.id != node.id);
+                    if is_new && is_meant(node, operand) {
+                        given.push(node);
+                    }
+                }
+                let is_known = ready.iter().any(|node| is_meant(node, operand));
+                if given.len() == before && !is_known {
+                    return Err(Error::UnknownNode(operand.clone()));
+                }
+            }
+            return Ok(vec![(OrderBy::Given, names(&given))]);
+        }
+        let raft = &swarm.kernel.raft;
+        let leads =
+            |node: &Node| raft.leader().is_some() && raft.leader() == raft.membership_of(node.id);
+        let task_count = |node: &Node| {
+            let tasks = store.tasks_of_node(node.id);
+            tasks
+                .filter(|task| task.status.state == TaskState::Running)
+                .count()
+        };
+        ready.order_by_key(|node| leads(node));
+        let listed = names(&ready);
+        // Managers have few tasks, so they come first or last together.
+        ready.order_by_key(|node| {
+            let is_manager = node.role == NodeRole::Manager;
+            (leads(node), is_manager, task_count(node))
+        });
+        let fewest = names(&ready);
+        ready.order_by_key(|node| {
+            let is_manager = node.role == NodeRole::Manager;
+            (leads(node), is_manager, std::cmp::Reverse(task_count(node)))
+        });
+        let mut orders = vec![(OrderBy::Listed, listed)];
+        for (by, nodes) in [
+            (OrderBy::FewestTasks, fewest),
+            (OrderBy::MostTasks, names(&ready)),
+        ] {
+            if orders.iter().all(|(_, known)| *known != nodes) {
+                orders.push((by, nodes));
+            }
+        }
+        Ok(orders)
+    }
+}
+
+/// Whether a node has this name or label.
+fn is_meant(node: &Node, operand: &str) -> bool {
+    node.hostname() == operand
+        || operand.split_once('=').is_some_and(|(key, value)| {
+            let labels = &node.spec.annotations.labels;
+            labels.get(key).is_some_and(|found| found == value)
+        })
+}
+
+/// The maintenance with the least harm, the first of equal ones, and the others.
+///
+/// # Panics
+///
+/// If there is none.
+pub fn best(mut played: Vec<Maintenance>) -> (Maintenance, Vec<Maintenance>) {
+    let best = (0..played.len()).min_by_key(|&index| harm(&played[index]));
+    let best = played.remove(best.expect("at least one order"));
+    (best, played)
+}
+
+/// What an order costs, the worst first.
+fn harm(maintenance: &Maintenance) -> [u64; 7] {
+    let turns = || maintenance.nodes.iter();
+    let missing = || turns().flat_map(|turn| &turn.interruptions);
+    let unserved = missing().filter(|one| one.running == 0);
+    [
+        turns().filter(|turn| turn.loses_quorum()).count() as u64,
+        turns().map(|turn| turn.left_behind.len() as u64).sum(),
+        unserved.map(|one| one.short_ns).sum(),
+        maintenance.failed_requests,
+        missing().map(|one| one.short_ns).sum(),
+        turns().map(|turn| turn.moved_tasks).sum(),
+        maintenance.duration_ns,
+    ]
+}

@@ -1,0 +1,225 @@
+//! Plays a maintenance, one node after the other.
+
+use super::{Maintenance, Managers, OrderBy, Rehearsal, SCHEMA_VERSION, Turn, What};
+use crate::base::ids::NodeId;
+use crate::base::time::{MINUTE, SECOND, SimTime};
+use crate::run::report::availability::Watch;
+use crate::run::report::traffic;
+use crate::run::scenario::Action;
+use crate::run::simulation::Simulation;
+use crate::shell::quoted;
+use crate::state::message::Message;
+use crate::state::model::{Availability, Node, NodeRole, NodeState, TaskState};
+use crate::tools::plan::{self, Interruption, Majority, Unplaced};
+
+/// How long an operator waits for the cluster to settle after each change.
+const PATIENCE_NS: u64 = 15 * MINUTE;
+/// The same for a cluster in which something never comes to rest.
+const PATIENCE_RESTLESS_NS: u64 = 2 * MINUTE;
+/// How long an engine has to shut down before its machine is off.
+const SHUTDOWN_NS: u64 = SECOND;
+
+impl Rehearsal {
+    /// Maintains the nodes in this order.
+    pub fn play(&self, order_by: OrderBy, nodes: &[String]) -> Maintenance {
+        let mut run = Run {
+            simulation: self.simulation.fork(),
+            of_turn: self.watch.clone(),
+            of_all: self.watch.clone(),
+            left_behind: Vec::new(),
+            reboot_ns: self.reboot_ns,
+            patience_ns: if self.is_restless {
+                PATIENCE_RESTLESS_NS
+            } else {
+                PATIENCE_NS
+            },
+            waited_before: plan::unplaced(self.simulation.swarm(), None),
+        };
+        let began_at = run.now();
+        let nodes = nodes.iter().filter_map(|node| run.maintain(node, began_at));
+        let nodes: Vec<Turn> = nodes.collect();
+        let (requests, failed_requests) = run.requests();
+        let mut short = plan::short(run.simulation.swarm(), None);
+        let short_before = plan::short(self.simulation.swarm(), None);
+        short.retain(|one| {
+            short_before
+                .iter()
+                .all(|known| known.service != one.service)
+        });
+        Maintenance {
+            schema_version: SCHEMA_VERSION,
+            order_by,
+            reboot_ns: self.reboot_ns,
+            duration_ns: run.now().since(began_at),
+            nodes,
+            requests,
+            failed_requests,
+            short,
+            services: run.of_all.services(run.now()),
+            began_at,
+        }
+    }
+}
+
+/// A maintenance in progress.
+struct Run {
+    simulation: Simulation,
+    /// The availability of services since the turn began.
+    of_turn: Watch,
+    /// The same since the maintenance began.
+    of_all: Watch,
+    left_behind: Vec<Message>,
+    reboot_ns: u64,
+    patience_ns: u64,
+    /// The tasks that waited for a node before the maintenance.
+    waited_before: Vec<Unplaced>,
+}
+
+impl Run {
+    /// Maintains a node. `None` if it is no longer in the swarm.
+    fn maintain(&mut self, name: &str, began_at: SimTime) -> Option<Turn> {
+        let node = self.node(|node| node.hostname() == name)?;
+        let (id, role, availability) = (node.id, node.role, node.spec.availability);
+        let from = self.now();
+        let (_, failed_before) = self.requests();
+        let failed_lines = self.simulation.failed_lines().len();
+        self.of_turn.begin_anew(from);
+        let running_before = self.running_on(id);
+        self.set_availability(name, Availability::Drain);
+        self.settle();
+        let drained_at = self.now();
+        let moved_tasks = running_before.saturating_sub(self.running_on(id));
+        let mut unplaced = plan::unplaced(self.simulation.swarm(), None);
+        unplaced.retain(|one| {
+            self.waited_before
+                .iter()
+                .all(|known| known.task != one.task)
+        });
+        let managers = (role == NodeRole::Manager).then(|| {
+            let majority = Majority::of(&self.simulation.swarm().kernel);
+            Managers {
+                reachable: majority.alive.saturating_sub(1),
+                quorum: majority.quorum,
+            }
+        });
+        self.reboot(name);
+        let is_back = self.wait(|run| {
+            // Without a leader, the store still shows the state from before.
+            let has_leader = run.simulation.swarm().kernel.raft.leader().is_some();
+            let node = run.node(|node| node.id == id);
+            has_leader && node.is_some_and(|node| node.status.state == NodeState::Ready)
+        });
+        self.set_availability(name, availability);
+        self.settle();
+        let now = self.now();
+        let services = self.of_turn.services(now).into_iter();
+        let interruptions = services.filter_map(Interruption::of).collect();
+        let refusals = self.simulation.failed_lines()[failed_lines..].iter();
+        Some(Turn {
+            node: name.to_owned(),
+            role,
+            availability,
+            after_ns: from.since(began_at),
+            drain_ns: drained_at.since(from),
+            duration_ns: now.since(from),
+            moved_tasks,
+            failed_requests: self.requests().1 - failed_before,
+            interruptions,
+            unplaced,
+            left_behind: std::mem::take(&mut self.left_behind),
+            managers,
+            refusals: refusals.map(ToString::to_string).collect(),
+            is_back,
+        })
+    }
+
+    fn now(&self) -> SimTime {
+        self.simulation.moment().time
+    }
+
+    fn node(&self, is_meant: impl Fn(&Node) -> bool) -> Option<&Node> {
+        let nodes = self.simulation.swarm().kernel.store.nodes();
+        nodes.map(|node| &**node).find(|node| is_meant(node))
+    }
+
+    fn running_on(&self, node: NodeId) -> u64 {
+        let store = &self.simulation.swarm().kernel.store;
+        let tasks = store.tasks_of_node(node);
+        tasks
+            .filter(|task| task.status.state == TaskState::Running)
+            .count() as u64
+    }
+
+    /// The numbers of requests and of failed ones since the start.
+    fn requests(&self) -> (u64, u64) {
+        let clients = traffic::sums(&self.simulation);
+        clients.iter().fold((0, 0), |(sent, failed), client| {
+            (sent + client.counts.sent, failed + client.counts.failed())
+        })
+    }
+
+    /// Types the command at another manager, or at the node itself if it is the only one.
+    fn set_availability(&mut self, name: &str, availability: Availability) {
+        let other = self.node(|node| {
+            node.role == NodeRole::Manager
+                && node.status.state == NodeState::Ready
+                && node.hostname() != name
+        });
+        let on = other.map_or(name, |node| node.hostname()).to_owned();
+        let line = command(name, availability);
+        self.simulation.type_line(&on, &line);
+    }
+
+    /// Shuts the machine down and starts it again.
+    fn reboot(&mut self, name: &str) {
+        let node = || name.to_owned();
+        let off_at = self.now() + SHUTDOWN_NS;
+        let on_at = self.now() + self.reboot_ns.max(SHUTDOWN_NS);
+        self.simulation.act(Action::StopEngine { node: node() });
+        self.run_until(off_at);
+        self.simulation.act(Action::Crash { node: node() });
+        self.run_until(on_at);
+        self.simulation.act(Action::Recover { node: node() });
+    }
+
+    fn run_until(&mut self, moment: SimTime) {
+        self.simulation.run_until(moment);
+        self.see_records();
+    }
+
+    /// Waits until nothing changes any more.
+    fn settle(&mut self) {
+        self.wait(|run| run.simulation.is_settled());
+    }
+
+    /// Waits for something to happen. False if it takes too long.
+    fn wait(&mut self, has_happened: impl Fn(&Self) -> bool) -> bool {
+        let limit = self.now() + self.patience_ns;
+        while !has_happened(self) {
+            if self.simulation.next_at().is_none_or(|at| at > limit) {
+                return false;
+            }
+            self.simulation.step();
+            self.see_records();
+        }
+        true
+    }
+
+    fn see_records(&mut self) {
+        for record in self.simulation.take_records() {
+            self.of_turn.see(&record);
+            self.of_all.see(&record);
+            if let What::Fault { what, .. } = record.what
+                && plan::is_left_behind(&what)
+            {
+                self.left_behind.push(what);
+            }
+        }
+    }
+}
+
+/// The command that changes the availability of a node.
+pub(super) fn command(name: &str, availability: Availability) -> String {
+    let (name, availability) = (quoted(name), availability.as_str());
+    format!("docker node update --availability {availability} {name}")
+}

@@ -1,0 +1,18 @@
+//! Answers to users' questions, made of one or many runs: checks, plans, imports, lessons, and the API
+//! for tests.
+//!
+//! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`, `run`.
+//! Modules, each using only those before it: `explore`, `plan`, `import`, `lab`, `course`,
+//! `maintenance`, `sizing`, `playground_schema`, `strategies`.
+
+pub mod course;
+pub mod explore;
+pub mod import;
+pub mod lab;
+pub mod maintenance;
+pub mod plan;
+#[cfg(feature = "schema")]
+pub mod playground_schema;
+pub mod sizing;
+#[cfg(feature = "proptest")]
+pub mod strategies;

@@ -1,0 +1,276 @@
+//! The objects that a deployment creates, changes and removes, found by comparing two states.
+
+use std::sync::Arc;
+
+use serde::Serialize;
+use serde_json::Value;
+
+use super::belongs;
+use crate::base::collections::{BTreeMap, Order as _};
+use crate::manager::control::DataObject;
+use crate::manager::orchestrator::dirty::is_task_dirty;
+use crate::state::api::ServiceSpec;
+use crate::state::context::Context;
+use crate::state::model::{Config, Secret, Service, TaskState};
+use crate::state::store::Store;
+
+/// What a deployment does to an object.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub enum Action {
+    /// The object is created.
+    Create,
+    /// The object is changed.
+    Change,
+    /// The object is removed.
+    Remove,
+    /// The object stays as it is.
+    Keep,
+}
+
+/// An object and what the deployment does to it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Change {
+    /// What happens to the object.
+    pub action: Action,
+    /// `network`, `secret`, `config` or `service`.
+    pub kind: &'static str,
+    /// Its name in the swarm.
+    pub name: String,
+    /// The number of its tasks that are replaced.
+    pub replaced_tasks: u64,
+    /// The number of its tasks before the deployment.
+    pub present_tasks: u64,
+    /// The fields that differ.
+    pub fields: Vec<Field>,
+}
+
+/// A field of a spec that differs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Field {
+    /// The path in the spec, with the names of the Docker API.
+    pub path: String,
+    /// The value before the deployment; absent if there was none.
+    pub before: Option<Value>,
+    /// The new value; absent if there is none.
+    pub after: Option<Value>,
+    /// Whether a change of this field replaces tasks.
+    pub replaces_tasks: bool,
+}
+
+/// Compares the state before the deployment with the present one.
+pub(super) fn between(before: &Store, context: &Context, stack: &str) -> Vec<Change> {
+    let after = &context.store;
+    let mut changes = Vec::new();
+    let names = |store: &Store| -> BTreeMap<String, bool> {
+        let own = store.networks();
+        let own = own.filter(|network| belongs(&network.spec.annotations.labels, stack));
+        own.map(|network| (network.name().to_owned(), network.spec.internal))
+            .collect()
+    };
+    sets(&mut changes, "network", &names(before), &names(after));
+    let secrets = |store| labels::<Secret>(store, stack);
+    sets(&mut changes, "secret", &secrets(before), &secrets(after));
+    let configs = |store| labels::<Config>(store, stack);
+    sets(&mut changes, "config", &configs(before), &configs(after));
+    services(&mut changes, before, context, stack);
+    changes
+}
+
+fn labels<T: DataObject>(
+    store: &Store,
+    stack: &str,
+) -> BTreeMap<String, crate::state::model::Labels> {
+    T::all(store)
+        .map(|object| object.annotations())
+        .filter(|annotations| belongs(&annotations.labels, stack))
+        .map(|annotations| (annotations.name.clone(), annotations.labels.clone()))
+        .collect()
+}
+
+fn simple(action: Action, kind: &'static str, name: &str) -> Change {
+    Change {
+        action,
+        kind,
+        name: name.to_owned(),
+        replaced_tasks: 0,
+        present_tasks: 0,
+        fields: Vec::new(),
+    }
+}
+
+/// Compares objects of which only the labels can change.
+fn sets<T: PartialEq>(
+    changes: &mut Vec<Change>,
+    kind: &'static str,
+    before: &BTreeMap<String, T>,
+    after: &BTreeMap<String, T>,
+) {
+    let mut names: Vec<&String> = before.keys().chain(after.keys()).collect();
+    names.order();
+    names.dedup();
+    for name in names {
+        let action = match (before.get(name), after.get(name)) {
+            (None, _) => Action::Create,
+            (_, None) => Action::Remove,
+            (Some(old), Some(new)) if old != new => Action::Change,
+            _ => Action::Keep,
+        };
+        changes.push(simple(action, kind, name));
+    }
+}
+
+fn services(changes: &mut Vec<Change>, before: &Store, context: &Context, stack: &str) {
+    let of = |store: &Store| -> BTreeMap<String, Arc<Service>> {
+        let own = store.services();
+        let own = own.filter(|service| belongs(&service.spec.annotations.labels, stack));
+        own.map(|service| (service.name().to_owned(), Arc::clone(service)))
+            .collect()
+    };
+    let (old, new) = (of(before), of(&context.store));
+    let mut names: Vec<&String> = old.keys().chain(new.keys()).collect();
+    names.order();
+    names.dedup();
+    for name in names {
+        changes.push(match (old.get(name), new.get(name)) {
+            (None, _) => simple(Action::Create, "service", name),
+            (Some(old), None) => Change {
+                present_tasks: wanted_tasks(before, old),
+                ..simple(Action::Remove, "service", name)
+            },
+            (Some(old), Some(new)) => compare(before, context, old, new),
+        });
+    }
+}
+
+fn wanted_tasks(store: &Store, service: &Service) -> u64 {
+    let tasks = store.tasks_of_service(service.id);
+    tasks
+        .filter(|task| task.desired_state <= TaskState::Running)
+        .count() as u64
+}
+
+fn compare(before: &Store, context: &Context, old: &Service, new: &Service) -> Change {
+    let json = |service: &Service| {
+        let mut object = ServiceSpec::of(&service.spec, &context.ids, false);
+        // Digests are of interest only where a tag has moved.
+        if old.spec.task.container.image != new.spec.task.container.image {
+            object
+                .task_template
+                .container_spec
+                .image
+                .clone_from(&service.spec.task.container.image);
+        }
+        let mut value = serde_json::to_value(&object).unwrap_or_default();
+        name_networks(&mut value, context);
+        value
+    };
+    let mut fields = Vec::new();
+    differences(&mut fields, "", Some(&json(old)), Some(&json(new)));
+    let replaced = before.tasks_of_service(old.id).filter(|task| {
+        task.desired_state <= TaskState::Running && is_task_dirty(before, &context.ids, new, task)
+    });
+    let replaced_tasks = replaced.count() as u64;
+    for field in &mut fields {
+        if field.path.ends_with("ContainerSpec.Env") {
+            hide_values(field);
+        }
+        field.replaces_tasks = replaced_tasks > 0 && replaces_tasks(&field.path);
+    }
+    let action = if fields.is_empty() {
+        Action::Keep
+    } else {
+        Action::Change
+    };
+    Change {
+        replaced_tasks,
+        present_tasks: wanted_tasks(before, old),
+        fields,
+        ..simple(action, "service", new.name())
+    }
+}
+
+/// Replaces the IDs of networks by their names, which users know.
+fn name_networks(spec: &mut Value, context: &Context) {
+    let networks = spec.pointer_mut("/TaskTemplate/Networks");
+    let networks = networks.and_then(Value::as_array_mut);
+    for target in networks
+        .into_iter()
+        .flatten()
+        .filter_map(|network| network.get_mut("Target"))
+    {
+        let id = target.as_str().unwrap_or_default();
+        let mut all = context.store.networks();
+        if let Some(network) = all.find(|network| context.ids.text(network.id) == id) {
+            *target = Value::from(network.name());
+        }
+    }
+}
+
+/// Replaces the values of environment variables, which may be passwords: plans are passed on.
+fn hide_values(field: &mut Field) {
+    let lines = |value: &Option<Value>| -> Vec<String> {
+        let list = value.iter().filter_map(Value::as_array).flatten();
+        list.filter_map(Value::as_str).map(str::to_owned).collect()
+    };
+    let name = |line: &str| line.split('=').next().unwrap_or_default().to_owned();
+    let (before, after) = (lines(&field.before), lines(&field.after));
+    let hidden = |own: &[String], others: &[String], changed: &str| {
+        let shown = own.iter().map(|line| {
+            let is_changed = !others.contains(line);
+            let was_there = others.iter().any(|other| name(other) == name(line));
+            let note = if is_changed && was_there { changed } else { "" };
+            Value::from(format!("{}{note}", name(line)))
+        });
+        Value::Array(shown.collect())
+    };
+    let (old, new) = (
+        hidden(&before, &after, " (old value)"),
+        hidden(&after, &before, " (new value)"),
+    );
+    field.before = field.before.as_ref().map(|_| old);
+    field.after = field.after.as_ref().map(|_| new);
+}
+
+/// Whether tasks are created from a field. A changed placement alone replaces only the tasks whose node
+/// no longer fits.
+fn replaces_tasks(path: &str) -> bool {
+    path.starts_with("TaskTemplate") || path.starts_with("EndpointSpec")
+}
+
+/// Collects the leaves in which two values differ.
+fn differences(fields: &mut Vec<Field>, path: &str, old: Option<&Value>, new: Option<&Value>) {
+    if old == new {
+        return;
+    }
+    let empty = serde_json::Map::new();
+    let object = |value: Option<&Value>| match value {
+        Some(Value::Object(object)) => Some(object.clone()),
+        None => Some(empty.clone()),
+        Some(_) => None,
+    };
+    let is_any_object = [old, new].into_iter().flatten().any(Value::is_object);
+    if is_any_object && let (Some(old), Some(new)) = (object(old), object(new)) {
+        let mut keys: Vec<&String> = old.keys().chain(new.keys()).collect();
+        keys.order();
+        keys.dedup();
+        for key in keys {
+            let path = if path.is_empty() {
+                key.clone()
+            } else {
+                format!("{path}.{key}")
+            };
+            differences(fields, &path, old.get(key), new.get(key));
+        }
+        return;
+    }
+    fields.push(Field {
+        path: path.to_owned(),
+        before: old.cloned(),
+        after: new.cloned(),
+        replaces_tasks: false,
+    });
+}

@@ -1,0 +1,424 @@
+//! A plan as a document: changes, timeline, problems, risks.
+
+use super::{Action, Change, Plan, Risk, RiskKind, Unplaced, WATCH_NS, values};
+use crate::base::time::{MILLISECOND, format_duration};
+use crate::base::units::Cpus;
+use crate::docker::cli::print::binary_size;
+use crate::docker::compose::LABEL_IMAGE;
+use crate::run::report::document::{Case, Document, Item, Part, Place, Table, Verdict, text};
+use crate::state::message::listed as enumerated;
+
+/// The maximum number of rows of the timeline.
+const EVENTS_TOLD: usize = 60;
+/// The maximum number of remedies for a task.
+const REMEDIES_TOLD: usize = 3;
+/// The maximum number of names in a list.
+const NAMES_TOLD: usize = 6;
+/// The width of [`render`].
+const WIDTH: usize = 100;
+
+/// Renders a plan as text.
+pub fn render(plan: &Plan) -> String {
+    text(&document(plan), WIDTH)
+}
+
+/// The document of a plan.
+pub fn document(plan: &Plan) -> Document {
+    let mut parts = Vec::new();
+    let changes: Vec<Item> = plan.changes.iter().filter_map(change).collect();
+    if !changes.is_empty() {
+        parts.push(Part::List(changes));
+    }
+    let mut section = |heading: &str, items: Vec<Item>| {
+        if !items.is_empty() {
+            parts.push(Part::Heading(heading.to_owned()));
+            parts.push(Part::List(items));
+        }
+    };
+    let warnings = plan.warnings.iter();
+    section("Docker warns", warnings.map(Item::new).collect());
+    if let Some(refusal) = &plan.refusal {
+        let heading = if plan.has_changes() {
+            "Docker refuses, after the changes above"
+        } else {
+            "Docker refuses"
+        };
+        let lines = refusal.lines().map(str::trim);
+        section(heading, lines.map(Item::new).collect());
+    } else {
+        section("Cannot be placed", unplaced(plan));
+        section("Lack tasks", short(plan));
+        section("Fewer tasks than before for a while", interruptions(plan));
+        let (new, known): (Vec<&Risk>, Vec<&Risk>) =
+            plan.risks.iter().partition(|risk| risk.is_new);
+        section("Risks", risks(&new));
+        section("Existing risks", risks(&known));
+        parts.push(Part::Picture {
+            svg: plan.picture.clone(),
+            caption: "The cluster after the deployment".to_owned(),
+        });
+        if !plan.timeline.is_empty() {
+            parts.push(Part::Heading("What happens".to_owned()));
+            parts.push(Part::Table(timeline(plan)));
+        }
+        parts.extend(worst_loss(plan).map(Part::Paragraph));
+    }
+    if plan.guessed_placement {
+        let text = "Where the tasks of the cluster run is a guess: import them as well.";
+        parts.push(Part::Paragraph(text.to_owned()));
+    }
+    if !plan.undescribed_images.is_empty() && !plan.timeline.is_empty() {
+        let text = format!(
+            "Assumed to be on every node and to start within a second: {}. `--image-size` and \
+             `--start-time` change that.",
+            listed(&borrowed(&plan.undescribed_images))
+        );
+        parts.push(Part::Paragraph(text));
+    }
+    if !plan.assumed.is_empty() {
+        let assumed = plan.assumed.join(", ");
+        let text = format!("Assumed to exist, as the files say: {assumed}.");
+        parts.push(Part::Paragraph(text));
+    }
+    Document {
+        title: title(plan),
+        headline: headline(plan),
+        verdict: verdict(plan),
+        parts,
+        cases: cases(plan),
+    }
+}
+
+fn verdict(plan: &Plan) -> Verdict {
+    let is_interrupted = plan.interruptions.iter().any(|one| one.running == 0);
+    let loses_data = plan
+        .risks
+        .iter()
+        .any(|risk| risk.kind == RiskKind::DataLeftBehind);
+    if !plan.succeeds() {
+        Verdict::Bad
+    } else if is_interrupted || loses_data {
+        Verdict::Warning
+    } else {
+        Verdict::Good
+    }
+}
+
+/// A list of names. If there are many, the last ones are only counted.
+pub(super) fn listed(names: &[&str]) -> String {
+    let shown = names.len().min(NAMES_TOLD);
+    match names.len() - shown {
+        0 => names.join(", "),
+        more => format!("{} and {more} more", names[..shown].join(", ")),
+    }
+}
+
+fn duration(duration_ns: u64) -> String {
+    format_duration(duration_ns / MILLISECOND * MILLISECOND)
+}
+
+fn title(plan: &Plan) -> String {
+    let count = |action: Action| {
+        let changes = plan.changes.iter();
+        changes.filter(|change| change.action == action).count()
+    };
+    let changes = if plan.refusal.is_some() && !plan.has_changes() {
+        return format!("Stack {}: cannot be deployed", plan.stack);
+    } else if plan.has_changes() {
+        format!(
+            "{} to create, {} to change, {} to remove",
+            count(Action::Create),
+            count(Action::Change),
+            count(Action::Remove)
+        )
+    } else {
+        "nothing to change".to_owned()
+    };
+    let kept = match count(Action::Keep) {
+        0 => String::new(),
+        1 => "; 1 stays as it is".to_owned(),
+        kept => format!("; {kept} stay as they are"),
+    };
+    format!("Stack {}: {changes}{kept}", plan.stack)
+}
+
+fn change(change: &Change) -> Option<Item> {
+    let sign = match change.action {
+        Action::Create => '+',
+        Action::Change => '~',
+        Action::Remove => '-',
+        Action::Keep => return None,
+    };
+    let (kind, name) = (change.kind, &change.name);
+    let (replaced, present) = (change.replaced_tasks, change.present_tasks);
+    let tasks = match change.action {
+        Action::Change if kind == "service" && replaced == 0 => " (no task is replaced)".to_owned(),
+        Action::Change if kind == "service" => {
+            format!(" ({replaced} of {present} tasks are replaced)")
+        }
+        Action::Remove if present == 1 => " (with 1 task)".to_owned(),
+        Action::Remove if present > 0 => format!(" (with {present} tasks)"),
+        _ => String::new(),
+    };
+    // This label names the image as written in the file, which the field of the image shows as well.
+    let fields = change.fields.iter();
+    let fields = fields.filter(|field| !field.path.ends_with(LABEL_IMAGE));
+    let fields =
+        fields.map(|field| format!("{}: {}", values::name(&field.path), values::change(field)));
+    Some(Item::new(format!("{sign} {kind} {name}{tasks}")).with(fields))
+}
+
+fn timeline(plan: &Plan) -> Table {
+    let mut table = Table::new(&["#after", "event"]);
+    let mut last = None;
+    for moment in plan.timeline.iter().take(EVENTS_TOLD) {
+        let is_same = last.replace(moment.after_ns) == Some(moment.after_ns);
+        for (index, line) in moment.text.lines().enumerate() {
+            let at = if is_same || index > 0 {
+                String::new()
+            } else {
+                duration(moment.after_ns)
+            };
+            table.row([at, line.to_owned()]);
+        }
+    }
+    if plan.timeline.len() > EVENTS_TOLD {
+        let more = plan.timeline.len() - EVENTS_TOLD;
+        table.row([String::new(), format!("and {more} more events")]);
+    }
+    table
+}
+
+fn interruptions(plan: &Plan) -> Vec<Item> {
+    let item = |one: &super::Interruption| {
+        let (service, running, of) = (&one.service, one.running, one.of);
+        let short = duration(one.short_ns);
+        let text = format!("{service}: {running} of {of} at the fewest, {short} in all");
+        match running {
+            0 => Item::judged(Verdict::Warning, text),
+            _ => Item::new(text),
+        }
+    };
+    plan.interruptions.iter().map(item).collect()
+}
+
+/// Tasks of a service that wait for the same reason share an item.
+fn unplaced(plan: &Plan) -> Vec<Item> {
+    let is_alike = |a: &Unplaced, b: &Unplaced| {
+        let reason = |one: &Unplaced| (one.why.clone(), one.waits_already, one.may_fit);
+        a.service() == b.service() && reason(a) == reason(b)
+    };
+    let item = |group: &[Unplaced]| {
+        let names: Vec<&str> = group.iter().map(|one| one.task.as_str()).collect();
+        let first = &group[0];
+        let (verdict, already) = match first {
+            Unplaced { may_fit: true, .. } => (Verdict::Warning, " (where others run is a guess)"),
+            Unplaced {
+                waits_already: true,
+                ..
+            } => (Verdict::Bad, " (as before)"),
+            _ => (Verdict::Bad, ""),
+        };
+        let remedies = first.remedies.iter().take(REMEDIES_TOLD);
+        Item::judged(
+            verdict,
+            format!("{}: {}{already}", listed(&names), first.why),
+        )
+        .with(remedies.map(|remedy| format!("to place it: {remedy}")))
+    };
+    plan.unplaced.chunk_by(is_alike).map(item).collect()
+}
+
+fn short(plan: &Plan) -> Vec<Item> {
+    let item = |one: &super::Short| {
+        let why = match one.why.as_str() {
+            "" => String::new(),
+            why => format!(": {why}"),
+        };
+        let (service, running, wanted) = (&one.service, one.running, one.wanted);
+        let way_out = Some(&one.way_out).filter(|way_out| !way_out.is_empty());
+        Item::judged(
+            Verdict::Bad,
+            format!("{service}: {running} of {wanted} run{why}"),
+        )
+        .with(way_out.map(|way_out| format!("→ {way_out}")))
+    };
+    plan.short.iter().map(item).collect()
+}
+
+/// The heading for all risks of a kind.
+const fn heading(kind: RiskKind) -> &'static str {
+    match kind {
+        RiskKind::DataLeftBehind => "Data stays on the old node",
+        RiskKind::UpdateStuck => "An update never finishes",
+        RiskKind::TwoWriters => "Old and new task write to the same volume during an update",
+        RiskKind::NetworkKept => "Docker does not change existing networks",
+        RiskKind::NodeLoss => "If the node fails, tasks fit on no other node",
+        RiskKind::OneNode => "Runs on one node only",
+        RiskKind::SameNode => "All tasks are on one node and fail together",
+        RiskKind::LocalVolume => "A task that moves finds an empty volume",
+        RiskKind::BindMount => "The path must exist on every node that may run the task",
+        RiskKind::Update => "An update stops all tasks at once",
+        RiskKind::TwoInSlot => {
+            "The next task starts after at most a minute, even if the old one is still stopping"
+        }
+        RiskKind::NeverRestarts => "Not started again after its node fails or is drained",
+        RiskKind::RestartWindow => "The restart limit is never reached: the window is too short",
+        RiskKind::HostPort => "A host port is available once per node",
+        RiskKind::DependsOn => "`depends_on` has no effect in a swarm: all services start at once",
+        RiskKind::SingleManager => {
+            "The only manager, so nothing can be changed and no task is replaced while it is away"
+        }
+        RiskKind::Quorum => "If one more manager fails, nothing can be changed",
+        RiskKind::OneTask => "One task, so unavailable while it starts on another node",
+        RiskKind::NoHealthCheck => {
+            "Publishes a port without a health check, so it gets requests before it is ready"
+        }
+        RiskKind::BusyManagers => "Managers that run tasks",
+    }
+}
+
+/// An item for each kind of risk.
+fn risks(risks: &[&Risk]) -> Vec<Item> {
+    let item = |group: &[&Risk]| {
+        let kind = group[0].kind;
+        let details = group.iter().filter(|risk| !risk.detail.is_empty());
+        let details = details.map(|risk| format!("{}: {}", risk.subject, risk.detail));
+        // Nearly every stack has these risks, so they take one line.
+        let is_common = matches!(
+            kind,
+            RiskKind::OneTask | RiskKind::NoHealthCheck | RiskKind::BusyManagers
+        );
+        let plain = group
+            .iter()
+            .filter(|risk| is_common || risk.detail.is_empty());
+        let plain: Vec<&str> = plain.map(|risk| risk.subject.as_str()).collect();
+        let names = if plain.is_empty() {
+            String::new()
+        } else {
+            format!(": {}", listed(&plain))
+        };
+        let item = Item::new(format!("{}{names}", heading(kind)));
+        if is_common { item } else { item.with(details) }
+    };
+    risks.chunk_by(|a, b| a.kind == b.kind).map(item).collect()
+}
+
+/// The node whose loss leaves the least free resources, if anything reserves resources.
+fn worst_loss(plan: &Plan) -> Option<String> {
+    let losses = plan.losses.iter().filter(|_| plan.reserves);
+    let loss = losses.min_by_key(|loss| (loss.memory_left_bytes, loss.cpu_left_nano))?;
+    let cores = Cpus(loss.cpu_left_nano.max(0)).to_string();
+    let memory = binary_size(loss.memory_left_bytes.max(0).unsigned_abs());
+    let (node, plural) = (&loss.node, if cores == "1" { "" } else { "s" });
+    Some(format!(
+        "If {node} fails, {cores} CPU{plural} and {memory} on the other nodes are not reserved."
+    ))
+}
+
+/// Whether the deployment succeeds, and what it does that the files do not say.
+fn headline(plan: &Plan) -> String {
+    if let Some(refusal) = &plan.refusal {
+        let first = refusal.lines().next().unwrap_or_default();
+        return format!("Docker refuses the stack: {}", first.trim());
+    }
+    let result = if !plan.succeeds() {
+        let unplaced = plan.unplaced.iter().filter(|one| !one.may_fit);
+        let unplaced = unplaced.map(Unplaced::service);
+        let mut lacking: Vec<&str> = unplaced
+            .chain(plan.short.iter().map(|one| one.service.as_str()))
+            .collect();
+        lacking.dedup();
+        let verb = if lacking.len() == 1 { "lacks" } else { "lack" };
+        format!(
+            "Not everything would run: {} {verb} tasks",
+            listed(&lacking)
+        )
+    } else if !plan.unplaced.is_empty() {
+        let mut uncertain: Vec<&str> = plan.unplaced.iter().map(Unplaced::service).collect();
+        uncertain.dedup();
+        let uncertain = listed(&uncertain);
+        format!("Everything would run, if there is room for {uncertain}")
+    } else if plan.timeline.is_empty() {
+        "Everything runs and stays as it is".to_owned()
+    } else {
+        match plan.settled_after_ns {
+            Some(after_ns) => format!("Everything would run, after {}", duration(after_ns)),
+            None => format!(
+                "Everything would run, but the cluster is still busy after {}",
+                duration(WATCH_NS)
+            ),
+        }
+    };
+    let interrupted = plan.interruptions.iter().filter(|one| one.running == 0);
+    let interrupted: Vec<&str> = interrupted.map(|one| one.service.as_str()).collect();
+    let clause = |names: &[&str], one: &str, many: &str| match names {
+        [] => None,
+        [name] => Some(format!("{name} {one}")),
+        names => Some(format!("{} {many}", enumerated(names))),
+    };
+    let clauses = [
+        Some(result),
+        clause(&interrupted, "is interrupted", "are interrupted"),
+        clause(&borrowed(&plan.reruns), "runs again", "run again"),
+        clause(
+            &borrowed(&plan.unlisted),
+            "is not in the files and stays (--prune removes it)",
+            "are not in the files and stay (--prune removes them)",
+        ),
+    ];
+    let clauses: Vec<String> = clauses.into_iter().flatten().collect();
+    format!("{}.", clauses.join("; "))
+}
+
+/// A case for each service of the stack, and one for the stack if docker refuses it.
+fn cases(plan: &Plan) -> Vec<Case> {
+    let place = |line| {
+        plan.files.first().map(|file| Place {
+            file: file.clone(),
+            line,
+        })
+    };
+    if let Some(refusal) = &plan.refusal {
+        return vec![Case {
+            name: plan.stack.clone(),
+            verdict: Verdict::Bad,
+            text: refusal.clone(),
+            place: plan.refused_at.clone().or_else(|| place(None)),
+        }];
+    }
+    let services = plan
+        .changes
+        .iter()
+        .filter(|change| change.kind == "service");
+    let case = |service: &Change| {
+        let name = &service.name;
+        let unplaced = plan.unplaced.iter().filter(|one| one.service() == name);
+        let unplaced = unplaced.filter(|one| !one.may_fit);
+        let unplaced = unplaced.map(|one| format!("{}: {}", one.task, one.why));
+        let short = plan.short.iter().filter(|one| one.service == *name);
+        let short = short.map(|one| format!("{} of {} run: {}", one.running, one.wanted, one.why));
+        let failures: Vec<String> = unplaced.chain(short).collect();
+        let urgent = plan.risks.iter().filter(|risk| {
+            let of_service = risk.subject == *name || risk.subject.starts_with(&format!("{name}."));
+            risk.is_new && of_service && risk.kind <= RiskKind::NodeLoss
+        });
+        let urgent: Vec<String> = urgent.map(|risk| risk.text.clone()).collect();
+        let (verdict, lines) = match (failures.is_empty(), urgent.is_empty()) {
+            (false, _) => (Verdict::Bad, failures),
+            (true, false) => (Verdict::Warning, urgent),
+            (true, true) => (Verdict::Good, Vec::new()),
+        };
+        Case {
+            name: name.clone(),
+            verdict,
+            text: lines.join("\n"),
+            place: place(None),
+        }
+    };
+    services.map(case).collect()
+}
+
+fn borrowed(names: &[String]) -> Vec<&str> {
+    names.iter().map(String::as_str).collect()
+}

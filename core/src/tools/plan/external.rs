@@ -1,0 +1,65 @@
+//! External objects of stack files: networks, secrets, configs.
+
+use crate::docker::compose::{self, Purpose};
+use crate::run::scenario::{Placed, Scenario};
+use crate::shell::Client;
+use crate::state::api;
+use crate::state::model::OVERLAY;
+
+/// Adds the external objects of stack files to a cluster of which nothing else is known, unless they are
+/// there. Returns their names, or none if the files cannot be read. `created` are networks that another
+/// stack creates before.
+pub fn assume_external(
+    scenario: &mut Scenario,
+    client: &Client,
+    files: &[String],
+    created: &[String],
+) -> Vec<String> {
+    let Ok(config) = compose::load(client, files, Purpose::Deploy) else {
+        return Vec::new();
+    };
+    let mut assumed = Vec::new();
+    let predefined = ["bridge", "default", "host", "ingress", "nat", "none"];
+    let existing = &mut scenario.existing;
+    for name in compose::networks("", &config).external {
+        let is_there = existing.networks.iter().any(|one| one.what.name == name);
+        if is_there || created.contains(&name) || predefined.contains(&name.as_str()) {
+            continue;
+        }
+        assumed.push(format!("network {name}"));
+        existing.networks.push(placed(api::Network {
+            name,
+            driver: OVERLAY.to_owned(),
+            attachable: true,
+            ..api::Network::default()
+        }));
+    }
+    for name in config.external_secrets() {
+        if existing.secrets.iter().any(|one| one.what.name == name) {
+            continue;
+        }
+        assumed.push(format!("secret {name}"));
+        existing.secrets.push(placed(api::SecretSpec {
+            name,
+            ..api::SecretSpec::default()
+        }));
+    }
+    for name in config.external_configs() {
+        if existing.configs.iter().any(|one| one.what.name == name) {
+            continue;
+        }
+        assumed.push(format!("config {name}"));
+        existing.configs.push(placed(api::ConfigSpec {
+            name,
+            ..api::ConfigSpec::default()
+        }));
+    }
+    assumed
+}
+
+fn placed<T>(what: T) -> Placed<T> {
+    Placed {
+        what,
+        span: crate::base::diagnostic::Span::default(),
+    }
+}

@@ -1,0 +1,61 @@
+//! The deployment as a scenario, for `check`, `sweep` and `compare`.
+
+use super::Question;
+use crate::base::time::{SECOND, SimTime};
+use crate::run::scenario::{Action, Scenario, Step};
+
+/// The folder for the files of the deployment if the cluster has other files with the same names.
+const ASIDE: &str = "new/";
+
+/// The scenario of the cluster, with the deployment as a step after it has settled. Files in `directory`
+/// get paths relative to it. Only variables that the scenario mentions are kept.
+pub fn rehearsal(
+    cluster: &Scenario,
+    question: &Question,
+    rested_at: SimTime,
+    directory: &str,
+) -> Scenario {
+    let mut scenario = cluster.clone();
+    let inside = |name: &str| {
+        let name = name.strip_prefix(directory)?.strip_prefix('/')?;
+        Some(name.to_owned())
+    };
+    // A new version of a stack file often has the same name as the deployed one.
+    let is_taken =
+        |name: &String| inside(name).is_some_and(|name| cluster.files.contains_key(&name));
+    let folder = if cluster.files.keys().any(is_taken) {
+        ASIDE
+    } else {
+        ""
+    };
+    let called = |name: &String| match inside(name) {
+        Some(name) => format!("{folder}{name}"),
+        None => name.clone(),
+    };
+    let files = cluster.files.iter();
+    scenario.files = files
+        .map(|(name, text)| (called(name), text.clone()))
+        .collect();
+    let question = Question {
+        files: question.files.iter().map(called).collect(),
+        ..question.clone()
+    };
+    let at = SimTime(rested_at.as_nanos().next_multiple_of(SECOND));
+    let action = Action::Run {
+        on: scenario.first_manager().to_owned(),
+        line: question.line(),
+    };
+    scenario.steps.push(Step::new(at, action));
+    let variables = std::mem::take(&mut scenario.environment);
+    let text = scenario.to_yaml();
+    let is_of_name = |letter: char| letter.is_ascii_alphanumeric() || letter == '_';
+    let is_named = |name: &str| {
+        text.split(|letter| !is_of_name(letter))
+            .any(|word| word == name)
+    };
+    scenario.environment = variables
+        .into_iter()
+        .filter(|(name, _)| is_named(name))
+        .collect();
+    scenario
+}

@@ -1,0 +1,51 @@
+//! The JSON Schema of the data for the playground, from which its TypeScript types are generated.
+
+use schemars::generate::SchemaSettings;
+use serde_json::{Value, json};
+
+use crate::run::report::{incremental, reasons, requests, timeline, view};
+use crate::run::scenario::Verb;
+use crate::state::message;
+use crate::tools::course::{self, author};
+use crate::tools::explore::{compare, summary};
+
+/// The JSON Schema of every type that is sent to a page, by name. Also every message with the types of its
+/// parameters, for translations, the faults of nodes, and the task states.
+pub fn json_schema() -> Value {
+    let mut generator = SchemaSettings::draft2020_12().into_generator();
+    generator.subschema_for::<incremental::News>();
+    generator.subschema_for::<view::TaskView>();
+    generator.subschema_for::<reasons::Why>();
+    generator.subschema_for::<timeline::Line>();
+    generator.subschema_for::<requests::Requests>();
+    generator.subschema_for::<requests::Pulse>();
+    generator.subschema_for::<summary::Sheet>();
+    generator.subschema_for::<compare::ComparisonView>();
+    generator.subschema_for::<course::LessonView>();
+    generator.subschema_for::<course::Goal>();
+    generator.subschema_for::<course::Prediction>();
+    generator.subschema_for::<author::PossibleGoal>();
+    let definitions = generator.take_definitions(true);
+    let states = crate::state::model::TaskState::ALL.iter();
+    let states: Vec<&str> = states.map(|state| state.as_str()).collect();
+    let messages = message::catalog().map(|entry| {
+        let parameters = entry.parameters.iter();
+        let parameters = parameters.map(|(name, kind)| json!({"name": name, "type": kind}));
+        json!({
+            "code": entry.code,
+            "about": entry.about.trim(),
+            "english": entry.english,
+            "parameters": parameters.collect::<Value>(),
+        })
+    });
+    let faults = Verb::node_faults().map(|(verb, inverse)| {
+        json!({"word": verb.word(), "help": verb.help, "undone_by": inverse.word()})
+    });
+    json!({
+        "definitions": definitions,
+        "messages": messages.collect::<Value>(),
+        "node_faults": faults.collect::<Value>(),
+        "task_states": states,
+        "task_row_length": view::TASK_ROW_LENGTH,
+    })
+}

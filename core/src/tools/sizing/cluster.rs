@@ -1,0 +1,156 @@
+//! Clusters of any number of workers.
+
+use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::run::scenario::{NodeSetup, Scenario, default_address};
+use crate::shell::Client;
+use crate::state::model::{Labels, NodeRole};
+use crate::tools::plan::{Question, assume_external, assume_nodes};
+
+/// A cluster whose number of workers can change.
+#[derive(Clone, Debug)]
+pub struct Cluster {
+    scenario: Scenario,
+    /// The stack files and their environment, if labels and external objects are assumed to exist.
+    assumes: Option<Client>,
+    /// The label of the zones, which a new cluster has three of.
+    zone: Option<String>,
+}
+
+/// The zones of a new cluster.
+const ZONES: [&str; 3] = ["a", "b", "c"];
+
+impl Cluster {
+    /// A cluster that exists. Workers are removed from the end, or added with the properties of the
+    /// present ones.
+    pub fn existing(scenario: Scenario) -> Self {
+        Self {
+            scenario,
+            assumes: None,
+            zone: None,
+        }
+    }
+
+    /// A new cluster: a scenario with its managers and one worker. What the stack files ask for is
+    /// assumed to exist. With `zone`, the nodes are in three zones, which have this label.
+    pub fn new(scenario: Scenario, client: Client, zone: Option<String>) -> Self {
+        Self {
+            scenario,
+            assumes: Some(client),
+            zone,
+        }
+    }
+
+    /// Sorts the workers, so that those that are removed first are last: nodes that no service is bound to
+    /// and that have the labels of others.
+    pub(super) fn sort_workers(&mut self, needed: &BTreeSet<String>) {
+        let mut seen: BTreeMap<Labels, usize> = BTreeMap::default();
+        let mut rank = |node: &NodeSetup| {
+            let twins = seen.entry(node.labels.clone()).or_default();
+            *twins += 1;
+            (!needed.contains(&node.name), *twins)
+        };
+        let nodes = std::mem::take(&mut self.scenario.nodes);
+        let mut nodes: Vec<_> = nodes.into_iter().map(|node| (rank(&node), node)).collect();
+        nodes.order_by_key(|(rank, _)| *rank);
+        self.scenario.nodes = nodes.into_iter().map(|(_, node)| node).collect();
+    }
+
+    /// The number of workers, if the cluster exists.
+    pub(super) fn present_workers(&self) -> Option<usize> {
+        self.assumes.is_none().then(|| self.workers().count())
+    }
+
+    pub(super) fn managers(&self) -> usize {
+        self.scenario.nodes.len() - self.workers().count()
+    }
+
+    fn workers(&self) -> impl Iterator<Item = &NodeSetup> {
+        let nodes = self.scenario.nodes.iter();
+        nodes.filter(|node| node.role == NodeRole::Worker)
+    }
+
+    /// The cluster with this many workers.
+    pub(super) fn with_workers(&self, count: usize, stacks: &[Question]) -> Grown {
+        let mut scenario = self.scenario.clone();
+        let workers: Vec<NodeSetup> = self.workers().cloned().collect();
+        scenario.nodes.retain(|node| node.role == NodeRole::Manager);
+        scenario.nodes.extend(workers.iter().take(count).cloned());
+        let mut names: BTreeSet<String> = scenario
+            .nodes
+            .iter()
+            .map(|node| node.name.clone())
+            .collect();
+        let own = own_labels(&workers);
+        let mut added = BTreeSet::default();
+        for index in workers.len()..count {
+            let Some(model) = workers.get(index % workers.len().max(1)) else {
+                break;
+            };
+            let mut node = model.clone();
+            // Among one name more than there are nodes, one is free.
+            let mut free = (index + 1..=index + 1 + names.len())
+                .map(|number| format!("worker{number}"))
+                .filter(|name| !names.contains(name));
+            node.name = free.next().unwrap_or_default();
+            names.insert(node.name.clone());
+            added.insert(node.name.clone());
+            node.address = default_address(scenario.nodes.len() + workers.len());
+            node.labels
+                .retain(|key, value| !own.contains(&(key, value)));
+            scenario.nodes.push(node);
+        }
+        if let Some(tasks) = &mut scenario.existing.tasks {
+            // Tasks of the workers that are taken away need another node.
+            tasks.retain(|task| names.contains(&task.node));
+        }
+        let mut assumed = Vec::new();
+        if let Some(client) = &self.assumes {
+            let mut created = Vec::new();
+            for stack in stacks {
+                assumed.extend(assume_external(
+                    &mut scenario,
+                    client,
+                    &stack.files,
+                    &created,
+                ));
+                assumed.extend(assume_nodes(&mut scenario, client, &stack.files));
+                created.extend(stack.networks(client));
+            }
+            if let Some(label) = &self.zone {
+                assumed.push(format!("zones {} with the label {label}", ZONES.join(", ")));
+                for (node, zone) in scenario.nodes.iter_mut().zip(ZONES.iter().cycle()) {
+                    let labels = node.labels.entry(label.clone());
+                    labels.or_insert_with(|| (*zone).to_owned());
+                }
+            }
+        }
+        let names: BTreeSet<&String> = scenario.nodes.iter().map(|node| &node.name).collect();
+        added.retain(|name| names.contains(name));
+        Grown {
+            scenario,
+            assumed,
+            added,
+        }
+    }
+}
+
+/// A cluster with a number of workers.
+pub(super) struct Grown {
+    pub(super) scenario: Scenario,
+    /// What is assumed about it.
+    pub(super) assumed: Vec<String>,
+    /// The workers that have no name or label of their own.
+    pub(super) added: BTreeSet<String>,
+}
+
+/// Labels that only one of several workers has: they mark that node, not a kind of node.
+fn own_labels(workers: &[NodeSetup]) -> BTreeSet<(&String, &String)> {
+    let mut counts: BTreeMap<(&String, &String), u32> = BTreeMap::default();
+    for label in workers.iter().flat_map(|node| &node.labels) {
+        *counts.entry(label).or_default() += 1;
+    }
+    let own = counts
+        .into_iter()
+        .filter(|(_, count)| *count == 1 && workers.len() > 1);
+    own.map(|(label, _)| label).collect()
+}

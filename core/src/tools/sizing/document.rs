@@ -1,0 +1,173 @@
+//! A size as a document.
+
+use super::trial::QUORUM;
+use super::{Obstacle, Sizing};
+use crate::base::units::Cpus;
+use crate::docker::cli::print::binary_size;
+use crate::run::report::document::{Case, Document, Item, Part, Table, Verdict};
+use crate::run::report::rooms::Room;
+use crate::state::message::listed;
+
+/// At most this many obstacles are listed.
+const OBSTACLES_SHOWN: usize = 10;
+
+/// The document of a size.
+pub fn document(sizing: &Sizing) -> Document {
+    let mut parts = vec![Part::Table(rooms(&sizing.nodes))];
+    let mut section = |heading: &str, verdict: Verdict, obstacles: &[Obstacle]| {
+        if !obstacles.is_empty() {
+            parts.push(Part::Heading(heading.to_owned()));
+            let items = obstacles.iter().take(OBSTACLES_SHOWN);
+            let mut items: Vec<Item> = items.map(|one| item(verdict, one)).collect();
+            let more = obstacles.len() - items.len();
+            if more > 0 {
+                items.push(Item::new(format!("and {more} more; --format json has all")));
+            }
+            parts.push(Part::List(items));
+        }
+    };
+    let limit = match sizing.workers {
+        Some(_) => "What fails with one worker less",
+        None => "What fails, however many workers there are",
+    };
+    section(limit, Verdict::Warning, &sizing.limit);
+    section(
+        "No number of workers helps",
+        Verdict::Bad,
+        &sizing.unavoidable,
+    );
+    if !sizing.assumed.is_empty() {
+        let text = format!(
+            "Assumed to exist, as the files say: {}.",
+            sizing.assumed.join(", ")
+        );
+        parts.push(Part::Paragraph(text));
+    }
+    Document {
+        title: match &sizing.lose {
+            Some(lost) => format!(
+                "The smallest cluster that survives the loss of a {}",
+                named(lost)
+            ),
+            None => "The smallest cluster".to_owned(),
+        },
+        headline: headline(sizing),
+        verdict: match (sizing.succeeds(), sizing.unavoidable.is_empty()) {
+            (false, _) => Verdict::Bad,
+            (true, false) => Verdict::Warning,
+            (true, true) => Verdict::Good,
+        },
+        parts,
+        cases: vec![Case {
+            name: "size".to_owned(),
+            verdict: if sizing.succeeds() {
+                Verdict::Good
+            } else {
+                Verdict::Bad
+            },
+            text: headline(sizing),
+            place: None,
+        }],
+    }
+}
+
+fn named(lost: &str) -> String {
+    match lost.split_once('=') {
+        Some((_, label)) => format!("zone (label {label})"),
+        None => lost.to_owned(),
+    }
+}
+
+fn workers(count: usize) -> String {
+    let plural = if count == 1 { "" } else { "s" };
+    format!("{count} worker{plural}")
+}
+
+fn headline(sizing: &Sizing) -> String {
+    let plural = if sizing.managers == 1 { "" } else { "s" };
+    let managers = format!("{} manager{plural}", sizing.managers);
+    let answer = match (sizing.workers, sizing.present_workers) {
+        (None, _) => "No number of workers is enough.".to_owned(),
+        (Some(0), None) => format!("{managers} without workers are enough."),
+        (Some(count), None) => format!("{managers} and {} are enough.", workers(count)),
+        (Some(count), Some(present)) if count < present => format!(
+            "The cluster is large enough: {} would do, and it has {present}.",
+            workers(count)
+        ),
+        (Some(count), Some(present)) if count == present => {
+            format!(
+                "The cluster is just large enough with its {}.",
+                workers(count)
+            )
+        }
+        (Some(count), Some(present)) => format!(
+            "The cluster is too small: it needs {}, and has {present}.",
+            workers(count)
+        ),
+    };
+    let never = sizing.unavoidable.iter().filter(|one| one.lost.is_none());
+    let never: Vec<&str> = never.map(|one| one.subject.as_str()).collect();
+    match (never.len(), sizing.unavoidable.len()) {
+        (0, 0) => answer,
+        (0, 1) => format!("{answer} One failure cannot be survived at any size."),
+        (0, count) => format!("{answer} {count} failures cannot be survived at any size."),
+        _ => format!(
+            "{answer} But at any size, no node takes {}.",
+            listed(&never)
+        ),
+    }
+}
+
+fn item(verdict: Verdict, obstacle: &Obstacle) -> Item {
+    let Obstacle {
+        lost,
+        subject,
+        why,
+        remedy,
+    } = obstacle;
+    let when = lost
+        .as_ref()
+        .map(|lost| format!("if {lost} fails, "))
+        .unwrap_or_default();
+    let text = if subject == QUORUM {
+        format!("{when}the managers lose their quorum: {why}")
+    } else {
+        format!("{when}{subject} finds no place: {why}")
+    };
+    let remedy = remedy.as_ref().map(|remedy| format!("→ {remedy}"));
+    Item::judged(verdict, text).with(remedy)
+}
+
+fn rooms(nodes: &[Room]) -> Table {
+    let mut table = Table::new(&[
+        "node",
+        "#tasks",
+        "#CPUs reserved",
+        "#free",
+        "#memory reserved",
+        "#free",
+    ]);
+    let bytes = |amount: i64| binary_size(amount.max(0).unsigned_abs());
+    // Neighbours with the same numbers share a row.
+    let is_alike = |a: &Room, b: &Room| {
+        let (mut a, b) = (a.clone(), b.clone());
+        a.node.clone_from(&b.node);
+        a == b
+    };
+    for alike in nodes.chunk_by(is_alike) {
+        let room = &alike[0];
+        let others = match alike.len() - 1 {
+            0 => String::new(),
+            others => format!(" and {others} more"),
+        };
+        table.row([
+            format!("{}{others}", room.node),
+            room.tasks.to_string(),
+            Cpus(room.cpu_reserved_nano).to_string(),
+            Cpus(room.cpu_free_nano().max(0)).to_string(),
+            bytes(room.memory_reserved_bytes),
+            bytes(room.memory_free_bytes()),
+        ]);
+    }
+    table
+}

@@ -1,0 +1,175 @@
+//! Finds the smallest cluster that runs stacks and survives a failure.
+//!
+//! Only the number of workers changes. A cluster of a given size is tried as a whole: the stacks are
+//! deployed to it, then each node or zone fails on a fork, and every task that fits on no node is an
+//! [`Obstacle`]. Tasks that constraints bind to single nodes fail at any size; they are listed apart.
+//!
+//! Left out: the load of the processes. Only what services reserve counts.
+
+mod cluster;
+mod document;
+mod trial;
+
+use serde::Serialize;
+
+pub use cluster::Cluster;
+pub use document::document;
+
+use crate::base::diagnostic::Diagnostics;
+use crate::run::report::rooms::Room;
+use crate::tools::plan;
+use trial::{Bound, Trial};
+
+/// The version of this format.
+pub const SCHEMA_VERSION: u32 = 1;
+/// At most this many workers are added.
+pub const ADDED_MAX: usize = 256;
+
+/// The failure that a cluster must survive.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Lose {
+    /// None.
+    Nothing,
+    /// Any node.
+    Node,
+    /// All nodes with the same value of this label.
+    Zone(String),
+}
+
+/// Why no size can be found.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Error {
+    /// The cluster cannot be simulated.
+    Scenario(Diagnostics),
+    /// Docker refuses a stack.
+    Refused {
+        /// The stack.
+        stack: String,
+        /// Docker's error.
+        error: String,
+    },
+    /// No node has this label.
+    UnknownLabel(String),
+}
+
+impl std::fmt::Display for Error {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Scenario(diagnostics) => write!(f, "{diagnostics}"),
+            Self::Refused { stack, error } => {
+                write!(f, "docker refuses the stack {stack}: {error}")
+            }
+            Self::UnknownLabel(label) => write!(
+                f,
+                "no node has the label `{label}`: name a label whose values are the zones"
+            ),
+        }
+    }
+}
+
+/// The smallest cluster.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Sizing {
+    /// The version of this format.
+    pub schema_version: u32,
+    /// The failure that it survives: `node`, `zone=LABEL` or nothing.
+    pub lose: Option<String>,
+    /// The number of managers.
+    pub managers: usize,
+    /// The number of workers; absent if no number suffices.
+    pub workers: Option<usize>,
+    /// The number of workers that the given cluster has.
+    pub present_workers: Option<usize>,
+    /// What is assumed about the cluster: `label disk=ssd`.
+    pub assumed: Vec<String>,
+    /// What fails with one worker less, or, if no number suffices, with the most workers.
+    pub limit: Vec<Obstacle>,
+    /// What fails at any size.
+    pub unavoidable: Vec<Obstacle>,
+    /// The nodes with what is reserved on them.
+    pub nodes: Vec<Room>,
+}
+
+/// A task that fits on no node, or a quorum that is lost.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Obstacle {
+    /// The node or zone whose failure causes it; absent if it needs none.
+    pub lost: Option<String>,
+    /// The task, or `quorum`.
+    pub subject: String,
+    /// The reason, in docker's words.
+    pub why: String,
+    /// The smallest change that would help, if one is known.
+    pub remedy: Option<String>,
+}
+
+impl Sizing {
+    /// Whether everything runs on the given cluster, or on the one that was found.
+    pub fn succeeds(&self) -> bool {
+        if self.unavoidable.iter().any(|one| one.lost.is_none()) {
+            return false;
+        }
+        match (self.workers, self.present_workers) {
+            (None, _) => false,
+            (Some(workers), Some(present)) => workers <= present,
+            (Some(_), None) => true,
+        }
+    }
+}
+
+/// Finds the smallest number of workers.
+pub fn size(cluster: &Cluster, stacks: &[plan::Question], lose: &Lose) -> Result<Sizing, Error> {
+    let present = cluster.present_workers();
+    let bound = Bound::find(cluster, stacks)?;
+    let mut cluster = cluster.clone();
+    cluster.sort_workers(&bound.nodes);
+    let attempt = |workers| Trial::play(&cluster, workers, stacks, lose, &bound);
+    // Grow until it is enough, then halve the gap between too few and enough.
+    let mut most = present.unwrap_or(1).max(1);
+    let mut enough = attempt(most)?;
+    let mut too_few: Option<(usize, Trial)> = None;
+    let most_allowed = present.unwrap_or(0) + ADDED_MAX;
+    while !enough.holds() && most < most_allowed {
+        let next = (most * 2).min(most_allowed);
+        let larger = attempt(next)?;
+        too_few = Some((most, std::mem::replace(&mut enough, larger)));
+        most = next;
+    }
+    let is_found = enough.holds();
+    if is_found {
+        let mut least = too_few.as_ref().map_or(0, |(workers, _)| workers + 1);
+        while least < most {
+            let middle = usize::midpoint(least, most);
+            let trial = attempt(middle)?;
+            if trial.holds() {
+                (most, enough) = (middle, trial);
+            } else {
+                least = middle + 1;
+                too_few = Some((middle, trial));
+            }
+        }
+    }
+    let limit = if is_found {
+        let trial = too_few.map(|(_, trial)| trial.obstacles);
+        trial.unwrap_or_default()
+    } else {
+        enough.obstacles.clone()
+    };
+    Ok(Sizing {
+        schema_version: SCHEMA_VERSION,
+        lose: match lose {
+            Lose::Nothing => None,
+            Lose::Node => Some("node".to_owned()),
+            Lose::Zone(label) => Some(format!("zone={label}")),
+        },
+        managers: cluster.managers(),
+        workers: is_found.then_some(most),
+        present_workers: present,
+        assumed: enough.assumed,
+        limit,
+        unavoidable: enough.unavoidable,
+        nodes: enough.nodes,
+    })
+}

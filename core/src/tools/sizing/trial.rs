@@ -1,0 +1,248 @@
+//! Tries a cluster of one size.
+
+use super::cluster::{Cluster, Grown};
+use super::{Error, Lose, Obstacle};
+use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::time::{MINUTE, SECOND, SimTime};
+use crate::run::report::rooms::Room;
+use crate::run::scenario::{Action, Step};
+use crate::run::simulation::{Options, Simulation};
+use crate::state::model::{Node, NodeRole, NodeState};
+use crate::tools::plan::{self, Majority, Question, Unplaced};
+
+/// How long after a failure tasks are looked for: a node is marked DOWN after 15 s, then its tasks are
+/// replaced.
+const LOSS_WATCH_NS: u64 = 3 * MINUTE;
+/// At most this many tasks are explained.
+const OBSTACLE_COUNT_MAX: usize = 5;
+
+/// The result for one size.
+pub(super) struct Trial {
+    pub(super) assumed: Vec<String>,
+    pub(super) obstacles: Vec<Obstacle>,
+    /// Obstacles that more nodes would not remove.
+    pub(super) unavoidable: Vec<Obstacle>,
+    pub(super) nodes: Vec<Room>,
+}
+
+impl Trial {
+    pub(super) fn holds(&self) -> bool {
+        self.obstacles.is_empty()
+    }
+
+    /// Deploys the stacks to a cluster with this many workers, and lets each node or zone fail.
+    pub(super) fn play(
+        cluster: &Cluster,
+        workers: usize,
+        stacks: &[Question],
+        lose: &Lose,
+        bound: &Bound,
+    ) -> Result<Self, Error> {
+        let (simulation, grown) = deployed(cluster, workers, stacks)?;
+        // Without its node, such a service is a reason to keep the node.
+        let is_whole = cluster
+            .present_workers()
+            .is_none_or(|present| workers >= present);
+        let mut trial = Self {
+            assumed: grown.assumed,
+            obstacles: Vec::new(),
+            unavoidable: Vec::new(),
+            nodes: rooms(&simulation),
+        };
+        trial.look(&simulation, None, |service| is_whole && bound.has(service));
+        for (name, nodes) in groups(&simulation, lose)? {
+            // One failure is enough to know that the cluster is too small.
+            if !trial.holds() {
+                break;
+            }
+            trial.lose(&simulation, &name, &nodes, bound);
+        }
+        Ok(trial)
+    }
+
+    fn lose(&mut self, simulation: &Simulation, name: &str, nodes: &[String], bound: &Bound) {
+        let mut fork = simulation.fork();
+        let until = fork.moment().time + LOSS_WATCH_NS;
+        for node in nodes {
+            fork.act(Action::Crash { node: node.clone() });
+        }
+        fork.run_until(until);
+        let majority = Majority::of(&fork.swarm().kernel);
+        let lost_managers = simulation.swarm().kernel.store.nodes().filter(|node| {
+            node.role == NodeRole::Manager && nodes.iter().any(|name| name == node.hostname())
+        });
+        // Without a leader the store still counts the lost managers as reachable.
+        let left = majority.all - lost_managers.count();
+        if left < majority.quorum {
+            let quorum = majority.quorum;
+            self.unavoidable.push(Obstacle {
+                lost: Some(name.to_owned()),
+                subject: QUORUM.to_owned(),
+                why: format!(
+                    "{left} of {} managers are left and {quorum} must agree, so no task is replaced",
+                    majority.all
+                ),
+                remedy: Some("spread the managers over three zones".to_owned()).filter(|_| nodes.len() > 1),
+            });
+            return;
+        }
+        self.look(&fork, Some(name), |service| bound.has(service));
+    }
+
+    /// Adds the tasks that fit on no node.
+    fn look(
+        &mut self,
+        simulation: &Simulation,
+        lost: Option<&str>,
+        is_unavoidable: impl Fn(&str) -> bool,
+    ) {
+        let waiting = plan::unplaced(simulation.swarm(), None);
+        let (unavoidable, waiting): (Vec<_>, Vec<_>) = waiting
+            .into_iter()
+            .partition(|one| is_unavoidable(one.service()));
+        let obstacle = |one: Unplaced| {
+            let subject = simulation.find_task(&one.task);
+            let explained = subject.and_then(|subject| simulation.explain(subject.task));
+            let remedies = explained.map(|(_, explanation)| explanation.remedies);
+            let remedy = remedies.iter().flatten().next();
+            Obstacle {
+                lost: lost.map(str::to_owned),
+                subject: one.task,
+                why: one.why,
+                remedy: remedy.map(|remedy| remedy.message().to_string()),
+            }
+        };
+        // The tasks of a service wait for the same reason.
+        let mut seen = BTreeSet::new();
+        let waiting = waiting.into_iter();
+        let first = waiting.filter(|one| seen.insert(one.service().to_owned()));
+        let first: Vec<Unplaced> = first.take(OBSTACLE_COUNT_MAX).collect();
+        self.obstacles.extend(first.into_iter().map(obstacle));
+        for one in unavoidable {
+            if self
+                .unavoidable
+                .iter()
+                .all(|known| known.subject != one.task)
+            {
+                self.unavoidable.push(obstacle(one));
+            }
+        }
+    }
+}
+
+/// Services that constraints bind to nodes of which there is only one. More nodes do not help them.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Bound {
+    services: BTreeSet<String>,
+    /// The nodes that they need.
+    pub(super) nodes: BTreeSet<String>,
+}
+
+impl Bound {
+    /// Looks which services none of many added workers could take.
+    pub(super) fn find(cluster: &Cluster, stacks: &[Question]) -> Result<Self, Error> {
+        let workers = cluster.present_workers().unwrap_or(0).max(WORKERS_TRIED) * 2;
+        let (simulation, grown) = deployed(cluster, workers, stacks)?;
+        let context = &simulation.swarm().kernel;
+        let mut bound = Self::default();
+        for service in context.store.services() {
+            let possible = plan::possible_nodes(context, service);
+            if !possible.iter().any(|node| grown.added.contains(node)) {
+                bound.services.insert(service.name().to_owned());
+                bound.nodes.extend(possible);
+            }
+        }
+        Ok(bound)
+    }
+
+    fn has(&self, service: &str) -> bool {
+        self.services.contains(service)
+    }
+}
+
+/// With at least this many workers, each value of a label that constraints ask for is there several times.
+const WORKERS_TRIED: usize = 6;
+
+/// The subject of an obstacle that is no task.
+pub(super) const QUORUM: &str = "quorum";
+
+/// The cluster with the stacks, once it has settled.
+fn deployed(
+    cluster: &Cluster,
+    workers: usize,
+    stacks: &[Question],
+) -> Result<(Simulation, Grown), Error> {
+    let grown = cluster.with_workers(workers, stacks);
+    let mut scenario = grown.scenario.clone();
+    scenario.expectations.clear();
+    scenario.traffic.clear();
+    scenario.until = None;
+    let last = scenario.steps.iter().map(|step| step.at).max();
+    let mut at = last.unwrap_or_default() + 10 * SECOND;
+    let from = at;
+    for stack in stacks {
+        let action = Action::Run {
+            on: scenario.first_manager().to_owned(),
+            line: stack.line(),
+        };
+        scenario.steps.push(Step::new(at, action));
+        at = at + SECOND;
+    }
+    let mut simulation = Simulation::new(&scenario, Options::default()).map_err(Error::Scenario)?;
+    simulation.run_to_end();
+    let is_own = |at: SimTime| at >= from;
+    if let Some(line) = simulation
+        .failed_lines()
+        .iter()
+        .find(|line| is_own(line.at_ns))
+    {
+        let index = usize::try_from(line.at_ns.since(from) / SECOND).unwrap_or(0);
+        return Err(Error::Refused {
+            stack: stacks
+                .get(index)
+                .map(|stack| stack.stack.clone())
+                .unwrap_or_default(),
+            error: line.error.clone(),
+        });
+    }
+    Ok((simulation, grown))
+}
+
+/// What fails together.
+fn groups(simulation: &Simulation, lose: &Lose) -> Result<Vec<(String, Vec<String>)>, Error> {
+    let store = &simulation.swarm().kernel.store;
+    let nodes = store.nodes().map(|node| &**node);
+    let mut nodes: Vec<&Node> = nodes
+        .filter(|node| node.status.state == NodeState::Ready)
+        .collect();
+    // A node with many tasks is the most likely obstacle.
+    nodes.order_by_key(|node| std::cmp::Reverse(store.tasks_of_node(node.id).count()));
+    let name = |node: &Node| node.hostname().to_owned();
+    match lose {
+        Lose::Nothing => Ok(Vec::new()),
+        Lose::Node => Ok(nodes
+            .into_iter()
+            .map(|node| (name(node), vec![name(node)]))
+            .collect()),
+        Lose::Zone(label) => {
+            let mut zones: BTreeMap<String, Vec<String>> = BTreeMap::default();
+            for node in nodes {
+                if let Some(zone) = node.spec.annotations.labels.get(label) {
+                    zones
+                        .entry(format!("{label}={zone}"))
+                        .or_default()
+                        .push(name(node));
+                }
+            }
+            if zones.is_empty() {
+                return Err(Error::UnknownLabel(label.clone()));
+            }
+            Ok(zones.into_iter().collect())
+        }
+    }
+}
+
+fn rooms(simulation: &Simulation) -> Vec<Room> {
+    let store = &simulation.swarm().kernel.store;
+    store.nodes().map(|node| Room::of(store, node)).collect()
+}

@@ -1,0 +1,223 @@
+//! Random sequences of steps.
+
+use std::fmt;
+
+use proptest::collection::vec;
+use proptest::prelude::*;
+use proptest::sample::select;
+
+use super::node::{availability, cluster, label, node, state};
+use super::{command, describe, service};
+use crate::state::model::{Availability, Node, NodeState, ServiceSpec, UpdateConfig};
+
+/// The images used by [`operations`]: two that run forever, one that fails, one that becomes
+/// healthy late, and one that ignores SIGTERM.
+pub(super) const IMAGES: [(&str, &str); 5] = [
+    ("app:1", "{}"),
+    ("app:2", "{}"),
+    ("fails:1", "{exits: {after: 2s, code: 1}}"),
+    ("slow:1", "{health: {passes_after: 7s}}"),
+    ("deaf:1", "{ignores_sigterm: true}"),
+];
+
+/// An initial cluster and the steps applied to it.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Plan {
+    /// The initial nodes.
+    pub nodes: Vec<Node>,
+    /// The steps, in order.
+    pub steps: Vec<Step>,
+}
+
+/// A step of a plan. Nodes, services and tasks are given as an index into those that currently
+/// exist, oldest first, wrapping around at the end; if there are none, the step does nothing. So a
+/// plan stays valid if any part of it is removed.
+#[derive(Clone, PartialEq, Eq)]
+pub enum Step {
+    /// Creates a service.
+    Create(ServiceSpec),
+    /// Scales a service.
+    Scale {
+        /// The service.
+        service: usize,
+        /// The number of replicas.
+        replicas: u64,
+    },
+    /// Updates a service to another image and sets its update settings.
+    Update {
+        /// The service.
+        service: usize,
+        /// The image.
+        image: String,
+        /// The update settings.
+        config: UpdateConfig,
+    },
+    /// Rolls a service back.
+    Rollback {
+        /// The service.
+        service: usize,
+    },
+    /// Removes a service.
+    Remove {
+        /// The service.
+        service: usize,
+    },
+    /// Changes the availability of a node.
+    SetAvailability {
+        /// The node.
+        node: usize,
+        /// The new availability.
+        availability: Availability,
+    },
+    /// Changes the state of a node: it fails or recovers.
+    SetState {
+        /// The node.
+        node: usize,
+        /// The new state.
+        state: NodeState,
+    },
+    /// Sets or removes a node label.
+    SetLabel {
+        /// The node.
+        node: usize,
+        /// The label.
+        key: String,
+        /// The value; `None` removes the label.
+        value: Option<String>,
+    },
+    /// Adds a node.
+    Join(Node),
+    /// Removes a node from the swarm.
+    Leave {
+        /// The node.
+        node: usize,
+    },
+    /// Makes a running task fail.
+    Fail {
+        /// Index into the running tasks.
+        task: usize,
+    },
+    /// Lets time pass.
+    Wait {
+        /// The duration in milliseconds.
+        duration_ms: u64,
+    },
+}
+
+/// A random plan.
+pub fn plan() -> impl Strategy<Value = Plan> {
+    plan_with(cluster(0..=12), service())
+}
+
+/// A plan with given strategies for the initial nodes and for services.
+pub fn plan_with(
+    nodes: impl Strategy<Value = Vec<Node>>,
+    service: impl Strategy<Value = ServiceSpec> + 'static,
+) -> impl Strategy<Value = Plan> {
+    (nodes, vec(step(service), 0..=20)).prop_map(|(nodes, steps)| Plan { nodes, steps })
+}
+
+/// A plan with operators' commands: updates with all settings, rollbacks, global services and jobs,
+/// with drains and failures in between. Its services fit on most nodes.
+pub fn operations() -> impl Strategy<Value = Plan> {
+    let steps = vec(step(service::any_mode()), 0..=8);
+    let update = (which(), select(&IMAGES[..]), service::update_config());
+    let update = update.prop_map(|(service, (image, _), config)| Step::Update {
+        service,
+        image: image.to_owned(),
+        config,
+    });
+    let drain = which().prop_map(|node| Step::SetAvailability {
+        node,
+        availability: Availability::Drain,
+    });
+    let wait = (0..=20_000_u64).prop_map(|duration_ms| Step::Wait { duration_ms });
+    let operation = prop_oneof![
+        4 => update,
+        1 => which().prop_map(|service| Step::Rollback { service }),
+        2 => drain,
+        4 => wait,
+    ];
+    let operations = vec(
+        prop_oneof![3 => operation, 1 => step(service::any_mode())],
+        1..=12,
+    );
+    let first = vec(service::any_mode().prop_map(Step::Create), 1..=3);
+    (cluster(1..=6), first, steps, operations).prop_map(|(nodes, first, steps, operations)| Plan {
+        nodes,
+        steps: [first, steps, operations].concat(),
+    })
+}
+
+fn which() -> std::ops::Range<usize> {
+    0..12
+}
+
+fn step(service: impl Strategy<Value = ServiceSpec> + 'static) -> impl Strategy<Value = Step> {
+    let scale =
+        (which(), 0..=8_u64).prop_map(|(service, replicas)| Step::Scale { service, replicas });
+    let set_availability = (which(), availability())
+        .prop_map(|(node, availability)| Step::SetAvailability { node, availability });
+    let set_state = (which(), state()).prop_map(|(node, state)| Step::SetState { node, state });
+    let set_label =
+        (which(), label()).prop_map(|(node, (key, value))| Step::SetLabel { node, key, value });
+    // Short pauses fall within debounce and batch intervals, long ones let everything finish.
+    let duration_ms = prop_oneof![0..=60_u64, 60..=1_500_u64, 1_500..=90_000_u64];
+    prop_oneof![
+        6 => duration_ms.prop_map(|duration_ms| Step::Wait { duration_ms }),
+        5 => service.prop_map(Step::Create),
+        4 => scale,
+        1 => which().prop_map(|service| Step::Remove { service }),
+        2 => set_availability,
+        2 => set_state,
+        1 => set_label,
+        1 => node().prop_map(Step::Join),
+        1 => which().prop_map(|node| Step::Leave { node }),
+        3 => (0..40_usize).prop_map(|task| Step::Fail { task }),
+    ]
+}
+
+impl fmt::Debug for Plan {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("plan")?;
+        for node in &self.nodes {
+            write!(f, "\n  node {}", describe::node(node))?;
+        }
+        for step in &self.steps {
+            write!(f, "\n  {step:?}")?;
+        }
+        Ok(())
+    }
+}
+
+impl fmt::Debug for Step {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Create(spec) => write!(f, "create service: {}", describe::service(spec)),
+            Self::Scale { service, replicas } => write!(f, "scale service {service} to {replicas}"),
+            Self::Update {
+                service,
+                image,
+                config,
+            } => write!(
+                f,
+                "update service {service} to {image}{}",
+                command::update_flags(config)
+            ),
+            Self::Rollback { service } => write!(f, "roll back service {service}"),
+            Self::Remove { service } => write!(f, "remove service {service}"),
+            Self::SetAvailability { node, availability } => {
+                write!(f, "node {node}: {availability}")
+            }
+            Self::SetState { node, state } => write!(f, "node {node}: {state}"),
+            Self::SetLabel { node, key, value } => match value {
+                Some(value) => write!(f, "node {node}: label {key}={value}"),
+                None => write!(f, "node {node}: no label {key}"),
+            },
+            Self::Join(node) => write!(f, "join: {}", describe::node(node)),
+            Self::Leave { node } => write!(f, "node {node} leaves"),
+            Self::Fail { task } => write!(f, "running task {task} fails"),
+            Self::Wait { duration_ms } => write!(f, "wait {duration_ms} ms"),
+        }
+    }
+}

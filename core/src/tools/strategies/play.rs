@@ -1,0 +1,266 @@
+//! Plays a plan with docker commands and faults in a simulated cluster.
+//!
+//! Unlike the driver, which writes to the store directly, this produces a scenario that replays the
+//! same run.
+
+use std::time::Duration;
+
+use super::command;
+use super::plan::{IMAGES, Plan, Step};
+use crate::base::collections::Order as _;
+use crate::run::scenario::{Action, NodeSetup, Scenario, default_address};
+use crate::shell::quoted;
+use crate::state::model::{
+    GenericResource, Node, NodeRole, NodeState, Platform, ServiceMode, TaskState,
+};
+use crate::tools::lab::{Fault, Lab, Session};
+
+/// The resources of a node without a description.
+const CPU_NANO: i64 = 4_000_000_000;
+const MEMORY_BYTES: i64 = 8 << 30;
+/// The minimum resources in a scenario.
+const CPU_MIN_NANO: i64 = 500_000_000;
+const MEMORY_MIN_BYTES: i64 = 256 << 20;
+/// The manager on which all commands run. It accepts no tasks.
+const MANAGER: &str = "operator";
+
+impl Plan {
+    /// Plays the plan with docker commands in a simulated cluster and returns it after the last
+    /// step. As in a real cluster, commands that are refused have no effect.
+    ///
+    /// The nodes of the plan are workers or additional managers; one more manager runs the commands
+    /// and accepts no tasks. Managers do not fail, so all steps can be applied.
+    ///
+    /// ```
+    /// use proptest::prelude::*;
+    /// use swarmlab_core::lab::TaskState;
+    /// use swarmlab_core::strategies;
+    ///
+    /// proptest!(ProptestConfig::with_cases(4), |(plan in strategies::operations())| {
+    ///     let swarm = plan.play();
+    ///     for service in swarm.simulation().swarm().kernel.store.services() {
+    ///         let tasks = swarm.tasks(service.name()).expect("a service");
+    ///         let has_node = tasks
+    ///             .iter()
+    ///             .all(|task| task.state != TaskState::Running || task.node.is_some());
+    ///         prop_assert!(has_node, "save this and play it:\n{}", plan.to_scenario());
+    ///     }
+    /// });
+    /// ```
+    pub fn play(&self) -> Session {
+        let mut player = Player {
+            session: Lab::new(self.cluster())
+                .start()
+                .expect("a scenario without steps"),
+            created: 0,
+            joined: 0,
+            joining: names(self.joining(), self.nodes.len()),
+        };
+        for step in &self.steps {
+            player.apply(step);
+        }
+        // A scenario with an end also runs the events that the last step triggers, so they have to
+        // happen here, too.
+        player.session.advance(Duration::from_millis(1));
+        player.session
+    }
+
+    /// The plan as a scenario file. `swarmlab run` replays it with the fingerprint of
+    /// [`Plan::play`].
+    pub fn to_scenario(&self) -> String {
+        self.play().scenario().to_yaml()
+    }
+
+    fn joining(&self) -> impl Iterator<Item = &Node> {
+        self.steps.iter().filter_map(|step| match step {
+            Step::Join(node) => Some(node),
+            _ => None,
+        })
+    }
+
+    /// A scenario with the machines and images, without steps.
+    fn cluster(&self) -> Scenario {
+        let images = IMAGES
+            .map(|(name, what)| format!("  {name:?}: {what}\n"))
+            .concat();
+        let text = format!(
+            "cluster: {{managers: [{{name: {MANAGER}, availability: drain}}]}}\nimages:\n{images}"
+        );
+        let (mut scenario, _) = Scenario::parse(&text).expect("a scenario");
+        let present = self.nodes.iter().zip(names(self.nodes.iter(), 0));
+        let joining = self.joining().zip(names(self.joining(), self.nodes.len()));
+        let machines = present
+            .map(|it| (it, true))
+            .chain(joining.map(|it| (it, false)));
+        for ((node, name), joined) in machines {
+            let address = default_address(scenario.nodes.len());
+            scenario.nodes.push(machine(node, name, address, joined));
+        }
+        scenario
+    }
+}
+
+/// A unique name for each node.
+fn names<'n>(nodes: impl Iterator<Item = &'n Node>, before: usize) -> Vec<String> {
+    let names = nodes.zip(before..);
+    let names = names.map(|(node, place)| match node.hostname() {
+        "" => format!("n{place}"),
+        hostname => format!("{hostname}-{place}"),
+    });
+    names.collect()
+}
+
+fn machine(node: &Node, name: String, address: String, joined: bool) -> NodeSetup {
+    let description = node.description.as_deref();
+    let resources = description.and_then(|it| it.resources.as_ref());
+    let engine = description.and_then(|it| it.engine.as_ref());
+    let platform = description.and_then(|it| it.platform.clone());
+    let mut generic = resources.map(|it| it.generic.clone()).unwrap_or_default();
+    // Sorted, as in scenario files.
+    generic.order_by(|a, b| kind(a).cmp(kind(b)));
+    NodeSetup {
+        name,
+        role: node.role,
+        address,
+        labels: node.spec.annotations.labels.clone(),
+        engine_labels: engine.map(|it| it.labels.clone()).unwrap_or_default(),
+        cpu_nano: resources.map_or(CPU_NANO, |it| it.cpu_nano.max(CPU_MIN_NANO)),
+        memory_bytes: resources.map_or(MEMORY_BYTES, |it| it.memory_bytes.max(MEMORY_MIN_BYTES)),
+        generic,
+        platform: platform.unwrap_or_else(|| Platform {
+            architecture: "x86_64".to_owned(),
+            os: "linux".to_owned(),
+        }),
+        availability: node.spec.availability,
+        plugins: Vec::new(),
+        paths: Vec::new(),
+        ports_taken: Vec::new(),
+        joined,
+        ..NodeSetup::default()
+    }
+}
+
+fn kind(resource: &GenericResource) -> &str {
+    let (GenericResource::Discrete { kind, .. } | GenericResource::Named { kind, .. }) = resource;
+    kind
+}
+
+struct Player {
+    session: Session,
+    created: usize,
+    joined: usize,
+    joining: Vec<String>,
+}
+
+impl Player {
+    fn apply(&mut self, step: &Step) {
+        match step {
+            Step::Create(spec) => {
+                let name = format!("service{}", self.created);
+                self.created += 1;
+                self.docker(&command::create(&name, spec));
+            }
+            &Step::Scale { service, replicas } => {
+                if let Some((name, ServiceMode::Replicated { .. })) = self.service(service) {
+                    self.docker(&format!("docker service scale --detach {name}={replicas}"));
+                }
+            }
+            Step::Update {
+                service,
+                image,
+                config,
+            } => {
+                if let Some((name, mode)) = self.service(*service) {
+                    let flags = if mode.is_job() {
+                        String::new()
+                    } else {
+                        command::update_flags(config)
+                    };
+                    self.docker(&format!(
+                        "docker service update --detach --image {image}{flags} {name}"
+                    ));
+                }
+            }
+            &Step::Rollback { service } => {
+                if let Some((name, _)) = self.service(service) {
+                    self.docker(&format!("docker service rollback --detach {name}"));
+                }
+            }
+            &Step::Remove { service } => {
+                if let Some((name, _)) = self.service(service) {
+                    self.docker(&format!("docker service rm {name}"));
+                }
+            }
+            &Step::SetAvailability { node, availability } => {
+                if let Some((name, _)) = self.node(node) {
+                    self.docker(&format!(
+                        "docker node update --availability {availability} {name}"
+                    ));
+                }
+            }
+            &Step::SetState { node, state } => {
+                if let Some((name, NodeRole::Worker)) = self.node(node) {
+                    self.inject(match state {
+                        NodeState::Ready => Fault::recover(&name),
+                        _ => Fault::crash(&name),
+                    });
+                }
+            }
+            Step::SetLabel { node, key, value } => {
+                if let Some((name, _)) = self.node(*node) {
+                    let flag = match value {
+                        Some(value) => format!("--label-add {}", quoted(&format!("{key}={value}"))),
+                        None => format!("--label-rm {}", quoted(key)),
+                    };
+                    self.docker(&format!("docker node update {flag} {name}"));
+                }
+            }
+            Step::Join(_) => {
+                let name = self.joining[self.joined].clone();
+                self.joined += 1;
+                self.inject(Fault::from(Action::Join { node: name }));
+            }
+            &Step::Leave { node } => {
+                if let Some((name, NodeRole::Worker)) = self.node(node) {
+                    self.docker(&format!("docker node rm --force {name}"));
+                }
+            }
+            &Step::Fail { task } => {
+                let store = &self.session.simulation().swarm().kernel.store;
+                let running = store.tasks();
+                let running = running.filter(|task| task.status.state == TaskState::Running);
+                let names: Vec<String> = running.map(|task| store.task_name(task)).collect();
+                if let Some(place) = task.checked_rem(names.len()) {
+                    self.inject(Fault::kill(&names[place]));
+                }
+            }
+            &Step::Wait { duration_ms } => {
+                self.session.advance(Duration::from_millis(duration_ms));
+            }
+        }
+    }
+
+    /// Commands may be refused.
+    fn docker(&mut self, line: &str) {
+        let _ = self.session.docker_at(MANAGER, line);
+    }
+
+    fn inject(&mut self, fault: Fault) {
+        let _ = self.session.inject(fault);
+    }
+
+    fn service(&self, number: usize) -> Option<(String, ServiceMode)> {
+        let store = &self.session.simulation().swarm().kernel.store;
+        let place = number.checked_rem(store.services().count())?;
+        let service = store.services().nth(place)?;
+        Some((service.name().to_owned(), service.spec.mode))
+    }
+
+    /// The nodes of the plan, without the one that runs the commands.
+    fn node(&self, number: usize) -> Option<(String, NodeRole)> {
+        let store = &self.session.simulation().swarm().kernel.store;
+        let nodes = || store.nodes().filter(|node| node.hostname() != MANAGER);
+        let node = nodes().nth(number.checked_rem(nodes().count())?)?;
+        Some((node.hostname().to_owned(), node.role))
+    }
+}

@@ -1,0 +1,146 @@
+//! Random states of a swarm at one moment, as input for the scheduler.
+
+use std::fmt;
+
+use proptest::collection::vec;
+use proptest::prelude::*;
+
+use super::driver::Driver;
+use super::{cluster, describe, service};
+use crate::state::context::Settings;
+use crate::state::model::{Node, ServiceSpec, TaskState};
+use crate::swarm::Swarm;
+
+/// A cluster with placed and waiting tasks.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Scene {
+    /// The nodes.
+    pub nodes: Vec<Node>,
+    /// The tasks of each service.
+    pub groups: Vec<Group>,
+}
+
+/// The tasks of one service.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Group {
+    /// The service. Its replica count is ignored.
+    pub spec: ServiceSpec,
+    /// Whether its tasks have a spec version; those without are placed one by one.
+    pub has_version: bool,
+    /// Tasks that already have a node.
+    pub standing: Vec<StandingTask>,
+    /// The number of tasks waiting for a node.
+    pub waiting: u64,
+    /// The nodes of preassigned tasks, which wait to be confirmed.
+    pub preassigned: Vec<usize>,
+    /// Recent failures: a node, and their number.
+    pub failures: Vec<(usize, u32)>,
+}
+
+/// A task that was placed earlier. Nodes are given as in [`super::Step`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct StandingTask {
+    /// Its node.
+    pub node: usize,
+    /// Its state.
+    pub state: TaskState,
+    /// Its desired state.
+    pub desired_state: TaskState,
+}
+
+/// A random scene.
+pub fn scene() -> impl Strategy<Value = Scene> {
+    scene_with(cluster(0..=12), service())
+}
+
+/// A scene with given strategies for nodes and services.
+pub fn scene_with(
+    nodes: impl Strategy<Value = Vec<Node>>,
+    service: impl Strategy<Value = ServiceSpec>,
+) -> impl Strategy<Value = Scene> {
+    (nodes, vec(group(service), 1..=4)).prop_map(|(nodes, groups)| Scene { nodes, groups })
+}
+
+fn group(service: impl Strategy<Value = ServiceSpec>) -> impl Strategy<Value = Group> {
+    let node = || 0..12_usize;
+    let parts = (
+        service,
+        prop::bool::weighted(0.85),
+        vec(standing_task(), 0..=6),
+        0..=10_u64,
+        prop_oneof![3 => Just(Vec::new()), 1 => vec(node(), 1..=3)],
+        prop_oneof![3 => Just(Vec::new()), 1 => vec((node(), 3..=7_u32), 1..=3)],
+    );
+    parts.prop_map(
+        |(spec, has_version, standing, waiting, preassigned, failures)| Group {
+            spec,
+            has_version,
+            standing,
+            waiting,
+            preassigned,
+            failures,
+        },
+    )
+}
+
+fn standing_task() -> impl Strategy<Value = StandingTask> {
+    let state = prop_oneof![
+        4 => Just(TaskState::Running),
+        1 => Just(TaskState::Assigned),
+        1 => Just(TaskState::Preparing),
+        1 => Just(TaskState::Failed),
+    ];
+    let desired_state = prop_oneof![
+        5 => Just(TaskState::Running),
+        1 => Just(TaskState::Shutdown),
+        1 => Just(TaskState::Remove),
+    ];
+    (0..12_usize, state, desired_state).prop_map(|(node, state, desired_state)| StandingTask {
+        node,
+        state,
+        desired_state,
+    })
+}
+
+impl Scene {
+    /// Creates a swarm in this state. The leader knows the nodes and placed tasks; the waiting
+    /// tasks are committed, but the components have not been notified yet.
+    pub fn stage(&self, settings: Settings) -> Swarm {
+        Driver::stage(self, settings).swarm
+    }
+}
+
+impl fmt::Debug for Scene {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("scene")?;
+        for (index, node) in self.nodes.iter().enumerate() {
+            write!(f, "\n  node {index}: {}", describe::node(node))?;
+        }
+        for group in &self.groups {
+            write!(f, "\n  {group:?}")?;
+        }
+        Ok(())
+    }
+}
+
+impl fmt::Debug for Group {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let version = if self.has_version {
+            ""
+        } else {
+            " (without version)"
+        };
+        write!(f, "service{version}: {}", describe::service(&self.spec))?;
+        for task in &self.standing {
+            let (node, state, desired) = (task.node, task.state, task.desired_state);
+            write!(f, "\n    on node {node}: {state}, wanted {desired}")?;
+        }
+        for (node, count) in &self.failures {
+            write!(f, "\n    failed {count} times on node {node}")?;
+        }
+        for node in &self.preassigned {
+            write!(f, "\n    preassigned to node {node}")?;
+        }
+        write!(f, "\n    {} tasks wait", self.waiting)
+    }
+}

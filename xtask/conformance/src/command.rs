@@ -1,0 +1,172 @@
+//! The command line of `cargo xtask conformance`, and the page that it writes.
+
+use std::fmt::Write as _;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+use super::known::RULES;
+use super::{Report, Source, native, run};
+
+/// Compares the model with what the real SwarmKit did
+#[derive(clap::Parser, Debug)]
+#[command(name = "cargo xtask conformance")]
+pub struct Arguments {
+    /// Directory with `oracle/*.jsonl` and `recordings.jsonl` (or `.jsonl.gz`), or with a folder for
+    /// each recording [default: the project's own data]
+    #[arg(long, value_name = "DIR")]
+    data: Option<PathBuf>,
+    /// Only the rows of this name, such as `placement-exact`, `placement` or `placement/basic`
+    #[arg(long, value_name = "KIND")]
+    only: Option<String>,
+    /// Fail also if something cannot be compared yet
+    #[arg(long)]
+    strict: bool,
+    /// Write docs/conformance.md (with the project's own data and all rows)
+    #[arg(long, conflicts_with_all = ["data", "only"])]
+    write: bool,
+    /// Fail if docs/conformance.md is out of date
+    #[arg(long, conflicts_with_all = ["data", "only", "write"])]
+    check: bool,
+    /// Print the recordings of a directory as lines for `recordings.jsonl`
+    #[arg(long, value_name = "DIR", exclusive = true)]
+    pack: Option<PathBuf>,
+    /// Play the scenarios of a JSON file and print how they went, for `cargo xtask test`
+    #[arg(long, value_name = "FILE", hide = true, exclusive = true)]
+    play: Option<PathBuf>,
+}
+
+/// Runs the comparison and prints the table. The exit code says whether everything agrees.
+pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
+    if let Some(file) = &arguments.play {
+        writeln!(std::io::stdout(), "{}", native::play(file)?)?;
+        return Ok(ExitCode::SUCCESS);
+    }
+    if let Some(directory) = &arguments.pack {
+        for recording in Source::at(directory).recordings()? {
+            writeln!(std::io::stdout(), "{}", serde_json::to_string(&recording)?)?;
+        }
+        return Ok(ExitCode::SUCCESS);
+    }
+    let source = arguments.data.as_ref().map_or_else(Source::own, Source::at);
+    let report = run(&source, arguments.only.as_deref())?;
+    let mut out = std::io::stdout().lock();
+    write!(out, "{}", report.table())?;
+    for (missing, lines) in report.missing() {
+        writeln!(out, "not yet, {lines} lines: {missing}")?;
+    }
+    for (rule, lines) in report.known() {
+        writeln!(out, "known difference, {lines} lines: {rule}")?;
+    }
+    write!(out, "{}", report.disagreement_list())?;
+    if report.rows().next().is_none() {
+        anyhow::bail!("there is nothing to compare: no such directory, or no such kind");
+    }
+    if arguments.write {
+        std::fs::write(page_path(), page(&report))?;
+    }
+    let is_current =
+        || std::fs::read_to_string(page_path()).is_ok_and(|kept| kept == page(&report));
+    if arguments.check && !is_current() {
+        anyhow::bail!("docs/conformance.md is out of date: run `cargo xtask conformance --write`");
+    }
+    let fails = report.disagreements() > 0 || (arguments.strict && report.not_yet() > 0);
+    Ok(ExitCode::from(u8::from(fails)))
+}
+
+/// The path of docs/conformance.md.
+pub fn page_path() -> PathBuf {
+    let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
+    workspace
+        .unwrap_or(Path::new("."))
+        .join("docs/conformance.md")
+}
+
+const INTRODUCTION: &str = "\
+# Conformance
+
+<!-- Written by `cargo xtask conformance --write`. -->
+
+`xtask/conformance/data` holds decisions of the real SwarmKit (commit 3e72cb64da35) and recorded runs of a
+real swarm. Each line is played on the model, and the results are compared.
+
+    cargo xtask conformance                        print the table
+    cargo xtask conformance --only placement       only some rows
+    cargo xtask conformance --data DIR             other data, or folders of recordings
+    cargo xtask conformance --strict               also fail for lines that cannot be compared yet
+    cargo xtask conformance --write                update this page
+
+The command lists all disagreements and fails if there are any.
+
+- *agree*: the model's result is one that SwarmKit gave or could have given.
+- *known difference*: the result differs, and one of the rules below explains it.
+- *not yet*: the line needs something that the model lacks.
+- *disagree*: the result differs.
+
+How results are compared:
+
+- `placement-exact`: the real scheduler with its random choices fixed. The free resources of each node
+  and both error texts are equal, with ties broken by name.
+- `placement`: the real scheduler with random choices. If all its runs gave one result, the model gives
+  the same; if the list of results is complete, the model's is among them. In addition, every step of
+  every recorded run is replayed from the state before it: some choice among ties must lead to the same
+  counts and texts, up to an exchange of nodes that are equal for the scheduler.
+- `constraints`: the error text, or whether the node matches, is equal.
+- `recordings`: whole runs of a real swarm, command by command; see below.
+";
+
+const RECORDINGS: &str = "
+## Recordings
+
+Each recording is played twice, with its commands and faults at the recorded times and nodes.
+
+- With the recorded choices: where SwarmKit's behaviour is random or depends on the machines, the model
+  follows the recording. This covers the choice among equally good nodes, the order of slots in an
+  update, how long it takes to create, start and stop containers, how processes end, when reports are
+  written, when a silent node is declared down, who wins an election and when, and when agents reconnect.
+  A node that the model's filters reject is never chosen. Every task must then have the same node, desired
+  states, states, messages, errors and exit codes in the same order, and every change of a service and
+  every printed text and exit code must be equal. Times may differ by 0.7 s. States between ASSIGNED and
+  RUNNING can be missing in a recording, so they count as one.
+- Freely: the model makes its own choices. Whenever the recorded swarm had settled, the number of tasks in
+  each state and the sorted numbers of running tasks per node are equal, and the slots if all runs of the
+  recording agree on them. The states of every update, the states of stopped tasks, and printed texts
+  except for node names are equal too. Nothing is compared while the effects of a lost node are incomplete.
+
+Connections to published ports are repeated in the model and must get an answer or none, as recorded. The
+effects of `docker exec` are taken from the recording.
+
+Ignored in printed texts: IDs, join tokens, ages, times of day, the engine's version, column widths,
+tasks that are just changing state, which of two containers that start together gets which ephemeral port,
+and which service of a stack is tried first. Each slot of a task list may match at its own moment.
+
+The model finds the errors of engines by itself, except those about the files of an image. Recordings
+whose containers run their own script or health check are compared only with the recorded choices.
+";
+
+/// The text of docs/conformance.md.
+pub fn page(report: &Report) -> String {
+    let mut text = format!("{INTRODUCTION}\n## The table\n\n{}", report.table());
+    text.push_str(RECORDINGS);
+    text.push_str("\n## Known differences\n\n");
+    let known = report.known();
+    for rule in RULES {
+        let lines = known.get(rule.title).copied().unwrap_or(0);
+        let _ = writeln!(
+            text,
+            "- **{}** ({lines} lines): {}",
+            rule.title, rule.reason
+        );
+    }
+    if RULES.is_empty() {
+        text.push_str("None.\n");
+    }
+    text.push_str("\n## Not yet\n\n");
+    if report.missing().is_empty() {
+        text.push_str("None.\n");
+    }
+    for (missing, lines) in report.missing() {
+        let _ = writeln!(text, "- {lines} lines need {missing}.");
+    }
+    text
+}

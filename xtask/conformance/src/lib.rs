@@ -1,0 +1,32 @@
+//! Conformance tests: compares the model with recorded decisions of the real SwarmKit.
+//!
+//! The recordings are in `xtask/conformance/data`, or in any directory with the same layout. Each kind of
+//! vector has a module that parses the lines, plays them on the model and gives a [`Verdict`] for
+//! each. [`table`] counts and prints the verdicts. Intended differences have a rule in [`known`].
+
+pub mod command;
+pub mod constraints;
+pub mod exact;
+pub mod known;
+pub mod native;
+pub mod orchestration;
+pub mod placement;
+pub mod recordings;
+pub mod source;
+pub mod table;
+
+mod scene;
+
+pub use source::Source;
+pub use table::{Difference, Report, Verdict};
+
+/// Judges all data of a source, or only the rows that `only` selects.
+pub fn run(source: &Source, only: Option<&str>) -> anyhow::Result<Report> {
+    let mut report = Report::new(only);
+    exact::run(source, &mut report)?;
+    placement::run(source, &mut report)?;
+    constraints::run(source, &mut report)?;
+    orchestration::run(source, &mut report)?;
+    recordings::run(source, &mut report)?;
+    Ok(report)
+}

@@ -1,0 +1,102 @@
+//! `cargo xtask generate`: files in the repository that are generated from the core.
+//!
+//! `--check`, which is also a test, reports files that are out of date. The conformance page is
+//! written by `cargo xtask conformance --write` instead.
+
+mod diagnostics_page;
+mod scenario_page;
+mod typescript;
+
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+
+/// Write the generated files: JSON Schemas, reference pages and TypeScript types
+#[derive(clap::Parser, Debug)]
+#[command(name = "cargo xtask generate")]
+pub struct Arguments {
+    /// Only report files that are out of date, and fail if there are any
+    #[arg(long)]
+    check: bool,
+}
+
+/// The root directory of the project.
+fn root() -> &'static Path {
+    let own = Path::new(env!("CARGO_MANIFEST_DIR"));
+    own.ancestors().nth(2).unwrap_or(own)
+}
+
+/// A generated file.
+#[derive(Clone, Debug)]
+pub struct Page {
+    /// Its path.
+    pub path: PathBuf,
+    /// Its expected contents.
+    pub text: String,
+}
+
+impl Page {
+    fn new(path: &str, text: String) -> Self {
+        let path = root().join(path);
+        Self { path, text }
+    }
+
+    /// The path relative to the root directory.
+    pub fn name(&self) -> String {
+        let path = self.path.strip_prefix(root());
+        path.unwrap_or(&self.path).display().to_string()
+    }
+
+    /// Whether the file in the repository is up to date.
+    pub fn is_current(&self) -> bool {
+        std::fs::read_to_string(&self.path).is_ok_and(|kept| kept == self.text)
+    }
+}
+
+/// All generated files.
+pub fn pages() -> Vec<Page> {
+    let schema = swarmlab_core::scenario::json_schema();
+    let types = swarmlab_core::page::json_schema();
+    vec![
+        Page::new("scenario.schema.json", format!("{schema:#}\n")),
+        Page::new(
+            "plan.schema.json",
+            format!("{:#}\n", swarmlab_core::plan::json_schema()),
+        ),
+        Page::new("docs/scenario.md", scenario_page::text(&schema)),
+        Page::new("docs/diagnostics.md", diagnostics_page::text()),
+        Page::new("wasm/playground/src/core.ts", typescript::text(&types)),
+    ]
+}
+
+/// Fails with the names of all files that are out of date.
+pub fn check(pages: &[Page]) -> anyhow::Result<()> {
+    let old = pages.iter().filter(|page| !page.is_current());
+    let old: Vec<String> = old.map(Page::name).collect();
+    anyhow::ensure!(
+        old.is_empty(),
+        "out of date: {}; run `cargo xtask generate`",
+        old.join(", ")
+    );
+    Ok(())
+}
+
+/// Writes or checks all files.
+pub fn main(arguments: &Arguments) -> anyhow::Result<()> {
+    let pages = pages();
+    if arguments.check {
+        check(&pages)
+    } else {
+        write(&pages)
+    }
+}
+
+/// Writes the files that are out of date.
+fn write(pages: &[Page]) -> anyhow::Result<()> {
+    let mut out = std::io::stdout().lock();
+    for page in pages.iter().filter(|page| !page.is_current()) {
+        std::fs::create_dir_all(page.path.parent().unwrap_or(Path::new(".")))?;
+        std::fs::write(&page.path, &page.text)?;
+        writeln!(out, "wrote {}", page.name())?;
+    }
+    Ok(())
+}

@@ -1,0 +1,32 @@
+//! The generated files are up to date, and the scenario in the README works.
+
+use swarmlab_core::scenario::Scenario;
+use swarmlab_core::simulation::{ExpectationOutcome, Options, Simulation};
+
+#[test]
+fn generated_files_are_current() {
+    if let Err(error) = swarmlab_generate::check(&swarmlab_generate::pages()) {
+        panic!("{error:#}");
+    }
+}
+
+/// The scenario in the README is valid, and its expectations hold.
+#[test]
+fn the_scenario_of_the_readme_holds() {
+    let readme = include_str!("../../../README.md");
+    let (_, rest) = readme.split_once("```yaml\n").expect("a scenario");
+    let (text, _) = rest.split_once("```").expect("its end");
+    let (scenario, warnings) = Scenario::parse(text).expect("a valid scenario");
+    assert!(warnings.is_empty(), "{warnings}");
+    let mut simulation = Simulation::new(&scenario, Options::default()).expect("no refusal");
+    simulation.run_to_end();
+    assert_eq!(simulation.judgements().len(), 2);
+    for judgement in simulation.judgements() {
+        assert_eq!(
+            judgement.outcome,
+            ExpectationOutcome::Holds,
+            "{}",
+            judgement.seen
+        );
+    }
+}
