@@ -7,8 +7,9 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use swarmlab_core::context::{Components, Settings, World as _};
+use swarmlab_core::context::{Components, Settings};
 use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::kernel::World as _;
 use swarmlab_core::model::{
     Annotations, Certificate, Engine, Meta, Network, NetworkAttachment, NetworkSpec, Node,
     NodeDescription, NodeRole, NodeSpec, NodeState, NodeStatus, Placement, Plugin, ResourceAmounts,

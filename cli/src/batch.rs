@@ -8,7 +8,7 @@ use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use swarmlab_core::explore::batch::{Batch, Cursor, Input, Invalid, Shard, parse};
+use swarmlab_core::explore::batch::{Batch, BatchInput, Cursor, Invalid, Shard, parse};
 use swarmlab_core::scenario::Scenario;
 
 use crate::args::{Color, Overrides, Parts};
@@ -29,7 +29,7 @@ pub(crate) fn load(
     path: &Path,
     overrides: &Overrides,
     color: Color,
-) -> io::Result<Option<(Input, Scenario)>> {
+) -> io::Result<Option<(BatchInput, Scenario)>> {
     let text = files::read(path)?;
     let parsed = parse(&text, &overrides.set, |scenario| {
         input::bring_files(scenario, path);
@@ -43,7 +43,7 @@ pub(crate) fn load(
         color,
     );
     Ok(parsed.ok().map(|(scenario, _)| {
-        let input = Input {
+        let input = BatchInput {
             text,
             settings: overrides.set.clone(),
             files: scenario.files.clone(),

@@ -9,7 +9,7 @@ use anstream::AutoStream;
 use anstyle::{AnsiColor, Style};
 use swarmlab_core::diagnostic::Diagnostic;
 use swarmlab_core::escape;
-use swarmlab_core::report::problems::{Problem, Severity};
+use swarmlab_core::report::problems::{Problem, ProblemSeverity};
 
 use crate::args::Color;
 
@@ -105,8 +105,8 @@ pub(crate) fn write_problem(out: &mut impl Write, problem: &Problem, text: &str)
     const TROUBLE: Style = AnsiColor::Yellow.on_default();
     const DIM: Style = Style::new().dimmed();
     let (mark, style) = match problem.severity() {
-        Severity::Error => ('✗', BAD),
-        Severity::Warning | Severity::Expected => ('!', TROUBLE),
+        ProblemSeverity::Error => ('✗', BAD),
+        ProblemSeverity::Warning | ProblemSeverity::Expected => ('!', TROUBLE),
     };
     writeln!(out, "{style}{mark} {text}{style:#}")?;
     if let Some(why) = problem.why() {

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use anstyle::{AnsiColor, Style};
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite, XmlString};
 use serde::Serialize;
-use swarmlab_core::report::document::{self, Document, Verdict};
+use swarmlab_core::report::document::{self, Document, Rating};
 
 use crate::args::{Color, ReportFile, ReportFormat, Reports};
 use crate::{files, output};
@@ -104,16 +104,16 @@ fn junit(document: &Document) -> quick_junit::Report {
     let mut suite = TestSuite::new(XmlString::new(&document.title));
     for case in &document.cases {
         let mut status = match case.verdict {
-            Verdict::Good | Verdict::Warning => TestCaseStatus::success(),
-            Verdict::Bad => TestCaseStatus::non_success(NonSuccessKind::Failure),
+            Rating::Good | Rating::Warning => TestCaseStatus::success(),
+            Rating::Bad => TestCaseStatus::non_success(NonSuccessKind::Failure),
         };
-        if case.verdict == Verdict::Bad {
+        if case.verdict == Rating::Bad {
             status.set_message(case.text.lines().next().unwrap_or_default());
             status.set_description(&case.text);
         }
         let mut test = TestCase::new(case.name.as_str(), status);
         test.set_classname(document.title.as_str());
-        if case.verdict == Verdict::Warning {
+        if case.verdict == Rating::Warning {
             test.set_system_out(&case.text);
         }
         suite.add_test_case(test);

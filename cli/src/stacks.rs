@@ -3,19 +3,19 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::client::{Client, absolute};
-use swarmlab_core::plan::Question;
+use swarmlab_core::plan::Deployment;
 use swarmlab_core::scenario::Scenario;
+use swarmlab_core::shell::{HostShells, absolute};
 use swarmlab_core::stack;
 
 use crate::files;
 
 /// The deployment of stack files as one stack, which by default has the name of the first file.
-pub(crate) fn question(files: &[PathBuf], name: Option<&str>, here: &str) -> Question {
+pub(crate) fn question(files: &[PathBuf], name: Option<&str>, here: &str) -> Deployment {
     let stem = files.first().and_then(|path| path.file_stem());
     let stem = stem.map(|stem| stem.to_string_lossy().into_owned());
     let files = files.iter();
-    Question {
+    Deployment {
         stack: name.map(str::to_owned).or(stem).unwrap_or_default(),
         files: files
             .map(|path| absolute(here, &path.to_string_lossy()))
@@ -31,8 +31,8 @@ pub(crate) fn bring_files(
     scenario: &mut Scenario,
     files: &[PathBuf],
     names: &[String],
-) -> io::Result<Client> {
-    let mut client = Client::default();
+) -> io::Result<HostShells> {
+    let mut client = HostShells::default();
     for (name, value) in std::env::vars() {
         client.set_variable(&name, value.clone());
         scenario.environment.entry(name).or_insert(value);

@@ -29,27 +29,27 @@ mod tools;
 mod compat;
 
 // The public modules. Those that also export names of earlier releases come through `compat`.
+pub use base::{escape, time, units};
 #[doc(hidden)]
-pub use base::{collections, ids, rng, yaml};
-pub use base::{diagnostic, escape, time, units};
+pub use base::{ids, rng};
 #[cfg(feature = "schema")]
 pub use compat::paths::page;
+#[cfg(feature = "proptest")]
+pub use compat::paths::strategies;
 #[doc(hidden)]
-pub use compat::paths::{agent, client, stack, tally, terminal};
-pub use compat::paths::{context, kernel, report};
-pub use manager::scheduler;
+pub use compat::paths::{
+    agent, client, collections, console, control, engine, mesh, network, raft, stack, tally,
+    terminal, traffic, yaml,
+};
+pub use compat::paths::{
+    context, course, diagnostic, explore, import, kernel, maintenance, message, model, plan,
+    report, scenario, scheduler, sizing, store,
+};
 #[doc(hidden)]
-pub use manager::{allocator, control, csi, dispatcher, orchestrator};
+pub use manager::{allocator, csi, dispatcher, orchestrator};
+pub use run::simulation;
 #[doc(hidden)]
-pub use node::{mesh, traffic};
-#[doc(hidden)]
-pub use run::console;
-pub use run::{scenario, simulation};
-#[doc(hidden)]
-pub use state::{api, ca, constraint, engine, network, raft, request_stats};
-pub use state::{message, model, store};
+pub use state::{api, ca, constraint, request_stats};
+pub use tools::lab;
 #[cfg(feature = "schema")]
 pub use tools::playground_schema;
-#[cfg(feature = "proptest")]
-pub use tools::strategies;
-pub use tools::{course, explore, import, lab, maintenance, plan, sizing};

@@ -10,7 +10,7 @@ use pyo3::prelude::*;
 use serde_json::json;
 use swarmlab::records::Journal;
 use swarmlab_core::explore::batch::{self, Batch as _, Cursor, Invalid, Shard};
-use swarmlab_core::explore::check::{Search, Verdict};
+use swarmlab_core::explore::check::{Search, Violations};
 use swarmlab_core::explore::check_batch::CheckBatch;
 use swarmlab_core::explore::document::{Extent, document};
 use swarmlab_core::explore::fault::Kind;
@@ -166,7 +166,7 @@ pub(crate) struct Results {
     cursor: Cursor,
     journal: Option<Journal>,
     summaries: Vec<Summary>,
-    verdicts: Vec<Verdict>,
+    verdicts: Vec<Violations>,
 }
 
 impl Results {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use pyo3::prelude::*;
 use serde::Deserialize;
 use swarmlab_core::context::Ties;
-use swarmlab_core::explore::batch::{self, Input};
+use swarmlab_core::explore::batch::{self, BatchInput};
 use swarmlab_core::lab;
 use swarmlab_core::report::document::{self, Document};
 use swarmlab_core::scenario::{Scenario, Setting};
@@ -36,7 +36,7 @@ struct Source {
 #[pyclass(frozen, module = "docker_swarmlab._native")]
 pub(crate) struct Lab {
     pub(crate) name: String,
-    pub(crate) input: Input,
+    pub(crate) input: BatchInput,
     pub(crate) scenario: Scenario,
     directory: Option<PathBuf>,
     /// Warnings about the scenario; empty if there are none.
@@ -80,7 +80,7 @@ impl Lab {
                 .map_err(|errors| error::of_scenario(&errors, &text, &name, &settings))?;
             Ok(Self {
                 warnings: warnings.render(&text, &name, false),
-                input: Input {
+                input: BatchInput {
                     text,
                     settings,
                     files: scenario.files.clone(),

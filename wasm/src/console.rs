@@ -1,6 +1,6 @@
 //! The console for browsers: the same as in `swarmlab shell`.
 
-use swarmlab_core::console::{self, Request};
+use swarmlab_core::console::{self, CallerRequest};
 use swarmlab_core::report::incremental::IncrementalView;
 use swarmlab_core::report::{availability, timeline};
 use swarmlab_core::scenario::Scenario;
@@ -161,9 +161,9 @@ impl Console {
 fn answer(answer: console::Answer) -> Answer {
     let (request, path, content) = match answer.request {
         None => (None, None, None),
-        Some(Request::Save { path, text, .. }) => (Some("save"), Some(path), Some(text)),
-        Some(Request::Load { path }) => (Some("load"), Some(path), None),
-        Some(Request::Exit) => (Some("exit"), None, None),
+        Some(CallerRequest::Save { path, text, .. }) => (Some("save"), Some(path), Some(text)),
+        Some(CallerRequest::Load { path }) => (Some("load"), Some(path), None),
+        Some(CallerRequest::Exit) => (Some("exit"), None, None),
     };
     Answer {
         text: answer.text,

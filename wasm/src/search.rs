@@ -1,7 +1,7 @@
 //! `swarmlab check` for the playground: finds faults that break a scenario, run by run, so that a
 //! page can show the progress.
 
-use swarmlab_core::explore::check::{Check, Player, Search as Wanted, Verdict};
+use swarmlab_core::explore::check::{Check, CheckPlayer, Search as Wanted, Violations};
 use swarmlab_core::explore::findings::Findings;
 use swarmlab_core::explore::summary::Sheet;
 use swarmlab_core::scenario::Scenario;
@@ -21,9 +21,9 @@ const MOMENT_COUNT_MAX: usize = 8;
 pub struct Search {
     /// The runs; none once the search is complete.
     check: Option<Check>,
-    player: Player,
+    player: CheckPlayer,
     run_count: usize,
-    verdicts: Vec<Verdict>,
+    verdicts: Vec<Violations>,
     findings: Option<Findings>,
 }
 
@@ -43,7 +43,7 @@ impl Search {
         Ok(Self {
             run_count: check.cases().len(),
             check: Some(check),
-            player: Player::default(),
+            player: CheckPlayer::default(),
             verdicts: Vec::new(),
             findings: None,
         })

@@ -1,6 +1,7 @@
 //! Rules about source files that lints cannot check.
 
 mod layers;
+mod type_names;
 
 use std::path::Path;
 
@@ -60,12 +61,14 @@ pub fn check() -> anyhow::Result<usize> {
     let mut wrong = Vec::new();
     let mut count = 0;
     let layers = layers::Layers::read(|name| std::fs::read_to_string(process::root().join(name)))?;
+    let mut type_names = type_names::TypeNames::default();
     for name in list.lines() {
         // Skip binary files, and files that are deleted but not committed yet.
         if let Ok(text) = std::fs::read_to_string(process::root().join(name)) {
             count += 1;
             wrong.extend(findings(name, &text));
             wrong.extend(layers.findings(name, &text));
+            wrong.extend(type_names.findings(name, &text));
         }
     }
     anyhow::ensure!(wrong.is_empty(), "{}", wrong.join("\n"));

@@ -24,7 +24,7 @@ mod sweep;
 use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand, ValueEnum};
-use swarmlab_core::agent::Image;
+use swarmlab_core::engine::Image;
 use swarmlab_core::scenario::{Scenario, Setting};
 use swarmlab_core::time::{SimTime, parse_duration};
 use swarmlab_core::units::{Bytes, Duration};

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::import::{Input, Summary, import};
+use swarmlab_core::import::{ImportSummary, InspectOutput, import};
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::{Options, Simulation};
@@ -20,7 +20,10 @@ const PASSWORDS_SHOWN_MAX: usize = 3;
 
 pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode> {
     let sources = sources(arguments)?;
-    let inputs: Vec<Input<'_>> = sources.iter().map(|(_, text)| Input { text }).collect();
+    let inputs: Vec<InspectOutput<'_>> = sources
+        .iter()
+        .map(|(_, text)| InspectOutput { text })
+        .collect();
     let imported = import(&inputs, arguments.redact);
     for ((name, text), diagnostics) in sources.iter().zip(&imported.diagnostics) {
         input::report(diagnostics, text, name, color);
@@ -53,7 +56,7 @@ pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode
         Some(path) => files::write_scenario(path, &text, arguments.force)?,
         None => output::write_document(&text)?,
     }
-    summarize(&Summary::of(&scenario), arguments);
+    summarize(&ImportSummary::of(&scenario), arguments);
     Ok(code)
 }
 
@@ -82,7 +85,7 @@ fn sources(arguments: &args::Import) -> io::Result<Vec<(String, String)>> {
 
 /// Prints what was imported and the next command, to standard error: the scenario may be on standard
 /// output.
-fn summarize(summary: &Summary, arguments: &args::Import) {
+fn summarize(summary: &ImportSummary, arguments: &args::Import) {
     if !arguments.redact && !summary.passwords.is_empty() {
         let all = &summary.passwords;
         let shown = all.iter().take(PASSWORDS_SHOWN_MAX).cloned();

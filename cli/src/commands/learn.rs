@@ -5,7 +5,7 @@ use std::io::{self, Write as _};
 use std::path::Path;
 
 use swarmlab_core::console::Console;
-use swarmlab_core::course::{self, GoalState, Verdict};
+use swarmlab_core::course::{self, GoalState, LessonVerdict};
 use swarmlab_core::diagnostic::nearest;
 use swarmlab_core::scenario::Lesson;
 
@@ -186,7 +186,7 @@ impl Teacher {
 
     fn verdict(&mut self, console: &Console) -> String {
         match course::verdict(console, &self.language) {
-            Verdict::Solved => {
+            LessonVerdict::Solved => {
                 let idea = self.lesson().idea.in_language(&self.language).trim();
                 let more = self.number + 1 < self.lessons.len();
                 let next = if more {
@@ -198,11 +198,11 @@ impl Teacher {
                 self.is_solved = true;
                 text
             }
-            Verdict::Open(goal) => {
+            LessonVerdict::Open(goal) => {
                 self.is_solved = false;
                 format!("\n· {}\n", goal.why.trim())
             }
-            Verdict::Lost(goal) => {
+            LessonVerdict::Lost(goal) => {
                 self.is_solved = false;
                 format!("\n✗ {} {}\n", goal.why.trim(), self.phrases().undo)
             }

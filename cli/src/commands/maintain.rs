@@ -2,7 +2,7 @@
 
 use std::io;
 
-use swarmlab_core::maintenance::{self, Order, Question, Rehearsal};
+use swarmlab_core::maintenance::{self, MaintenanceOptions, Order, Rehearsal};
 
 use crate::args::{self, Color};
 use crate::exit_code::ExitCode;
@@ -16,7 +16,7 @@ pub(crate) fn run(arguments: &args::Maintain, color: Color) -> io::Result<ExitCo
     let Some((scenario, _)) = loaded else {
         return Ok(ExitCode::Input);
     };
-    let question = Question {
+    let question = MaintenanceOptions {
         reboot_ns: arguments.reboot,
         order: if arguments.order.is_empty() {
             Order::Best

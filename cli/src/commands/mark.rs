@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use swarmlab_core::course::GoalState;
 use swarmlab_core::course::marks::{self, Mark};
 use swarmlab_core::escape::cell;
-use swarmlab_core::report::document::{Document, Item, Part, Table, Verdict, text};
+use swarmlab_core::report::document::{Document, DocumentPart, ListItem, Rating, Table, text};
 use swarmlab_core::scenario::Scenario;
 
 use crate::args::{self, Color, MarkFormat};
@@ -87,22 +87,22 @@ fn document(marks: &[Mark]) -> Document {
         let whys = missing.into_iter().chain(mark.error.as_deref());
         let whys: Vec<String> = whys.map(str::to_owned).collect();
         if !whys.is_empty() {
-            items.push(Item::judged(Verdict::Bad, &mark.name).with(whys));
+            items.push(ListItem::judged(Rating::Bad, &mark.name).with(whys));
         }
     }
     let solved = marks.iter().filter(|mark| mark.is_solved()).count();
-    let mut parts = vec![Part::Table(table)];
+    let mut parts = vec![DocumentPart::Table(table)];
     if !items.is_empty() {
-        parts.push(Part::Heading("Not reached".to_owned()));
-        parts.push(Part::List(items));
+        parts.push(DocumentPart::Heading("Not reached".to_owned()));
+        parts.push(DocumentPart::List(items));
     }
     Document {
         title: "Marks".to_owned(),
         headline: format!("{solved} of {} are solved.", marks.len()),
         verdict: if solved == marks.len() {
-            Verdict::Good
+            Rating::Good
         } else {
-            Verdict::Warning
+            Rating::Warning
         },
         parts,
         cases: Vec::new(),

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::PathBuf;
 
-use swarmlab_core::plan::{self, Plan};
+use swarmlab_core::plan::{self, DeploymentPlan};
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::simulation::{Options, Simulation};
 
@@ -82,7 +82,7 @@ fn stack(arguments: &args::Plan) -> io::Result<(&[PathBuf], Option<&str>)> {
 }
 
 /// With `--detailed-exitcode`, as in similar tools, 2 means that there are changes.
-fn exit_code(plan: &Plan, detailed: bool) -> ExitCode {
+fn exit_code(plan: &DeploymentPlan, detailed: bool) -> ExitCode {
     if !plan.succeeds() {
         ExitCode::Failed
     } else if detailed && plan.has_changes() {

@@ -8,14 +8,14 @@ use std::path::Path;
 use anstyle::{AnsiColor, Style};
 use schemars::JsonSchema;
 use serde::Serialize;
-use swarmlab_core::report::availability::{self, Watch};
+use swarmlab_core::report::availability::{self, AvailabilityWatch};
 use swarmlab_core::report::document::wrapped;
 use swarmlab_core::report::json;
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::report::outcome_document::{self, Story};
 use swarmlab_core::report::picture;
 use swarmlab_core::report::problems::Problem;
-use swarmlab_core::report::timeline::{Kind, Line, Teller};
+use swarmlab_core::report::timeline::{EntryKind, TimelineBuilder, TimelineEntry};
 use swarmlab_core::report::traffic;
 use swarmlab_core::report::view::{RaftView, raft, raft_table};
 use swarmlab_core::report::what_if::{self, Cases};
@@ -94,12 +94,12 @@ impl std::fmt::Display for Tally {
     }
 }
 
-fn teller<'s>(scenario: &'s Scenario, arguments: &Run) -> Teller<'s> {
-    let teller = Teller::new(scenario);
+fn timeline_builder<'s>(scenario: &'s Scenario, arguments: &Run) -> TimelineBuilder<'s> {
+    let timeline_builder = TimelineBuilder::new(scenario);
     if arguments.show.contains(&Show::Repeats) {
-        teller
+        timeline_builder
     } else {
-        teller.folding()
+        timeline_builder.folding()
     }
 }
 
@@ -135,13 +135,13 @@ fn play(
     let mut progress = Progress::new(!(is_streamed && output::is_watched()));
     let needs_series = arguments.show.contains(&Show::Availability);
     let mut watch = if live == Some(Live::Json) || telling.keeps || needs_series {
-        Watch::default()
+        AvailabilityWatch::default()
     } else {
         // The records contain this already, and the series of a long run is long.
-        Watch::without_series()
+        AvailabilityWatch::without_series()
     };
-    let mut seconds = traffic::Watch::default();
-    let mut teller = teller(&scenario, arguments);
+    let mut seconds = traffic::TrafficWatch::default();
+    let mut timeline_builder = timeline_builder(&scenario, arguments);
     if live == Some(Live::Text) {
         if !is_first {
             writeln!(out)?;
@@ -161,7 +161,7 @@ fn play(
                 Some(Live::Text) | None => {}
             }
             if telling.prints || telling.keeps {
-                telling.tell(out, teller.see(&record))?;
+                telling.tell(out, timeline_builder.see(&record))?;
             }
         }
         if let Some(end) = end {
@@ -171,7 +171,7 @@ fn play(
         progress.show(&simulation);
     };
     drop(progress);
-    telling.tell(out, teller.finish())?;
+    telling.tell(out, timeline_builder.finish())?;
     let services = watch.services(simulation.moment().time);
     let traffic = seconds.with_sums(&simulation);
     let played = Played {
@@ -218,7 +218,7 @@ struct Telling {
     prints: bool,
     /// Whether they are kept for a report.
     keeps: bool,
-    kept: Vec<Line>,
+    kept: Vec<TimelineEntry>,
     /// The time of the last line that was printed.
     last: Option<SimTime>,
 }
@@ -227,7 +227,7 @@ impl Telling {
     fn tell(
         &mut self,
         out: &mut impl Write,
-        lines: impl IntoIterator<Item = Line>,
+        lines: impl IntoIterator<Item = TimelineEntry>,
     ) -> io::Result<()> {
         for line in lines {
             if self.prints {
@@ -458,19 +458,23 @@ fn write_head(
 const INDENT: &str = "             ";
 
 /// Writes a line of the timeline. The time is left out if it equals that of the line before.
-fn write_line(out: &mut impl Write, line: &Line, last: &mut Option<SimTime>) -> io::Result<()> {
+fn write_line(
+    out: &mut impl Write,
+    line: &TimelineEntry,
+    last: &mut Option<SimTime>,
+) -> io::Result<()> {
     let at = if last.replace(line.at) == Some(line.at) {
         String::new()
     } else {
         line.at.to_string()
     };
     let style = match line.kind {
-        Kind::Command => TYPED,
-        Kind::Output | Kind::Change => Style::new(),
-        Kind::Error | Kind::Trouble | Kind::Fault => TROUBLE,
-        Kind::Note => DIM,
-        Kind::Holds => GOOD,
-        Kind::Fails => BAD,
+        EntryKind::Command => TYPED,
+        EntryKind::Output | EntryKind::Change => Style::new(),
+        EntryKind::Error | EntryKind::Trouble | EntryKind::Fault => TROUBLE,
+        EntryKind::Note => DIM,
+        EntryKind::Holds => GOOD,
+        EntryKind::Fails => BAD,
     };
     for (index, text) in line.text.lines().enumerate() {
         let (at, mark) = if index == 0 {
@@ -479,7 +483,7 @@ fn write_line(out: &mut impl Write, line: &Line, last: &mut Option<SimTime>) -> 
             ("", ' ')
         };
         // Tables that docker prints lose their columns when they are wrapped.
-        let is_table = matches!(line.kind, Kind::Command | Kind::Output);
+        let is_table = matches!(line.kind, EntryKind::Command | EntryKind::Output);
         let width = report::terminal_width().unwrap_or(usize::MAX);
         let text = if is_table || INDENT.len() + text.chars().count() <= width {
             text.to_owned()

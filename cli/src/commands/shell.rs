@@ -12,7 +12,7 @@ use rustyline::hint::{Hinter, HistoryHinter};
 use rustyline::history::FileHistory;
 use rustyline::validate::Validator;
 use rustyline::{CompletionType, Config, Context, Editor, Helper};
-use swarmlab_core::console::{Console, Request};
+use swarmlab_core::console::{CallerRequest, Console};
 use swarmlab_core::{escape, shell};
 
 use crate::args::{Color, Shell};
@@ -106,8 +106,8 @@ pub(super) fn enter(
     let mut answer = console.type_line(line);
     match answer.request.take() {
         None => {}
-        Some(Request::Exit) => return Ok(Next::Exit),
-        Some(Request::Save {
+        Some(CallerRequest::Exit) => return Ok(Next::Exit),
+        Some(CallerRequest::Save {
             path,
             text,
             overwrites,
@@ -121,7 +121,7 @@ pub(super) fn enter(
                 answer.text = format!("saved in {path}\n");
             }
         }
-        Some(Request::Load { path }) => match files::read(Path::new(&path)) {
+        Some(CallerRequest::Load { path }) => match files::read(Path::new(&path)) {
             Ok(text) => answer = console.load(&text, &path),
             Err(error) => (answer.text, answer.exit_code) = (format!("{error}\n"), 1),
         },

@@ -2,10 +2,10 @@
 
 use std::io;
 
-use swarmlab_core::client::Client;
-use swarmlab_core::plan::Question;
+use swarmlab_core::plan::Deployment;
 use swarmlab_core::scenario::Scenario;
-use swarmlab_core::sizing::{self, Cluster, Lose};
+use swarmlab_core::shell::HostShells;
+use swarmlab_core::sizing::{self, Lose, ResizableCluster};
 
 use crate::args::{self, Color};
 use crate::exit_code::ExitCode;
@@ -19,7 +19,7 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
     let here = std::env::current_dir()?;
     let here = here.to_string_lossy();
     let stacks = arguments.stacks.chunks(1);
-    let stacks: Vec<Question> = stacks
+    let stacks: Vec<Deployment> = stacks
         .map(|file| stacks::question(file, None, &here))
         .collect();
     let files: Vec<String> = stacks
@@ -48,15 +48,15 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
     })
 }
 
-fn cluster(arguments: &args::Size, scenario: Scenario, client: Client) -> Cluster {
+fn cluster(arguments: &args::Size, scenario: Scenario, client: HostShells) -> ResizableCluster {
     if arguments.against.is_some() {
-        return Cluster::existing(scenario);
+        return ResizableCluster::existing(scenario);
     }
     let zone = match &arguments.lose {
         Lose::Zone(label) => Some(label.clone()),
         _ => None,
     };
-    Cluster::new(scenario, client, zone)
+    ResizableCluster::new(scenario, client, zone)
 }
 
 fn scenario(arguments: &args::Size, color: Color) -> io::Result<Option<Scenario>> {

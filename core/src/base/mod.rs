@@ -5,8 +5,8 @@
 //! Modules, each using only those before it: `time`, `rng`, `collections`, `ids`, `units`, `escape`,
 //! `kernel`, `diagnostic`, `yaml`, `go_template`.
 
-pub mod collections;
-pub mod diagnostic;
+pub(crate) mod collections;
+pub(crate) mod diagnostic;
 pub mod escape;
 pub(crate) mod go_template;
 pub mod ids;
@@ -14,4 +14,4 @@ pub(crate) mod kernel;
 pub mod rng;
 pub mod time;
 pub mod units;
-pub mod yaml;
+pub(crate) mod yaml;

@@ -50,10 +50,10 @@ pub struct Rate(
 );
 
 /// An error message; a second line is a hint.
-type Refusal = String;
+type UnitError = String;
 
 impl Duration {
-    fn parse(text: &str) -> Result<Self, Refusal> {
+    fn parse(text: &str) -> Result<Self, UnitError> {
         match parse_duration(text) {
             Ok(nanoseconds) => Ok(Self(nanoseconds)),
             Err(_) if text.starts_with('-') => Err(format!("`{text}` is a negative duration")),
@@ -79,7 +79,7 @@ impl fmt::Display for Duration {
 const SIZE_UNITS: [&str; 6] = ["", "KiB", "MiB", "GiB", "TiB", "PiB"];
 
 impl Bytes {
-    fn parse(text: &str) -> Result<Self, Refusal> {
+    fn parse(text: &str) -> Result<Self, UnitError> {
         let number_end = text
             .find(|c: char| !c.is_ascii_digit() && c != '.')
             .unwrap_or(text.len());
@@ -114,7 +114,7 @@ impl Bytes {
 impl std::str::FromStr for Bytes {
     type Err = String;
 
-    fn from_str(text: &str) -> Result<Self, Refusal> {
+    fn from_str(text: &str) -> Result<Self, UnitError> {
         Self::parse(text)
     }
 }
@@ -132,7 +132,7 @@ impl fmt::Display for Bytes {
 }
 
 impl Bandwidth {
-    fn parse(text: &str) -> Result<Self, Refusal> {
+    fn parse(text: &str) -> Result<Self, UnitError> {
         let Bytes(amount) = Bytes::parse(text.strip_suffix("/s").unwrap_or(text))?;
         if amount == 0 {
             return Err("nothing would ever arrive with a bandwidth of 0".to_owned());
@@ -148,7 +148,7 @@ impl fmt::Display for Bandwidth {
 }
 
 impl Cpus {
-    fn parse(text: &str) -> Result<Self, Refusal> {
+    fn parse(text: &str) -> Result<Self, UnitError> {
         decimal(text, 1_000_000_000, false)
             .and_then(|nano| i64::try_from(nano).ok())
             .map(Self)
@@ -164,7 +164,7 @@ impl Cpus {
 impl std::str::FromStr for Cpus {
     type Err = String;
 
-    fn from_str(text: &str) -> Result<Self, Refusal> {
+    fn from_str(text: &str) -> Result<Self, UnitError> {
         Self::parse(text)
     }
 }
@@ -179,7 +179,7 @@ impl Probability {
     /// Always.
     pub const CERTAIN: Self = Self(1_000_000);
 
-    fn parse(text: &str) -> Result<Self, Refusal> {
+    fn parse(text: &str) -> Result<Self, UnitError> {
         let parts = match text.strip_suffix('%') {
             Some(percent) => decimal(percent.trim_end(), 10_000, false),
             None => decimal(text, 1_000_000, false),
@@ -207,7 +207,7 @@ impl Rate {
     /// The maximum: a million requests per second.
     const MAX: u64 = 1_000_000_000;
 
-    fn parse(text: &str) -> Result<Self, Refusal> {
+    fn parse(text: &str) -> Result<Self, UnitError> {
         let number = text.strip_suffix("/s").unwrap_or(text);
         decimal(number, 1_000, false)
             .filter(|&parts| parts > 0 && parts <= Self::MAX)

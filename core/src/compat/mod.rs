@@ -2,4 +2,5 @@
 //!
 //! The core itself uses none of them. `cargo xtask test --only api` checks that none is missing.
 
+mod members;
 pub(crate) mod paths;

@@ -4,10 +4,11 @@
 #[doc(hidden)]
 pub mod agent {
     pub use crate::node::agent::*;
+    pub use crate::node::agent::{ContainerArgv as CommandLine, ContainerEvent as Happening};
     pub use crate::state::engine::{
-        ALL_OTHER_IMAGES, Assignments, Behaviour, BoundPort, Health, Image, LocalVolumes,
-        OnSigterm, Output, Report, SERVICE_TIME, STORAGE_PLUGIN_NS, Serving, Timing, check_create,
-        check_start,
+        ALL_OTHER_IMAGES, Assignments, Behaviour, BoundPort, EngineTiming as Timing, Health, Image,
+        LocalVolumes, OnSigterm, OutputLine as Output, SERVICE_TIME, STORAGE_PLUGIN_NS, Serving,
+        StatusReport as Report, check_create, check_start,
     };
     pub use crate::state::naming::container_name;
     pub use crate::state::registry::familiar;
@@ -15,37 +16,200 @@ pub mod agent {
 
 #[doc(hidden)]
 pub mod client {
-    pub use crate::shell::{Client, WORKING_DIRECTORY, absolute, directory};
+    pub use crate::shell::{HostShells as Client, WORKING_DIRECTORY, absolute, directory};
+}
+
+#[doc(hidden)]
+pub mod collections {
+    pub use crate::base::collections::StableSort as Order;
+    pub use crate::base::collections::*;
+}
+
+#[doc(hidden)]
+pub mod console {
+    pub use crate::run::console::*;
+    pub use crate::run::console::{CallerRequest as Request, ExecOutput as Printed};
 }
 
 /// State shared by all components: clock, event queue, store, network, random streams and trace.
 pub mod context {
     #[doc(hidden)]
-    pub use crate::base::kernel::{EventQueue, Fingerprint, History, Moment, Room, Timer, World};
+    pub use crate::base::kernel::{
+        EventQueue, Fingerprint, History, Moment, ReservedPositions as Room, Timer, World,
+    };
     pub use crate::state::context::*;
+    #[doc(hidden)]
+    pub use crate::state::context::{
+        RecordKind as What, RecordedSlot as Place, Replay as Followed, StartFailure as Failure,
+    };
+}
+
+#[doc(hidden)]
+pub mod control {
+    pub use crate::manager::control::GrpcCode as Code;
+    pub use crate::manager::control::*;
+}
+
+/// Lessons that the simulator checks itself.
+pub mod course {
+    #[doc(hidden)]
+    pub use crate::tools::course::LessonVerdict as Verdict;
+    pub use crate::tools::course::*;
+}
+
+/// Diagnostics: errors and warnings about a text, as plain data.
+pub mod diagnostic {
+    #[doc(hidden)]
+    pub use crate::base::diagnostic::SourceText as Source;
+    pub use crate::base::diagnostic::*;
 }
 
 /// Exported by `crate::docker`, which is a folder and a public module.
 pub(crate) mod in_docker {
     pub use crate::docker::cli::*;
+    pub use crate::docker::cli::{CommandOutput as Outcome, DockerCommand as Command};
+
+    #[doc(hidden)]
+    pub mod flags {
+        pub use crate::docker::cli::flags::*;
+        pub use crate::docker::cli::flags::{FlagKind as Kind, ItemKind as Item};
+    }
 
     #[doc(hidden)]
     pub mod print {
         pub use crate::base::go_template::{TEMPLATE_ERROR, Template, capitalised};
         pub use crate::docker::cli::print::*;
+        pub use crate::docker::cli::print::{
+            EngineEvent as Event, ProgressMessage as Message, TextTable as Table,
+        };
     }
+
+    #[doc(hidden)]
+    pub mod tree {
+        pub use crate::docker::cli::tree::Arity as Args;
+        pub use crate::docker::cli::tree::*;
+    }
+
+    #[doc(hidden)]
+    pub mod values {
+        pub use crate::docker::cli::values::*;
+        pub use crate::docker::cli::values::{FlagValue as Value, ListFilter as Filter};
+    }
+}
+
+#[doc(hidden)]
+pub mod engine {
+    pub use crate::state::engine::*;
+    pub use crate::state::engine::{
+        EngineTiming as Timing, OutputLine as Output, StatusReport as Report,
+    };
+}
+
+/// Many runs of one scenario: under failures, with other parameters, or compared with another one.
+pub mod explore {
+    pub use crate::tools::explore::*;
+
+    /// Batches: the numbered runs of a sweep or a check, to be run in parts and on several machines.
+    pub mod batch {
+        #[doc(hidden)]
+        pub use crate::tools::explore::batch::BatchInput as Input;
+        pub use crate::tools::explore::batch::*;
+    }
+
+    /// Fault injection: tries each fault on each node and task at every moment that matters, then several
+    /// at once, and finds out which requirements they violate.
+    pub mod check {
+        pub use crate::tools::explore::check::*;
+        #[doc(hidden)]
+        pub use crate::tools::explore::check::{CheckPlayer as Player, Violations as Verdict};
+    }
+
+    /// Two runs side by side: where they diverge, why, and how the results differ.
+    pub mod compare {
+        pub use crate::tools::explore::compare::*;
+        #[doc(hidden)]
+        pub use crate::tools::explore::compare::{
+            PlacementDifference as Placement, ScenarioChange as Change,
+        };
+    }
+
+    /// The faults that `check` injects: each begins, lasts for a while, and is reverted.
+    pub mod fault {
+        #[doc(hidden)]
+        pub use crate::tools::explore::fault::TimedFault as Fault;
+        pub use crate::tools::explore::fault::*;
+    }
+
+    /// The result of `check`: for each requirement the failures that violate it, the worst first.
+    pub mod findings {
+        #[doc(hidden)]
+        pub use crate::tools::explore::findings::FindingRow as Row;
+        pub use crate::tools::explore::findings::*;
+    }
+
+    /// One scenario with many parameter values: how the result depends on them.
+    pub mod sweep {
+        pub use crate::tools::explore::sweep::*;
+        #[doc(hidden)]
+        pub use crate::tools::explore::sweep::{SweepPlayer as Player, SweepRecord as Record};
+    }
+}
+
+/// Imports a real cluster: converts the output of `docker node inspect` and similar commands to a scenario,
+/// so that a change can be rehearsed.
+pub mod import {
+    pub use crate::tools::import::*;
+    #[doc(hidden)]
+    pub use crate::tools::import::{ImportSummary as Summary, InspectOutput as Input};
 }
 
 /// The simulation kernel: event queue, history and trace for any model.
 pub mod kernel {
+    #[doc(hidden)]
+    pub use crate::base::kernel::ReservedPositions as Room;
     pub use crate::base::kernel::*;
     #[doc(hidden)]
     pub use crate::state::context::{
-        Amendment, Choices, Components, Context, Event, Failure, Followed, Place, RaftStep,
-        RecentChanges, Settings, TaskChoice, Ties, What,
+        Amendment, Choices, Components, Context, Event, RaftStep, RecentChanges,
+        RecordKind as What, RecordedSlot as Place, Replay as Followed, Settings,
+        StartFailure as Failure, TaskChoice, Ties,
     };
     #[doc(hidden)]
     pub use crate::state::raft::Elections;
+}
+
+/// Rehearses maintenance: drains, reboots and reactivates every node, one after the other.
+pub mod maintenance {
+    pub use crate::tools::maintenance::*;
+    #[doc(hidden)]
+    pub use crate::tools::maintenance::{MaintenanceOptions as Question, NodeMaintenance as Turn};
+}
+
+#[doc(hidden)]
+pub mod mesh {
+    pub use crate::node::mesh::*;
+    pub use crate::node::mesh::{BackendTable as Table, ConnectResult as Answer};
+}
+
+/// Explanations, notices, risks and remedies as values: a stable code, typed arguments, and the
+/// English text.
+pub mod message {
+    #[doc(hidden)]
+    pub use crate::state::message::CatalogueEntry as Entry;
+    pub use crate::state::message::*;
+}
+
+/// The objects of a swarm and their specs, with SwarmKit's names.
+pub mod model {
+    #[doc(hidden)]
+    pub use crate::state::model::DriverConfig as Driver;
+    pub use crate::state::model::*;
+}
+
+#[doc(hidden)]
+pub mod network {
+    pub use crate::state::network::HostNetwork as Network;
+    pub use crate::state::network::*;
 }
 
 #[doc(hidden)]
@@ -54,14 +218,170 @@ pub mod page {
     pub use crate::tools::playground_schema::*;
 }
 
+/// The dry run: what would `docker stack deploy` do to this cluster?
+pub mod plan {
+    pub use crate::tools::plan::*;
+    #[doc(hidden)]
+    pub use crate::tools::plan::{
+        ChangeKind as Action, Deployment as Question, DeploymentPlan as Plan,
+        ObjectChange as Change, PlanEvent as Moment, Shortfall as Short,
+    };
+}
+
+#[doc(hidden)]
+pub mod raft {
+    pub use crate::state::raft::*;
+    pub use crate::state::raft::{
+        ProcessState as Process, RaftMessage as Message, RaftNews as News,
+    };
+}
+
 /// Renderings of a run: functions of its state and its trace, without logic of their own.
 pub mod report {
     pub use crate::run::report::*;
+
+    /// The availability of services: how many of their tasks run, over time.
+    pub mod availability {
+        #[doc(hidden)]
+        pub use crate::run::report::availability::AvailabilityWatch as Watch;
+        pub use crate::run::report::availability::*;
+    }
+
+    /// Reports to pass on: a result as headings, tables, charts and commands, independent of the format.
+    pub mod document {
+        pub use crate::run::report::document::*;
+        #[doc(hidden)]
+        pub use crate::run::report::document::{
+            ChartRow as Line, DocumentPart as Part, FileLocation as Place, ListItem as Item,
+            Rating as Verdict, TestCase as Case,
+        };
+    }
 
     #[doc(hidden)]
     pub mod onlooker {
         pub use crate::run::report::incremental::{IncrementalView as Onlooker, News};
     }
+
+    /// The result of a run, used by every command, the playground and the Rust API.
+    pub mod outcome {
+        #[doc(hidden)]
+        pub use crate::run::report::outcome::UnplacedTasks as Unplaced;
+        pub use crate::run::report::outcome::*;
+    }
+
+    /// The problems of a run: the single source of reports, JSON and exit codes.
+    pub mod problems {
+        #[doc(hidden)]
+        pub use crate::run::report::problems::ProblemSeverity as Severity;
+        pub use crate::run::report::problems::*;
+    }
+
+    /// The scheduler's explanation of a placement, for the playground.
+    pub mod reasons {
+        #[doc(hidden)]
+        pub use crate::run::report::reasons::PlacementReasons as Why;
+        pub use crate::run::report::reasons::*;
+    }
+
+    /// What services reserve on each node, and what is left.
+    pub mod rooms {
+        #[doc(hidden)]
+        pub use crate::run::report::rooms::NodeCapacity as Room;
+        pub use crate::run::report::rooms::*;
+    }
+
+    /// The timeline: one line for each event.
+    pub mod timeline {
+        pub use crate::run::report::timeline::*;
+        #[doc(hidden)]
+        pub use crate::run::report::timeline::{
+            EntryKind as Kind, TimelineBuilder as Teller, TimelineEntry as Line,
+        };
+    }
+
+    /// The results of client requests: in total, by task and node, and for each second.
+    pub mod traffic {
+        pub use crate::run::report::traffic::*;
+        #[doc(hidden)]
+        pub use crate::run::report::traffic::{
+            RequestFailure as Failure, RequestView as Request, TrafficWatch as Watch,
+        };
+    }
+
+    /// The state of a swarm for the playground: nodes and services as objects, and tasks as rows of
+    /// numbers, because there can be many.
+    pub mod view {
+        #[doc(hidden)]
+        pub use crate::run::report::view::PredecessorView as Predecessor;
+        pub use crate::run::report::view::*;
+    }
+
+    /// How requests would have ended with other service settings.
+    pub mod what_if {
+        #[doc(hidden)]
+        pub use crate::run::report::what_if::WhatIfCase as Case;
+        pub use crate::run::report::what_if::*;
+    }
+}
+
+/// The scenario file: a cluster, steps, traffic and expectations.
+pub mod scenario {
+    #[doc(hidden)]
+    pub use crate::run::scenario::Located as Placed;
+    pub use crate::run::scenario::*;
+}
+
+/// The scheduler: assigns pending tasks to nodes, or records why it cannot.
+pub mod scheduler {
+    pub use crate::manager::scheduler::*;
+
+    /// Explains why a task was placed on its node, or why it cannot be placed.
+    pub mod explain {
+        #[doc(hidden)]
+        pub use crate::manager::scheduler::explain::PlacementVerdict as Verdict;
+        pub use crate::manager::scheduler::explain::*;
+    }
+
+    /// The filter pipeline: decides which nodes can run a task.
+    pub mod filters {
+        pub use crate::manager::scheduler::filters::*;
+        #[doc(hidden)]
+        pub use crate::manager::scheduler::filters::{
+            FilterChange as Change, FilterContext as Context, Mismatch as Finding,
+            Mismatches as Findings,
+        };
+    }
+
+    /// Places one group of equal tasks.
+    pub mod placement {
+        #[doc(hidden)]
+        pub use crate::manager::scheduler::placement::PlacedTask as Placed;
+        pub use crate::manager::scheduler::placement::*;
+    }
+
+    /// The scheduler's own view of the cluster.
+    pub mod view {
+        #[doc(hidden)]
+        pub use crate::manager::scheduler::view::SchedulerView as View;
+        pub use crate::manager::scheduler::view::*;
+    }
+}
+
+/// Exported by `crate::shell`, which is a folder and a public module.
+pub(crate) mod in_shell {
+    pub use crate::shell::ProcessStep as Step;
+}
+
+/// Exported by `crate::shell::syntax`.
+pub(crate) mod in_shell_syntax {
+    pub use crate::shell::syntax::ListOperator as Joint;
+}
+
+/// Finds the smallest cluster that runs stacks and survives a failure.
+pub mod sizing {
+    #[doc(hidden)]
+    pub use crate::tools::sizing::ResizableCluster as Cluster;
+    pub use crate::tools::sizing::*;
 }
 
 #[doc(hidden)]
@@ -69,18 +389,51 @@ pub mod stack {
     pub use crate::docker::compose::*;
 }
 
+/// The replicated store: versioned objects, secondary indices and a change feed.
+pub mod store {
+    pub use crate::state::store::*;
+    #[doc(hidden)]
+    pub use crate::state::store::{CompletedTasks as Done, WriteBatch as Batch};
+}
+
+/// Random clusters, services, scenes and plans for property tests.
+#[cfg(feature = "proptest")]
+pub mod strategies {
+    pub use crate::tools::strategies::*;
+    #[doc(hidden)]
+    pub use crate::tools::strategies::{PlanStep as Step, TaskGroup as Group};
+}
+
 #[doc(hidden)]
 pub mod tally {
     pub use crate::state::request_stats::*;
+    pub use crate::state::request_stats::{LoggedRequest as Ended, RequestResult as Outcome};
 }
 
 #[doc(hidden)]
 pub mod terminal {
-    pub use crate::docker::call::{Call, Engine, files_of, run_at_engine};
+    pub use crate::docker::call::{
+        EngineHandle as Engine, ParsedCall as Call, files_of, run_at_engine,
+    };
     pub use crate::docker::container_fs::{container_files, set_container_files};
+    pub use crate::docker::daemon::Continuation as Next;
     pub use crate::docker::daemon::*;
-    pub use crate::docker::http::{Answer, Request, Response, Target, headers};
-    pub use crate::docker::server::{Membership, look};
+    pub use crate::docker::http::{
+        Request, RequestTarget as Target, Response, TimedResponse as Answer, headers,
+    };
+    pub use crate::docker::server::{MembershipRequest as Membership, look};
     pub use crate::docker::wait_step::WaitStep;
     pub use crate::run::simulation::{bring_files, missing_files};
+}
+
+#[doc(hidden)]
+pub mod traffic {
+    pub use crate::node::traffic::TrafficTarget as Target;
+    pub use crate::node::traffic::*;
+}
+
+#[doc(hidden)]
+pub mod yaml {
+    pub use crate::base::yaml::YamlDocument as Document;
+    pub use crate::base::yaml::*;
 }

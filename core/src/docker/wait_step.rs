@@ -1,7 +1,7 @@
 //! What a program that blocks its terminal returns when it is polled.
 
 use crate::base::time::SimTime;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 
 /// The result of polling a wait.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,5 +17,5 @@ pub enum WaitStep {
     /// Poll again at exactly this time, if any. A run may end before it.
     Background(Option<SimTime>),
     /// It is over, with this outcome.
-    Answered(Outcome),
+    Answered(CommandOutput),
 }

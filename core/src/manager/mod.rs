@@ -6,8 +6,8 @@
 //! `csi`, `dispatcher`.
 
 pub mod allocator;
-pub mod control;
+pub(crate) mod control;
 pub mod csi;
 pub mod dispatcher;
 pub mod orchestrator;
-pub mod scheduler;
+pub(crate) mod scheduler;

@@ -5,5 +5,5 @@
 //! Modules, each using only those before it: `agent`, `mesh`, `traffic`.
 
 pub(crate) mod agent;
-pub mod mesh;
-pub mod traffic;
+pub(crate) mod mesh;
+pub(crate) mod traffic;

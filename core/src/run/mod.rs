@@ -4,7 +4,7 @@
 //! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`.
 //! Modules, each using only those before it: `scenario`, `simulation`, `report`, `console`.
 
-pub mod console;
+pub(crate) mod console;
 pub(crate) mod report;
-pub mod scenario;
+pub(crate) mod scenario;
 pub mod simulation;

@@ -28,7 +28,7 @@ const DEPTH_MAX: u32 = 32;
 
 /// The value of an expression. Assignments change the variables.
 pub(super) fn value(text: &str, shell: &mut Shell) -> Result<i64, String> {
-    let mut reader = Reader {
+    let mut reader = ArithmeticParser {
         rest: text,
         shell,
         depth: 0,
@@ -40,13 +40,13 @@ pub(super) fn value(text: &str, shell: &mut Shell) -> Result<i64, String> {
     }
 }
 
-struct Reader<'r> {
+struct ArithmeticParser<'r> {
     rest: &'r str,
     shell: &'r mut Shell,
     depth: u32,
 }
 
-impl Reader<'_> {
+impl ArithmeticParser<'_> {
     fn eat(&mut self, token: &str) -> bool {
         let rest = self.rest.trim_start();
         let after = rest.strip_prefix(token);

@@ -42,21 +42,21 @@ pub(super) struct Expander<'e> {
 
 /// A field as text, and as a pattern in which quoted letters are escaped.
 #[derive(Default)]
-struct Field {
+struct ExpandedField {
     text: String,
     pattern: String,
     is_pattern: bool,
 }
 
 #[derive(Default)]
-struct Fields {
-    done: Vec<Field>,
-    open: Option<Field>,
+struct ExpandedFields {
+    done: Vec<ExpandedField>,
+    open: Option<ExpandedField>,
     /// Whether values are split into fields.
     splits: bool,
 }
 
-impl Fields {
+impl ExpandedFields {
     fn push(&mut self, text: &str, is_quoted: bool) {
         let field = self.open.get_or_insert_default();
         field.text.push_str(text);
@@ -114,9 +114,9 @@ impl<'e> Expander<'e> {
         }
         let start = all.len();
         for word in self.braces(word)? {
-            let mut fields = Fields {
+            let mut fields = ExpandedFields {
                 splits: true,
-                ..Fields::default()
+                ..ExpandedFields::default()
             };
             self.parts(&word, &mut fields)?;
             fields.end();
@@ -153,8 +153,8 @@ impl<'e> Expander<'e> {
         Ok(self.whole(word)?.pattern)
     }
 
-    fn whole(&mut self, word: &Word) -> Result<Field, Stop> {
-        let mut fields = Fields::default();
+    fn whole(&mut self, word: &Word) -> Result<ExpandedField, Stop> {
+        let mut fields = ExpandedFields::default();
         self.parts(word, &mut fields)?;
         Ok(fields.open.unwrap_or_default())
     }
@@ -166,7 +166,7 @@ impl<'e> Expander<'e> {
         Ok(())
     }
 
-    fn parts(&mut self, word: &Word, fields: &mut Fields) -> Result<(), Stop> {
+    fn parts(&mut self, word: &Word, fields: &mut ExpandedFields) -> Result<(), Stop> {
         for (index, part) in word.parts.iter().enumerate() {
             let is_quoted = part.is_quoted;
             match &part.kind {
@@ -203,14 +203,14 @@ impl<'e> Expander<'e> {
         Ok(())
     }
 
-    fn operand(&mut self, word: &Word, fields: &mut Fields) -> Result<(), Stop> {
+    fn operand(&mut self, word: &Word, fields: &mut ExpandedFields) -> Result<(), Stop> {
         let before = std::mem::replace(&mut self.is_operand, true);
         let pushed = self.parts(word, fields);
         self.is_operand = before;
         pushed
     }
 
-    fn push_value(&self, value: &str, is_quoted: bool, fields: &mut Fields) {
+    fn push_value(&self, value: &str, is_quoted: bool, fields: &mut ExpandedFields) {
         let separators = self.shell.value("IFS").unwrap_or(" \t\n");
         fields.push_value(value, is_quoted, separators);
     }
@@ -220,7 +220,7 @@ impl<'e> Expander<'e> {
         name: &str,
         operation: Option<&(Operation, Word)>,
         is_quoted: bool,
-        fields: &mut Fields,
+        fields: &mut ExpandedFields,
     ) -> Result<(), Stop> {
         let arguments = Arc::clone(&self.shell.arguments);
         let arguments = arguments.get(1..).unwrap_or_default();

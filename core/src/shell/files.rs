@@ -87,7 +87,7 @@ impl Files {
             .map(str::to_owned)
             .collect();
         // Paths are sorted differently: `a.b` comes between `a` and `a/b`.
-        crate::base::collections::Order::order(&mut names[..]);
+        crate::base::collections::StableSort::order(&mut names[..]);
         names.dedup();
         names
     }

@@ -1,7 +1,7 @@
 //! Files, shells and environment variables of the hosts on which commands run.
 //!
 //! Every host starts with the files of the scenario. Files that a command writes exist only on the host
-//! where it runs ([`Client::stand_at`]). Containers see them only through mounts.
+//! where it runs ([`HostShells::stand_at`]). Containers see them only through mounts.
 
 use std::sync::Arc;
 
@@ -13,27 +13,27 @@ pub const WORKING_DIRECTORY: &str = "/root";
 
 /// The files and the shell of a host.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Machine {
+struct HostState {
     files: Files,
     shell: Shell,
 }
 
 /// The hosts, and the environment of the current program. Clones share their contents.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Client {
+pub struct HostShells {
     /// The hostname of the current host.
     name: Arc<str>,
     /// The initial state of every host.
-    first: Machine,
+    first: HostState,
     /// Hosts on which a command has run, by hostname.
-    machines: Arc<BTreeMap<Arc<str>, Machine>>,
+    machines: Arc<BTreeMap<Arc<str>, HostState>>,
     /// The shell that called the current program.
     shell: Shell,
     /// Its standard input.
     input: Option<Arc<str>>,
 }
 
-impl Default for Client {
+impl Default for HostShells {
     fn default() -> Self {
         let mut shell = Shell::default();
         shell.is_bash = true;
@@ -44,7 +44,7 @@ impl Default for Client {
         }
         Self {
             name: "".into(),
-            first: Machine {
+            first: HostState {
                 files: Files::default(),
                 shell: shell.clone(),
             },
@@ -55,7 +55,7 @@ impl Default for Client {
     }
 }
 
-impl Client {
+impl HostShells {
     /// Selects the host on which the next command line runs.
     pub fn stand_at(&mut self, hostname: &str) {
         if !self.machines.contains_key(hostname) {
@@ -85,17 +85,17 @@ impl Client {
         absolute(&self.shell.directory, name)
     }
 
-    fn here(&self) -> &Machine {
+    fn here(&self) -> &HostState {
         self.machines.get(&self.name).unwrap_or(&self.first)
     }
 
-    fn here_mut(&mut self) -> &mut Machine {
+    fn here_mut(&mut self) -> &mut HostState {
         let machines = Arc::make_mut(&mut self.machines);
         machines.get_mut(&self.name).unwrap_or(&mut self.first)
     }
 
     /// Changes all hosts, and the initial state of further ones.
-    fn everywhere(&mut self, change: impl Fn(&mut Machine)) {
+    fn everywhere(&mut self, change: impl Fn(&mut HostState)) {
         change(&mut self.first);
         if !self.machines.is_empty() {
             Arc::make_mut(&mut self.machines)
@@ -204,7 +204,7 @@ mod tests {
 
     #[test]
     fn what_is_written_stays_at_its_machine() {
-        let mut client = Client::default();
+        let mut client = HostShells::default();
         client.give("page", "given");
         client.stand_at("worker1");
         client.write("page", "of worker1");
@@ -219,7 +219,7 @@ mod tests {
 
     #[test]
     fn names_lead_to_the_same_file_however_they_are_written() {
-        let mut client = Client::default();
+        let mut client = HostShells::default();
         client.write("./a/b.yml", "one");
         assert_eq!(client.read("/root/a//c/../b.yml").unwrap().as_ref(), "one");
         let older = client.clone();

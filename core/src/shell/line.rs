@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::parse::{SyntaxError, parse};
-use super::syntax::{Item, Joint, Script};
+use super::syntax::{Item, ListOperator, Script};
 
 /// A command line: its text, and the parsed script or the syntax error.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,15 +31,15 @@ impl Line {
     }
 
     /// The pipelines of a one-line list, each with the operator before it. Anything else is returned whole.
-    pub fn pipelines(&self) -> Vec<(Joint, Self)> {
+    pub fn pipelines(&self) -> Vec<(ListOperator, Self)> {
         let items: &[Item] = self.script.as_ref().map_or(&[], |script| &script.items);
         let is_list = items.len() > 1 && !self.text.contains('\n');
         if !is_list || items.iter().any(|item| item.is_background) {
-            return vec![(Joint::Then, self.clone())];
+            return vec![(ListOperator::Then, self.clone())];
         }
         let alone = |item: &Item| {
             let text = self.text[item.range.clone()].into();
-            let joint = Joint::Then;
+            let joint = ListOperator::Then;
             let items = vec![Item {
                 joint,
                 ..item.clone()

@@ -3,6 +3,8 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+pub use crate::compat::paths::in_shell_syntax::*;
+
 /// A list of commands: a typed line, the body of a loop, a whole file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Script {
@@ -14,7 +16,7 @@ pub struct Script {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Item {
     /// The condition on the previous exit code.
-    pub joint: Joint,
+    pub joint: ListOperator,
     /// `!`: whether its exit code is inverted.
     pub is_negated: bool,
     /// `&`
@@ -27,13 +29,13 @@ pub struct Item {
 
 /// The operator before a pipeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Joint {
+pub enum ListOperator {
     /// `;`, a new line, or nothing.
     Then,
     /// `&&`
-    IfWell,
+    And,
     /// `||`
-    IfNot,
+    Or,
 }
 
 /// A command with its redirections.

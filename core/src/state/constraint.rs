@@ -219,7 +219,7 @@ impl Constraint {
             .map(|address| address.to_canonical());
         let holds = if let Ok(wanted) = self.value.parse::<IpAddr>() {
             actual == Some(wanted.to_canonical())
-        } else if let Some(network) = Cidr::parse(&self.value) {
+        } else if let Some(network) = IpNet::parse(&self.value) {
             actual.is_some_and(|address| network.contains(address))
         } else {
             // An invalid address never matches, with either operator.
@@ -287,13 +287,13 @@ fn is_value_character(character: char) -> bool {
 }
 
 /// A network in CIDR notation.
-struct Cidr {
+struct IpNet {
     network: u128,
     prefix_bits: u32,
     is_v4: bool,
 }
 
-impl Cidr {
+impl IpNet {
     fn parse(text: &str) -> Option<Self> {
         let (address, prefix) = text.split_once('/')?;
         let address: IpAddr = address.parse().ok()?;

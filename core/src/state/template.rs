@@ -18,7 +18,7 @@ use crate::state::model::{ContainerSpec, Labels, Mount, Task, TaskSpec};
 use crate::state::naming::container_name;
 
 /// The spec of a task with its templates expanded.
-pub(crate) fn fill_in(
+pub(crate) fn expand_templates(
     context: &Context,
     node: NodeId,
     task: &Task,
@@ -35,14 +35,18 @@ pub(crate) fn fill_in(
 
 /// The spec that a task's container was created from.
 pub(crate) fn spec_on_node(context: &Context, task: &Task) -> Arc<TaskSpec> {
-    let filled = task.node_id.map(|node| fill_in(context, node, task));
+    let filled = task
+        .node_id
+        .map(|node| expand_templates(context, node, task));
     filled
         .and_then(Result::ok)
         .unwrap_or_else(|| Arc::clone(&task.spec))
 }
 
 /// Expands the templates of a container spec with placeholder names, to validate them.
-pub(crate) fn try_out(container: &ContainerSpec) -> Result<Cow<'_, ContainerSpec>, String> {
+pub(crate) fn validate_templates(
+    container: &ContainerSpec,
+) -> Result<Cow<'_, ContainerSpec>, String> {
     if !has_templates(container) {
         return Ok(Cow::Borrowed(container));
     }
@@ -144,7 +148,7 @@ fn fill(text: &str, names: &Value) -> Result<String, String> {
     if !text.contains("{{") {
         return Ok(text.to_owned());
     }
-    Template::parse_in_spec(text)?.fill_in(names)
+    Template::parse_in_spec(text)?.expand_templates(names)
 }
 
 #[cfg(test)]
@@ -179,7 +183,7 @@ mod tests {
                 hostname: hostname.to_owned(),
                 ..ContainerSpec::default()
             };
-            let tried = try_out(&container);
+            let tried = validate_templates(&container);
             let tried = tried.map(|container| container.hostname.clone());
             let _ = writeln!(text, "{hostname}\n  {}", tried.unwrap_or_else(|why| why));
         }

@@ -14,7 +14,7 @@
 use super::Swarm;
 use crate::base::ids::NodeId;
 use crate::base::time::HOUR;
-use crate::state::context::What;
+use crate::state::context::RecordKind;
 use crate::state::message;
 use crate::state::model::CaConfig;
 
@@ -53,7 +53,7 @@ impl Swarm {
         }
         let name = known.hostname();
         let what = message::fault::certificate_ended(name);
-        let fault = What::Fault { what, lost: None };
+        let fault = RecordKind::Fault { what, lost: None };
         self.kernel.trace.record(now, fault);
         self.kernel.expired.insert(node, until);
         true

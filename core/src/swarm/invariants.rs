@@ -45,7 +45,7 @@ impl fmt::Display for Violation {
 
 /// What the commits of one event changed.
 #[derive(Default)]
-pub(super) struct Changed {
+pub(super) struct TouchedObjects {
     /// Tasks whose state moved backwards.
     back: Vec<(Arc<Task>, Arc<Task>)>,
     /// Tasks created.
@@ -55,7 +55,7 @@ pub(super) struct Changed {
     commits: u64,
 }
 
-impl Changed {
+impl TouchedObjects {
     pub(super) fn note(&mut self, commit: &Commit) {
         self.commits += 1;
         for change in &commit.changes {
@@ -104,7 +104,7 @@ impl Swarm {
     }
 
     /// Checks the invariants of what one event changed.
-    pub(super) fn check_changed(&self, changed: &Changed) -> Result<(), Violation> {
+    pub(super) fn check_changed(&self, changed: &TouchedObjects) -> Result<(), Violation> {
         if changed.commits == 0 {
             return Ok(());
         }
@@ -234,19 +234,31 @@ fn shared_address(store: &Store) -> Option<String> {
     let tasks = tasks.flat_map(|task| {
         let owner = move || describe(store, task);
         let given = task.networks.iter();
-        given.map(move |it| (it.network.id, it.address, Box::new(owner) as Owner<'_>))
+        given.map(move |it| {
+            (
+                it.network.id,
+                it.address,
+                Box::new(owner) as DescribeOwner<'_>,
+            )
+        })
     });
     let nodes = store.nodes().flat_map(|node| {
         let owner = move || format!("node {}", node.hostname());
         let given = node.attachments.iter();
-        given.map(move |it| (it.network.id, it.address, Box::new(owner) as Owner<'_>))
+        given.map(move |it| {
+            (
+                it.network.id,
+                it.address,
+                Box::new(owner) as DescribeOwner<'_>,
+            )
+        })
     });
     let services = store.services().flat_map(|service| {
         let owner = move || format!("service {}", service.name());
         let given = service.endpoint.iter().flat_map(|it| &it.virtual_ips);
-        given.map(move |it| (it.network, it.address, Box::new(owner) as Owner<'_>))
+        given.map(move |it| (it.network, it.address, Box::new(owner) as DescribeOwner<'_>))
     });
-    let mut owners: BTreeMap<(NetworkId, u32), Owner<'_>> = BTreeMap::new();
+    let mut owners: BTreeMap<(NetworkId, u32), DescribeOwner<'_>> = BTreeMap::new();
     for (network, address, owner) in tasks.chain(nodes).chain(services) {
         let Some(Cidr { address, .. }) = address else {
             continue;
@@ -261,7 +273,7 @@ fn shared_address(store: &Store) -> Option<String> {
 }
 
 /// Describes an owner; called only when there is a conflict.
-type Owner<'s> = Box<dyn Fn() -> String + 's>;
+type DescribeOwner<'s> = Box<dyn Fn() -> String + 's>;
 
 /// An object that an index of the store misses or misplaces.
 fn wrong_index(store: &Store) -> Option<String> {

@@ -14,7 +14,7 @@ use crate::manager::orchestrator::{constraint_enforcer, volume_enforcer};
 use crate::manager::scheduler::Scheduler;
 use crate::state::context::{Context, Event};
 use crate::state::engine::Assignments;
-use crate::state::engine::Report;
+use crate::state::engine::StatusReport;
 use crate::state::store::Commit;
 
 /// The leader's components; each is absent if the run disables it. As upstream, everything they
@@ -304,7 +304,7 @@ impl Leader {
     }
 
     /// Accepts status reports from an agent.
-    pub fn report(&mut self, context: &mut Context, reports: Vec<Report>) {
+    pub fn report(&mut self, context: &mut Context, reports: Vec<StatusReport>) {
         if let Some(dispatcher) = &mut self.dispatcher {
             dispatcher.report(context, reports);
         }

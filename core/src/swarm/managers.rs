@@ -14,8 +14,8 @@
 use super::sessions::Break;
 use super::{Leader, Swarm};
 use crate::base::ids::NodeId;
-use crate::state::context::{RaftStep, What};
-use crate::state::raft::{MemberId, News, Process};
+use crate::state::context::{RaftStep, RecordKind};
+use crate::state::raft::{MemberId, ProcessState, RaftNews};
 use crate::state::store::Store;
 
 impl Swarm {
@@ -119,25 +119,25 @@ impl Swarm {
     pub(super) fn handle_raft_news(&mut self) {
         for news in self.kernel.raft.take_news() {
             match news {
-                News::Campaigns(member) => self.note_raft(member, RaftStep::Campaigns),
-                News::Leads(member) => {
+                RaftNews::Campaigns(member) => self.note_raft(member, RaftStep::Campaigns),
+                RaftNews::Leads(member) => {
                     self.note_raft(member, RaftStep::Leads);
                     self.take_over(member);
                 }
-                News::LeadsNoLonger(member) => {
+                RaftNews::LeadsNoLonger(member) => {
                     self.note_raft(member, RaftStep::StepsDown);
                     if self.acting == Some(member) {
                         let is_gone = self
                             .kernel
                             .raft
                             .seat_of(member)
-                            .is_none_or(|seat| seat.process == Process::Gone);
+                            .is_none_or(|seat| seat.process == ProcessState::Gone);
                         self.lose_leader(if is_gone { Break::Silent } else { Break::Clean });
                     }
                 }
-                News::Written(number) => self.on_written(number),
-                News::Added(_) => {}
-                News::Removed(member, host) => {
+                RaftNews::Written(number) => self.on_written(number),
+                RaftNews::Added(_) => {}
+                RaftNews::Removed(member, host) => {
                     self.copies.remove(&member);
                     self.restart_manager(host);
                 }
@@ -175,10 +175,10 @@ impl Swarm {
     fn note_raft(&mut self, member: MemberId, step: RaftStep) {
         let context = &mut self.kernel;
         if let Some(seat) = context.raft.seat_of(member)
-            && seat.process != Process::Gone
+            && seat.process != ProcessState::Gone
         {
             let (node, term) = (seat.host, seat.member.term);
-            let what = What::Raft { node, term, step };
+            let what = RecordKind::Raft { node, term, step };
             context.trace.record(context.now, what);
         }
     }

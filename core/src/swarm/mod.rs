@@ -29,7 +29,7 @@ mod write_lock;
 pub(crate) use adoption::OldTask;
 pub use invariants::Violation;
 pub use leader::Leader;
-use sessions::{Sessions, Way};
+use sessions::{Direction, Sessions};
 use write_lock::WriteLock;
 
 use std::convert::Infallible;
@@ -39,11 +39,11 @@ use crate::base::ids::{NodeId, TaskId};
 use crate::base::kernel::{Fingerprint, Timer, World};
 use crate::base::time::SimTime;
 use crate::node::agent::{Agent, Agents, Container, EngineEnd};
-use crate::node::mesh::{Cluster, DataPlane, Mesh};
+use crate::node::mesh::{DataPlane, Mesh, MeshView};
 use crate::node::traffic::Traffic;
 use crate::state::ca::Signer;
 use crate::state::context::{Context, Event, Record, Settings};
-use crate::state::engine::{Assignments, Report};
+use crate::state::engine::{Assignments, StatusReport};
 use crate::state::raft::MemberId;
 use crate::state::store::{Store, Transaction};
 
@@ -152,7 +152,7 @@ impl Swarm {
 
     /// Passes commits to the components until no new ones follow.
     pub fn settle(&mut self) {
-        let mut changed = invariants::Changed::default();
+        let mut changed = invariants::TouchedObjects::default();
         loop {
             while let Some(commit) = self.kernel.store.next_commit() {
                 self.note_commit(&commit);
@@ -212,8 +212,8 @@ impl Swarm {
         self.cluster().container(task)
     }
 
-    pub(crate) fn cluster(&self) -> Cluster<'_> {
-        Cluster {
+    pub(crate) fn cluster(&self) -> MeshView<'_> {
+        MeshView {
             context: &self.kernel,
             agents: &self.agents,
         }
@@ -222,7 +222,7 @@ impl Swarm {
     /// The container network: name resolution and connections.
     pub fn data_plane(&mut self) -> DataPlane<'_> {
         DataPlane {
-            cluster: Cluster {
+            cluster: MeshView {
                 context: &self.kernel,
                 agents: &self.agents,
             },
@@ -342,11 +342,11 @@ impl Swarm {
 
     /// Sends an agent's reports to the leader if it has a session. Otherwise they are sent when it
     /// gets one.
-    fn report(&mut self, node: NodeId, reports: Vec<Report>) {
+    fn report(&mut self, node: NodeId, reports: Vec<StatusReport>) {
         if reports.is_empty() || !self.has_session(node) {
             return;
         }
-        match self.arrival(node, Way::ToLeader) {
+        match self.arrival(node, Direction::ToLeader) {
             None => self.leader.report(&mut self.kernel, reports),
             Some(at) => {
                 let event = Event::ReportsArrive { node, reports };
@@ -357,7 +357,7 @@ impl Swarm {
 
     /// Sends assignments to an agent, delayed by the latency of its links.
     fn tell(&mut self, node: NodeId, assignments: Assignments) {
-        match self.arrival(node, Way::ToAgent) {
+        match self.arrival(node, Direction::ToAgent) {
             None => self.deliver(node, &assignments),
             Some(at) => {
                 let assignments = Box::new(assignments);

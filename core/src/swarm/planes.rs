@@ -18,7 +18,7 @@ use crate::base::ids::NodeId;
 use crate::base::kernel::Timer;
 use crate::node::mesh::{Asker, Owner};
 use crate::state::ca::Signer;
-use crate::state::context::{Changed, Event, RecentChanges, What};
+use crate::state::context::{Changed, Event, RecentChanges, RecordKind};
 use crate::state::message::{Message, event};
 use crate::state::model::{Cluster, Meta};
 use crate::state::raft::{Group, MemberId};
@@ -272,7 +272,7 @@ impl Swarm {
     }
 
     pub(super) fn announce(&mut self, what: Message) {
-        let record = What::Fault { what, lost: None };
+        let record = RecordKind::Fault { what, lost: None };
         self.kernel.trace.record(self.kernel.now, record);
     }
 

@@ -10,7 +10,7 @@
 use super::Swarm;
 use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, SECOND};
-use crate::state::context::{Event, Followed};
+use crate::state::context::{Event, Replay};
 use crate::state::model::{Node, NodeRole};
 use crate::state::raft::MemberId;
 use crate::state::store::{Change, Delta};
@@ -197,7 +197,7 @@ impl Swarm {
         }
         let is_wanted = self.kernel.store.node(node);
         let hostname = is_wanted.map_or("", |node| node.hostname());
-        let is_stuck = |followed: &Followed| followed.is_stuck(hostname);
+        let is_stuck = |followed: &Replay| followed.is_stuck(hostname);
         if self.kernel.followed.as_ref().is_some_and(is_stuck) {
             // In the recording, the engine hung here.
             self.freeze(node);

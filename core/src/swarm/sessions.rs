@@ -19,7 +19,7 @@ use crate::base::ids::NodeId;
 use crate::base::kernel::Timer;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::state::context::Event;
-use crate::state::raft::{MemberId, Process};
+use crate::state::raft::{MemberId, ProcessState};
 
 /// The initial back-off, and the base of each increase (`initialSessionFailureBackoff`).
 const BACKOFF_MIN_NS: u64 = 100 * MILLISECOND;
@@ -32,7 +32,7 @@ const ATTEMPTS_MAX: u32 = 50;
 
 /// The state of an agent's session with the leader.
 #[derive(Clone, Debug)]
-enum Session {
+enum AgentSession {
     /// Connected through this manager.
     Held(MemberId),
     /// The connection through this manager is broken; the agent notices at this time.
@@ -47,16 +47,16 @@ enum Session {
 /// The sessions of all nodes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sessions {
-    of: BTreeMap<NodeId, Session>,
+    of: BTreeMap<NodeId, AgentSession>,
     /// The manager weights of nodes that have had a session break.
     remotes: BTreeMap<NodeId, Remotes>,
     /// When the last message on a slow link arrives, per direction. Messages keep their order.
-    on_the_way: BTreeMap<(NodeId, Way), SimTime>,
+    on_the_way: BTreeMap<(NodeId, Direction), SimTime>,
 }
 
 /// The direction of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Way {
+pub(super) enum Direction {
     /// From an agent to the leader.
     ToLeader,
     /// From the leader to an agent.
@@ -88,7 +88,7 @@ impl Swarm {
         };
         let runs = |member| {
             let seat = raft.seat_of(member);
-            seat.is_some_and(|seat| seat.process == Process::Runs)
+            seat.is_some_and(|seat| seat.process == ProcessState::Runs)
         };
         self.is_up(node)
             && !self.is_frozen(node)
@@ -113,9 +113,9 @@ impl Swarm {
     }
 
     /// When a message sent now in a node's session arrives; none if immediately.
-    pub(super) fn arrival(&mut self, node: NodeId, way: Way) -> Option<SimTime> {
+    pub(super) fn arrival(&mut self, node: NodeId, way: Direction) -> Option<SimTime> {
         let distance_ns = match self.sessions.of.get(&node) {
-            Some(Session::Held(via)) => self.distance_ns(node, *via),
+            Some(AgentSession::Held(via)) => self.distance_ns(node, *via),
             _ => 0,
         };
         let now = self.kernel.now;
@@ -142,7 +142,7 @@ impl Swarm {
         if let Some(own) = raft.member_on(node)
             && raft
                 .seat_of(own)
-                .is_some_and(|seat| seat.process == Process::Runs)
+                .is_some_and(|seat| seat.process == ProcessState::Runs)
         {
             let has_own = self.has_route(node, own);
             if has_own || self.kernel.followed.is_none() {
@@ -155,14 +155,15 @@ impl Swarm {
 
     /// Whether a node is connected to the acting leader.
     pub(super) fn has_session(&self, node: NodeId) -> bool {
-        self.kernel.raft.is_empty() || matches!(self.sessions.of.get(&node), Some(Session::Held(_)))
+        self.kernel.raft.is_empty()
+            || matches!(self.sessions.of.get(&node), Some(AgentSession::Held(_)))
     }
 
     /// Since when a node has been without a session.
     pub(super) fn away_since(&self, node: NodeId) -> Option<SimTime> {
         match self.sessions.of.get(&node)? {
-            Session::Held(_) => None,
-            Session::Silent(_, since) | Session::Seeks { since, .. } => Some(*since),
+            AgentSession::Held(_) => None,
+            AgentSession::Silent(_, since) | AgentSession::Seeks { since, .. } => Some(*since),
         }
     }
 
@@ -180,8 +181,8 @@ impl Swarm {
             return;
         }
         let session = match self.choose_route(node) {
-            Some(via) => Session::Held(via),
-            None => Session::Seeks {
+            Some(via) => AgentSession::Held(via),
+            None => AgentSession::Seeks {
                 since: self.kernel.now,
                 next: None,
             },
@@ -251,7 +252,7 @@ impl Swarm {
     pub(super) fn left_hanging_at(&self, manager: MemberId) -> impl Iterator<Item = NodeId> {
         let sessions = self.sessions.of.iter();
         sessions.filter_map(move |(&node, session)| {
-            matches!(session, Session::Silent(via, _) if *via == manager).then_some(node)
+            matches!(session, AgentSession::Silent(via, _) if *via == manager).then_some(node)
         })
     }
 
@@ -277,21 +278,21 @@ impl Swarm {
                 Break::Clean => self.kernel.now,
                 Break::Silent => self.noticed_at(),
             };
-            if let Some(&Session::Held(via)) = self.sessions.of.get(&node) {
+            if let Some(&AgentSession::Held(via)) = self.sessions.of.get(&node) {
                 self.note_failure(node, via);
             }
             if let Some(session) = self.sessions.of.get_mut(&node) {
                 let since = match *session {
-                    Session::Held(_) => noticed_at,
-                    Session::Silent(_, since) => since,
-                    Session::Seeks { since, next } => {
+                    AgentSession::Held(_) => noticed_at,
+                    AgentSession::Silent(_, since) => since,
+                    AgentSession::Seeks { since, next } => {
                         if let Some((timer, _)) = next {
                             self.kernel.queue.cancel(timer);
                         }
                         since
                     }
                 };
-                *session = Session::Seeks { since, next: None };
+                *session = AgentSession::Seeks { since, next: None };
             }
         }
     }
@@ -321,7 +322,7 @@ impl Swarm {
         };
         let now = self.kernel.now;
         match session {
-            Session::Held(via) => {
+            AgentSession::Held(via) => {
                 if self.has_route(node, via) {
                     return;
                 }
@@ -333,19 +334,19 @@ impl Swarm {
                 } else {
                     now
                 };
-                let session = Session::Silent(via, since);
+                let session = AgentSession::Silent(via, since);
                 self.sessions.of.insert(node, session);
                 self.seek(node, since);
             }
-            Session::Silent(via, since) => {
+            AgentSession::Silent(via, since) => {
                 if self.has_route(node, via) && self.leader.resume(&mut self.kernel, node) {
-                    self.sessions.of.insert(node, Session::Held(via));
+                    self.sessions.of.insert(node, AgentSession::Held(via));
                     self.catch_up(node);
                 } else {
                     self.seek(node, since);
                 }
             }
-            Session::Seeks { since, .. } => self.seek(node, since),
+            AgentSession::Seeks { since, .. } => self.seek(node, since),
         }
     }
 
@@ -371,18 +372,18 @@ impl Swarm {
         let can = self.is_up(node) && !self.is_frozen(node) && !self.routes(node).is_empty();
         let session = self.sessions.of.get(&node);
         let waits = match session {
-            Some(Session::Seeks { next, .. }) => *next,
+            Some(AgentSession::Seeks { next, .. }) => *next,
             _ => None,
         };
         if !can {
             if let Some((timer, _)) = waits {
                 self.kernel.queue.cancel(timer);
             }
-            if !matches!(session, Some(Session::Silent(..))) {
+            if !matches!(session, Some(AgentSession::Silent(..))) {
                 let next = None;
                 self.sessions
                     .of
-                    .insert(node, Session::Seeks { since, next });
+                    .insert(node, AgentSession::Seeks { since, next });
             }
             return;
         }
@@ -406,13 +407,13 @@ impl Swarm {
         let next = Some((timer, via));
         self.sessions
             .of
-            .insert(node, Session::Seeks { since, next });
+            .insert(node, AgentSession::Seeks { since, next });
     }
 
     /// An agent connects.
     pub(super) fn on_registers(&mut self, node: NodeId) {
         let found = match self.sessions.of.get_mut(&node) {
-            Some(Session::Seeks { next, .. }) => next.take().map(|(_, via)| via),
+            Some(AgentSession::Seeks { next, .. }) => next.take().map(|(_, via)| via),
             _ => None,
         };
         if self.kernel.store.node(node).is_none() || !self.is_home(node) {
@@ -440,7 +441,7 @@ impl Swarm {
             let since = self.kernel.now;
             self.sessions
                 .of
-                .insert(node, Session::Seeks { since, next: None });
+                .insert(node, AgentSession::Seeks { since, next: None });
             self.seek(node, since);
             return false;
         }
@@ -453,7 +454,7 @@ impl Swarm {
         self.sessions
             .of
             .entry(node)
-            .or_insert(Session::Seeks { since, next: None });
+            .or_insert(AgentSession::Seeks { since, next: None });
         self.refresh_session(node);
     }
 
@@ -468,7 +469,7 @@ impl Swarm {
             return false;
         }
         if !self.kernel.raft.is_empty() {
-            if let Some(Session::Seeks { next, .. }) = self.sessions.of.get_mut(&node)
+            if let Some(AgentSession::Seeks { next, .. }) = self.sessions.of.get_mut(&node)
                 && let Some((timer, _)) = next.take()
             {
                 self.kernel.queue.cancel(timer);
@@ -478,11 +479,11 @@ impl Swarm {
             let Some(via) = via.filter(|_| self.can_act()) else {
                 let since = self.kernel.now;
                 let next = None;
-                let session = Session::Seeks { since, next };
+                let session = AgentSession::Seeks { since, next };
                 self.sessions.of.insert(node, session);
                 return false;
             };
-            self.sessions.of.insert(node, Session::Held(via));
+            self.sessions.of.insert(node, AgentSession::Held(via));
             self.settle_role(node);
             self.ask_for_certificate(node);
             self.tell_root(node);

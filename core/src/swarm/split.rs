@@ -14,7 +14,7 @@ use super::Swarm;
 use super::planes::{Plane, PlaneId};
 use crate::base::ids::NodeId;
 use crate::state::message::event;
-use crate::state::raft::{MemberId, Process, Role};
+use crate::state::raft::{MemberId, ProcessState, Role};
 
 impl Swarm {
     /// Enters a new plane with what a stopped manager has on its disk.
@@ -88,7 +88,7 @@ impl Swarm {
     /// Stops the leaders and candidates that reach a forced manager. Followers send it nothing.
     fn expel_callers_of(&mut self, host: NodeId) {
         let callers = self.kernel.raft.seats().filter(|(_, seat)| {
-            seat.process == Process::Runs
+            seat.process == ProcessState::Runs
                 && seat.member.role != Role::Follower
                 && self.kernel.network.connects(seat.host, host)
         });

@@ -5,14 +5,14 @@
 //! Modules, each using only those before it: `explore`, `plan`, `import`, `lab`, `course`,
 //! `maintenance`, `sizing`, `playground_schema`, `strategies`.
 
-pub mod course;
-pub mod explore;
-pub mod import;
+pub(crate) mod course;
+pub(crate) mod explore;
+pub(crate) mod import;
 pub mod lab;
-pub mod maintenance;
-pub mod plan;
+pub(crate) mod maintenance;
+pub(crate) mod plan;
 #[cfg(feature = "schema")]
 pub mod playground_schema;
-pub mod sizing;
+pub(crate) mod sizing;
 #[cfg(feature = "proptest")]
-pub mod strategies;
+pub(crate) mod strategies;

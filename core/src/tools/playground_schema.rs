@@ -15,8 +15,8 @@ pub fn json_schema() -> Value {
     let mut generator = SchemaSettings::draft2020_12().into_generator();
     generator.subschema_for::<incremental::News>();
     generator.subschema_for::<view::TaskView>();
-    generator.subschema_for::<reasons::Why>();
-    generator.subschema_for::<timeline::Line>();
+    generator.subschema_for::<reasons::PlacementReasons>();
+    generator.subschema_for::<timeline::TimelineEntry>();
     generator.subschema_for::<requests::Requests>();
     generator.subschema_for::<requests::Pulse>();
     generator.subschema_for::<summary::Sheet>();

@@ -5,7 +5,7 @@
 //! the number of cases; `cargo xtask fuzz` runs as long as you like.
 
 use proptest::prelude::*;
-use swarmlab_core::import::{Input, import};
+use swarmlab_core::import::{InspectOutput, import};
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::simulation::{Options, Simulation};
 
@@ -163,7 +163,7 @@ fn try_scenario(text: &str) {
 
 fn try_import(text: &str) {
     for redact in [false, true] {
-        let imported = import(&[Input { text }], redact);
+        let imported = import(&[InspectOutput { text }], redact);
         for diagnostics in &imported.diagnostics {
             let _ = diagnostics.render(text, "x", false);
         }

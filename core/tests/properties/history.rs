@@ -5,9 +5,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::context::{Components, Fingerprint, History, Record, Settings, World};
+use swarmlab_core::context::{Components, Record, Settings};
+use swarmlab_core::kernel::{Fingerprint, History, World};
 use swarmlab_core::store::Store;
-use swarmlab_core::strategies::{Driver, Plan, Step, plan};
+use swarmlab_core::strategies::{Driver, Plan, PlanStep, plan};
 use swarmlab_core::time::{MILLISECOND, SimTime};
 
 use crate::{cases, settings};
@@ -17,7 +18,7 @@ use crate::{cases, settings};
 struct Driven(Driver);
 
 impl World for Driven {
-    type Input = Step;
+    type Input = PlanStep;
     type Record = Record;
 
     fn now(&self) -> SimTime {
@@ -36,7 +37,7 @@ impl World for Driven {
         self.0.swarm.wait_until(moment);
     }
 
-    fn apply(&mut self, step: Step) {
+    fn apply(&mut self, step: PlanStep) {
         self.0.apply(&step);
     }
 
@@ -54,10 +55,10 @@ impl World for Driven {
 }
 
 /// Applies the steps of a plan and lets time pass accordingly.
-fn tell(run: &mut History<Driven>, steps: &[Step]) {
+fn tell(run: &mut History<Driven>, steps: &[PlanStep]) {
     for step in steps {
         match step {
-            Step::Wait { duration_ms } => {
+            PlanStep::Wait { duration_ms } => {
                 run.run_until(run.moment().time + duration_ms * MILLISECOND);
             }
             step => run.apply(step.clone()),
@@ -82,7 +83,7 @@ fn straight(plan: &Plan, settings: Settings, limit: SimTime) -> (Vec<Sight>, Sig
     };
     for step in &plan.steps {
         match step {
-            Step::Wait { duration_ms } => {
+            PlanStep::Wait { duration_ms } => {
                 let until = world.now() + duration_ms * MILLISECOND;
                 run_until(&mut world, until.min(limit), &mut after_events);
                 if until > limit {
@@ -270,7 +271,7 @@ proptest! {
             prop_assert_eq!(sight(run.world()), expected);
         }
         let mut fork = run.fork();
-        let done = Step::Scale { service: 0, replicas: 3 };
+        let done = PlanStep::Scale { service: 0, replicas: 3 };
         let mut straight = run.clone();
         for run in [&mut fork, &mut straight] {
             run.apply(done.clone());
@@ -324,7 +325,7 @@ proptest! {
         let at_cut = state(&trunk);
         let mut fork = trunk.fork();
         // Changes to the original do not affect the fork, and vice versa.
-        trunk.apply(Step::Leave { node: 0 });
+        trunk.apply(PlanStep::Leave { node: 0 });
         trunk.run_until(trunk.moment().time + 1_000 * MILLISECOND);
         prop_assert_eq!(state(&fork), at_cut);
         tell(&mut fork, &plan.steps[cut..]);
@@ -337,7 +338,7 @@ proptest! {
         settings in settings(Components::ALL),
         place: prop::sample::Index,
     ) {
-        let step = Step::Scale { service: 0, replicas: 3 };
+        let step = PlanStep::Scale { service: 0, replicas: 3 };
         let cut = place.index(plan.steps.len() + 1);
         let mut straight = begin(&plan, settings.clone());
         tell(&mut straight, &plan.steps[..cut]);
@@ -345,7 +346,7 @@ proptest! {
         straight.run_until(straight.moment().time);
         let moment = straight.moment().time;
         let mut run = straight.clone();
-        let pause = Step::Wait { duration_ms: 1 };
+        let pause = PlanStep::Wait { duration_ms: 1 };
         tell(&mut run, std::slice::from_ref(&pause));
         tell(&mut run, &plan.steps[cut..]);
         run.seek(moment);

@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::context::What;
+use swarmlab_core::context::RecordKind;
 use swarmlab_core::model::{NodeState, Task, TaskState};
 use swarmlab_core::report::stalls::{self, StallKind};
 use swarmlab_core::scenario::Scenario;
@@ -84,10 +84,10 @@ fn created(run: &Simulation) -> Vec<String> {
     let mut names = Vec::new();
     for record in run.records() {
         match &record.what {
-            What::Command { process, line, .. } => {
+            RecordKind::Command { process, line, .. } => {
                 lines.insert(*process, line);
             }
-            What::Exit { process, code: 0 } => {
+            RecordKind::Exit { process, code: 0 } => {
                 let line = lines.get(process).copied().unwrap_or_default();
                 let words: Vec<&str> = line.split_whitespace().collect();
                 if let ["docker", "service", "create", .., name, "app"] = words.as_slice()

@@ -2,7 +2,7 @@
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::context::EventQueue;
+use swarmlab_core::kernel::EventQueue;
 use swarmlab_core::time::SimTime;
 
 use crate::cases;

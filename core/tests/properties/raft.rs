@@ -6,11 +6,12 @@ use std::collections::BTreeMap;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::context::{Event, EventQueue};
+use swarmlab_core::context::Event;
 use swarmlab_core::ids::NodeId;
-use swarmlab_core::network::{Network, Partition};
+use swarmlab_core::kernel::EventQueue;
+use swarmlab_core::network::{HostNetwork, Partition};
 use swarmlab_core::raft::{
-    Group, Index, MemberId, Payload, Process, Role, Snapshots, Surroundings, TICK_NS, Term,
+    Group, Index, MemberId, Payload, ProcessState, Role, Snapshots, Surroundings, TICK_NS, Term,
 };
 use swarmlab_core::rng::Stream;
 use swarmlab_core::time::{DAY, MILLISECOND, SimTime};
@@ -70,7 +71,7 @@ struct Bench {
     group: Group,
     queue: EventQueue<Event>,
     stream: Stream,
-    network: Network,
+    network: HostNetwork,
     now: SimTime,
     hosts: u32,
     writes: u64,
@@ -83,7 +84,7 @@ impl Bench {
     fn new(count: u32, seed: u64) -> Self {
         let mut queue = EventQueue::new();
         let mut stream = Stream::new(seed, "raft");
-        let network = Network::default();
+        let network = HostNetwork::default();
         let hosts: Vec<NodeId> = (0..count).map(NodeId).collect();
         let mut around = Surroundings {
             now: SimTime::ZERO,
@@ -221,8 +222,9 @@ impl Bench {
 
     fn leading(&self) -> impl Iterator<Item = MemberId> + '_ {
         let seats = self.group.seats();
-        let leading = seats
-            .filter(|(_, seat)| seat.member.role == Role::Leader && seat.process == Process::Runs);
+        let leading = seats.filter(|(_, seat)| {
+            seat.member.role == Role::Leader && seat.process == ProcessState::Runs
+        });
         leading.map(|(id, _)| id)
     }
 

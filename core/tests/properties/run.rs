@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use proptest::prelude::*;
-use swarmlab_core::context::{Components, Settings, Ties, World as _};
+use swarmlab_core::context::{Components, Settings, Ties};
+use swarmlab_core::kernel::World as _;
 use swarmlab_core::model::{ServiceMode, SlotKey, Task, TaskState};
 use swarmlab_core::strategies::{self, Driver, cluster, plan, plan_with, service};
 use swarmlab_core::swarm::Swarm;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use proptest::prelude::*;
-use swarmlab_core::context::{Components, Record, Settings, What};
+use swarmlab_core::context::{Components, Record, RecordKind, Settings};
 use swarmlab_core::model::{Task, TaskState};
 use swarmlab_core::store::{Change, Delta};
 use swarmlab_core::strategies::{self, Scene};
@@ -52,7 +52,7 @@ pub(crate) struct Outcome {
 /// The task writes among the records.
 pub(crate) fn task_writes(records: &[Record]) -> Vec<Write> {
     let write = |record: &Record| match &record.what {
-        What::Change(Change::Task(Delta::Updated { old, new })) => Some(Write {
+        RecordKind::Change(Change::Task(Delta::Updated { old, new })) => Some(Write {
             at: record.at,
             old: Arc::clone(old),
             new: Arc::clone(new),

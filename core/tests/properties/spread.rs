@@ -10,7 +10,7 @@ use swarmlab_core::ids::ServiceId;
 use swarmlab_core::model::{
     Availability, Node, NodeState, Placement, ServiceSpec, TaskSpec, TaskState,
 };
-use swarmlab_core::strategies::{self, Group, Scene, StandingTask};
+use swarmlab_core::strategies::{self, Scene, StandingTask, TaskGroup};
 
 use crate::oracle::Picture;
 use crate::scene::decide;
@@ -27,7 +27,11 @@ fn good_node() -> impl Strategy<Value = Node> {
 
 /// The tasks of a service with only spread preferences: one running on each given node, and some
 /// waiting.
-fn group(preferences: &[&str], standing: impl IntoIterator<Item = usize>, waiting: u64) -> Group {
+fn group(
+    preferences: &[&str],
+    standing: impl IntoIterator<Item = usize>,
+    waiting: u64,
+) -> TaskGroup {
     let task = TaskSpec {
         placement: Placement {
             preferences: preferences.iter().map(|&text| text.to_owned()).collect(),
@@ -40,7 +44,7 @@ fn group(preferences: &[&str], standing: impl IntoIterator<Item = usize>, waitin
         state: TaskState::Running,
         desired_state: TaskState::Running,
     });
-    Group {
+    TaskGroup {
         spec: ServiceSpec {
             task: Arc::new(task),
             ..ServiceSpec::default()

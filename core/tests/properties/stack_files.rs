@@ -1,8 +1,9 @@
 //! No stack file causes a panic, and printed stacks can be loaded again.
 
 use proptest::prelude::*;
-use swarmlab_core::client::Client;
-use swarmlab_core::stack::{self, Purpose};
+use swarmlab_core::docker::compose::Purpose;
+use swarmlab_core::shell::HostShells;
+use swarmlab_core::stack;
 
 use crate::broken::{breaks, broken, config};
 
@@ -22,7 +23,7 @@ const FILES: [&str; 8] = [
 /// valid files. Corrupted ones may differ: docker prints a list of networks as keys, which limits
 /// what it can contain.
 fn try_all(text: &str, is_good: bool) {
-    let mut client = Client::default();
+    let mut client = HostShells::default();
     client.write("x.yml", text);
     let names = ["x.yml".to_owned()];
     let _ = stack::further_files(&client, &names);
@@ -65,7 +66,7 @@ proptest! {
 
     #[test]
     fn any_text_is_an_answer(text in "\\PC{0,200}") {
-        let mut client = Client::default();
+        let mut client = HostShells::default();
         client.write("x.yml", text.as_str());
         let _ = stack::load(&client, &["x.yml".to_owned()], Purpose::Deploy);
     }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::context::{Record, What};
+use swarmlab_core::context::{Record, RecordKind};
 use swarmlab_core::model::{
     Availability, NodeState, RestartCondition, Service, ServiceMode, Task, TaskState,
 };
@@ -227,7 +227,7 @@ fn is_permitted(old: &Task, new: &Task) -> bool {
 
 fn task_changes(records: &[Record]) -> impl Iterator<Item = &Delta<Task>> {
     records.iter().filter_map(|record| match &record.what {
-        What::Change(Change::Task(delta)) => Some(delta),
+        RecordKind::Change(Change::Task(delta)) => Some(delta),
         _ => None,
     })
 }

@@ -6,13 +6,13 @@ use std::fmt::Write as _;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::context::What;
+use swarmlab_core::context::RecordKind;
 use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
 use swarmlab_core::model::TaskState;
+use swarmlab_core::request_stats::Sums;
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::simulation::{Options, Simulation};
 use swarmlab_core::store::Change;
-use swarmlab_core::tally::Sums;
 
 use crate::cases;
 
@@ -132,7 +132,7 @@ fn played(text: &str) -> Simulation {
 fn tasks_of(run: &Simulation) -> BTreeMap<TaskId, (Option<ServiceId>, Option<NodeId>)> {
     let mut tasks = BTreeMap::new();
     for record in run.records() {
-        if let What::Change(Change::Task(delta)) = &record.what {
+        if let RecordKind::Change(Change::Task(delta)) = &record.what {
             let task = delta.object();
             tasks.insert(task.id, (task.service_id, task.node_id));
         }
@@ -149,14 +149,14 @@ proptest! {
         let tasks = tasks_of(&run);
         let mut services = BTreeMap::new();
         for record in run.records() {
-            if let What::Change(Change::Service(delta)) = &record.what {
+            if let RecordKind::Change(Change::Service(delta)) = &record.what {
                 let service = delta.object();
                 services.insert(service.name().to_owned(), service.id);
             }
         }
         let mut told: BTreeMap<u32, Sums> = BTreeMap::new();
         for record in run.records() {
-            if let What::Traffic(interval) = &record.what {
+            if let RecordKind::Traffic(interval) = &record.what {
                 told.entry(interval.client).or_default().add(interval);
             }
         }

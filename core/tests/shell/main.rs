@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 use std::sync::Arc;
 
 use proptest::prelude::*;
-use swarmlab_core::shell::{Files, Process, Shell, Step, parse};
+use swarmlab_core::shell::{Files, Process, ProcessStep, Shell, parse};
 
 /// The output of a script and its exit code.
 type Ended = (String, i32);
@@ -20,13 +20,13 @@ fn simulated(text: &str) -> Ended {
     let (mut now_ns, mut out) = (0, String::new());
     loop {
         match process.next(&mut files, now_ns) {
-            Step::Run(call) => {
+            ProcessStep::Run(call) => {
                 let why = format!("{}: not found\n", call.words[0]);
                 process.resume(&mut files, "", &why, 127);
             }
-            Step::Sleep(ns) => now_ns += ns.expect("the scripts end"),
-            Step::Watch(ns) => now_ns += ns,
-            Step::Ended => break,
+            ProcessStep::Sleep(ns) => now_ns += ns.expect("the scripts end"),
+            ProcessStep::Watch(ns) => now_ns += ns,
+            ProcessStep::Ended => break,
         }
     }
     for (is_error, text) in process.take_printed() {
@@ -165,9 +165,9 @@ proptest! {
         let mut process = Process::new(Arc::new(script), shell);
         for moment in 0..50 {
             match process.next(&mut files, moment) {
-                Step::Run(_) => process.resume(&mut files, "out\n", "", 0),
-                Step::Sleep(_) | Step::Watch(_) => {}
-                Step::Ended => break,
+                ProcessStep::Run(_) => process.resume(&mut files, "out\n", "", 0),
+                ProcessStep::Sleep(_) | ProcessStep::Watch(_) => {}
+                ProcessStep::Ended => break,
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use expect_test::{Expect, expect};
 use swarmlab_core::explore::check::{Check, Search, check as search};
-use swarmlab_core::explore::fault::{Fault, Kind};
+use swarmlab_core::explore::fault::{Kind, TimedFault};
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::scenario::{Action, Scenario};
 use swarmlab_core::simulation::Options;
@@ -200,7 +200,7 @@ fn what_is_kept_shows_what_was_found() {
                 outcome.expect("a valid scenario").failed().count()
             };
             assert_eq!(breaks(&kept), 1, "{}: {text}", path.display());
-            for fault in way.worst.faults.iter().flat_map(Fault::steps) {
+            for fault in way.worst.faults.iter().flat_map(TimedFault::steps) {
                 let same = |action: &Action| *action == fault.action;
                 let mut steps = kept.steps.iter();
                 let place = steps

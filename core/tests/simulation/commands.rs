@@ -10,7 +10,7 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
-use swarmlab_core::context::What;
+use swarmlab_core::context::RecordKind;
 use swarmlab_core::model::TaskState;
 use swarmlab_core::scenario::Action;
 use swarmlab_core::simulation::{Options, Simulation};
@@ -43,12 +43,12 @@ pub(crate) fn typed_at(run: &mut Simulation, on: &str, line: &str) -> String {
     while exit.is_none() {
         for record in &run.records()[before..] {
             match &record.what {
-                What::Output { is_error, text, .. } => {
+                RecordKind::Output { is_error, text, .. } => {
                     for line in text.lines() {
                         let _ = writeln!(texts, "{}|{line}", if *is_error { 2 } else { 1 });
                     }
                 }
-                What::Exit { code, .. } => exit = Some(*code),
+                RecordKind::Exit { code, .. } => exit = Some(*code),
                 _ => {}
             }
         }
@@ -64,7 +64,7 @@ pub(crate) fn typed_at(run: &mut Simulation, on: &str, line: &str) -> String {
 pub(crate) fn printed_by(run: &Simulation, terminal: u32) -> String {
     let records = run.records().iter();
     let texts = records.filter_map(|record| match &record.what {
-        What::Output { process, text, .. } if *process == terminal => Some(text.as_str()),
+        RecordKind::Output { process, text, .. } if *process == terminal => Some(text.as_str()),
         _ => None,
     });
     texts.collect()
@@ -397,7 +397,7 @@ fn an_interrupted_wait_leaves_its_operation_going() {
         .records()
         .iter()
         .filter_map(|record| match &record.what {
-            What::Output { process, text, .. } if *process == terminal => Some(text.as_str()),
+            RecordKind::Output { process, text, .. } if *process == terminal => Some(text.as_str()),
             _ => None,
         });
     let said: String = said.collect();

@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 use expect_test::expect_file;
 use serde_json::Value;
 use swarmlab_core::console::Console;
+use swarmlab_core::docker::http::Request;
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::simulation::{Options, Simulation};
-use swarmlab_core::terminal::Request;
 use swarmlab_core::time::SimTime;
 
 /// A swarm with all objects that the requests refer to.

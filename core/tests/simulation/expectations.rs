@@ -209,5 +209,8 @@ docker node update --availability drain worker1";
     };
     let mut learner = course::begin(author::write(&console, &draft)).expect("a lesson");
     course::type_lines(&mut learner, solution);
-    assert_eq!(course::verdict(&learner, "en"), course::Verdict::Solved);
+    assert_eq!(
+        course::verdict(&learner, "en"),
+        course::LessonVerdict::Solved
+    );
 }

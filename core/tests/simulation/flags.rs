@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use expect_test::{expect, expect_file};
-use swarmlab_core::docker::tree::ROOT;
+use swarmlab_core::docker::cli::tree::ROOT;
 use swarmlab_core::model::TaskState;
 use swarmlab_core::report::timeline;
 use swarmlab_core::simulation::Options;
@@ -51,7 +51,7 @@ steps:
     let lines = timeline::lines(run.records(), &run.swarm().kernel.store, &scenario);
     let told = lines
         .iter()
-        .filter(|line| line.kind != timeline::Kind::Command);
+        .filter(|line| line.kind != timeline::EntryKind::Command);
     told.map(|line| {
         format!(
             "{} {}",

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
-use swarmlab_core::context::What;
+use swarmlab_core::context::RecordKind;
 use swarmlab_core::simulation::{Options, Simulation};
 use swarmlab_core::time::SimTime;
 
@@ -37,7 +37,7 @@ fn printed(run: &Simulation, terminal: u32) -> String {
     let mut text = String::new();
     for record in run.records() {
         match &record.what {
-            What::Output {
+            RecordKind::Output {
                 process,
                 text: output,
                 ..
@@ -46,7 +46,7 @@ fn printed(run: &Simulation, terminal: u32) -> String {
                     let _ = writeln!(text, "{} {line}", record.at);
                 }
             }
-            What::Exit { process, code } if *process == terminal => {
+            RecordKind::Exit { process, code } if *process == terminal => {
                 let _ = writeln!(text, "{} exit {code}", record.at);
             }
             _ => {}

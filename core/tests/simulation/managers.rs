@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
-use swarmlab_core::context::What;
+use swarmlab_core::context::RecordKind;
 use swarmlab_core::simulation::{Options, Simulation};
 use swarmlab_core::time::{DAY, SimTime};
 
@@ -24,9 +24,9 @@ fn told(run: &Simulation) -> String {
     for record in run.records() {
         let at = record.at;
         let _ = match &record.what {
-            What::Command { line, .. } => writeln!(told, "{at} $ {line}"),
-            What::Output { text, .. } => write!(told, "{at} {text}"),
-            What::Fault { what, .. } => writeln!(told, "{at} # {what}"),
+            RecordKind::Command { line, .. } => writeln!(told, "{at} $ {line}"),
+            RecordKind::Output { text, .. } => write!(told, "{at} {text}"),
+            RecordKind::Fault { what, .. } => writeln!(told, "{at} # {what}"),
             _ => Ok(()),
         };
     }

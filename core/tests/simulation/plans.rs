@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use expect_test::{expect, expect_file};
-use swarmlab_core::plan::{self, Question};
+use swarmlab_core::plan::{self, Deployment};
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::simulation::{Options, Simulation};
 use swarmlab_core::time::SimTime;
@@ -13,7 +13,7 @@ use crate::stacks::with_files;
 
 fn planned(run: &Simulation, file: &str, stack: &str) -> String {
     let (scenario, _) = Scenario::parse("cluster: {managers: 1}").expect("a scenario");
-    let question = Question {
+    let question = Deployment {
         stack: stack.to_owned(),
         files: vec![file.to_owned()],
         prune: false,

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
-use swarmlab_core::context::What;
+use swarmlab_core::context::RecordKind;
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::simulation::{Options, Simulation};
 
@@ -48,11 +48,11 @@ fn check(lines: &[(&str, &str)], expected: &Expect) {
     let mut told = String::new();
     for record in run.records() {
         match &record.what {
-            What::Command { line, .. } => {
+            RecordKind::Command { line, .. } => {
                 let _ = writeln!(told, "$ {line}");
             }
-            What::Output { text, .. } => told.push_str(text),
-            What::Exit { code, .. } if *code != 0 => {
+            RecordKind::Output { text, .. } => told.push_str(text),
+            RecordKind::Exit { code, .. } if *code != 0 => {
                 let _ = writeln!(told, "[{code}]");
             }
             _ => {}

@@ -56,13 +56,13 @@ fn stack_files_are_read_and_printed_as_the_real_client_does() {
 /// The YAML library panics on some texts unless `stack::input` guards them.
 #[test]
 fn no_short_text_panics() {
-    use swarmlab_core::client::Client;
-    use swarmlab_core::stack::{Purpose, load};
+    use swarmlab_core::docker::compose::{Purpose, load};
+    use swarmlab_core::shell::HostShells;
 
     let parts = [
         "[", "!", "!<a>", "!a!b", ",", "\"", "\\", "|\n a", "a: ", "? ", "]", "%", "\r", "é",
     ];
-    let mut client = Client::default();
+    let mut client = HostShells::default();
     for number in 0..parts.len().pow(4) {
         let part = |place| parts[number / parts.len().pow(place) % parts.len()];
         let text: String = (0..4).map(part).collect();

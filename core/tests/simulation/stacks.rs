@@ -475,12 +475,12 @@ fn removing_a_stack_without_detach() {
 
 /// The start and end of a command.
 fn timed(run: &Simulation, line: &str) -> String {
-    use swarmlab_core::context::What;
+    use swarmlab_core::context::RecordKind;
     let mut process = None;
     let mut text = String::new();
     for record in run.records() {
         match &record.what {
-            What::Command {
+            RecordKind::Command {
                 process: number,
                 line: typed,
                 ..
@@ -488,7 +488,7 @@ fn timed(run: &Simulation, line: &str) -> String {
                 process = Some(*number);
                 let _ = write!(text, "typed at {}", record.at);
             }
-            What::Exit {
+            RecordKind::Exit {
                 process: number, ..
             } if process == Some(*number) => {
                 let _ = write!(text, ", ended at {}", record.at);

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
-use swarmlab_core::context::What;
+use swarmlab_core::context::RecordKind;
 use swarmlab_core::report::{traffic, what_if};
 use swarmlab_core::simulation::{Options, Simulation};
 use swarmlab_core::time::{MILLISECOND, SimTime};
@@ -329,7 +329,7 @@ fn the_trace_holds_the_numbers_of_every_second() {
     let run = played(&text);
     let (mut sent, mut ended) = (0, 0);
     for record in run.records() {
-        if let What::Traffic(interval) = &record.what {
+        if let RecordKind::Traffic(interval) = &record.what {
             sent += interval.counts.sent;
             ended += interval.counts.ok + interval.counts.failed();
             let latencies: u64 = interval.latencies.iter().map(|(_, count)| count).sum();

@@ -6,8 +6,9 @@ use std::sync::Arc;
 use swarmlab_core::context::{Components, Settings};
 use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
 use swarmlab_core::model::{
-    Annotations, Driver, JobIteration, JobStatus, Node, NodeRole, NodeState, RestartCondition,
-    RestartPolicy, Service, ServiceMode, ServiceSpec, Task, TaskSpec, TaskState, Version,
+    Annotations, DriverConfig, JobIteration, JobStatus, Node, NodeRole, NodeState,
+    RestartCondition, RestartPolicy, Service, ServiceMode, ServiceSpec, Task, TaskSpec, TaskState,
+    Version,
 };
 use swarmlab_core::store::Transaction;
 use swarmlab_core::swarm::Swarm;
@@ -81,10 +82,10 @@ impl Jobs {
     }
 }
 
-pub(crate) fn log_driver() -> Driver {
-    Driver {
+pub(crate) fn log_driver() -> DriverConfig {
+    DriverConfig {
         name: "someDriver".to_owned(),
-        ..Driver::default()
+        ..DriverConfig::default()
     }
 }
 

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
 use swarmlab_core::model::{
-    Driver, Endpoint, GenericResource, Mount, MountType, Network, NetworkAttachment, NetworkSpec,
-    Node, NodeDescription, NodeState, Platform, PortConfig, PortProtocol, PublishMode, Task,
-    TaskState,
+    DriverConfig, Endpoint, GenericResource, Mount, MountType, Network, NetworkAttachment,
+    NetworkSpec, Node, NodeDescription, NodeState, Platform, PortConfig, PortProtocol, PublishMode,
+    Task, TaskState,
 };
 
 use super::support::{
@@ -189,7 +189,7 @@ fn needing(needs: &Needs<'_>) -> Task {
         }
         spec.log_driver = needs.log.map(|(name, options)| {
             let (name, options) = (name.to_owned(), labels(options));
-            Arc::new(Driver { name, options })
+            Arc::new(DriverConfig { name, options })
         });
     });
     let networks = needs.network.into_iter().map(|driver| {

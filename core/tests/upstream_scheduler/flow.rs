@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use swarmlab_core::context::World as _;
 use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::kernel::World as _;
 use swarmlab_core::model::{NodeState, TaskState, Version};
 
 use super::support::{Cluster, node, node_in_state, on, pending, pending_of, service, with_spec};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use swarmlab_core::ids::{NodeId, TaskId};
 use swarmlab_core::model::{GenericResource, Node, NodeDescription, Resources, Task};
-use swarmlab_core::scheduler::view::View;
+use swarmlab_core::scheduler::view::SchedulerView;
 
 use super::support::{discrete, named, node, pending, request, set_description, with_spec};
 
@@ -38,7 +38,7 @@ fn task(id: u32, apples: i64, oranges: i64) -> Task {
     task
 }
 
-fn available(view: &View) -> (i64, i64, Vec<GenericResource>) {
+fn available(view: &SchedulerView) -> (i64, i64, Vec<GenericResource>) {
     let info = view.node(NODE).expect("the node is known");
     let mut generic = info.available_generic.clone();
     generic.sort_by_key(|resource| format!("{resource:?}"));
@@ -51,7 +51,7 @@ fn available(view: &View) -> (i64, i64, Vec<GenericResource>) {
 
 #[test]
 fn test_remove_task() {
-    let mut view = View::default();
+    let mut view = SchedulerView::default();
     view.set_node(&Arc::new(described()));
     let all = available(&view);
     view.add_task(NODE, &task(1, 1, 1));
@@ -68,7 +68,7 @@ fn test_remove_task() {
 
 #[test]
 fn test_add_task() {
-    let mut view = View::default();
+    let mut view = SchedulerView::default();
     view.set_node(&Arc::new(described()));
     assert!(view.add_task(NODE, &task(1, 1, 1)).is_some());
     let before = available(&view);

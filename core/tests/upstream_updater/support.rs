@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::context::{Components, Settings, What, World as _};
+use swarmlab_core::context::{Components, RecordKind, Settings};
 use swarmlab_core::control;
 use swarmlab_core::ids::{ServiceId, TaskId};
+use swarmlab_core::kernel::World as _;
 use swarmlab_core::model::{
     Annotations, RestartCondition, RestartPolicy, Service, ServiceMode, ServiceSpec, Task,
     TaskState, UpdateConfig, UpdateState, UpdateStatus,
@@ -71,7 +72,7 @@ impl Scene {
             self.swarm.settle();
             let records = self.swarm.kernel.trace.take_records();
             let updated = records.into_iter().filter_map(|record| match record.what {
-                What::Change(Change::Task(delta)) if delta.before().is_some() => {
+                RecordKind::Change(Change::Task(delta)) if delta.before().is_some() => {
                     Some(delta.object().id)
                 }
                 _ => None,

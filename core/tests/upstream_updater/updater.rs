@@ -3,21 +3,21 @@
 use std::sync::Arc;
 
 use swarmlab_core::model::{
-    Driver, FailureAction, Node, NodeRole, NodeState, RestartCondition, Task, TaskState,
+    DriverConfig, FailureAction, Node, NodeRole, NodeState, RestartCondition, Task, TaskState,
     UpdateConfig, UpdateOrder, UpdateState,
 };
 use swarmlab_core::time::{MILLISECOND, MINUTE};
 
 use crate::support::{Scene, config, obedient, set_restart, spec};
 
-fn driver(name: &str) -> Arc<Driver> {
-    Arc::new(Driver {
+fn driver(name: &str) -> Arc<DriverConfig> {
+    Arc::new(DriverConfig {
         name: name.to_owned(),
-        ..Driver::default()
+        ..DriverConfig::default()
     })
 }
 
-fn log_drivers(scene: &Scene) -> Vec<Option<Arc<Driver>>> {
+fn log_drivers(scene: &Scene) -> Vec<Option<Arc<DriverConfig>>> {
     let tasks = scene.live();
     tasks.iter().map(|task| task.log_driver.clone()).collect()
 }

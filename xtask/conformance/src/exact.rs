@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::Deserialize;
-use swarmlab_core::context::World as _;
 use swarmlab_core::ids::{NodeId, ServiceId};
+use swarmlab_core::kernel::World as _;
 use swarmlab_core::model::{
     Annotations, Availability, Engine, GenericRequest, GenericResource, Labels, NodeDescription,
     NodeSpec, NodeState, Placement, Platform, PortProtocol, PublishMode, ResourceAmounts,

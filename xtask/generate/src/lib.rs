@@ -55,7 +55,7 @@ impl Page {
 /// All generated files.
 pub fn pages() -> Vec<Page> {
     let schema = swarmlab_core::scenario::json_schema();
-    let types = swarmlab_core::page::json_schema();
+    let types = swarmlab_core::playground_schema::json_schema();
     vec![
         Page::new("scenario.schema.json", format!("{schema:#}\n")),
         Page::new(

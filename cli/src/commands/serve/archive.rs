@@ -11,8 +11,8 @@ use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{HeaderValue, Method, Response, StatusCode};
 use swarmlab_core::api::to_base64;
+use swarmlab_core::docker::http::{Request as Asked, RequestTarget};
 use swarmlab_core::shell::{file_bytes, file_text};
-use swarmlab_core::terminal::{Request as Asked, Target};
 use tar::{Archive, Builder, EntryType, Header};
 
 use super::http::{Engine, refuse, respond, with_head};
@@ -28,7 +28,7 @@ const IS_DIRECTORY: u32 = 1 << 31;
 pub(super) async fn answer(
     engine: Engine,
     container: &str,
-    target: &Target,
+    target: &RequestTarget,
     request: Request,
 ) -> Response<Body> {
     let (method, path) = (request.method().clone(), target.value("path"));

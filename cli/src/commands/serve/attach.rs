@@ -14,9 +14,8 @@ use hyper_util::rt::TokioIo;
 use serde::Deserialize;
 use swarmlab_core::agent::LogLine;
 use swarmlab_core::api::{ContainerConfig, ErrorResponse, Input, Waited, from_body};
-use swarmlab_core::terminal::{
-    Attachment, Request as Asked, Response as Answer, Target, Until, is_shell,
-};
+use swarmlab_core::docker::daemon::{Attachment, Until, is_shell};
+use swarmlab_core::docker::http::{Request as Asked, RequestTarget, Response as Answer};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
@@ -156,7 +155,7 @@ impl Follower {
         with_past: bool,
     ) -> Result<Self, Answer> {
         let mut state = engine.served.now();
-        let target = Target::read(&state.times().translate_target(address));
+        let target = RequestTarget::read(&state.times().translate_target(address));
         let container = inspect(&mut state, &engine.node, name)?;
         let swarm = state.console.simulation().swarm();
         let attachment = Attachment::find(swarm, &container.id, until)
@@ -326,7 +325,7 @@ pub(super) fn answer(
     mut request: Request,
 ) -> Result<Response<Body>, Answer> {
     let address = request.uri().to_string();
-    let target = Target::read(&address);
+    let target = RequestTarget::read(&address);
     let follower = |until, with_past| Follower::new(&engine, name, &address, until, with_past);
     Ok(match action {
         "logs" if !target.flag("stdout") && !target.flag("stderr") => {

@@ -11,8 +11,8 @@ use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{Response, StatusCode, header};
 use swarmlab_core::api::{ExecConfig, ExecInspect, ExecStart, ProcessConfig, from_body};
-use swarmlab_core::console::{Printed, is_shell, reads_input};
-use swarmlab_core::terminal::Response as Answer;
+use swarmlab_core::console::{ExecOutput, is_shell, reads_input};
+use swarmlab_core::docker::http::Response as Answer;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
 use super::State;
@@ -157,7 +157,7 @@ impl Running {
             }
             done
         };
-        let Printed { stdout, stderr, .. } =
+        let ExecOutput { stdout, stderr, .. } =
             tokio::task::spawn_blocking(work).await.unwrap_or_default();
         [
             self.encoding.encode(false, &stdout),

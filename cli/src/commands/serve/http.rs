@@ -11,7 +11,7 @@ use axum::extract::{Request, State as Shared};
 use axum::http::{Response, StatusCode, header};
 use serde::Serialize;
 use swarmlab_core::api::{ErrorResponse, ExecCreated};
-use swarmlab_core::terminal::{Request as Asked, Response as Answer, Target, headers};
+use swarmlab_core::docker::http::{Request as Asked, RequestTarget, Response as Answer, headers};
 
 use super::clock::Times;
 use super::{Served, State, attach, exec, stream};
@@ -37,7 +37,7 @@ pub(super) fn router(served: Arc<Served>, node: String) -> Router {
 async fn answer(Shared(engine): Shared<Engine>, request: Request) -> Response<Body> {
     let method = request.method().to_string();
     let address = request.uri().to_string();
-    let target = Target::read(&address);
+    let target = RequestTarget::read(&address);
     match (method.as_str(), target.path().as_slice()) {
         ("GET" | "HEAD" | "PUT", ["containers", name, "archive"]) => {
             return super::archive::answer(engine, name, &target, request).await;
@@ -102,7 +102,7 @@ impl Engine {
 
     /// Answers requests about execs, which are kept here and not in the core.
     fn exec(&self, state: &mut State, asked: &Asked) -> Option<Response<Body>> {
-        let target = Target::read(&asked.target);
+        let target = RequestTarget::read(&asked.target);
         Some(match (asked.method.as_str(), target.path().as_slice()) {
             ("POST", ["containers", name, "exec"]) => {
                 match exec::create(state, &self.node, name, &asked.body) {

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use axum::body::{Body, Bytes};
 use axum::http::{Response, StatusCode};
-use swarmlab_core::terminal::{Request as Asked, Target};
+use swarmlab_core::docker::http::{Request as Asked, RequestTarget};
 use swarmlab_core::time::SimTime;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
@@ -83,7 +83,7 @@ pub(super) fn events(engine: Engine, address: String) -> Response<Body> {
         let mut state = engine.served.now();
         (state.console.simulation().moment().time, state.times())
     };
-    let target = Target::read(&address);
+    let target = RequestTarget::read(&address);
     let until = times.back(target.value("until"));
     let from = times.back(target.value("since")).unwrap_or(now);
     follow(

@@ -1,6 +1,6 @@
 //! A map for keys that are small numbers, with constant time per operation: a sparse set.
 
-use super::Order as _;
+use super::StableSort as _;
 
 /// A map from indices to values. It takes four bytes for each index up to the largest one, so use
 /// it for IDs, which count from zero, and only once per component.

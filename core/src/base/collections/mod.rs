@@ -21,7 +21,7 @@ mod tests;
 pub use dense_map::DenseMap;
 pub use map::FlatMap;
 pub use set::FlatSet;
-pub use sort::Order;
+pub use sort::StableSort;
 pub use sorted_list::SortedList;
 #[cfg(not(target_family = "wasm"))]
 pub use std::collections::{BTreeMap, BTreeSet};

@@ -5,7 +5,7 @@
 use std::cmp::Ordering;
 
 /// Sorting of slices.
-pub trait Order<T> {
+pub trait StableSort<T> {
     /// Sorts in ascending order.
     fn order(&mut self)
     where
@@ -19,7 +19,7 @@ pub trait Order<T> {
 }
 
 #[cfg(not(target_family = "wasm"))]
-impl<T> Order<T> for [T] {
+impl<T> StableSort<T> for [T] {
     fn order(&mut self)
     where
         T: Ord,
@@ -37,7 +37,7 @@ impl<T> Order<T> for [T] {
 }
 
 #[cfg(target_family = "wasm")]
-impl<T> Order<T> for [T] {
+impl<T> StableSort<T> for [T] {
     fn order(&mut self)
     where
         T: Ord,

@@ -14,10 +14,10 @@ use std::ops::{Deref, Range};
 
 use serde::Serialize;
 
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 
 pub use code::Code;
-pub use source::Source;
+pub use source::SourceText;
 pub use suggest::{nearest, quoted_list};
 
 /// The severity of a diagnostic.
@@ -282,7 +282,7 @@ mod tests {
 
     #[expect(clippy::needless_pass_by_value, reason = "as expect! makes it")]
     fn check(text: &str, range: Range<usize>, want: Expect) {
-        let source = Source::new(text);
+        let source = SourceText::new(text);
         let diagnostic = Diagnostic::new(Code::UnknownKey, source.span(range), "no such key")
             .help("did you mean `name`?")
             .note_at(source.span(0..1), "the beginning is here")
@@ -353,7 +353,7 @@ mod tests {
     #[test]
     fn colour_is_only_added() {
         let text = "nmae: x\n";
-        let diagnostic = Diagnostic::new(Code::UnknownKey, Source::new(text).span(0..4), "oh");
+        let diagnostic = Diagnostic::new(Code::UnknownKey, SourceText::new(text).span(0..4), "oh");
         let plain = diagnostic.render(text, "a.yaml", false);
         let mut coloured = diagnostic.render(text, "a.yaml", true);
         assert_ne!(plain, coloured);

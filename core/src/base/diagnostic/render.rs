@@ -2,7 +2,7 @@
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 
-use super::{Diagnostic, Severity, Source};
+use super::{Diagnostic, Severity, SourceText};
 use crate::base::escape::terminal;
 
 const BOLD: &str = "\u{1b}[1m";
@@ -10,7 +10,7 @@ const RESET: &str = "\u{1b}[0m";
 
 /// `file:line:col: error[E0003]: message`, the source line with a caret under it, the advice.
 pub(super) fn render(diagnostic: &Diagnostic, text: &str, path: &str, colour: bool) -> String {
-    let source = Source::new(text);
+    let source = SourceText::new(text);
     let (line, line_start) = source.line(diagnostic.span.line);
     let line_number = diagnostic.span.line.max(1) as usize;
     let place = place_in_line(diagnostic, line, line_start);

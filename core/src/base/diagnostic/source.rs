@@ -6,13 +6,13 @@ use super::Span;
 
 /// A text with an index of its lines.
 #[derive(Clone, Debug)]
-pub struct Source<'a> {
+pub struct SourceText<'a> {
     text: &'a str,
     /// The offset of each line's first byte.
     line_starts: Vec<u32>,
 }
 
-impl<'a> Source<'a> {
+impl<'a> SourceText<'a> {
     /// Indexes the lines of a text of less than 4 GiB.
     pub fn new(text: &'a str) -> Self {
         let starts = text.bytes().enumerate().filter(|&(_, byte)| byte == b'\n');

@@ -20,13 +20,13 @@ pub const TEMPLATE_ERROR: &str = "template parsing error: ";
 /// A parsed template.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Template {
-    place: Place,
-    parts: Vec<Part>,
+    place: TemplateUse,
+    parts: Vec<TemplatePart>,
 }
 
 /// Where a template is used, which decides its functions and error messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Place {
+enum TemplateUse {
     /// After `--format`, for the client.
     Format,
     /// After `--format` of `docker info` or `docker version`, with the name of the template.
@@ -35,7 +35,7 @@ enum Place {
     Spec,
 }
 
-impl Place {
+impl TemplateUse {
     /// The prefix of parse errors.
     fn misread(self, what: &str) -> String {
         match self {
@@ -57,9 +57,9 @@ impl Place {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Part {
+enum TemplatePart {
     Text(String),
-    Action(Vec<Call>),
+    Action(Vec<PipeStage>),
     Block(Block),
 }
 
@@ -67,9 +67,9 @@ enum Part {
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Block {
     kind: BlockKind,
-    subject: Vec<Call>,
-    body: Vec<Part>,
-    otherwise: Vec<Part>,
+    subject: Vec<PipeStage>,
+    body: Vec<TemplatePart>,
+    otherwise: Vec<TemplatePart>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -91,11 +91,11 @@ impl BlockKind {
 }
 
 /// An open block.
-struct Open {
+struct OpenBlock {
     block: Block,
     is_otherwise: bool,
     /// The nodes before it.
-    before: Vec<Part>,
+    before: Vec<TemplatePart>,
 }
 
 /// Functions of Go templates that are not supported.
@@ -106,12 +106,12 @@ const NOT_UNDERSTOOD: [&str; 23] = [
 
 /// One stage of a pipe: a function (none for a plain operand) and its operands.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Call {
+struct PipeStage {
     /// Its source text, and its byte offset in the template.
     text: String,
     at: usize,
     function: Option<Function>,
-    operands: Vec<Operand>,
+    operands: Vec<TemplateOperand>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -130,7 +130,7 @@ enum Function {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Operand {
+enum TemplateOperand {
     /// A path, and the byte of the template that errors point to.
     Field(Vec<String>, usize),
     Constant(Value),
@@ -140,27 +140,27 @@ impl Template {
     /// Parses a template. `\t` and `\n` are escapes. The error is docker's.
     pub fn parse(text: &str) -> Result<Self, String> {
         let text = text.replace("\\t", "\t").replace("\\n", "\n");
-        Self::read(Place::Format, &text)
+        Self::read(TemplateUse::Format, &text)
     }
 
     /// The same for `docker info` and `docker version`.
     pub(crate) fn parse_named(name: &'static str, text: &str) -> Result<Self, String> {
         let text = text.replace("\\t", "\t").replace("\\n", "\n");
-        Self::read(Place::Engine(name), &text)
+        Self::read(TemplateUse::Engine(name), &text)
     }
 
     /// Parses a template in the spec of a service. The error is SwarmKit's.
     pub(crate) fn parse_in_spec(text: &str) -> Result<Self, String> {
-        Self::read(Place::Spec, text)
+        Self::read(TemplateUse::Spec, text)
     }
 
-    fn read(place: Place, text: &str) -> Result<Self, String> {
+    fn read(place: TemplateUse, text: &str) -> Result<Self, String> {
         let mut parts = Vec::new();
-        let mut open_blocks: Vec<Open> = Vec::new();
+        let mut open_blocks: Vec<OpenBlock> = Vec::new();
         let mut rest = text;
         while let Some(open) = rest.find("{{") {
             if open > 0 {
-                parts.push(Part::Text(rest[..open].to_owned()));
+                parts.push(TemplatePart::Text(rest[..open].to_owned()));
             }
             let inside = &rest[open + 2..];
             let Some(close) = end_of_action(inside) else {
@@ -171,9 +171,9 @@ impl Template {
             rest = &inside[close + 2..];
             let word = action.split_whitespace().next().unwrap_or_default();
             let after = action.trim_start().len() - word.len();
-            let kind = BlockKind::named(word).filter(|_| place != Place::Spec);
+            let kind = BlockKind::named(word).filter(|_| place != TemplateUse::Spec);
             match (kind, word, open_blocks.last_mut()) {
-                (Some(kind), ..) => open_blocks.push(Open {
+                (Some(kind), ..) => open_blocks.push(OpenBlock {
                     block: Block {
                         kind,
                         subject: place.parse_pipe(
@@ -200,25 +200,25 @@ impl Template {
                     } else {
                         open.block.body = last;
                     }
-                    parts.push(Part::Block(open.block));
+                    parts.push(TemplatePart::Block(open.block));
                 }
-                (None, "else" | "end", None) if place != Place::Spec => {
+                (None, "else" | "end", None) if place != TemplateUse::Spec => {
                     return Err(place.misread(&format!("unexpected {{{{{word}}}}}")));
                 }
-                _ => parts.push(Part::Action(place.parse_pipe(action, at)?)),
+                _ => parts.push(TemplatePart::Action(place.parse_pipe(action, at)?)),
             }
         }
         if !open_blocks.is_empty() {
             return Err(place.misread("unexpected EOF"));
         }
         if !rest.is_empty() {
-            parts.push(Part::Text(rest.to_owned()));
+            parts.push(TemplatePart::Text(rest.to_owned()));
         }
         Ok(Self { place, parts })
     }
 
     /// Executes a template of a spec with the fields that it may use.
-    pub(crate) fn fill_in(&self, names: &Value) -> Result<String, String> {
+    pub(crate) fn expand_templates(&self, names: &Value) -> Result<String, String> {
         self.fill(names, None, SPEC_CONTEXT)
     }
 
@@ -264,7 +264,7 @@ impl Template {
 /// The current value of `.`.
 #[derive(Clone, Copy)]
 struct Dot<'v> {
-    place: Place,
+    place: TemplateUse,
     value: &'v Value,
     ordered: Option<&'v str>,
     type_name: &'v str,
@@ -272,15 +272,15 @@ struct Dot<'v> {
 
 impl<'v> Dot<'v> {
     /// The Go type of the result of a pipe; only that of a plain field is known.
-    fn type_of(self, pipe: &[Call]) -> &'v str {
+    fn type_of(self, pipe: &[PipeStage]) -> &'v str {
         if let [
-            Call {
+            PipeStage {
                 function: None,
                 operands,
                 ..
             },
         ] = pipe
-            && let [Operand::Field(path, _)] = &operands[..]
+            && let [TemplateOperand::Field(path, _)] = &operands[..]
             && let Ok((_, type_name)) = field(self.value, self.type_name, path, false)
         {
             return type_name;
@@ -288,11 +288,11 @@ impl<'v> Dot<'v> {
         RAW
     }
 
-    fn fill(self, parts: &[Part], text: &mut String) -> Result<(), String> {
+    fn fill(self, parts: &[TemplatePart], text: &mut String) -> Result<(), String> {
         for part in parts {
             match part {
-                Part::Text(literal) => *text += literal,
-                Part::Action(pipe) => match (self.evaluate(pipe)?, self.type_of(pipe)) {
+                TemplatePart::Text(literal) => *text += literal,
+                TemplatePart::Action(pipe) => match (self.evaluate(pipe)?, self.type_of(pipe)) {
                     (Value::Null, type_name) if let Some(nil) = nil(type_name) => *text += nil,
                     (value, "time.Duration" | "*time.Duration")
                         if let Some(ns) = value.as_u64() =>
@@ -301,7 +301,7 @@ impl<'v> Dot<'v> {
                     }
                     (value, _) => *text += &shown(&value),
                 },
-                Part::Block(block) => self.fill_block(block, text)?,
+                TemplatePart::Block(block) => self.fill_block(block, text)?,
             }
         }
         Ok(())
@@ -342,7 +342,7 @@ impl<'v> Dot<'v> {
         }
     }
 
-    fn evaluate(self, pipe: &[Call]) -> Result<Value, String> {
+    fn evaluate(self, pipe: &[PipeStage]) -> Result<Value, String> {
         let mut result: Option<Value> = None;
         for call in pipe {
             result = Some(match call.ordered_json(self.ordered) {
@@ -377,8 +377,8 @@ fn end_of_action(inside: &str) -> Option<usize> {
     end.map(|(at, _)| at).or_else(|| inside.find("}}"))
 }
 
-impl Place {
-    fn parse_pipe(self, text: &str, at: usize) -> Result<Vec<Call>, String> {
+impl TemplateUse {
+    fn parse_pipe(self, text: &str, at: usize) -> Result<Vec<PipeStage>, String> {
         let text = text.strip_prefix("- ").unwrap_or(text);
         let text = text.strip_suffix(" -").unwrap_or(text);
         if text.trim().is_empty() {
@@ -393,7 +393,7 @@ impl Place {
         Ok(calls)
     }
 
-    fn parse_call(self, stage: &str, at: usize) -> Result<Call, String> {
+    fn parse_call(self, stage: &str, at: usize) -> Result<PipeStage, String> {
         let mut function = None;
         let mut operands = Vec::new();
         let mut rest = stage.trim_start();
@@ -413,11 +413,16 @@ impl Place {
                 // Go points to the second name, if there is one.
                 let place = place + path.find('.').map_or(0, |dot| dot + 1);
                 let path = path.split('.').filter(|name| !name.is_empty());
-                operands.push(Operand::Field(path.map(str::to_owned).collect(), place));
+                operands.push(TemplateOperand::Field(
+                    path.map(str::to_owned).collect(),
+                    place,
+                ));
             } else if word.starts_with('"') {
-                operands.push(Operand::Constant(Value::from(&word[1..word.len() - 1])));
+                operands.push(TemplateOperand::Constant(Value::from(
+                    &word[1..word.len() - 1],
+                )));
             } else if let Ok(number) = word.parse::<i64>() {
-                operands.push(Operand::Constant(Value::from(number)));
+                operands.push(TemplateOperand::Constant(Value::from(number)));
             } else if function.is_none() && operands.is_empty() {
                 function = Some(self.parse_function(word)?);
             } else {
@@ -425,7 +430,7 @@ impl Place {
             }
             rest = rest[end..].trim_start();
         }
-        Ok(Call {
+        Ok(PipeStage {
             text: stage.trim().to_owned(),
             at: at + stage.len() - stage.trim_start().len(),
             function,
@@ -460,11 +465,11 @@ impl Place {
     }
 }
 
-impl Call {
+impl PipeStage {
     /// The output of `json .A.B` for an object that is already JSON: a part of its text.
     fn ordered_json(&self, root: Option<&str>) -> Option<String> {
         let path = match &self.operands[..] {
-            [Operand::Field(path, _)] if self.function == Some(Function::Json) => path,
+            [TemplateOperand::Field(path, _)] if self.function == Some(Function::Json) => path,
             _ => return None,
         };
         let mut json = root?;
@@ -477,7 +482,7 @@ impl Call {
 
     fn run(
         &self,
-        place: Place,
+        place: TemplateUse,
         root: &Value,
         type_name: &str,
         piped: Option<Value>,
@@ -485,10 +490,14 @@ impl Call {
         let mut values = Vec::new();
         for operand in &self.operands {
             values.push(match operand {
-                Operand::Constant(value) => value.clone(),
-                Operand::Field(path, at) => field(root, type_name, path, place == Place::Spec)
-                    .map(|(value, _)| value)
-                    .map_err(|what| place.stopped(*at, &format!(".{}", path.join(".")), &what))?,
+                TemplateOperand::Constant(value) => value.clone(),
+                TemplateOperand::Field(path, at) => {
+                    field(root, type_name, path, place == TemplateUse::Spec)
+                        .map(|(value, _)| value)
+                        .map_err(|what| {
+                            place.stopped(*at, &format!(".{}", path.join(".")), &what)
+                        })?
+                }
             });
         }
         values.extend(piped);
@@ -534,7 +543,7 @@ impl Call {
                 Value::from(part)
             }
             // SwarmKit's `join` takes the separator first, then the parts.
-            Some(Function::Join) if place == Place::Spec => {
+            Some(Function::Join) if place == TemplateUse::Spec => {
                 let parts: Vec<String> = values.map(|value| shown(&value)).collect();
                 Value::from(parts.join(&shown(&first)))
             }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use crate::base::time::SimTime;
 
 /// A time, and a position among the entries of that time.
-type Key = (SimTime, u64);
+type AgendaKey = (SimTime, u64);
 
 /// The maximum length of [`Agenda::near`], which bounds how much an insertion moves.
 const NEAR_LENGTH_MAX: usize = 64;
@@ -14,7 +14,7 @@ const NEAR_LENGTH_MAX: usize = 64;
 #[derive(Clone, Debug)]
 pub(super) struct Agenda<V> {
     /// The least entries in descending order. Only empty if `far` is.
-    near: Vec<(Key, V)>,
+    near: Vec<(AgendaKey, V)>,
     far: Buckets<V>,
 }
 
@@ -33,17 +33,17 @@ impl<V> Agenda<V> {
         self.near.len() + self.far.length
     }
 
-    pub(super) fn first(&self) -> Option<&(Key, V)> {
+    pub(super) fn first(&self) -> Option<&(AgendaKey, V)> {
         self.near.last()
     }
 
-    pub(super) fn iter(&self) -> impl Iterator<Item = (Key, &V)> {
+    pub(super) fn iter(&self) -> impl Iterator<Item = (AgendaKey, &V)> {
         let near = self.near.iter().rev().map(|(key, value)| (*key, value));
         near.chain(self.far.iter())
     }
 
     /// Adds an entry whose key is not in the map.
-    pub(super) fn insert(&mut self, key: Key, value: V) {
+    pub(super) fn insert(&mut self, key: AgendaKey, value: V) {
         if self.is_far(&key) {
             self.far.insert(key, value);
             return;
@@ -58,13 +58,13 @@ impl<V> Agenda<V> {
         }
     }
 
-    pub(super) fn pop_first(&mut self) -> Option<(Key, V)> {
+    pub(super) fn pop_first(&mut self) -> Option<(AgendaKey, V)> {
         let first = self.near.pop();
         self.refill();
         first
     }
 
-    pub(super) fn remove(&mut self, key: &Key) -> Option<V> {
+    pub(super) fn remove(&mut self, key: &AgendaKey) -> Option<V> {
         if self.is_far(key) {
             return self.far.remove(*key);
         }
@@ -81,7 +81,7 @@ impl<V> Agenda<V> {
         self.refill();
     }
 
-    fn is_far(&self, key: &Key) -> bool {
+    fn is_far(&self, key: &AgendaKey) -> bool {
         self.far.length > 0
             && self
                 .near
@@ -106,13 +106,13 @@ struct Buckets<V> {
 }
 
 impl<V> Buckets<V> {
-    fn iter(&self) -> impl Iterator<Item = (Key, &V)> {
+    fn iter(&self) -> impl Iterator<Item = (AgendaKey, &V)> {
         self.by_time.iter().flat_map(|(&at, bucket)| {
             (bucket.iter()).filter_map(move |(order, value)| Some(((at, *order), value.as_ref()?)))
         })
     }
 
-    fn insert(&mut self, (at, order): Key, value: V) {
+    fn insert(&mut self, (at, order): AgendaKey, value: V) {
         self.length += 1;
         let bucket = self.by_time.entry(at).or_default();
         if bucket.back().is_none_or(|&(last, _)| last < order) {
@@ -123,7 +123,7 @@ impl<V> Buckets<V> {
         }
     }
 
-    fn pop_first(&mut self) -> Option<(Key, V)> {
+    fn pop_first(&mut self) -> Option<(AgendaKey, V)> {
         let mut bucket = self.by_time.first_entry()?;
         let (at, (order, value)) = (*bucket.key(), bucket.get_mut().pop_front()?);
         self.length -= 1;
@@ -133,7 +133,7 @@ impl<V> Buckets<V> {
         Some(((at, order), value?))
     }
 
-    fn remove(&mut self, (at, order): Key) -> Option<V> {
+    fn remove(&mut self, (at, order): AgendaKey) -> Option<V> {
         let bucket = self.by_time.get_mut(&at)?;
         let position = bucket.partition_point(|&(other, _)| other < order);
         let (_, value) = bucket.get_mut(position).filter(|entry| entry.0 == order)?;

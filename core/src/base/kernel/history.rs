@@ -115,7 +115,7 @@ impl<W: World> History<W> {
 
     /// Starts a run that is not meant to be seeked: no snapshots are kept, so seeking back replays
     /// from the start.
-    pub fn straight(world: W) -> Self {
+    pub fn without_snapshots(world: W) -> Self {
         Self {
             interval_events: u64::MAX,
             ..Self::new(world)
@@ -183,8 +183,8 @@ impl<W: World> History<W> {
 
     /// Replays the run for the records that were shed, and appends the kept ones.
     #[inline(never)]
-    fn recall(&self, initial: &[W::Record]) -> Vec<W::Record> {
-        let mut replay = Self::straight(W::clone(&self.snapshots[0].world));
+    fn replay_records(&self, initial: &[W::Record]) -> Vec<W::Record> {
+        let mut replay = Self::without_snapshots(W::clone(&self.snapshots[0].world));
         replay.records = initial.to_vec();
         replay.inputs.clone_from(&self.inputs);
         while replay.records.len() < self.taken && replay.step() {}
@@ -203,7 +203,7 @@ impl<W: World> History<W> {
     pub fn known_records(&self) -> &[W::Record] {
         match &self.shed {
             None => &self.records,
-            Some(initial) => self.recalled.get_or_init(|| self.recall(initial)),
+            Some(initial) => self.recalled.get_or_init(|| self.replay_records(initial)),
         }
     }
 

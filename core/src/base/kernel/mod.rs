@@ -10,5 +10,5 @@ mod queue;
 mod trace;
 
 pub use history::{History, Moment, World};
-pub use queue::{EventQueue, Room, Timer};
+pub use queue::{EventQueue, ReservedPositions, Timer};
 pub use trace::{Encode, Encoder, Fingerprint, Record, Trace};

@@ -13,14 +13,14 @@ use crate::base::time::SimTime;
 /// A queue of future events.
 #[derive(Clone, Debug)]
 pub struct EventQueue<E> {
-    entries: Agenda<Entry<E>>,
+    entries: Agenda<QueuedEvent<E>>,
     inserted: u64,
     background: u64,
     lane: u32,
 }
 
 #[derive(Clone, Debug)]
-struct Entry<E> {
+struct QueuedEvent<E> {
     event: E,
     is_background: bool,
     lane: u32,
@@ -42,7 +42,7 @@ impl Timer {
 
 /// Reserved positions in the insertion order.
 #[derive(Clone, Debug)]
-pub struct Room {
+pub struct ReservedPositions {
     next: u64,
     end: u64,
 }
@@ -76,10 +76,10 @@ impl<E> EventQueue<E> {
 
     /// Reserves positions in the insertion order for events added later: see
     /// [`EventQueue::push_into`].
-    pub fn leave_room(&mut self, count: u32) -> Room {
+    pub fn leave_room(&mut self, count: u32) -> ReservedPositions {
         let next = self.inserted;
         self.inserted += u64::from(count);
-        Room {
+        ReservedPositions {
             next,
             end: self.inserted,
         }
@@ -87,7 +87,7 @@ impl<E> EventQueue<E> {
 
     /// Adds an event at a reserved position, so that it precedes events added since then at the
     /// same time. If no position is left, it is added at the end.
-    pub fn push_into(&mut self, room: &mut Room, at: SimTime, event: E) -> Timer {
+    pub fn push_into(&mut self, room: &mut ReservedPositions, at: SimTime, event: E) -> Timer {
         if room.next == room.end {
             return self.push(at, event);
         }
@@ -104,7 +104,7 @@ impl<E> EventQueue<E> {
 
     fn insert_at(&mut self, at: SimTime, order: u64, event: E, is_background: bool) -> Timer {
         self.background += u64::from(is_background);
-        let entry = Entry {
+        let entry = QueuedEvent {
             event,
             is_background,
             lane: self.lane,

@@ -6,9 +6,9 @@ use std::ops::Range;
 use saphyr_parser::{Event, Parser, ScalarStyle as EventStyle, Span as EventSpan, Tag};
 
 use super::place::ScalarStyle;
-use super::tree::{Document, Entry, Kind, Node, NodeId};
+use super::tree::{MapEntry, NodeId, YamlDocument, YamlKind, YamlNode};
 use crate::base::collections::{BTreeMap, BTreeSet};
-use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Source};
+use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, SourceText};
 
 /// Limits on the size of a document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,7 +31,7 @@ impl Default for Limits {
     }
 }
 
-impl<'a> Document<'a> {
+impl<'a> YamlDocument<'a> {
     /// Parses a text with the default limits.
     pub fn parse(text: &'a str) -> Result<Self, Diagnostics> {
         Self::parse_within(text, Limits::default())
@@ -39,7 +39,7 @@ impl<'a> Document<'a> {
 
     /// Parses a text. All duplicate keys are reported, but a syntax error ends the parsing.
     pub fn parse_within(text: &'a str, limits: Limits) -> Result<Self, Diagnostics> {
-        let source = Source::new(text);
+        let source = SourceText::new(text);
         if text.len() > limits.bytes as usize {
             let message = format!(
                 "the file has {} bytes; the maximum is {}",
@@ -48,7 +48,7 @@ impl<'a> Document<'a> {
             );
             return Err(Diagnostic::new(Code::Limit, source.span(0..0), message).into());
         }
-        let mut builder = Builder {
+        let mut builder = TreeBuilder {
             bytes: ByteIndex::new(text),
             source,
             limits,
@@ -78,15 +78,15 @@ impl<'a> Document<'a> {
     }
 }
 
-type Step<T> = Result<T, Box<Diagnostic>>;
+type BuildResult<T> = Result<T, Box<Diagnostic>>;
 
-struct Builder<'a> {
-    source: Source<'a>,
+struct TreeBuilder<'a> {
+    source: SourceText<'a>,
     bytes: ByteIndex,
     limits: Limits,
-    nodes: Vec<Node>,
+    nodes: Vec<YamlNode>,
     /// Lists and mappings that are not closed yet.
-    open: Vec<Open>,
+    open: Vec<OpenCollection>,
     anchors: BTreeMap<usize, NodeId>,
     /// Number of entries visited for merge keys.
     merged: u32,
@@ -94,7 +94,7 @@ struct Builder<'a> {
     diagnostics: Diagnostics,
 }
 
-struct Open {
+struct OpenCollection {
     is_map: bool,
     start: u32,
     anchor: usize,
@@ -102,8 +102,8 @@ struct Open {
     children: Vec<NodeId>,
 }
 
-impl Builder<'_> {
-    fn run(&mut self, text: &str) -> Step<()> {
+impl TreeBuilder<'_> {
+    fn run(&mut self, text: &str) -> BuildResult<()> {
         let mut documents = 0;
         for event in Parser::new_from_str(text) {
             let (event, span) = match event {
@@ -156,7 +156,7 @@ impl Builder<'_> {
         Diagnostic::new(code, span, message)
     }
 
-    fn refuse<T>(&self, range: Range<u32>, message: impl Into<String>) -> Step<T> {
+    fn refuse<T>(&self, range: Range<u32>, message: impl Into<String>) -> BuildResult<T> {
         Err(Box::new(self.diagnostic(
             Code::RefusedYaml,
             &range,
@@ -171,7 +171,7 @@ impl Builder<'_> {
         anchor: usize,
         tag: Option<&Tag>,
         range: Range<u32>,
-    ) -> Step<()> {
+    ) -> BuildResult<()> {
         let is_text = self.tag(tag, &range)?;
         let style = match style {
             EventStyle::Plain => ScalarStyle::Plain,
@@ -180,7 +180,7 @@ impl Builder<'_> {
             EventStyle::Literal => ScalarStyle::Literal,
             EventStyle::Folded => ScalarStyle::Folded,
         };
-        let kind = Kind::Scalar {
+        let kind = YamlKind::Scalar {
             value: value.to_owned(),
             style,
             is_text,
@@ -189,7 +189,7 @@ impl Builder<'_> {
     }
 
     /// Whether the tag marks a scalar as text. Application-specific tags are rejected.
-    fn tag(&self, tag: Option<&Tag>, range: &Range<u32>) -> Step<bool> {
+    fn tag(&self, tag: Option<&Tag>, range: &Range<u32>) -> BuildResult<bool> {
         match tag {
             None => Ok(false),
             Some(tag) if tag.is_yaml_core_schema() => Ok(tag.suffix == "str"),
@@ -206,12 +206,12 @@ impl Builder<'_> {
         anchor: usize,
         tag: Option<&Cow<'_, Tag>>,
         range: Range<u32>,
-    ) -> Step<()> {
+    ) -> BuildResult<()> {
         self.tag(tag.map(AsRef::as_ref), &range)?;
         if self.open.len() >= usize::from(self.limits.depth) {
             return self.too_deep(&range);
         }
-        self.open.push(Open {
+        self.open.push(OpenCollection {
             is_map,
             start: range.start,
             anchor,
@@ -220,19 +220,19 @@ impl Builder<'_> {
         Ok(())
     }
 
-    fn too_deep<T>(&self, range: &Range<u32>) -> Step<T> {
+    fn too_deep<T>(&self, range: &Range<u32>) -> BuildResult<T> {
         let depth = self.limits.depth;
         let message = format!("lists and mappings are nested more than {depth} deep");
         Err(Box::new(self.diagnostic(Code::Limit, range, message)))
     }
 
-    fn too_many<T>(&self, range: &Range<u32>) -> Step<T> {
+    fn too_many<T>(&self, range: &Range<u32>) -> BuildResult<T> {
         let nodes = self.limits.nodes;
         let message = format!("the file contains more than {nodes} values, counting aliases");
         Err(Box::new(self.diagnostic(Code::Limit, range, message)))
     }
 
-    fn end(&mut self, end: u32) -> Step<()> {
+    fn end(&mut self, end: u32) -> BuildResult<()> {
         let Some(open) = self.open.pop() else {
             return Ok(());
         };
@@ -240,12 +240,12 @@ impl Builder<'_> {
         let kind = if open.is_map {
             self.mapping(&open.children)?
         } else {
-            Kind::List(open.children)
+            YamlKind::List(open.children)
         };
         let children: Vec<NodeId> = match &kind {
-            Kind::List(ids) => ids.clone(),
-            Kind::Map(entries) => entries.iter().flat_map(|e| [e.key, e.value]).collect(),
-            Kind::Scalar { .. } => Vec::new(),
+            YamlKind::List(ids) => ids.clone(),
+            YamlKind::Map(entries) => entries.iter().flat_map(|e| [e.key, e.value]).collect(),
+            YamlKind::Scalar { .. } => Vec::new(),
         };
         let (mut weight, mut height) = (1u32, 0u16);
         for id in children {
@@ -258,12 +258,12 @@ impl Builder<'_> {
 
     fn finish(
         &mut self,
-        kind: Kind,
+        kind: YamlKind,
         range: Range<u32>,
         anchor: usize,
         weight: u32,
         height: u16,
-    ) -> Step<()> {
+    ) -> BuildResult<()> {
         if weight > self.limits.nodes || self.nodes.len() >= self.limits.nodes as usize {
             return self.too_many(&range);
         }
@@ -271,7 +271,7 @@ impl Builder<'_> {
             return self.too_deep(&range);
         }
         let id = to_u32(self.nodes.len());
-        self.nodes.push(Node {
+        self.nodes.push(YamlNode {
             range: range.clone(),
             kind,
             weight,
@@ -284,7 +284,7 @@ impl Builder<'_> {
         self.attach(id, range)
     }
 
-    fn attach(&mut self, id: NodeId, range: Range<u32>) -> Step<()> {
+    fn attach(&mut self, id: NodeId, range: Range<u32>) -> BuildResult<()> {
         let Some(open) = self.open.last_mut() else {
             self.root = Some(id);
             return Ok(());
@@ -292,13 +292,13 @@ impl Builder<'_> {
         open.children.push(id);
         // Keys are checked here, so that an error in an alias is reported at the alias.
         let is_key = open.is_map && open.children.len() % 2 == 1;
-        if is_key && !matches!(self.nodes[id as usize].kind, Kind::Scalar { .. }) {
+        if is_key && !matches!(self.nodes[id as usize].kind, YamlKind::Scalar { .. }) {
             return self.refuse(range, "a key must be plain text");
         }
         Ok(())
     }
 
-    fn mapping(&mut self, children: &[NodeId]) -> Step<Kind> {
+    fn mapping(&mut self, children: &[NodeId]) -> BuildResult<YamlKind> {
         let mut entries = Vec::with_capacity(children.len() / 2);
         let mut seen: BTreeMap<&str, NodeId> = BTreeMap::new();
         let mut merges = Vec::new();
@@ -306,7 +306,7 @@ impl Builder<'_> {
         for pair in children.chunks_exact(2) {
             let (key, value) = (pair[0], pair[1]);
             let node = &self.nodes[key as usize];
-            let Kind::Scalar {
+            let YamlKind::Scalar {
                 value: name, style, ..
             } = &node.kind
             else {
@@ -328,17 +328,17 @@ impl Builder<'_> {
                 continue;
             }
             seen.insert(name, key);
-            entries.push(Entry { key, value });
+            entries.push(MapEntry { key, value });
         }
         let mut names: BTreeSet<&str> = seen.into_keys().collect();
         for value in merges {
             let sources = match &self.nodes[value as usize].kind {
-                Kind::List(ids) => ids.as_slice(),
+                YamlKind::List(ids) => ids.as_slice(),
                 _ => &[value],
             };
             for &id in sources {
                 let node = &self.nodes[id as usize];
-                let Kind::Map(merged) = &node.kind else {
+                let YamlKind::Map(merged) = &node.kind else {
                     let message = "`<<` merges a mapping, or a list of mappings, into this one";
                     return self.refuse(node.range.clone(), message);
                 };
@@ -349,7 +349,7 @@ impl Builder<'_> {
                 }
                 for entry in merged {
                     // Entries next to the merge key take precedence, then earlier mappings.
-                    let Kind::Scalar { value: name, .. } = &self.nodes[entry.key as usize].kind
+                    let YamlKind::Scalar { value: name, .. } = &self.nodes[entry.key as usize].kind
                     else {
                         continue;
                     };
@@ -360,7 +360,7 @@ impl Builder<'_> {
             }
         }
         self.diagnostics.extend(duplicates);
-        Ok(Kind::Map(entries))
+        Ok(YamlKind::Map(entries))
     }
 }
 
@@ -390,7 +390,7 @@ impl ByteIndex {
 }
 
 /// The parser's error message, with a hint for common mistakes.
-fn syntax_error(source: &Source<'_>, at: usize, info: &str) -> Diagnostic {
+fn syntax_error(source: &SourceText<'_>, at: usize, info: &str) -> Diagnostic {
     let mut at = at;
     let mut rest = source.text().get(at..).unwrap_or("");
     if info.contains("tab")

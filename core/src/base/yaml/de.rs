@@ -245,7 +245,7 @@ impl<'a> Deserializer<'a> for NodeDeserializer<'a> {
         if !known.contains(&word) {
             return Err(Error::unknown_variant(word, known).at(self.node.id));
         }
-        self.locate(visitor.visit_enum(Word(word)))
+        self.locate(visitor.visit_enum(VariantName(word)))
     }
 
     fn deserialize_ignored_any<V: Visitor<'a>>(self, visitor: V) -> Result<V::Value, Error> {
@@ -339,9 +339,9 @@ impl<'a> MapAccess<'a> for Entries<'a> {
 }
 
 /// A word that names an enum variant.
-struct Word<'a>(&'a str);
+struct VariantName<'a>(&'a str);
 
-impl<'a> EnumAccess<'a> for Word<'a> {
+impl<'a> EnumAccess<'a> for VariantName<'a> {
     type Error = Error;
     type Variant = Self;
 
@@ -351,7 +351,7 @@ impl<'a> EnumAccess<'a> for Word<'a> {
     }
 }
 
-impl<'a> VariantAccess<'a> for Word<'a> {
+impl<'a> VariantAccess<'a> for VariantName<'a> {
     type Error = Error;
 
     fn unit_variant(self) -> Result<(), Error> {

@@ -3,8 +3,8 @@
 use serde::de::DeserializeOwned;
 
 use super::de::{Asides, NodeDeserializer};
-use super::error::{Error, Failure, Segment, What};
-use super::tree::{Document, Kind, NodeId};
+use super::error::{DecodeFailure, DecodeProblem, Error, Segment};
+use super::tree::{NodeId, YamlDocument, YamlKind};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span, nearest, quoted_list};
 
 /// Maximum number of attempts, and so of invalid values reported at once.
@@ -21,7 +21,7 @@ pub struct UnknownKey {
     pub span: Span,
 }
 
-impl Document<'_> {
+impl YamlDocument<'_> {
     /// Decodes the document as a `T`. Invalid values are reported and dropped, both from the result
     /// and from this tree, so that the two stay consistent. None if a required value is invalid.
     pub fn decode<T: DeserializeOwned>(&mut self, diagnostics: &mut Diagnostics) -> Option<T> {
@@ -35,7 +35,7 @@ impl Document<'_> {
     ) -> (Option<T>, Vec<UnknownKey>) {
         let mut unknown = Vec::new();
         let value = self.decode_with(&mut |document, failure| match &failure.what {
-            What::UnknownKey { key, .. } => unknown.push(UnknownKey {
+            DecodeProblem::UnknownKey { key, .. } => unknown.push(UnknownKey {
                 path: path_of(&failure.path),
                 key: key.clone(),
                 span: document.node(failure.shown.unwrap_or(document.root)).span(),
@@ -47,7 +47,7 @@ impl Document<'_> {
 
     fn decode_with<T: DeserializeOwned>(
         &mut self,
-        report: &mut dyn FnMut(&Self, &Failure),
+        report: &mut dyn FnMut(&Self, &DecodeFailure),
     ) -> Option<T> {
         for _ in 0..ATTEMPTS_MAX {
             let asides = Asides::default();
@@ -83,37 +83,37 @@ impl Document<'_> {
         }
     }
 
-    fn report(&self, failure: &Failure, diagnostics: &mut Diagnostics) {
+    fn report(&self, failure: &DecodeFailure, diagnostics: &mut Diagnostics) {
         let shown = self.node(failure.shown.unwrap_or(self.root));
         let code = failure.what.code();
         let path = path_text(&failure.path);
         let (message, help) = match &failure.what {
-            What::Expected(expected) => {
+            DecodeProblem::Expected(expected) => {
                 let found = shown.describe();
                 let message = format!("{path}expected {expected}, found {found}");
                 (message, help_with_kind(expected, &found))
             }
-            What::UnknownKey { key, known } => {
+            DecodeProblem::UnknownKey { key, known } => {
                 let help = match nearest(key, known.iter().copied()) {
                     Some(near) => format!("did you mean `{near}`?"),
                     None => format!("expected {}", quoted_list(known.iter().copied())),
                 };
                 (format!("{path}unknown key `{key}`"), Some(help))
             }
-            What::UnknownWord { word, known } => {
+            DecodeProblem::UnknownWord { word, known } => {
                 let help = match nearest(word, known.iter().copied()) {
                     Some(near) => format!("did you mean `{near}`?"),
                     None => format!("expected {}", quoted_list(known.iter().copied())),
                 };
                 (format!("{path}unknown value `{word}`"), Some(help))
             }
-            What::MissingKey(key) => {
+            DecodeProblem::MissingKey(key) => {
                 if self.was_dropped(shown.id, key) {
                     return;
                 }
                 (format!("{path}the key `{key}` is missing"), None)
             }
-            What::Invalid(text) => {
+            DecodeProblem::Invalid(text) => {
                 let (message, help) = match text.split_once('\n') {
                     Some((message, help)) => (message, Some(help.to_owned())),
                     None => (text.as_str(), None),
@@ -133,7 +133,7 @@ impl Document<'_> {
 
     /// Whether a key only seems to be missing because its value was reported and dropped.
     fn was_dropped(&self, map: NodeId, key: &str) -> bool {
-        let Kind::Map(entries) = &self.nodes[map as usize].kind else {
+        let YamlKind::Map(entries) = &self.nodes[map as usize].kind else {
             return false;
         };
         entries.iter().any(|entry| {

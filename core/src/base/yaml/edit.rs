@@ -5,13 +5,13 @@
 //! after the end of the text, so that all other positions stay valid.
 
 use super::place::ScalarStyle;
-use super::tree::{Document, Entry, Kind, Node, NodeId, NodeRef};
+use super::tree::{MapEntry, NodeId, NodeRef, YamlDocument, YamlKind, YamlNode};
 use crate::base::diagnostic::{nearest, quoted_list};
 
-impl Document<'_> {
+impl YamlDocument<'_> {
     /// Sets the value at a path, adding missing keys. The error consists of a message and a hint.
     pub fn put(&mut self, path: &str, value: &str, is_text: bool) -> Result<(), (String, String)> {
-        let scalar = Kind::Scalar {
+        let scalar = YamlKind::Scalar {
             value: value.to_owned(),
             style: ScalarStyle::Plain,
             is_text,
@@ -27,20 +27,20 @@ impl Document<'_> {
         node: Option<NodeId>,
         above: &str,
         path: &str,
-        value: Kind,
+        value: YamlKind,
     ) -> Result<NodeId, (String, String)> {
         if path.is_empty() {
             return Ok(self.add(value, None));
         }
         let node = node.filter(|&id| !self.node(id).is_null());
         let kind = node.map(|id| self.nodes[id as usize].kind.clone());
-        let kind = match kind.unwrap_or(Kind::Map(Vec::new())) {
-            Kind::Scalar { value, .. } => {
+        let kind = match kind.unwrap_or(YamlKind::Map(Vec::new())) {
+            YamlKind::Scalar { value, .. } => {
                 let message = format!("`{above}` is `{value}`, which has nothing inside");
                 return Err((message, format!("vary `{above}` itself")));
             }
-            Kind::Map(mut entries) => {
-                let key_of = |entry: &Entry| self.node(entry.key).text().unwrap_or_default();
+            YamlKind::Map(mut entries) => {
+                let key_of = |entry: &MapEntry| self.node(entry.key).text().unwrap_or_default();
                 // Image names can contain dots.
                 let found = (0..entries.len())
                     .filter_map(|at| Some((at, below(path, key_of(&entries[at]))?)))
@@ -49,17 +49,17 @@ impl Document<'_> {
                     Some(found) => found,
                     None => {
                         let (name, rest) = first_key(path);
-                        let key = Kind::Scalar {
+                        let key = YamlKind::Scalar {
                             value: name.to_owned(),
                             style: ScalarStyle::Plain,
                             is_text: true,
                         };
-                        let null = Kind::Scalar {
+                        let null = YamlKind::Scalar {
                             value: String::new(),
                             style: ScalarStyle::Plain,
                             is_text: false,
                         };
-                        entries.push(Entry {
+                        entries.push(MapEntry {
                             key: self.add(key, None),
                             value: self.add(null, None),
                         });
@@ -69,9 +69,9 @@ impl Document<'_> {
                 let inside = path[..path.len() - rest.len()].trim_end_matches('.');
                 let inside = joined(above, inside);
                 entries[at].value = self.with(Some(entries[at].value), &inside, rest, value)?;
-                Kind::Map(entries)
+                YamlKind::Map(entries)
             }
-            Kind::List(mut ids) => {
+            YamlKind::List(mut ids) => {
                 let name_of = |id: NodeId| self.node(id).get("name").and_then(NodeRef::text);
                 let found = (0..ids.len()).find_map(|at| {
                     let by_name = name_of(ids[at]).and_then(|name| below(path, name));
@@ -82,7 +82,7 @@ impl Document<'_> {
                 };
                 let inside = joined(above, &at.to_string());
                 ids[at] = self.with(Some(ids[at]), &inside, rest, value)?;
-                Kind::List(ids)
+                YamlKind::List(ids)
             }
         };
         Ok(self.add(kind, node))
@@ -107,12 +107,12 @@ impl Document<'_> {
     }
 
     /// Adds a node; a copy keeps the position of the original.
-    fn add(&mut self, kind: Kind, copy_of: Option<NodeId>) -> NodeId {
+    fn add(&mut self, kind: YamlKind, copy_of: Option<NodeId>) -> NodeId {
         let end = u32::try_from(self.source.text().len()).unwrap_or(u32::MAX);
         let range = copy_of.map_or(end..end, |id| self.nodes[id as usize].range.clone());
         let id = NodeId::try_from(self.nodes.len()).unwrap_or(NodeId::MAX);
         // Weight and height are only needed while parsing.
-        self.nodes.push(Node {
+        self.nodes.push(YamlNode {
             range,
             kind,
             weight: 1,

@@ -9,11 +9,11 @@ use crate::base::diagnostic::Code;
 
 /// A decoding error: what went wrong and in which node.
 #[derive(Debug)]
-pub(super) struct Error(pub(super) Box<Failure>);
+pub(super) struct Error(pub(super) Box<DecodeFailure>);
 
 #[derive(Debug)]
-pub(super) struct Failure {
-    pub(super) what: What,
+pub(super) struct DecodeFailure {
+    pub(super) what: DecodeProblem,
     /// The node to point at.
     pub(super) shown: Option<NodeId>,
     /// The node to drop before the next attempt.
@@ -32,7 +32,7 @@ pub(super) enum Segment {
 }
 
 #[derive(Debug)]
-pub(super) enum What {
+pub(super) enum DecodeProblem {
     /// The value has the wrong type.
     Expected(String),
     UnknownKey {
@@ -48,7 +48,7 @@ pub(super) enum What {
     Invalid(String),
 }
 
-impl What {
+impl DecodeProblem {
     pub(super) const fn code(&self) -> Code {
         match self {
             Self::Expected(_) => Code::WrongKind,
@@ -61,8 +61,8 @@ impl What {
 }
 
 impl Error {
-    pub(super) fn new(what: What) -> Self {
-        Self(Box::new(Failure {
+    pub(super) fn new(what: DecodeProblem) -> Self {
+        Self(Box::new(DecodeFailure {
             what,
             shown: None,
             culprit: None,
@@ -71,7 +71,7 @@ impl Error {
     }
 
     pub(super) fn expected(what: &dyn fmt::Display) -> Self {
-        Self::new(What::Expected(what.to_string()))
+        Self::new(DecodeProblem::Expected(what.to_string()))
     }
 
     /// Sets the node, unless an inner one is already known.
@@ -90,11 +90,11 @@ impl Error {
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.0.what {
-            What::Expected(what) => write!(f, "expected {what}"),
-            What::UnknownKey { key, .. } => write!(f, "unknown key `{key}`"),
-            What::MissingKey(key) => write!(f, "the key `{key}` is missing"),
-            What::UnknownWord { word, .. } => write!(f, "unknown value `{word}`"),
-            What::Invalid(message) => f.write_str(message),
+            DecodeProblem::Expected(what) => write!(f, "expected {what}"),
+            DecodeProblem::UnknownKey { key, .. } => write!(f, "unknown key `{key}`"),
+            DecodeProblem::MissingKey(key) => write!(f, "the key `{key}` is missing"),
+            DecodeProblem::UnknownWord { word, .. } => write!(f, "unknown value `{word}`"),
+            DecodeProblem::Invalid(message) => f.write_str(message),
         }
     }
 }
@@ -103,7 +103,7 @@ impl std::error::Error for Error {}
 
 impl de::Error for Error {
     fn custom<T: fmt::Display>(message: T) -> Self {
-        Self::new(What::Invalid(message.to_string()))
+        Self::new(DecodeProblem::Invalid(message.to_string()))
     }
 
     fn invalid_type(_: de::Unexpected<'_>, expected: &dyn de::Expected) -> Self {
@@ -115,20 +115,20 @@ impl de::Error for Error {
     }
 
     fn unknown_variant(variant: &str, known: &'static [&'static str]) -> Self {
-        Self::new(What::UnknownWord {
+        Self::new(DecodeProblem::UnknownWord {
             word: variant.to_owned(),
             known,
         })
     }
 
     fn unknown_field(field: &str, known: &'static [&'static str]) -> Self {
-        Self::new(What::UnknownKey {
+        Self::new(DecodeProblem::UnknownKey {
             key: field.to_owned(),
             known,
         })
     }
 
     fn missing_field(field: &'static str) -> Self {
-        Self::new(What::MissingKey(field))
+        Self::new(DecodeProblem::MissingKey(field))
     }
 }

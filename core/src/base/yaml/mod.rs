@@ -1,8 +1,8 @@
 //! YAML parsing with positions: text in, typed values or diagnostics out.
 //!
-//! [`Document::parse`] turns a text into a tree in which every key and value knows its position. It
+//! [`YamlDocument::parse`] turns a text into a tree in which every key and value knows its position. It
 //! rejects duplicate keys and resolves aliases and merge keys (`<<`), within [limits](Limits).
-//! [`Document::decode`] deserializes the tree into any serde type. It does not stop at the first
+//! [`YamlDocument::decode`] deserializes the tree into any serde type. It does not stop at the first
 //! error: invalid values are reported, dropped, and the rest is tried again.
 //!
 //! Plain scalars follow YAML 1.2: `yes`, `no`, `on` and `010` are text, `true` is a boolean. If a
@@ -25,4 +25,4 @@ pub use build::Limits;
 pub use decode::UnknownKey;
 pub(crate) use edit::first_key;
 pub use place::{ScalarPlace, ScalarStyle};
-pub use tree::{Document, NodeRef};
+pub use tree::{NodeRef, YamlDocument};

@@ -4,7 +4,7 @@
 //! offset in the command; a [`ScalarPlace`] and the text of the file turn that into a line and
 //! column, for all quoting styles and folded lines.
 
-use crate::base::diagnostic::{Source, Span};
+use crate::base::diagnostic::{SourceText, Span};
 
 /// How a scalar is written.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -34,7 +34,7 @@ pub struct ScalarPlace {
 impl ScalarPlace {
     /// The position in the file of the bytes `start..end` of the scalar's value. Offsets after the
     /// end are clamped.
-    pub fn locate(&self, source: &Source<'_>, start: usize, end: usize) -> Span {
+    pub fn locate(&self, source: &SourceText<'_>, start: usize, end: usize) -> Span {
         let text = source.text();
         let mut range = self.span.range();
         range.end = range.end.min(text.len());
@@ -169,11 +169,11 @@ fn escape(rest: &str) -> (usize, usize) {
 
 #[cfg(test)]
 mod tests {
-    use crate::base::yaml::{Document, NodeRef};
+    use crate::base::yaml::{NodeRef, YamlDocument};
 
     /// Finds `word` in the value of `a:` and compares its position in the file.
     fn check(text: &str, word: &str, want: (u32, u32)) {
-        let document = Document::parse(text).expect("valid YAML");
+        let document = YamlDocument::parse(text).expect("valid YAML");
         let node = document.root().get("a").expect("a key");
         let value = node.text().expect("a scalar");
         let start = value.find(word).expect("the word");
@@ -201,7 +201,7 @@ mod tests {
     #[test]
     fn offsets_beyond_the_value_mean_its_end() {
         let text = "a: 'one'\n";
-        let document = Document::parse(text).expect("valid YAML");
+        let document = YamlDocument::parse(text).expect("valid YAML");
         let place = document.root().get("a").and_then(NodeRef::scalar_place);
         let span = place.expect("a scalar").locate(document.source(), 99, 200);
         assert_eq!(span.range(), 7..7);

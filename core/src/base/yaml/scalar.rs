@@ -1,7 +1,7 @@
 //! The types of plain scalars, by the core schema of YAML 1.2.
 
 use super::place::ScalarStyle;
-use super::tree::{Kind, NodeRef};
+use super::tree::{NodeRef, YamlKind};
 
 /// A typed scalar.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -87,12 +87,12 @@ impl<'a> NodeRef<'a> {
     /// The typed scalar; none for lists and mappings.
     pub(super) fn scalar(self) -> Option<Scalar<'a>> {
         match &self.node().kind {
-            Kind::Scalar {
+            YamlKind::Scalar {
                 value,
                 style: ScalarStyle::Plain,
                 is_text: false,
             } => Some(Scalar::plain(value)),
-            Kind::Scalar { value, .. } => Some(Scalar::Text(value)),
+            YamlKind::Scalar { value, .. } => Some(Scalar::Text(value)),
             _ => None,
         }
     }
@@ -105,9 +105,9 @@ impl<'a> NodeRef<'a> {
     /// Describes the node for messages such as "found ...".
     pub(super) fn describe(self) -> String {
         match &self.node().kind {
-            Kind::List(_) => "a list".to_owned(),
-            Kind::Map(_) => "a mapping".to_owned(),
-            Kind::Scalar { value, .. } => match self.scalar() {
+            YamlKind::List(_) => "a list".to_owned(),
+            YamlKind::Map(_) => "a mapping".to_owned(),
+            YamlKind::Scalar { value, .. } => match self.scalar() {
                 Some(Scalar::Null) => "nothing".to_owned(),
                 Some(Scalar::Bool(_)) => format!("`{value}`"),
                 Some(Scalar::Text(text)) => format!("the text `{}`", shorten(text)),

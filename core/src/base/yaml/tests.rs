@@ -8,7 +8,7 @@ use expect_test::{Expect, expect};
 use proptest::prelude::*;
 use serde::Deserialize;
 
-use super::{Document, Limits};
+use super::{Limits, YamlDocument};
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
 
@@ -36,7 +36,7 @@ enum Colour {
 fn check(text: &str, want: Expect) {
     let mut diagnostics = Diagnostics::new();
     let mut shown = String::new();
-    match Document::parse(text) {
+    match YamlDocument::parse(text) {
         Ok(mut document) => {
             let thing: Option<Thing> = document.decode(&mut diagnostics);
             if let Some(thing) = thing.filter(|_| diagnostics.is_empty()) {
@@ -469,16 +469,16 @@ fn alias_bombs_are_rejected() {
         let inside = format!("*a{}, ", n - 1).repeat(10);
         writeln!(bomb, "a{n}: &a{n} [{inside}]").expect("a string");
     }
-    let found = Document::parse(&bomb).expect_err("too much");
+    let found = YamlDocument::parse(&bomb).expect_err("too much");
     expect!["the file contains more than 2000000 values, counting aliases"]
         .assert_eq(&found[0].message);
 
     let deep = "[".repeat(20_000);
-    let found = Document::parse(&deep).expect_err("too deep");
+    let found = YamlDocument::parse(&deep).expect_err("too deep");
     expect!["lists and mappings are nested too deeply"].assert_eq(&found[0].message);
 
     let deep: String = (0..20_000).map(|n| " ".repeat(n % 300) + "a:\n").collect();
-    assert!(Document::parse(&deep).is_err());
+    assert!(YamlDocument::parse(&deep).is_err());
 
     let mut chain = String::from(
         "- &a0 1
@@ -487,7 +487,7 @@ fn alias_bombs_are_rejected() {
     for n in 1..100 {
         writeln!(chain, "- &a{n} [*a{}]", n - 1).expect("a string");
     }
-    let found = Document::parse(&chain).expect_err("too deep");
+    let found = YamlDocument::parse(&chain).expect_err("too deep");
     expect!["lists and mappings are nested more than 64 deep"].assert_eq(&found[0].message);
 
     let mut many = String::new();
@@ -495,7 +495,7 @@ fn alias_bombs_are_rejected() {
         write!(many, "k{n}: 1, ").expect("a string");
     }
     let merges = "- {<<: *a}\n".repeat(2_000);
-    let found = Document::parse(&format!("- &a {{{many}}}\n{merges}")).expect_err("too much");
+    let found = YamlDocument::parse(&format!("- &a {{{many}}}\n{merges}")).expect_err("too much");
     expect![["the file contains more than 2000000 values, counting aliases"]]
         .assert_eq(&found[0].message);
 
@@ -503,7 +503,7 @@ fn alias_bombs_are_rejected() {
         bytes: 10,
         ..Limits::default()
     };
-    let found = Document::parse_within("name: abcdefgh", limits).expect_err("too long");
+    let found = YamlDocument::parse_within("name: abcdefgh", limits).expect_err("too long");
     expect!["the file has 14 bytes; the maximum is 10"].assert_eq(&found[0].message);
 }
 
@@ -511,7 +511,7 @@ proptest! {
     #[test]
     fn no_text_makes_it_panic(text in r#"([a-z\-\[\]{}:,&*<>|'"\\ \n\t#!é0-9.]|parts:|- |: |\n  ){0,60}"#) {
         let mut diagnostics = Diagnostics::new();
-        if let Ok(mut document) = Document::parse(&text) {
+        if let Ok(mut document) = YamlDocument::parse(&text) {
             let _: Option<Thing> = document.decode(&mut diagnostics);
             if let Some(place) = document.root().scalar_place() {
                 for at in 0..text.len() {
@@ -527,7 +527,7 @@ proptest! {
     fn serde_yaml_agrees(labels in prop::collection::btree_map("[a-z]{1,3}", r"[ -~é\n]{0,12}", 0..5)) {
         let text = serde_yaml::to_string(&labels).expect("labels are YAML");
         let mut diagnostics = Diagnostics::new();
-        let mut document = Document::parse(&text).expect("serde_yaml writes YAML");
+        let mut document = YamlDocument::parse(&text).expect("serde_yaml writes YAML");
         let read: Option<BTreeMap<String, String>> = document.decode(&mut diagnostics);
         prop_assert_eq!(read, Some(labels));
     }

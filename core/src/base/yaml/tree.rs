@@ -3,24 +3,24 @@
 use std::ops::Range;
 
 use super::place::{ScalarPlace, ScalarStyle};
-use crate::base::diagnostic::{Source, Span};
+use crate::base::diagnostic::{SourceText, Span};
 
 /// The index of a node in the arena.
 pub(super) type NodeId = u32;
 
 /// A parsed YAML document.
 #[derive(Clone, Debug)]
-pub struct Document<'a> {
-    pub(super) source: Source<'a>,
-    pub(super) nodes: Vec<Node>,
+pub struct YamlDocument<'a> {
+    pub(super) source: SourceText<'a>,
+    pub(super) nodes: Vec<YamlNode>,
     pub(super) root: NodeId,
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Node {
+pub(super) struct YamlNode {
     /// The byte range in the text.
     pub(super) range: Range<u32>,
-    pub(super) kind: Kind,
+    pub(super) kind: YamlKind,
     /// The number of nodes in this subtree, with aliases expanded.
     pub(super) weight: u32,
     /// The height of this subtree, with aliases expanded.
@@ -30,7 +30,7 @@ pub(super) struct Node {
 }
 
 #[derive(Clone, Debug)]
-pub(super) enum Kind {
+pub(super) enum YamlKind {
     Scalar {
         value: String,
         style: ScalarStyle,
@@ -38,23 +38,23 @@ pub(super) enum Kind {
         is_text: bool,
     },
     List(Vec<NodeId>),
-    Map(Vec<Entry>),
+    Map(Vec<MapEntry>),
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Entry {
+pub(super) struct MapEntry {
     pub(super) key: NodeId,
     pub(super) value: NodeId,
 }
 
-impl<'a> Document<'a> {
+impl<'a> YamlDocument<'a> {
     /// The root node.
     pub fn root(&self) -> NodeRef<'_> {
         self.node(self.root)
     }
 
     /// The source text.
-    pub const fn source(&self) -> &Source<'a> {
+    pub const fn source(&self) -> &SourceText<'a> {
         &self.source
     }
 
@@ -66,12 +66,12 @@ impl<'a> Document<'a> {
 /// A reference to a node.
 #[derive(Clone, Copy, Debug)]
 pub struct NodeRef<'a> {
-    pub(super) document: &'a Document<'a>,
+    pub(super) document: &'a YamlDocument<'a>,
     pub(super) id: NodeId,
 }
 
 impl<'a> NodeRef<'a> {
-    pub(super) fn node(self) -> &'a Node {
+    pub(super) fn node(self) -> &'a YamlNode {
         &self.document.nodes[self.id as usize]
     }
 
@@ -90,7 +90,7 @@ impl<'a> NodeRef<'a> {
     /// The text of a scalar.
     pub fn text(self) -> Option<&'a str> {
         match &self.node().kind {
-            Kind::Scalar { value, .. } => Some(value),
+            YamlKind::Scalar { value, .. } => Some(value),
             _ => None,
         }
     }
@@ -98,7 +98,7 @@ impl<'a> NodeRef<'a> {
     /// The position and style of a scalar, to locate a part of it.
     pub fn scalar_place(self) -> Option<ScalarPlace> {
         match &self.node().kind {
-            Kind::Scalar { style, .. } => Some(ScalarPlace {
+            YamlKind::Scalar { style, .. } => Some(ScalarPlace {
                 span: self.span(),
                 style: *style,
             }),
@@ -107,11 +107,11 @@ impl<'a> NodeRef<'a> {
     }
 
     pub(super) fn is_list(self) -> bool {
-        matches!(self.node().kind, Kind::List(_))
+        matches!(self.node().kind, YamlKind::List(_))
     }
 
     pub(super) fn is_map(self) -> bool {
-        matches!(self.node().kind, Kind::Map(_))
+        matches!(self.node().kind, YamlKind::Map(_))
     }
 
     /// The valid elements of a list.
@@ -122,7 +122,7 @@ impl<'a> NodeRef<'a> {
     /// The valid elements of a list with their original indices.
     pub(super) fn numbered_elements(self) -> impl Iterator<Item = (u32, NodeRef<'a>)> + use<'a> {
         let ids = match &self.node().kind {
-            Kind::List(ids) => ids.as_slice(),
+            YamlKind::List(ids) => ids.as_slice(),
             _ => &[],
         };
         (0..)
@@ -134,7 +134,7 @@ impl<'a> NodeRef<'a> {
     /// The valid entries of a mapping, in order.
     pub fn entries(self) -> impl Iterator<Item = (NodeRef<'a>, NodeRef<'a>)> + use<'a> {
         let entries = match &self.node().kind {
-            Kind::Map(entries) => entries.as_slice(),
+            YamlKind::Map(entries) => entries.as_slice(),
             _ => &[],
         };
         entries
@@ -151,7 +151,7 @@ impl<'a> NodeRef<'a> {
     /// Whether an entry of this mapping was dropped as invalid.
     pub fn has_dropped_entries(self) -> bool {
         match &self.node().kind {
-            Kind::Map(entries) => entries
+            YamlKind::Map(entries) => entries
                 .iter()
                 .any(|entry| self.document.node(entry.value).is_dropped()),
             _ => false,
@@ -162,11 +162,11 @@ impl<'a> NodeRef<'a> {
     pub fn has_dropped_below(self) -> bool {
         let of = |id: NodeId| self.document.node(id);
         match &self.node().kind {
-            Kind::Scalar { .. } => false,
-            Kind::List(ids) => ids
+            YamlKind::Scalar { .. } => false,
+            YamlKind::List(ids) => ids
                 .iter()
                 .any(|&id| of(id).is_dropped() || of(id).has_dropped_below()),
-            Kind::Map(entries) => entries
+            YamlKind::Map(entries) => entries
                 .iter()
                 .any(|entry| of(entry.value).is_dropped() || of(entry.value).has_dropped_below()),
         }
@@ -175,7 +175,7 @@ impl<'a> NodeRef<'a> {
     /// Whether the value of this key was dropped as invalid.
     pub fn has_dropped(self, key: &str) -> bool {
         match &self.node().kind {
-            Kind::Map(entries) => entries.iter().any(|entry| {
+            YamlKind::Map(entries) => entries.iter().any(|entry| {
                 let of = |id: NodeId| self.document.node(id);
                 of(entry.value).is_dropped() && of(entry.key).text() == Some(key)
             }),
@@ -186,7 +186,9 @@ impl<'a> NodeRef<'a> {
     /// The start of the node: the first key of a mapping. For messages about nodes with many lines.
     pub fn head_span(self) -> Span {
         match &self.node().kind {
-            Kind::Map(entries) if !entries.is_empty() => self.document.node(entries[0].key).span(),
+            YamlKind::Map(entries) if !entries.is_empty() => {
+                self.document.node(entries[0].key).span()
+            }
             _ => self.span(),
         }
     }

@@ -6,22 +6,22 @@
 
 use std::sync::Arc;
 
-use super::Call;
-use crate::docker::cli::Command;
+use super::ParsedCall;
+use crate::docker::cli::DockerCommand;
 use crate::docker::cli::container::ContainerCommand;
 use crate::docker::cli::data_object::DataCommand;
 use crate::docker::cli::service::ServiceCommand;
 use crate::docker::cli::stack::StackCommand;
 use crate::docker::compose;
-use crate::shell::{Client, WORKING_DIRECTORY, absolute, directory};
-use crate::shell::{Line, Process, Step};
+use crate::shell::{HostShells, WORKING_DIRECTORY, absolute, directory};
+use crate::shell::{Line, Process, ProcessStep};
 
 /// The maximum number of steps of the dry run that finds the files of a line.
 const STEPS_MAX: usize = 200;
 
 /// The files that a line reads, named relative to where it is typed. Files that a stack file refers to are
 /// found once the client has the stack file.
-pub fn files_of(line: &Line, client: &Client) -> Vec<String> {
+pub fn files_of(line: &Line, client: &HostShells) -> Vec<String> {
     let Ok(script) = line.script() else {
         return Vec::new();
     };
@@ -32,14 +32,14 @@ pub fn files_of(line: &Line, client: &Client) -> Vec<String> {
     let mut names = Vec::new();
     for _ in 0..STEPS_MAX {
         match process.next(&mut files, 0) {
-            Step::Run(call) => {
+            ProcessStep::Run(call) => {
                 let mut client = client.clone();
                 client.set_files(files.clone());
-                names.extend(Call::of(call).files(&client));
+                names.extend(ParsedCall::of(call).files(&client));
                 process.resume(&mut files, "", "", 0);
             }
-            Step::Sleep(_) => {}
-            Step::Watch(_) | Step::Ended => break,
+            ProcessStep::Sleep(_) => {}
+            ProcessStep::Watch(_) | ProcessStep::Ended => break,
         }
     }
     names.extend_from_slice(process.read_files());
@@ -48,18 +48,21 @@ pub fn files_of(line: &Line, client: &Client) -> Vec<String> {
 }
 
 /// The files that a docker command reads.
-pub(super) fn of_command(command: &Command, client: &Client) -> Vec<String> {
+pub(super) fn of_command(command: &DockerCommand, client: &HostShells) -> Vec<String> {
     let files = match command {
-        Command::Stack(StackCommand::Deploy(deploy)) => deploy.files.clone(),
-        Command::Stack(StackCommand::Config(print)) => print.files.clone(),
-        Command::Service(ServiceCommand::Create(create)) => return create.env_files.clone(),
-        Command::Container(ContainerCommand::Create(create) | ContainerCommand::Run(create)) => {
+        DockerCommand::Stack(StackCommand::Deploy(deploy)) => deploy.files.clone(),
+        DockerCommand::Stack(StackCommand::Config(print)) => print.files.clone(),
+        DockerCommand::Service(ServiceCommand::Create(create)) => return create.env_files.clone(),
+        DockerCommand::Container(
+            ContainerCommand::Create(create) | ContainerCommand::Run(create),
+        ) => {
             return create.env_files.clone();
         }
-        Command::Config(DataCommand::Create(data)) | Command::Secret(DataCommand::Create(data)) => {
+        DockerCommand::Config(DataCommand::Create(data))
+        | DockerCommand::Secret(DataCommand::Create(data)) => {
             return data.file.iter().cloned().collect();
         }
-        Command::Other(invocation) if invocation.path == ["cp"] => {
+        DockerCommand::Other(invocation) if invocation.path == ["cp"] => {
             let source = invocation.matches.args.first();
             return source
                 .filter(|name| !name.contains(':'))
@@ -96,9 +99,9 @@ mod tests {
 
     #[test]
     fn a_line_names_its_files_and_a_stack_file_further_ones() {
-        let mut client = Client::default();
+        let mut client = HostShells::default();
         client.set_variable("STACK", "stacks/shop.yml");
-        let check = |client: &Client, line: &str, expected: &[&str]| {
+        let check = |client: &HostShells, line: &str, expected: &[&str]| {
             assert_eq!(files_of(&line.into(), client), expected, "{line}");
         };
         check(

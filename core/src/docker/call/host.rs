@@ -3,9 +3,9 @@
 //! Upstream: moby `daemon/cluster/cluster.go` (errNoManager), `daemon/cluster/noderunner.go`. Most commands
 //! need a node of the swarm. Other engines answer only what they know about themselves.
 
-use super::Call;
+use super::ParsedCall;
 use crate::base::ids::NodeId;
-use crate::docker::cli::Command;
+use crate::docker::cli::DockerCommand;
 use crate::docker::cli::print::{LocalState, SwarmInfo};
 use crate::docker::daemon::{Execution, NO_NODE, ask_network, engine, run};
 use crate::docker::server;
@@ -18,7 +18,7 @@ const NOT_YET: NodeId = NodeId(u32::MAX - 1);
 
 /// An engine and its state in the swarm.
 #[derive(Clone, Debug)]
-pub struct Engine {
+pub struct EngineHandle {
     node: NodeId,
     description: NodeDescription,
     address: String,
@@ -26,7 +26,7 @@ pub struct Engine {
     error: String,
 }
 
-impl Engine {
+impl EngineHandle {
     /// An engine that is a node of the swarm.
     pub fn member(node: NodeId, description: NodeDescription, address: &str) -> Self {
         Self {
@@ -71,15 +71,15 @@ impl Engine {
 }
 
 /// Runs a call on an engine, whether or not it is a node of the swarm.
-pub fn run_at_engine(swarm: &mut Swarm, engine: &Engine, call: &Call) -> Execution {
+pub fn run_at_engine(swarm: &mut Swarm, engine: &EngineHandle, call: &ParsedCall) -> Execution {
     swarm.kernel.hosts.current = engine.description.clone().into();
     let hostname = &engine.description.hostname;
     match (call, call.request()) {
-        (Call::Docker(command, program), _) => {
+        (ParsedCall::Docker(command, program), _) => {
             swarm.kernel.client.call(hostname, program);
             run_command(swarm, engine, command)
         }
-        (Call::Program(program), _) => {
+        (ParsedCall::Program(program), _) => {
             swarm.kernel.client.call(hostname, program);
             ask_network(swarm, engine.node, None, program)
         }
@@ -93,15 +93,15 @@ pub fn run_at_engine(swarm: &mut Swarm, engine: &Engine, call: &Call) -> Executi
     }
 }
 
-fn run_command(swarm: &mut Swarm, engine: &Engine, command: &Command) -> Execution {
+fn run_command(swarm: &mut Swarm, engine: &EngineHandle, command: &DockerCommand) -> Execution {
     let context = &swarm.kernel;
     if context.store.node(engine.node).is_none() {
         match command {
-            Command::Info(format) => {
+            DockerCommand::Info(format) => {
                 let swarm = engine.swarm(context);
                 return engine::info_outside(&engine.description, swarm, format).into();
             }
-            Command::Version(format) => {
+            DockerCommand::Version(format) => {
                 return engine::version_of(Some(&engine.description), format).into();
             }
             _ => {}

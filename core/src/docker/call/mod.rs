@@ -5,40 +5,40 @@ mod files;
 mod host;
 
 pub use files::files_of;
-pub use host::{Engine, run_at_engine};
+pub use host::{EngineHandle, run_at_engine};
 
 use std::sync::Arc;
 
 use crate::base::ids::NodeId;
 use crate::docker::cli::swarm::SwarmCommand;
-use crate::docker::cli::{self, Command, Outcome};
+use crate::docker::cli::{self, CommandOutput, DockerCommand};
 use crate::docker::daemon::engine;
 use crate::docker::daemon::needs::{self, Needs};
 use crate::docker::daemon::{Execution, ask_network, run};
-use crate::docker::http::{Answer, Request};
-use crate::docker::http::{Response, Target, is_asked};
+use crate::docker::http::{Request, TimedResponse};
+use crate::docker::http::{RequestTarget, Response, is_asked};
 use crate::docker::server;
 use crate::manager::control::{ControlError, Refusal};
-use crate::shell::Client;
+use crate::shell::HostShells;
 use crate::shell::{self, Outside};
 use crate::swarm::Swarm;
 
 /// A program that a shell calls at a machine, with its arguments parsed.
 #[derive(Clone, Debug)]
-pub enum Call {
+pub enum ParsedCall {
     /// A docker command, and how the shell called it.
-    Docker(Arc<Command>, Arc<shell::Call>),
+    Docker(Arc<DockerCommand>, Arc<shell::Call>),
     /// A request to the Engine API.
     Request(Arc<Request>),
     /// `curl` with such a request, and whether it prints the headers of the response.
     Curl(Arc<Request>, bool),
     /// An error that docker or curl report before they send anything.
-    Refused(Arc<Outcome>),
+    Refused(Arc<CommandOutput>),
     /// Any other program.
     Program(Arc<shell::Call>),
 }
 
-impl Call {
+impl ParsedCall {
     /// Parses the arguments of a program.
     pub fn of(program: shell::Call) -> Self {
         let refused = |outcome| Self::Refused(Arc::new(outcome));
@@ -76,7 +76,7 @@ impl Call {
     }
 
     /// The files that it reads on the client's side.
-    pub fn files(&self, client: &Client) -> Vec<String> {
+    pub fn files(&self, client: &HostShells) -> Vec<String> {
         match self {
             Self::Docker(command, _) => files::of_command(command, client),
             _ => Vec::new(),
@@ -84,7 +84,7 @@ impl Call {
     }
 
     /// The files among them that the machine with this hostname does not have.
-    pub fn missing_files(&self, client: &Client, hostname: &str) -> Vec<String> {
+    pub fn missing_files(&self, client: &HostShells, hostname: &str) -> Vec<String> {
         let mut client = client.clone();
         if let Self::Docker(_, program) = self {
             client.call(hostname, program);
@@ -98,7 +98,7 @@ impl Call {
     pub fn membership(&self) -> Option<&SwarmCommand> {
         match self {
             Self::Docker(command, _) => match &**command {
-                Command::Swarm(
+                DockerCommand::Swarm(
                     command @ (SwarmCommand::Init(_)
                     | SwarmCommand::Join(_)
                     | SwarmCommand::Leave(_)
@@ -138,7 +138,7 @@ impl Call {
             Self::Request(request) | Self::Curl(request, _) => {
                 self.answer(server::ask(swarm, at, request))
             }
-            Self::Refused(outcome) => Outcome::clone(outcome).into(),
+            Self::Refused(outcome) => CommandOutput::clone(outcome).into(),
             Self::Program(program) => ask_network(swarm, at, None, program),
         }
     }
@@ -146,27 +146,27 @@ impl Call {
     /// The result if the managers cannot answer.
     pub fn unavailable(&self, swarm: &Swarm, at: NodeId, error: ControlError) -> Execution {
         match self {
-            Self::Docker(command, _) if let Command::Info(format) = &**command => {
+            Self::Docker(command, _) if let DockerCommand::Info(format) = &**command => {
                 engine::leaderless_info(swarm, at, format, &error).into()
             }
             Self::Request(request) | Self::Curl(request, _)
-                if Target::read(&request.target).path() == ["info"] =>
+                if RequestTarget::read(&request.target).path() == ["info"] =>
             {
                 let info = engine::leaderless_api_info(swarm, at, &error);
                 self.answer(Response::json(200, &info))
             }
             Self::Docker(command, _) => needs::unavailable_to(command, error).into(),
             Self::Request(_) | Self::Curl(..) => self.answer(Refusal::from(error)),
-            Self::Refused(outcome) => Outcome::clone(outcome).into(),
-            Self::Program(_) => Outcome::from(error).into(),
+            Self::Refused(outcome) => CommandOutput::clone(outcome).into(),
+            Self::Program(_) => CommandOutput::from(error).into(),
         }
     }
 
     /// The answer to a request, with the text that the program prints.
-    pub fn answer(&self, answer: impl Into<Answer>) -> Execution {
+    pub fn answer(&self, answer: impl Into<TimedResponse>) -> Execution {
         let answer = answer.into();
         let shows_head = !matches!(self, Self::Curl(_, false));
-        let printed = Outcome::printed(answer.response.text(shows_head));
+        let printed = CommandOutput::printed(answer.response.text(shows_head));
         Execution::Answered(answer, printed)
     }
 }

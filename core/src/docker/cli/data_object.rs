@@ -2,11 +2,11 @@
 //!
 //! Upstream: docker/cli `cli/command/{config,secret}`.
 
-use super::Outcome;
+use super::CommandOutput;
 use super::flags::Matches;
 use super::print::{Format, InspectFormat};
 use super::service::key_values;
-use super::values::Filter;
+use super::values::ListFilter;
 use crate::state::model::Labels;
 
 /// A command of `docker config` or `docker secret`.
@@ -24,7 +24,7 @@ pub enum DataCommand {
     /// `ls`
     Ls {
         /// The filters; several with the same key are alternatives.
-        filters: Vec<Filter>,
+        filters: Vec<ListFilter>,
         /// The output format.
         format: Format,
         /// Print only IDs.
@@ -54,7 +54,7 @@ pub struct DataCreate {
 
 impl DataCommand {
     /// Parses the flags of a command.
-    pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, CommandOutput> {
         let names = matches.args.clone();
         Ok(match name {
             "create" => Self::Create(DataCreate {

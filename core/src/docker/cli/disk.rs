@@ -1,9 +1,9 @@
 //! `docker system df` and the `prune` commands (docker/cli `cli/command/*/prune.go`, `system/df.go`).
 
-use super::Outcome;
+use super::CommandOutput;
 use super::flags::Matches;
 use super::print::Format;
-use super::values::Filter;
+use super::values::ListFilter;
 
 /// A command about the disk of an engine.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,7 +20,7 @@ pub struct Prune {
     /// What is removed.
     pub kind: PruneKind,
     /// The conditions; all must hold.
-    pub filters: Vec<Filter>,
+    pub filters: Vec<ListFilter>,
     /// Also named volumes, or for the whole system also tagged images.
     pub all: bool,
     /// Do not ask.
@@ -38,10 +38,10 @@ pub enum PruneKind {
 }
 
 impl DiskCommand {
-    pub(super) fn read(path: &[&str], matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(path: &[&str], matches: &Matches) -> Result<Self, CommandOutput> {
         let kind = match path {
             [_, "df"] if matches.flag("verbose") => {
-                return Err(Outcome::not_simulated(
+                return Err(CommandOutput::not_simulated(
                     "docker system df --verbose is not simulated",
                 ));
             }

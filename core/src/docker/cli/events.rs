@@ -1,15 +1,15 @@
 //! `docker events`, parsed (docker/cli `cli/command/system/events.go`, moby `daemon/events/filter.go`).
 
-use super::Outcome;
+use super::CommandOutput;
 use super::flags::Matches;
-use super::print::{Event, EventFormat, familiar_image};
-use super::values::Filter;
+use super::print::{EngineEvent, EventFormat, familiar_image};
+use super::values::ListFilter;
 
 /// `docker events`: its filters, format and time range.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Events {
     /// Conditions; several of one key are alternatives, except for labels.
-    pub filters: Vec<Filter>,
+    pub filters: Vec<ListFilter>,
     /// The output format.
     pub format: EventFormat,
     /// The start, as typed; empty for now.
@@ -19,7 +19,7 @@ pub struct Events {
 }
 
 impl Events {
-    pub(super) fn read(matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         Ok(Self {
             filters: matches.filters(),
             format: EventFormat::read(&matches.text_or_empty("format"))?,
@@ -30,7 +30,7 @@ impl Events {
 
     /// Whether an event passes the filters. Unknown keys exclude nothing. `service=web` also finds the
     /// containers of the service, because their names begin with the name of the service.
-    pub fn include(&self, event: &Event) -> bool {
+    pub fn include(&self, event: &EngineEvent) -> bool {
         let name = event.attributes.get("name").map_or("", String::as_str);
         let any = |key: &str, holds: &dyn Fn(&str) -> bool| {
             let mut values = self.filters.iter().filter(|it| it.key == key).peekable();

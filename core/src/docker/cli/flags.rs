@@ -3,7 +3,7 @@
 //! Upstream: `spf13/pflag flag.go`. A value is parsed as soon as its flag is met, so the first error of a
 //! line is the one that is reported. Left out: the deprecation notice of `-h`.
 
-use super::values::{self, Filter, Value};
+use super::values::{self, FlagValue, ListFilter};
 
 /// A flag of a command.
 #[derive(Clone, Copy, Debug)]
@@ -13,18 +13,18 @@ pub struct Flag {
     /// Its one-letter name.
     pub short: Option<char>,
     /// How its value is read.
-    pub kind: Kind,
+    pub kind: FlagKind,
 }
 
 /// How the value of a flag is read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
+pub enum FlagKind {
     /// `true` or `false`; present alone means true.
     Bool,
     /// Any text.
     Text,
     /// A list: one value each time.
-    List(Item),
+    List(ItemKind),
     /// A list: values with commas between them.
     Strings,
     /// Subnets (`10.0.0.0/8`) with commas between them.
@@ -67,7 +67,7 @@ pub enum Kind {
 
 /// The kind of each value of a list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Item {
+pub enum ItemKind {
     /// Any text.
     Any,
     /// `key=value` with a key.
@@ -93,12 +93,12 @@ pub enum ReferenceKind {
     Config,
 }
 
-impl Kind {
+impl FlagKind {
     /// The kind of a flag by the word after its name in the help; a flag without one is a boolean.
     fn of_help(word: &str) -> Self {
         match word {
             "" => Self::Bool,
-            "list" | "map" => Self::List(Item::Any),
+            "list" | "map" => Self::List(ItemKind::Any),
             "strings" => Self::Strings,
             "ipNetSlice" => Self::Subnets,
             "int" => Self::Int,
@@ -135,13 +135,13 @@ impl Flag {
         };
         let (name, rest) = row.strip_prefix("--")?.split_once(' ')?;
         let word = rest.split(' ').next().unwrap_or_default();
-        let kind = Kind::of_help(word);
+        let kind = FlagKind::of_help(word);
         Some(Self { name, short, kind })
     }
 
     /// Whether it may be given without a value.
     pub(super) fn stands_alone(&self) -> bool {
-        self.kind == Kind::Bool
+        self.kind == FlagKind::Bool
     }
 }
 
@@ -149,13 +149,13 @@ impl Flag {
 const HELP: Flag = Flag {
     name: "help",
     short: Some('h'),
-    kind: Kind::Bool,
+    kind: FlagKind::Bool,
 };
 
 /// The flags that were given and the arguments that are left.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Matches {
-    given: Vec<(&'static str, Value)>,
+    given: Vec<(&'static str, FlagValue)>,
     /// The positional arguments.
     pub args: Vec<String>,
 }
@@ -308,7 +308,7 @@ impl Matches {
     /// Changes the values that were given, one after the other.
     pub(super) fn edit<E>(
         &mut self,
-        mut edit: impl FnMut(&str, &mut Value) -> Result<(), E>,
+        mut edit: impl FnMut(&str, &mut FlagValue) -> Result<(), E>,
     ) -> Result<(), E> {
         self.given
             .iter_mut()
@@ -316,17 +316,17 @@ impl Matches {
     }
 
     /// The conditions of `--filter`.
-    pub fn filters(&self) -> Vec<Filter> {
+    pub fn filters(&self) -> Vec<ListFilter> {
         self.all("filter")
             .filter_map(|value| match value {
-                Value::Filter(filter) => Some(filter.clone()),
+                FlagValue::Filter(filter) => Some(filter.clone()),
                 _ => None,
             })
             .collect()
     }
 
     /// Every value that a flag was given, in the order of the line.
-    pub fn all<'a>(&'a self, name: &str) -> impl Iterator<Item = &'a Value> {
+    pub fn all<'a>(&'a self, name: &str) -> impl Iterator<Item = &'a FlagValue> {
         self.given
             .iter()
             .filter(move |(given, _)| *given == name)
@@ -334,7 +334,7 @@ impl Matches {
     }
 
     /// The last value of a flag, which is the effective one.
-    pub fn last(&self, name: &str) -> Option<&Value> {
+    pub fn last(&self, name: &str) -> Option<&FlagValue> {
         self.given
             .iter()
             .rev()
@@ -350,7 +350,7 @@ impl Matches {
     /// A boolean, if it was given.
     pub fn bool(&self, name: &str) -> Option<bool> {
         match self.last(name)? {
-            Value::Bool(value) => Some(*value),
+            FlagValue::Bool(value) => Some(*value),
             _ => None,
         }
     }
@@ -358,7 +358,7 @@ impl Matches {
     /// A text, if it was given.
     pub fn text(&self, name: &str) -> Option<String> {
         match self.last(name)? {
-            Value::Text(text) => Some(text.clone()),
+            FlagValue::Text(text) => Some(text.clone()),
             _ => None,
         }
     }
@@ -373,8 +373,8 @@ impl Matches {
         let mut texts = Vec::new();
         for value in self.all(name) {
             match value {
-                Value::Text(text) => texts.push(text.clone()),
-                Value::Texts(more) => texts.extend(more.iter().cloned()),
+                FlagValue::Text(text) => texts.push(text.clone()),
+                FlagValue::Texts(more) => texts.extend(more.iter().cloned()),
                 _ => {}
             }
         }
@@ -384,7 +384,7 @@ impl Matches {
     /// A number, if it was given.
     pub fn uint(&self, name: &str) -> Option<u64> {
         match self.last(name)? {
-            Value::Uint(value) => Some(*value),
+            FlagValue::Uint(value) => Some(*value),
             _ => None,
         }
     }
@@ -392,7 +392,7 @@ impl Matches {
     /// A signed number (CPU and memory too), if it was given.
     pub fn int(&self, name: &str) -> Option<i64> {
         match self.last(name)? {
-            Value::Int(value) => Some(*value),
+            FlagValue::Int(value) => Some(*value),
             _ => None,
         }
     }
@@ -400,8 +400,8 @@ impl Matches {
     /// A duration in nanoseconds, if it was given.
     pub fn nanos(&self, name: &str) -> Option<u64> {
         match self.last(name)? {
-            Value::Nanos(value) => Some(*value),
-            Value::Int(value) => u64::try_from(*value).ok(),
+            FlagValue::Nanos(value) => Some(*value),
+            FlagValue::Int(value) => u64::try_from(*value).ok(),
             _ => None,
         }
     }
@@ -415,7 +415,7 @@ impl Matches {
     /// A ratio, if it was given.
     pub fn ratio(&self, name: &str) -> Option<f32> {
         match self.last(name)? {
-            Value::Ratio(value) => Some(*value),
+            FlagValue::Ratio(value) => Some(*value),
             _ => None,
         }
     }

@@ -1,17 +1,17 @@
 //! `docker image`, its short forms, `docker login` and `docker logout` (docker/cli `cli/command/image`,
 //! `cli/command/registry`).
 
-use super::Outcome;
+use super::CommandOutput;
 use super::flags::Matches;
 use super::print::{Format, ImageListOptions, InspectFormat};
-use super::values::Filter;
+use super::values::ListFilter;
 
 /// A command about images or registries.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the names are docker's commands and flags")]
 pub enum ImageCommand {
     Ls {
-        filters: Vec<Filter>,
+        filters: Vec<ListFilter>,
         options: ImageListOptions,
     },
     Inspect {
@@ -35,7 +35,7 @@ pub enum ImageCommand {
         force: bool,
     },
     Prune {
-        filters: Vec<Filter>,
+        filters: Vec<ListFilter>,
         all: bool,
         force: bool,
     },
@@ -51,12 +51,12 @@ pub enum ImageCommand {
 }
 
 impl ImageCommand {
-    pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, CommandOutput> {
         if let Some(flag) = ["tree", "all-tags", "platform"]
             .iter()
             .find(|it| matches.changed(it))
         {
-            return Err(Outcome::not_simulated(format!(
+            return Err(CommandOutput::not_simulated(format!(
                 "--{flag} is not simulated for images"
             )));
         }
@@ -94,7 +94,7 @@ impl ImageCommand {
             },
             "logout" => Self::Logout { server: arg(0) },
             _ => {
-                filters.extend(images.into_iter().map(|value| Filter {
+                filters.extend(images.into_iter().map(|value| ListFilter {
                     key: "reference".to_owned(),
                     value,
                 }));

@@ -4,8 +4,8 @@
 //! behaviour (cobra, pflag, text/tabwriter, go-units). Texts, tables and exit codes match docker exactly;
 //! only the hints after them are our own.
 //!
-//! This module has no store and no clock. A [`Command`] is a valid request; an invalid line is an
-//! [`Outcome`] already. [`crate::docker::daemon`] runs commands.
+//! This module has no store and no clock. A [`DockerCommand`] is a valid request; an invalid line is an
+//! [`CommandOutput`] already. [`crate::docker::daemon`] runs commands.
 //!
 //! Left out: commands without a part in a swarm (known by name only), plugins, contexts.
 
@@ -26,7 +26,7 @@ pub mod tree;
 pub mod values;
 pub mod volume;
 
-pub use outcome::{Failure, Outcome};
+pub use outcome::{CommandOutput, Failure};
 
 use flags::Matches;
 use outcome::nearest;
@@ -44,7 +44,7 @@ pub const CLIENT_COMMIT: &str = "e6534b4";
 
 /// A parsed command.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Command {
+pub enum DockerCommand {
     /// `docker ps`, `docker kill` and the other commands for the containers of a node.
     Container(container::ContainerCommand),
     /// `docker service ...`
@@ -89,14 +89,15 @@ pub enum EngineFormat {
 }
 
 impl EngineFormat {
-    fn read(name: &'static str, matches: &Matches) -> Result<Self, Outcome> {
+    fn read(name: &'static str, matches: &Matches) -> Result<Self, CommandOutput> {
         Ok(match matches.text_or_empty("format").as_str() {
             "" => Self::Text,
             "json" => Self::Json,
-            text => Self::Template(
-                Template::parse_named(name, text)
-                    .map_err(|why| Outcome::refused(why).with_exit_code(print::BAD_TEMPLATE))?,
-            ),
+            text => {
+                Self::Template(Template::parse_named(name, text).map_err(|why| {
+                    CommandOutput::refused(why).with_exit_code(print::BAD_TEMPLATE)
+                })?)
+            }
         })
     }
 }
@@ -112,70 +113,70 @@ pub struct Invocation {
 
 /// Parses a line of a test.
 #[cfg(test)]
-fn parse_line(line: &str) -> Result<Command, Outcome> {
-    parse(&shell::split(line).map_err(|error| Outcome::refused(error.to_string()))?)
+fn parse_line(line: &str) -> Result<DockerCommand, CommandOutput> {
+    parse(&shell::split(line).map_err(|error| CommandOutput::refused(error.to_string()))?)
 }
 
 /// Parses the words of a command. A leading `docker` may be left out.
-pub fn parse(words: &[String]) -> Result<Command, Outcome> {
+pub fn parse(words: &[String]) -> Result<DockerCommand, CommandOutput> {
     let words = match words {
-        [] => return Err(Outcome::default()),
+        [] => return Err(CommandOutput::default()),
         [docker, rest @ ..] if docker == ROOT.name => rest,
         words => words,
     };
     // An error of the client does not depend on the cluster.
     invocation(words)
         .and_then(typed)
-        .map_err(Outcome::as_mistake)
+        .map_err(CommandOutput::as_mistake)
 }
 
 /// Gives a command its type.
-fn typed(invocation: Invocation) -> Result<Command, Outcome> {
+fn typed(invocation: Invocation) -> Result<DockerCommand, CommandOutput> {
     let matches = &invocation.matches;
     Ok(match invocation.path.as_slice() {
-        ["service", name] => Command::Service(service::ServiceCommand::read(name, matches)?),
+        ["service", name] => DockerCommand::Service(service::ServiceCommand::read(name, matches)?),
         ["image", name]
         | [name @ ("images" | "pull" | "push" | "tag" | "rmi" | "login" | "logout")] => {
-            Command::Image(image::ImageCommand::read(name, matches)?)
+            DockerCommand::Image(image::ImageCommand::read(name, matches)?)
         }
-        ["node", name] => Command::Node(node::NodeCommand::read(name, matches)?),
-        ["swarm", name] => Command::Swarm(swarm::SwarmCommand::read(name, matches)?),
+        ["node", name] => DockerCommand::Node(node::NodeCommand::read(name, matches)?),
+        ["swarm", name] => DockerCommand::Swarm(swarm::SwarmCommand::read(name, matches)?),
         path @ (["container" | "network" | "system" | "volume", "prune"] | ["system", "df"]) => {
-            Command::Disk(disk::DiskCommand::read(path, matches)?)
+            DockerCommand::Disk(disk::DiskCommand::read(path, matches)?)
         }
         ["network", name @ ("connect" | "disconnect")] => {
-            Command::Container(container::ContainerCommand::read_connection(name, matches))
+            DockerCommand::Container(container::ContainerCommand::read_connection(name, matches))
         }
-        ["container", name @ ("cp" | "exec")] => Command::Other(Invocation {
+        ["container", name @ ("cp" | "exec")] => DockerCommand::Other(Invocation {
             path: vec![name],
             matches: matches.clone(),
         }),
         ["network", name] => match network::NetworkCommand::read(name, matches)? {
-            Some(command) => Command::Network(command),
-            None => Command::Other(invocation),
+            Some(command) => DockerCommand::Network(command),
+            None => DockerCommand::Other(invocation),
         },
         ["volume", name] => match volume::VolumeCommand::read(name, matches)? {
-            Some(command) => Command::Volume(command),
-            None => Command::Other(invocation),
+            Some(command) => DockerCommand::Volume(command),
+            None => DockerCommand::Other(invocation),
         },
-        ["config", name] => Command::Config(data_object::DataCommand::read(name, matches)?),
-        ["stack", name] => Command::Stack(stack::StackCommand::read(name, matches)?),
-        ["secret", name] => Command::Secret(data_object::DataCommand::read(name, matches)?),
-        ["events"] | ["system", "events"] => Command::Events(events::Events::read(matches)?),
-        ["info"] | ["system", "info"] => Command::Info(EngineFormat::read("", matches)?),
-        ["version"] => Command::Version(EngineFormat::read("version", matches)?),
+        ["config", name] => DockerCommand::Config(data_object::DataCommand::read(name, matches)?),
+        ["stack", name] => DockerCommand::Stack(stack::StackCommand::read(name, matches)?),
+        ["secret", name] => DockerCommand::Secret(data_object::DataCommand::read(name, matches)?),
+        ["events"] | ["system", "events"] => DockerCommand::Events(events::Events::read(matches)?),
+        ["info"] | ["system", "info"] => DockerCommand::Info(EngineFormat::read("", matches)?),
+        ["version"] => DockerCommand::Version(EngineFormat::read("version", matches)?),
         ["container", name] | [name] => {
             match container::ContainerCommand::read(name, matches, invocation.path.len() > 1) {
-                Some(command) => Command::Container(command?),
-                None => Command::Other(invocation),
+                Some(command) => DockerCommand::Container(command?),
+                None => DockerCommand::Other(invocation),
             }
         }
-        _ => Command::Other(invocation),
+        _ => DockerCommand::Other(invocation),
     })
 }
 
 /// Finds the command and reads its flags, as cobra does.
-fn invocation(words: &[String]) -> Result<Invocation, Outcome> {
+fn invocation(words: &[String]) -> Result<Invocation, CommandOutput> {
     let mut spec: &'static CommandSpec = &ROOT;
     let mut path = vec![ROOT.name];
     let mut words = words;
@@ -190,7 +191,7 @@ fn invocation(words: &[String]) -> Result<Invocation, Outcome> {
     }
     if !spec.modelled {
         let name = path.join(" ");
-        return Err(Outcome::not_simulated(format!(
+        return Err(CommandOutput::not_simulated(format!(
             "docker: '{name}' has no part in a swarm and is not simulated"
         ))
         .with_hint(instead(&path).map(str::to_owned)));
@@ -198,7 +199,7 @@ fn invocation(words: &[String]) -> Result<Invocation, Outcome> {
     let matches = read_flags(spec, &path, words)?;
     let name = path.join(" ");
     if help_wanted || matches.flag("help") {
-        return Err(Outcome::printed(spec.help(&name)));
+        return Err(CommandOutput::printed(spec.help(&name)));
     }
     if path == [ROOT.name, "help"] {
         return Err(help_command(&matches.args));
@@ -208,7 +209,7 @@ fn invocation(words: &[String]) -> Result<Invocation, Outcome> {
     }
     if let Some((complaint, verb)) = spec.args.complaint(matches.args.len()) {
         let message = format!("docker: '{name}' {complaint}");
-        return Err(Outcome::misused(&message, &name, spec, verb));
+        return Err(CommandOutput::misused(&message, &name, spec, verb));
     }
     Ok(Invocation {
         path: path.split_off(1),
@@ -253,30 +254,34 @@ fn next_command(
     None
 }
 
-fn read_flags(spec: &CommandSpec, path: &[&str], words: &[String]) -> Result<Matches, Outcome> {
+fn read_flags(
+    spec: &CommandSpec,
+    path: &[&str],
+    words: &[String],
+) -> Result<Matches, CommandOutput> {
     flags::parse(&spec.flags, spec.interspersed, words).map_err(|error| {
         let path = path.join(" ");
         let hint = error.unknown.as_deref().and_then(|unknown| {
             let names = spec.flags().map(|flag| flag.name);
             nearest(unknown, names).map(|name| format!("did you mean --{name}?"))
         });
-        Outcome::misused(&error.message, &path, spec, "Run")
+        CommandOutput::misused(&error.message, &path, spec, "Run")
             .with_exit_code(125)
             .with_hint(hint)
     })
 }
 
 /// The output of a group of commands without a valid subcommand.
-fn group_alone(spec: &CommandSpec, path: &str, matches: &Matches) -> Outcome {
+fn group_alone(spec: &CommandSpec, path: &str, matches: &Matches) -> CommandOutput {
     let Some(word) = matches.args.first() else {
         if spec.name == ROOT.name && matches.flag("version") {
-            return Outcome::printed(format!(
+            return CommandOutput::printed(format!(
                 "Docker version {CLIENT_VERSION}, build {CLIENT_COMMIT}\n"
             ));
         }
-        return Outcome {
+        return CommandOutput {
             stderr: spec.help(path),
-            ..Outcome::default()
+            ..CommandOutput::default()
         };
     };
     let names = spec.children.iter().map(|child| child.name);
@@ -287,17 +292,17 @@ fn group_alone(spec: &CommandSpec, path: &str, matches: &Matches) -> Outcome {
     };
     let message = format!("docker: unknown command: {path} {word}");
     let refusal = if spec.name == ROOT.name {
-        Outcome::refused(format!(
+        CommandOutput::refused(format!(
             "{message}\n\nRun '{path} --help' for more information"
         ))
     } else {
-        Outcome::misused(&message, path, spec, "Run")
+        CommandOutput::misused(&message, path, spec, "Run")
     };
     refusal.with_hint(hint)
 }
 
 /// `docker help [command]`.
-fn help_command(words: &[String]) -> Outcome {
+fn help_command(words: &[String]) -> CommandOutput {
     let mut spec: &'static CommandSpec = &ROOT;
     let mut path = ROOT.name.to_owned();
     let mut rest = words;
@@ -310,9 +315,9 @@ fn help_command(words: &[String]) -> Outcome {
         rest = after;
     }
     if !rest.is_empty() {
-        return Outcome::refused(format!("unknown help topic: {}", rest.join(" ")));
+        return CommandOutput::refused(format!("unknown help topic: {}", rest.join(" ")));
     }
-    Outcome::printed(spec.help(&path))
+    CommandOutput::printed(spec.help(&path))
 }
 
 #[cfg(test)]

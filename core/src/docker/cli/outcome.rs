@@ -5,7 +5,7 @@ use std::fmt::Write;
 use serde::Serialize;
 
 use super::tree::CommandSpec;
-use crate::manager::control::{Code, ControlError, Refusal};
+use crate::manager::control::{ControlError, GrpcCode, Refusal};
 
 /// Why a command failed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -24,7 +24,7 @@ pub enum Failure {
 
 /// The output of a command and how it ended.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Outcome {
+pub struct CommandOutput {
     /// Its standard output.
     pub stdout: String,
     /// Its standard error.
@@ -39,7 +39,7 @@ pub struct Outcome {
     pub hint: Option<String>,
 }
 
-impl Outcome {
+impl CommandOutput {
     /// A success with this output.
     pub fn printed(stdout: impl Into<String>) -> Self {
         Self {
@@ -158,18 +158,18 @@ pub(super) fn nearest<'a>(
         .map(|(_, word)| word)
 }
 
-impl From<Refusal> for Outcome {
+impl From<Refusal> for CommandOutput {
     /// As the docker client prints it.
     fn from(refusal: Refusal) -> Self {
         match (refusal.is_by_client, refusal.code) {
-            (true, Code::Unimplemented) => Self::not_simulated(refusal.message),
+            (true, GrpcCode::Unimplemented) => Self::not_simulated(refusal.message),
             (true, _) => Self::refused(refusal.message),
             (false, _) => Self::refused_by_daemon(refusal.message),
         }
     }
 }
 
-impl From<ControlError> for Outcome {
+impl From<ControlError> for CommandOutput {
     fn from(error: ControlError) -> Self {
         Refusal::from(error).into()
     }

@@ -2,10 +2,10 @@
 //!
 //! Upstream: docker/cli `cli/command/stack`.
 
-use super::Outcome;
+use super::CommandOutput;
 use super::flags::Matches;
 use super::print::{Format, TaskListOptions};
-use super::values::Filter;
+use super::values::ListFilter;
 
 pub use crate::state::model::LABEL_NAMESPACE;
 
@@ -55,7 +55,7 @@ pub struct StackPs {
     /// The stack.
     pub stack: String,
     /// The filters for tasks; several with the same key are alternatives.
-    pub filters: Vec<Filter>,
+    pub filters: Vec<ListFilter>,
     /// The output format.
     pub options: TaskListOptions,
 }
@@ -66,7 +66,7 @@ pub struct StackServices {
     /// The stack.
     pub stack: String,
     /// The filters; several with the same key are alternatives.
-    pub filters: Vec<Filter>,
+    pub filters: Vec<ListFilter>,
     /// The output format.
     pub format: Format,
     /// Print only IDs.
@@ -75,7 +75,7 @@ pub struct StackServices {
 
 impl StackCommand {
     /// Parses the flags of a command.
-    pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, CommandOutput> {
         let stack = || matches.args.first().cloned().unwrap_or_default();
         let files = || matches.texts("compose-file");
         Ok(match name {
@@ -130,9 +130,11 @@ impl StackCommand {
 }
 
 /// Refuses a name of only blanks and quotes. Other invalid names are refused later, by the engine.
-fn check_name(name: &str) -> Result<(), Outcome> {
+fn check_name(name: &str) -> Result<(), CommandOutput> {
     if name.trim_matches([' ', '"', '\'']).is_empty() {
-        return Err(Outcome::refused(format!("invalid stack name: {name:?}")));
+        return Err(CommandOutput::refused(format!(
+            "invalid stack name: {name:?}"
+        )));
     }
     Ok(())
 }

@@ -8,7 +8,7 @@ use expect_test::{Expect, expect};
 use proptest::prelude::*;
 
 use super::tree::{CommandSpec, ROOT};
-use super::{Command, EngineFormat, Outcome, parse_line};
+use super::{CommandOutput, DockerCommand, EngineFormat, parse_line};
 
 /// Reads a file of recorded outputs of the real client.
 pub(super) fn data(name: &str) -> String {
@@ -19,7 +19,7 @@ pub(super) fn data(name: &str) -> String {
 }
 
 /// The outcome of an invalid command line.
-pub(super) fn refusal(line: &str) -> Outcome {
+pub(super) fn refusal(line: &str) -> CommandOutput {
     match parse_line(line) {
         Ok(command) => panic!("{line}: is {command:?}"),
         Err(outcome) => outcome,
@@ -49,7 +49,7 @@ fn every_command_prints_its_recorded_help() {
             return;
         }
         let outcome = refusal(&format!("{path} --help"));
-        assert_eq!(outcome, Outcome::printed(spec.help(path)));
+        assert_eq!(outcome, CommandOutput::printed(spec.help(path)));
         // The texts of aliases are recorded once.
         let after_path = outcome.stdout.strip_prefix(&format!("Usage:  {path}"));
         let after_path = after_path.expect("a usage with the path");
@@ -121,8 +121,8 @@ fn groups_alone_print_their_help_as_a_complaint() {
         );
         assert!(outcome.stderr.starts_with("Usage:  docker"), "{line}");
     }
-    assert_eq!(parse_line(""), Err(Outcome::default()));
-    assert_eq!(parse_line("  # a comment"), Err(Outcome::default()));
+    assert_eq!(parse_line(""), Err(CommandOutput::default()));
+    assert_eq!(parse_line("  # a comment"), Err(CommandOutput::default()));
 }
 
 #[test]
@@ -175,7 +175,7 @@ fn broken_lines_have_places() {
 
 #[test]
 fn other_commands_are_read_but_have_no_type() {
-    let Ok(Command::Other(invocation)) =
+    let Ok(DockerCommand::Other(invocation)) =
         parse_line("docker -H tcp://m1 exec --tty=false --env A=1 web ls")
     else {
         panic!("not a command");
@@ -189,15 +189,15 @@ fn other_commands_are_read_but_have_no_type() {
 fn engines_are_asked_in_a_form() {
     assert_eq!(
         parse_line("docker info"),
-        Ok(Command::Info(EngineFormat::Text))
+        Ok(DockerCommand::Info(EngineFormat::Text))
     );
     assert_eq!(
         parse_line("version -f json"),
-        Ok(Command::Version(EngineFormat::Json))
+        Ok(DockerCommand::Version(EngineFormat::Json))
     );
     assert!(matches!(
         parse_line("docker info --format '{{.Swarm.NodeID}}'"),
-        Ok(Command::Info(EngineFormat::Template(_)))
+        Ok(DockerCommand::Info(EngineFormat::Template(_)))
     ));
 }
 

@@ -6,31 +6,39 @@
 
 use std::sync::LazyLock;
 
-use super::flags::{Flag, Item, Kind};
+use super::flags::{Flag, FlagKind, ItemKind};
 
 const HELP: &str = include_str!("help.txt");
 
 /// Flags whose type is more specific than the help says: the beginning of the command, the flags, and
 /// their type.
-const KINDS: &[(&str, &[&str], Kind)] = &[
-    ("docker exec", &["env"], Kind::List(Item::Env)),
+const KINDS: &[(&str, &[&str], FlagKind)] = &[
+    ("docker exec", &["env"], FlagKind::List(ItemKind::Env)),
     ("docker network create", &["label"], LABELS),
-    ("docker service", &["env", "env-add"], Kind::List(Item::Env)),
+    (
+        "docker service",
+        &["env", "env-add"],
+        FlagKind::List(ItemKind::Env),
+    ),
     (
         "docker service",
         &["host", "host-add"],
-        Kind::List(Item::Host),
+        FlagKind::List(ItemKind::Host),
     ),
-    ("docker service", &["dns", "dns-add"], Kind::List(Item::Ip)),
+    (
+        "docker service",
+        &["dns", "dns-add"],
+        FlagKind::List(ItemKind::Ip),
+    ),
     (
         "docker service",
         &["dns-search", "dns-search-add"],
-        Kind::List(Item::Domain),
+        FlagKind::List(ItemKind::Domain),
     ),
     (
         "docker service",
         &["generic-resource", "generic-resource-add"],
-        Kind::List(Item::GenericResource),
+        FlagKind::List(ItemKind::GenericResource),
     ),
     (
         "docker service",
@@ -45,7 +53,7 @@ const KINDS: &[(&str, &[&str], Kind)] = &[
     (
         "docker swarm",
         &["cert-expiry", "dispatcher-heartbeat"],
-        Kind::SignedDuration,
+        FlagKind::SignedDuration,
     ),
     (
         "docker service",
@@ -58,26 +66,26 @@ const KINDS: &[(&str, &[&str], Kind)] = &[
             "rollback-monitor",
             "stop-grace-period",
         ],
-        Kind::SignedDuration,
+        FlagKind::SignedDuration,
     ),
     ("docker volume create", &["label"], LABELS),
 ];
 /// The same for the flags that `docker run` and `docker create` share.
-const CONTAINER_KINDS: &[(&str, Kind)] = &[
-    ("add-host", Kind::List(Item::Host)),
-    ("dns", Kind::List(Item::Ip)),
-    ("dns-search", Kind::List(Item::Domain)),
-    ("env", Kind::List(Item::Env)),
+const CONTAINER_KINDS: &[(&str, FlagKind)] = &[
+    ("add-host", FlagKind::List(ItemKind::Host)),
+    ("dns", FlagKind::List(ItemKind::Ip)),
+    ("dns-search", FlagKind::List(ItemKind::Domain)),
+    ("env", FlagKind::List(ItemKind::Env)),
     ("label", LABELS),
 ];
-const LABELS: Kind = Kind::List(Item::Label);
+const LABELS: FlagKind = FlagKind::List(ItemKind::Label);
 
 /// Commands whose number of arguments differs from their usage line.
-const ARGS: &[(&str, Args)] = &[
-    ("docker container top", Args::AtLeast(1)),
-    ("docker help", Args::Any),
-    ("docker top", Args::AtLeast(1)),
-    ("docker volume update", Args::Exactly(1)),
+const ARGS: &[(&str, Arity)] = &[
+    ("docker container top", Arity::AtLeast(1)),
+    ("docker help", Arity::Any),
+    ("docker top", Arity::AtLeast(1)),
+    ("docker volume update", Arity::Exactly(1)),
 ];
 
 /// The usage of groups in errors, which is shorter than in the help.
@@ -105,7 +113,7 @@ pub struct CommandSpec {
     /// The end of the usage line in errors.
     pub usage: &'static str,
     /// How many arguments it takes.
-    pub args: Args,
+    pub args: Arity,
     /// Whether flags may follow arguments.
     pub interspersed: bool,
     /// The commands of a group.
@@ -121,7 +129,7 @@ pub struct CommandSpec {
 
 /// How many arguments a command takes (`cli/required.go`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Args {
+pub enum Arity {
     /// Any number.
     Any,
     /// None.
@@ -136,7 +144,7 @@ pub enum Args {
     Range(usize, usize),
 }
 
-impl Args {
+impl Arity {
     /// Reads a usage such as `[OPTIONS] SERVICE [SERVICE...]`.
     fn of_usage(usage: &str) -> Self {
         let words = usage.lines().next().unwrap_or_default().split_whitespace();
@@ -214,7 +222,7 @@ impl CommandSpec {
             flags.push(Flag {
                 name: "net",
                 short: None,
-                kind: Kind::Network,
+                kind: FlagKind::Network,
             });
         }
         let hidden = HIDDEN.iter().filter_map(|hidden| {
@@ -229,8 +237,8 @@ impl CommandSpec {
         };
         let args = match lookup(ARGS, path) {
             Some(args) => args,
-            None if !children.is_empty() => Args::Any,
-            None => Args::of_usage(usage),
+            None if !children.is_empty() => Arity::Any,
+            None => Arity::of_usage(usage),
         };
         Self {
             usage,
@@ -250,7 +258,7 @@ impl CommandSpec {
         Self {
             name,
             usage: "",
-            args: Args::Any,
+            args: Arity::Any,
             interspersed: true,
             children: Vec::new(),
             modelled: false,

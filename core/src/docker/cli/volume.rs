@@ -2,11 +2,11 @@
 //!
 //! Upstream: docker/cli `cli/command/volume`. Left out: `prune`.
 
-use super::Outcome;
+use super::CommandOutput;
 use super::flags::Matches;
 use super::print::{Format, InspectFormat};
 use super::service::key_values;
-use super::values::Filter;
+use super::values::ListFilter;
 use crate::state::model::{Labels, VolumeRequest};
 
 /// A command of `docker volume`.
@@ -24,7 +24,7 @@ pub enum VolumeCommand {
     /// `ls`
     Ls {
         /// The filters; several with the same key are alternatives.
-        filters: Vec<Filter>,
+        filters: Vec<ListFilter>,
         /// The output format.
         format: Format,
         /// Print only names.
@@ -94,7 +94,7 @@ const OF_CLUSTER: [&str; 7] = [
 
 impl VolumeCommand {
     /// Parses the flags of a command; `None` for a command that is not simulated.
-    pub(super) fn read(name: &str, matches: &Matches) -> Result<Option<Self>, Outcome> {
+    pub(super) fn read(name: &str, matches: &Matches) -> Result<Option<Self>, CommandOutput> {
         let names = matches.args.clone();
         Ok(Some(match name {
             "create" => {

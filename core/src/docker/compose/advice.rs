@@ -1,7 +1,7 @@
 //! Hints for errors in stack files. They are printed after docker's message.
 
 use super::schema::{Map, Type};
-use super::value::Data;
+use super::value::ComposeValue;
 use crate::base::diagnostic::nearest;
 
 /// The hint for an invalid duration.
@@ -108,33 +108,37 @@ pub(super) fn word<'a>(wrong: &str, known: impl IntoIterator<Item = &'a str>) ->
 }
 
 /// The hint for a value of the wrong type.
-pub(super) fn of_type(data: &Data, expected: &[Type]) -> Option<String> {
+pub(super) fn of_type(data: &ComposeValue, expected: &[Type]) -> Option<String> {
     let wants = |wanted: Type| expected.contains(&wanted);
     let help = match data {
-        Data::Bool(_) | Data::Int(_) | Data::Float(_) if wants(Type::Text) => "write it in quotes",
-        Data::Text(text) if wants(Type::Integer) && text.parse::<i64>().is_ok() => {
+        ComposeValue::Bool(_) | ComposeValue::Int(_) | ComposeValue::Float(_)
+            if wants(Type::Text) =>
+        {
+            "write it in quotes"
+        }
+        ComposeValue::Text(text) if wants(Type::Integer) && text.parse::<i64>().is_ok() => {
             "write it without quotes"
         }
-        Data::Text(text) if wants(Type::Bool) && matches!(text.as_str(), "yes" | "on") => {
+        ComposeValue::Text(text) if wants(Type::Bool) && matches!(text.as_str(), "yes" | "on") => {
             "write `true`"
         }
-        Data::Text(text) if wants(Type::Bool) && matches!(text.as_str(), "no" | "off") => {
+        ComposeValue::Text(text) if wants(Type::Bool) && matches!(text.as_str(), "no" | "off") => {
             "write `false`"
         }
-        Data::Text(text) if wants(Type::List) && !text.is_empty() => {
+        ComposeValue::Text(text) if wants(Type::List) && !text.is_empty() => {
             return Some(format!("write a list: [{text:?}]"));
         }
-        Data::Map(entries) if wants(Type::List) && !entries.is_empty() => {
+        ComposeValue::Map(entries) if wants(Type::List) && !entries.is_empty() => {
             let keys: Vec<&str> = entries.iter().map(|entry| entry.key.as_str()).collect();
             return Some(format!("write a list: [{}]", keys.join(", ")));
         }
-        Data::Map(entries) if expected == [Type::Text] && entries.len() == 1 => {
+        ComposeValue::Map(entries) if expected == [Type::Text] && entries.len() == 1 => {
             let (key, value) = (&entries[0].key, entries[0].value.printed()?);
             return Some(format!(
                 "`: ` makes it a mapping; write `{key}={value}`, or put it in quotes"
             ));
         }
-        Data::List(items) if wants(Type::Map) => {
+        ComposeValue::List(items) if wants(Type::Map) => {
             let entry = items.iter().find_map(|item| item.entries().first());
             if let Some((key, value)) = entry.and_then(|one| Some((&one.key, one.value.printed()?)))
             {
@@ -144,7 +148,7 @@ pub(super) fn of_type(data: &Data, expected: &[Type]) -> Option<String> {
             }
             "write `key: value`, without a dash before it"
         }
-        Data::Null => "nothing is written there",
+        ComposeValue::Null => "nothing is written there",
         _ => return None,
     };
     Some(help.to_owned())

@@ -7,16 +7,16 @@
 
 use std::sync::Arc;
 
-use super::error::{StackError, Why, undefined};
+use super::error::{ConvertError, StackError, undefined};
 use super::normal::pairs;
 use super::types::{Objects, ServiceConfig, StackConfig, is_external};
-use super::value::{Data, Entry, Node};
-use crate::base::collections::{BTreeSet, Order as _};
+use super::value::{ComposeEntry, ComposeNode, ComposeValue};
+use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::cli::values::{parse_cpus, with_default_tag};
 use crate::state::api::Signed;
 use crate::state::model::{
-    Annotations, ContainerSpec, DnsConfig, Driver, EndpointMode, EndpointSpec, FailureAction,
+    Annotations, ContainerSpec, DnsConfig, DriverConfig, EndpointMode, EndpointSpec, FailureAction,
     FileReference, GenericRequest, HealthConfig, Labels, Mount, MountOptions, MountType,
     NetworkAttachmentConfig, Placement, PortConfig, PortProtocol, PublishMode, ResourceAmounts,
     ResourceRequirements, RestartCondition, RestartPolicy, RuntimeOptions, ServiceMode,
@@ -37,13 +37,13 @@ fn with_stack_label(stack: &str, mut labels: Labels) -> Labels {
 }
 
 /// The name in the swarm of an object of the stack.
-fn name_of(stack: &str, key: &str, object: &Node) -> String {
+fn name_of(stack: &str, key: &str, object: &ComposeNode) -> String {
     let name = object.at("name").text();
     name.map_or_else(|| scoped(stack, key), str::to_owned)
 }
 
 /// The name and the labels in the swarm of an object of the stack.
-fn annotations(stack: &str, key: &str, object: &Node) -> Annotations {
+fn annotations(stack: &str, key: &str, object: &ComposeNode) -> Annotations {
     Annotations {
         name: name_of(stack, key, object),
         labels: with_stack_label(stack, object.labels_of("labels")),
@@ -90,7 +90,7 @@ pub fn networks(stack: &str, config: &StackConfig) -> StackNetworks {
         used.extend(named.iter().map(|entry| entry.key.as_str()));
     }
     let mut networks = StackNetworks::default();
-    let nothing = Node::new(Data::Null);
+    let nothing = ComposeNode::new(ComposeValue::Null);
     for key in used {
         let network = config.networks.get(key).unwrap_or(&nothing);
         if is_external(network) {
@@ -164,7 +164,7 @@ pub fn service(
     service: &ServiceConfig,
     config: &StackConfig,
 ) -> Result<StackService, StackError> {
-    let at_service = |why: Why| {
+    let at_service = |why: ConvertError| {
         let message = format!("service {}: {}", service.name, why.message);
         let span = why.span.unwrap_or(service.span);
         let error = StackError::at(span, message).in_file(&service.file);
@@ -175,7 +175,7 @@ pub fn service(
     let is_negative = |it: &&Signed| {
         it.key
             .split('.')
-            .fold(&service.body, Node::at)
+            .fold(&service.body, ComposeNode::at)
             .is_negative_duration()
     };
     let refusal = refusal.or_else(|| Signed::ALL.iter().find(is_negative).map(Signed::error));
@@ -192,7 +192,7 @@ fn spec(
     service: &ServiceConfig,
     config: &StackConfig,
     refusal: &mut Option<String>,
-) -> Result<ServiceSpec, Why> {
+) -> Result<ServiceSpec, ConvertError> {
     let body = &service.body;
     let deploy = body.at("deploy");
     // Docker checks in this order.
@@ -215,7 +215,7 @@ fn spec(
     let mut labels = with_stack_label(stack, deploy.labels_of("labels"));
     labels.insert(LABEL_IMAGE.to_owned(), body.text_of("image"));
     let log_driver = body.get("logging").map(|logging| {
-        Arc::new(Driver {
+        Arc::new(DriverConfig {
             name: logging.text_of("driver"),
             options: logging.labels_of("options"),
         })
@@ -294,9 +294,9 @@ fn spec(
 fn references(
     word: &str,
     stack: &str,
-    references: &Node,
+    references: &ComposeNode,
     objects: &Objects,
-) -> Result<Vec<FileReference>, Why> {
+) -> Result<Vec<FileReference>, ConvertError> {
     let default = FileReference::default();
     let mut all = Vec::new();
     for reference in references.items() {
@@ -341,10 +341,10 @@ fn mode(mode: &str, replicas: Option<u64>) -> Result<ServiceMode, String> {
     }
 }
 
-fn mount(stack: &str, volume: &Node, config: &StackConfig) -> Result<Mount, Why> {
-    let refuse = |message: String| Why {
+fn mount(stack: &str, volume: &ComposeNode, config: &StackConfig) -> Result<Mount, ConvertError> {
+    let refuse = |message: String| ConvertError {
         span: Some(volume.span),
-        ..Why::from(message)
+        ..ConvertError::from(message)
     };
     let kind = match volume.at("type").text().unwrap_or_default() {
         "" => MountType::Volume,
@@ -409,7 +409,7 @@ fn mount(stack: &str, volume: &Node, config: &StackConfig) -> Result<Mount, Why>
     Ok(mount)
 }
 
-fn amounts(amounts: &Node) -> Result<ResourceAmounts, String> {
+fn amounts(amounts: &ComposeNode) -> Result<ResourceAmounts, String> {
     let generic = amounts.at("generic_resources").items().iter();
     let generic = generic.filter_map(|request| request.get("discrete_resource_spec"));
     Ok(ResourceAmounts {
@@ -425,7 +425,10 @@ fn amounts(amounts: &Node) -> Result<ResourceAmounts, String> {
 }
 
 /// `deploy.restart_policy`, or else `restart`.
-fn restart(body: &Node, refusal: &mut Option<String>) -> Result<Option<RestartPolicy>, String> {
+fn restart(
+    body: &ComposeNode,
+    refusal: &mut Option<String>,
+) -> Result<Option<RestartPolicy>, String> {
     let default = RestartPolicy::default();
     if let Some(policy) = body.at("deploy").get("restart_policy") {
         let condition = match policy.at("condition").text() {
@@ -472,7 +475,7 @@ fn restart(body: &Node, refusal: &mut Option<String>) -> Result<Option<RestartPo
     }))
 }
 
-fn health(body: &Node) -> Result<Option<HealthConfig>, String> {
+fn health(body: &ComposeNode) -> Result<Option<HealthConfig>, String> {
     let Some(check) = body.get("healthcheck") else {
         return Ok(None);
     };
@@ -501,15 +504,18 @@ fn attachments(
     stack: &str,
     service: &ServiceConfig,
     config: &StackConfig,
-) -> Result<Vec<NetworkAttachmentConfig>, Why> {
-    let default = [Entry::new(DEFAULT_NETWORK, Node::new(Data::Null))];
+) -> Result<Vec<NetworkAttachmentConfig>, ConvertError> {
+    let default = [ComposeEntry::new(
+        DEFAULT_NETWORK,
+        ComposeNode::new(ComposeValue::Null),
+    )];
     let named = match service.body.at("networks").entries() {
         [] => &default,
         named => named,
     };
-    let nothing = Node::new(Data::Null);
+    let nothing = ComposeNode::new(ComposeValue::Null);
     let mut all = Vec::new();
-    for Entry { key, value, .. } in named {
+    for ComposeEntry { key, value, .. } in named {
         let described = config.networks.get(key);
         if described.is_none() && key != DEFAULT_NETWORK {
             return Err(undefined("network", key, None, config.networks.keys()));
@@ -531,7 +537,7 @@ fn attachments(
     Ok(all)
 }
 
-fn credential_spec(spec: &Node) -> Result<String, String> {
+fn credential_spec(spec: &ComposeNode) -> Result<String, String> {
     let given: Vec<(&str, &str)> = [
         ("Config", "config"),
         ("File", "file"),
@@ -578,7 +584,7 @@ fn capabilities(add: &[String], drop: &[String]) -> (Vec<String>, Vec<String>) {
     (one_for_all(add), one_for_all(drop))
 }
 
-fn environment(variables: &Node) -> Vec<String> {
+fn environment(variables: &ComposeNode) -> Vec<String> {
     let variables = pairs(variables).into_iter();
     let lines = variables.map(|(name, value)| match value {
         Some(value) => format!("{name}={value}"),
@@ -597,9 +603,9 @@ fn hosts(lines: &[String]) -> Vec<String> {
         .collect()
 }
 
-fn ulimits(limits: &Node) -> Vec<Ulimit> {
+fn ulimits(limits: &ComposeNode) -> Vec<Ulimit> {
     let limits = limits.entries().iter();
-    let limits = limits.map(|Entry { key, value, .. }| {
+    let limits = limits.map(|ComposeEntry { key, value, .. }| {
         // A single number sets both.
         let of = |key: &str| value.int().or(value.at(key).int()).unwrap_or_default();
         Ulimit {
@@ -611,7 +617,10 @@ fn ulimits(limits: &Node) -> Vec<Ulimit> {
     limits.collect()
 }
 
-fn update_config(config: Option<&Node>, refusal: &mut Option<String>) -> Option<UpdateConfig> {
+fn update_config(
+    config: Option<&ComposeNode>,
+    refusal: &mut Option<String>,
+) -> Option<UpdateConfig> {
     let config = config?;
     let default = UpdateConfig::default();
     let failure_action = match config.at("failure_action").text() {
@@ -636,7 +645,7 @@ fn update_config(config: Option<&Node>, refusal: &mut Option<String>) -> Option<
     })
 }
 
-fn endpoint(body: &Node, refusal: &mut Option<String>) -> EndpointSpec {
+fn endpoint(body: &ComposeNode, refusal: &mut Option<String>) -> EndpointSpec {
     let word = body.at("deploy").text_of("endpoint_mode").to_lowercase();
     let mode = match word.as_str() {
         "" => Some(EndpointMode::Vip),
@@ -645,7 +654,7 @@ fn endpoint(body: &Node, refusal: &mut Option<String>) -> EndpointSpec {
     if mode.is_none() {
         refusal.get_or_insert(format!("invalid resolution mode: {word:?}"));
     }
-    let port = |port: &Node| {
+    let port = |port: &ComposeNode| {
         let word = |key: &str| port.text_of(key).to_lowercase();
         let number = |key: &str| u32::try_from(port.count_of(key).unwrap_or_default());
         PortConfig {

@@ -70,7 +70,7 @@ impl StackError {
 }
 
 /// The reason why a service cannot be converted.
-pub(super) struct Why {
+pub(super) struct ConvertError {
     pub(super) message: String,
     /// The location, if it is more precise than that of the service.
     pub(super) span: Option<Span>,
@@ -78,7 +78,7 @@ pub(super) struct Why {
     pub(super) help: Option<String>,
 }
 
-impl From<String> for Why {
+impl From<String> for ConvertError {
     fn from(message: String) -> Self {
         Self {
             message,
@@ -94,12 +94,12 @@ pub(super) fn undefined<'k>(
     name: &str,
     span: Option<Span>,
     known: impl IntoIterator<Item = &'k String>,
-) -> Why {
+) -> ConvertError {
     let near = advice::word(name, known.into_iter().map(String::as_str));
     let help = near.unwrap_or_else(|| {
         format!("describe it under `{kind}s` at the top level, or write it there as external")
     });
-    Why {
+    ConvertError {
         message: format!("undefined {kind} {name:?}"),
         span,
         help: Some(help),

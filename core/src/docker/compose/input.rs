@@ -7,7 +7,7 @@
 //! after such a `!`, `:` or `\`. Both are removed from the scalars again.
 
 use super::error::StackError;
-use crate::base::diagnostic::Source;
+use crate::base::diagnostic::SourceText;
 use crate::shell::file_bytes;
 
 const BYTES_MAX: usize = 1 << 20;
@@ -15,14 +15,14 @@ const BYTES_MAX: usize = 1 << 20;
 const GUARD: char = '\u{fdd0}';
 
 /// The text of a file.
-pub(super) struct Input {
+pub(super) struct ComposeInput {
     text: String,
     guarded: String,
     /// The offsets of the guards in `guarded`.
     guards: Vec<usize>,
 }
 
-impl Input {
+impl ComposeInput {
     pub(super) fn new(file: &str) -> Result<Self, StackError> {
         if file.len() > BYTES_MAX {
             return Err(StackError::new(format!(
@@ -33,7 +33,7 @@ impl Input {
         let text = decode(&file_bytes(file))?;
         let is_control = |c: char| c.is_control() && !matches!(c, '\t' | '\n' | '\r' | '\u{85}');
         if let Some(at) = text.find(is_control) {
-            let span = Source::new(&text).span(at..at);
+            let span = SourceText::new(&text).span(at..at);
             return Err(StackError::at(
                 span,
                 "yaml: control characters are not allowed",
@@ -127,7 +127,7 @@ fn decode_utf8(bytes: &[u8]) -> Result<String, StackError> {
         Some(_) if matches!(first, 0xed | 0xf4..) => "invalid Unicode character",
         Some(_) => "invalid length of a UTF-8 sequence",
     };
-    let span = Source::new(valid).span(valid.len()..valid.len());
+    let span = SourceText::new(valid).span(valid.len()..valid.len());
     let help = Some("save the file as UTF-8".to_owned());
     Err(StackError::at(span, format!("yaml: {why}")).with_help(help))
 }

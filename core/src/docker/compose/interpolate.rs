@@ -6,7 +6,7 @@
 
 use super::error::StackError;
 use super::template::substitute;
-use super::value::{Data, Node};
+use super::value::{ComposeNode, ComposeValue};
 
 /// The type to which a string is converted after its variables are replaced.
 #[derive(Clone, Copy)]
@@ -60,20 +60,20 @@ const CASTS: &[(&str, Cast)] = &[
 
 /// Replaces variables.
 pub(super) fn interpolate<'v>(
-    root: &mut Node,
+    root: &mut ComposeNode,
     variable: &impl Fn(&str) -> Option<&'v str>,
 ) -> Result<(), StackError> {
     walk(root, &mut Vec::new(), variable)
 }
 
 fn walk<'v>(
-    node: &mut Node,
+    node: &mut ComposeNode,
     path: &mut Vec<String>,
     variable: &impl Fn(&str) -> Option<&'v str>,
 ) -> Result<(), StackError> {
     let span = node.span;
     match &mut node.data {
-        Data::Text(text) => {
+        ComposeValue::Text(text) => {
             if !text.contains('$') {
                 return Ok(());
             }
@@ -96,26 +96,30 @@ fn walk<'v>(
                 StackError::at(span, message)
             })?;
         }
-        Data::List(items) => {
+        ComposeValue::List(items) => {
             path.push("[]".to_owned());
             for item in items {
                 walk(item, path, variable)?;
             }
             path.pop();
         }
-        Data::Map(entries) => {
+        ComposeValue::Map(entries) => {
             for entry in entries {
                 path.push(entry.key.clone());
                 walk(&mut entry.value, path, variable)?;
                 path.pop();
             }
         }
-        Data::Null | Data::Bool(_) | Data::Int(_) | Data::Float(_) | Data::Time(_) => {}
+        ComposeValue::Null
+        | ComposeValue::Bool(_)
+        | ComposeValue::Int(_)
+        | ComposeValue::Float(_)
+        | ComposeValue::Time(_) => {}
     }
     Ok(())
 }
 
-fn cast(path: &[String], text: String) -> Result<Data, String> {
+fn cast(path: &[String], text: String) -> Result<ComposeValue, String> {
     let is_here = |pattern: &str| {
         let parts: Vec<&str> = pattern.split('.').collect();
         parts.len() == path.len()
@@ -125,25 +129,25 @@ fn cast(path: &[String], text: String) -> Result<Data, String> {
                 .all(|(part, own)| *part == "*" && !own.contains('.') || part == own)
     };
     let Some((_, cast)) = CASTS.iter().find(|(pattern, _)| is_here(pattern)) else {
-        return Ok(Data::Text(text));
+        return Ok(ComposeValue::Text(text));
     };
     match cast {
         Cast::Int => {
             let digits = text.strip_prefix('+').unwrap_or(&text);
             digits
                 .parse()
-                .map(Data::Int)
+                .map(ComposeValue::Int)
                 .map_err(|_| format!("strconv.Atoi: parsing {text:?}: invalid syntax"))
         }
         Cast::Float => match text.parse::<f64>() {
-            Ok(number) if !text.is_empty() => Ok(Data::Float(number)),
+            Ok(number) if !text.is_empty() => Ok(ComposeValue::Float(number)),
             _ => Err(format!(
                 "strconv.ParseFloat: parsing {text:?}: invalid syntax"
             )),
         },
         Cast::Bool => match text.to_lowercase().as_str() {
-            "true" | "y" | "yes" | "on" => Ok(Data::Bool(true)),
-            "false" | "n" | "no" | "off" => Ok(Data::Bool(false)),
+            "true" | "y" | "yes" | "on" => Ok(ComposeValue::Bool(true)),
+            "false" | "n" | "no" | "off" => Ok(ComposeValue::Bool(false)),
             _ => Err(format!("invalid boolean: {text}")),
         },
     }

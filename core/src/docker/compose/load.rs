@@ -10,17 +10,17 @@ use super::error::StackError;
 use super::interpolate::interpolate;
 use super::merge::merge;
 use super::normal::{named, normal, pairs, texts};
-use super::parse::{Parsed, parse};
-use super::schema::{Effect, Map, validate};
+use super::parse::{ParsedFile, parse};
+use super::schema::{KeyEffect, Map, validate};
 use super::tables::{self, EXTENSIONS, FILE, SERVICE};
 use super::template::substitute;
 use super::types::{ServiceConfig, StackConfig, is_external};
-use super::value::{Data, Entry, Node};
+use super::value::{ComposeEntry, ComposeNode, ComposeValue};
 use super::volume;
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
 use crate::base::diagnostic::Span;
 use crate::manager::control::is_image_reference;
-use crate::shell::{Client, WORKING_DIRECTORY, absolute, directory};
+use crate::shell::{HostShells, WORKING_DIRECTORY, absolute, directory};
 
 /// The newest version of the format, which is also the default.
 const NEWEST: &str = "3.13";
@@ -61,7 +61,7 @@ pub enum Purpose {
 
 /// Loads and merges stack files; later ones override earlier ones.
 pub fn load(
-    client: &Client,
+    client: &HostShells,
     names: &[String],
     purpose: Purpose,
 ) -> Result<StackConfig, StackError> {
@@ -104,7 +104,7 @@ pub fn load(
         }
     }
     let mut whole = whole.unwrap_or_default();
-    let roots: Vec<&Node> = files.iter().map(|(_, file)| &file.root).collect();
+    let roots: Vec<&ComposeNode> = files.iter().map(|(_, file)| &file.root).collect();
     whole.warnings = warnings(&roots);
     whole.notices = notices;
     Ok(whole)
@@ -136,7 +136,7 @@ pub fn check_images(config: &StackConfig) -> Result<(), StackError> {
 
 /// The absolute paths of the files that stack files refer to: env files, and the data of secrets and configs.
 /// Invalid stack files are skipped.
-pub fn further_files(client: &Client, names: &[String]) -> Vec<String> {
+pub fn further_files(client: &HostShells, names: &[String]) -> Vec<String> {
     let mut found = BTreeSet::new();
     let Some(first) = names.first() else {
         return Vec::new();
@@ -145,7 +145,7 @@ pub fn further_files(client: &Client, names: &[String]) -> Vec<String> {
     let mut add = |name: &str| found.insert(absolute(directory(&first), name));
     for name in names {
         let root = client.read(name).ok().and_then(|text| parse(text).ok());
-        let Some(Parsed { mut root, .. }) = root else {
+        let Some(ParsedFile { mut root, .. }) = root else {
             continue;
         };
         // Loading the files reports invalid variables.
@@ -157,7 +157,7 @@ pub fn further_files(client: &Client, names: &[String]) -> Vec<String> {
         }
         for kind in ["secrets", "configs"] {
             for object in section(&root, kind) {
-                if let Some(file) = object.value.get("file").and_then(Node::text) {
+                if let Some(file) = object.value.get("file").and_then(ComposeNode::text) {
                     add(file);
                 }
             }
@@ -167,7 +167,7 @@ pub fn further_files(client: &Client, names: &[String]) -> Vec<String> {
 }
 
 /// The variables in a string that are unset or empty, and its location.
-fn unset_variables(node: &Node, client: &Client) -> Option<(String, Span)> {
+fn unset_variables(node: &ComposeNode, client: &HostShells) -> Option<(String, Span)> {
     let names = RefCell::new(Vec::new());
     let note = |name: &str| {
         let value = client.variable(name);
@@ -182,9 +182,9 @@ fn unset_variables(node: &Node, client: &Client) -> Option<(String, Span)> {
 }
 
 fn one(
-    client: &Client,
+    client: &HostShells,
     name: &str,
-    Parsed { root, not_json }: &mut Parsed,
+    ParsedFile { root, not_json }: &mut ParsedFile,
     working_directory: &str,
     purpose: Purpose,
     notices: &mut String,
@@ -206,7 +206,7 @@ fn one(
         return Err(error);
     }
     validate(root, minor, FILE)?;
-    let context = Context {
+    let context = LoadContext {
         client,
         directory: working_directory,
         minor,
@@ -237,24 +237,29 @@ fn one(
         }
     }
     let mut whole = normal("", root, &EXTENSIONS, notices)?;
-    if let Data::Map(entries) = &mut whole.data {
+    if let ComposeValue::Map(entries) = &mut whole.data {
         config.extensions = std::mem::take(entries);
     }
     Ok(config)
 }
 
 /// The context in which a file is read.
-struct Context<'a> {
-    client: &'a Client,
+struct LoadContext<'a> {
+    client: &'a HostShells,
     /// The base directory of relative paths.
     directory: &'a str,
     /// The minor version of the format: 3.`minor`.
     minor: u8,
 }
 
-fn service(node: &Node, context: &Context<'_>, notices: &mut String) -> Result<Node, StackError> {
+fn service(
+    node: &ComposeNode,
+    context: &LoadContext<'_>,
+    notices: &mut String,
+) -> Result<ComposeNode, StackError> {
     let mut body = normal("", node, &SERVICE, notices)?;
-    if let Some(Data::List(mounts)) = body.get_mut("volumes").map(|mounts| &mut mounts.data) {
+    if let Some(ComposeValue::List(mounts)) = body.get_mut("volumes").map(|mounts| &mut mounts.data)
+    {
         for mount in mounts {
             let resolved = volume::resolve(mount, context.client, context.directory);
             resolved.map_err(|why| StackError::at(mount.span, why))?;
@@ -263,7 +268,8 @@ fn service(node: &Node, context: &Context<'_>, notices: &mut String) -> Result<N
     let variables = environment(node, context)?;
     if !variables.is_empty() {
         let values = variables.into_iter();
-        let values = values.map(|(name, value)| (name, value.map_or(Data::Null, Data::Text)));
+        let values = values
+            .map(|(name, value)| (name, value.map_or(ComposeValue::Null, ComposeValue::Text)));
         body.set("environment", named(values), &SERVICE);
     }
     Ok(body)
@@ -272,8 +278,8 @@ fn service(node: &Node, context: &Context<'_>, notices: &mut String) -> Result<N
 /// The variables of env files, overridden by those of the service itself. A variable without a value, or
 /// with an empty one, takes the value from the client's environment, if there is one.
 fn environment(
-    node: &Node,
-    context: &Context<'_>,
+    node: &ComposeNode,
+    context: &LoadContext<'_>,
 ) -> Result<BTreeMap<String, Option<String>>, StackError> {
     let mut of_files = BTreeMap::new();
     let files = node.at("env_file");
@@ -299,7 +305,7 @@ fn environment(
 /// Lines of `KEY=VALUE` (docker/cli `opts/file.go`).
 pub(crate) fn env_file(
     content: &str,
-    client: &Client,
+    client: &HostShells,
     variables: &mut BTreeMap<String, Option<String>>,
 ) -> Result<(), String> {
     let content = content.strip_prefix('\u{feff}').unwrap_or(content);
@@ -328,13 +334,13 @@ pub(crate) fn env_file(
     Ok(())
 }
 
-fn section<'n>(root: &'n Node, name: &str) -> &'n [Entry] {
+fn section<'n>(root: &'n ComposeNode, name: &str) -> &'n [ComposeEntry] {
     root.at(name).entries()
 }
 
 /// The version of the format.
-fn version(root: &Node) -> String {
-    let text = root.get("version").map(Node::go_value);
+fn version(root: &ComposeNode) -> String {
+    let text = root.get("version").map(ComposeNode::go_value);
     text.filter(|text| !matches!(text.as_str(), "" | "3"))
         .unwrap_or_else(|| NEWEST.to_owned())
 }
@@ -353,7 +359,7 @@ fn minor_version(text: &str, span: Span) -> Result<u8, StackError> {
     }
 }
 
-fn forbidden(root: &Node, purpose: Purpose) -> Result<(), StackError> {
+fn forbidden(root: &ComposeNode, purpose: Purpose) -> Result<(), StackError> {
     let mut found = BTreeMap::new();
     let mut place = None;
     for service in section(root, "services") {
@@ -377,16 +383,16 @@ fn forbidden(root: &Node, purpose: Purpose) -> Result<(), StackError> {
 }
 
 /// Docker's warnings about keys without effect.
-fn warnings(roots: &[&Node]) -> String {
+fn warnings(roots: &[&ComposeNode]) -> String {
     let mut unsupported = BTreeSet::new();
     let mut deprecated = BTreeMap::new();
     for service in roots.iter().flat_map(|root| section(root, "services")) {
         for key in SERVICE.keys {
             match key.effect {
                 _ if service.value.get(key.name).is_none() => {}
-                Effect::Used => {}
-                Effect::Unsupported => drop(unsupported.insert(key.name)),
-                Effect::Deprecated(why) => drop(deprecated.insert(key.name, why)),
+                KeyEffect::Used => {}
+                KeyEffect::Unsupported => drop(unsupported.insert(key.name)),
+                KeyEffect::Deprecated(why) => drop(deprecated.insert(key.name, why)),
             }
         }
     }
@@ -411,10 +417,10 @@ fn explained(keys: &BTreeMap<&str, &str>) -> String {
 fn object(
     kind: &str,
     map: &'static Map,
-    entry: &Entry,
-    context: &Context<'_>,
+    entry: &ComposeEntry,
+    context: &LoadContext<'_>,
     notices: &mut String,
-) -> Result<Node, StackError> {
+) -> Result<ComposeNode, StackError> {
     let key = &entry.key;
     let refuse = |why: String| StackError::at(entry.key_span, why);
     let mut object = normal(&format!("[{key}]"), &entry.value, map, notices)?;
@@ -451,10 +457,10 @@ fn object(
                 old_name
             }
         };
-        object.set("name", Data::Text(name), map);
+        object.set("name", ComposeValue::Text(name), map);
     } else if matches!(kind, "network" | "volume") {
         // Docker keeps extensions only for external objects.
-        if let Data::Map(entries) = &mut object.data {
+        if let ComposeValue::Map(entries) = &mut object.data {
             entries.retain(|entry| map.keys.iter().any(|key| key.name == entry.key));
         }
     } else if object.get("driver").is_some() {
@@ -465,7 +471,7 @@ fn object(
         }
     } else {
         let file = absolute(context.directory, &object.text_of("file"));
-        object.set("file", Data::Text(file), map);
+        object.set("file", ComposeValue::Text(file), map);
     }
     Ok(object)
 }

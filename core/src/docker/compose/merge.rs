@@ -7,9 +7,9 @@ use super::error::StackError;
 use super::normal::{Form, order};
 use super::schema::{Map, Others, Schema};
 use super::types::StackConfig;
-use super::value::{Data, Entry, Node};
+use super::value::{ComposeEntry, ComposeNode, ComposeValue};
 use super::yaml::order_names;
-use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::collections::{BTreeMap, StableSort as _};
 
 /// Merges a file over those before it.
 pub(super) fn merge(base: &mut StackConfig, over: StackConfig) -> Result<(), StackError> {
@@ -51,8 +51,8 @@ pub(super) fn merge(base: &mut StackConfig, over: StackConfig) -> Result<(), Sta
     Ok(())
 }
 
-fn map(base: &mut Node, over: Node, schema: &Map) {
-    let (Data::Map(entries), Data::Map(more)) = (&mut base.data, over.data) else {
+fn map(base: &mut ComposeNode, over: ComposeNode, schema: &Map) {
+    let (ComposeValue::Map(entries), ComposeValue::Map(more)) = (&mut base.data, over.data) else {
         return;
     };
     // Docker sorts these lists even if only the earlier file has them.
@@ -62,7 +62,7 @@ fn map(base: &mut Node, over: Node, schema: &Map) {
         {
             value(
                 &mut known.value,
-                Node::new(Data::List(Vec::new())),
+                ComposeNode::new(ComposeValue::List(Vec::new())),
                 &key.value,
             );
         }
@@ -76,14 +76,14 @@ fn map(base: &mut Node, over: Node, schema: &Map) {
         };
         match entries.iter_mut().find(|known| known.key == entry.key) {
             Some(known) => value(&mut known.value, entry.value, value_schema),
-            None if key.is_some() && entry.value.data == Data::List(Vec::new()) => {}
+            None if key.is_some() && entry.value.data == ComposeValue::List(Vec::new()) => {}
             None => entries.push(entry),
         }
     }
     order(entries, schema);
 }
 
-fn value(base: &mut Node, mut over: Node, schema: &Schema) {
+fn value(base: &mut ComposeNode, mut over: ComposeNode, schema: &Schema) {
     match schema {
         Schema::Map(schema) => map(base, over, schema),
         Schema::Any => any(base, over),
@@ -102,7 +102,7 @@ fn value(base: &mut Node, mut over: Node, schema: &Schema) {
                 if own == other || own.is_empty() || other.is_empty() {
                     // Docker loses later options if there are no earlier ones.
                     if base.get("options").is_none()
-                        && let Data::Map(entries) = &mut over.data
+                        && let ComposeValue::Map(entries) = &mut over.data
                     {
                         entries.retain(|entry| entry.key != "options");
                     }
@@ -114,10 +114,10 @@ fn value(base: &mut Node, mut over: Node, schema: &Schema) {
             _ => value(base, over, schema),
         },
         _ => match (&mut base.data, over.data) {
-            (Data::List(items), Data::List(more)) => items.extend(more),
+            (ComposeValue::List(items), ComposeValue::List(more)) => items.extend(more),
             (_, data) => {
                 let span = over.span;
-                let over = Node { data, span };
+                let over = ComposeNode { data, span };
                 if !over.is_zero(schema) {
                     *base = over;
                 }
@@ -127,8 +127,8 @@ fn value(base: &mut Node, mut over: Node, schema: &Schema) {
 }
 
 /// Entries of a later mapping replace earlier ones that are empty, and others if `overrides` returns true.
-fn replace(base: &mut Node, over: Node, overrides: impl Fn(&Node) -> bool) {
-    let (Data::Map(entries), Data::Map(more)) = (&mut base.data, over.data) else {
+fn replace(base: &mut ComposeNode, over: ComposeNode, overrides: impl Fn(&ComposeNode) -> bool) {
+    let (ComposeValue::Map(entries), ComposeValue::Map(more)) = (&mut base.data, over.data) else {
         return;
     };
     for entry in more {
@@ -144,10 +144,10 @@ fn replace(base: &mut Node, over: Node, overrides: impl Fn(&Node) -> bool) {
 }
 
 /// The type of an earlier value of an extension to which a list cannot be appended.
-fn conflict(base: &Node, over: &Node) -> Option<&'static str> {
+fn conflict(base: &ComposeNode, over: &ComposeNode) -> Option<&'static str> {
     match (&base.data, &over.data) {
-        (Data::Null | Data::List(_), _) => None,
-        (_, Data::List(_)) => Some(base.go_type()),
+        (ComposeValue::Null | ComposeValue::List(_), _) => None,
+        (_, ComposeValue::List(_)) => Some(base.go_type()),
         _ => over
             .entries()
             .iter()
@@ -156,10 +156,10 @@ fn conflict(base: &Node, over: &Node) -> Option<&'static str> {
 }
 
 /// Merges the values of unknown keys.
-fn any(base: &mut Node, over: Node) {
+fn any(base: &mut ComposeNode, over: ComposeNode) {
     match (&mut base.data, over.data) {
-        (Data::List(items), Data::List(more)) => items.extend(more),
-        (Data::Map(entries), Data::Map(more)) => {
+        (ComposeValue::List(items), ComposeValue::List(more)) => items.extend(more),
+        (ComposeValue::Map(entries), ComposeValue::Map(more)) => {
             for entry in more {
                 match entries.iter_mut().find(|known| known.key == entry.key) {
                     Some(known) => any(&mut known.value, entry.value),
@@ -173,19 +173,20 @@ fn any(base: &mut Node, over: Node) {
 }
 
 /// Merges lists of mappings: one item for each value of `key`, sorted by it. Later items win.
-fn one_a_key(base: &mut Node, over: Node, key: &str) {
-    let (Data::List(items), Data::List(more)) = (&mut base.data, over.data) else {
+fn one_a_key(base: &mut ComposeNode, over: ComposeNode, key: &str) {
+    let (ComposeValue::List(items), ComposeValue::List(more)) = (&mut base.data, over.data) else {
         return;
     };
     let all = std::mem::take(items).into_iter().chain(more);
-    let sort_key = |item: &Node| (item.at(key).int().unwrap_or_default(), item.text_of(key));
-    let all: BTreeMap<(i64, String), Node> = all.map(|item| (sort_key(&item), item)).collect();
+    let sort_key = |item: &ComposeNode| (item.at(key).int().unwrap_or_default(), item.text_of(key));
+    let all: BTreeMap<(i64, String), ComposeNode> =
+        all.map(|item| (sort_key(&item), item)).collect();
     *items = all.into_values().collect();
 }
 
 /// Merges the networks of a service: aliases are replaced, options are kept.
-fn networks(base: &mut Node, over: Node, schema: &Map) {
-    let (Data::Map(entries), Data::Map(more)) = (&mut base.data, over.data) else {
+fn networks(base: &mut ComposeNode, over: ComposeNode, schema: &Map) {
+    let (ComposeValue::Map(entries), ComposeValue::Map(more)) = (&mut base.data, over.data) else {
         return;
     };
     for entry in more {
@@ -193,10 +194,10 @@ fn networks(base: &mut Node, over: Node, schema: &Map) {
             entries.push(entry);
             continue;
         };
-        let Entry { value: over, .. } = entry;
-        if known.value.data == Data::Null {
+        let ComposeEntry { value: over, .. } = entry;
+        if known.value.data == ComposeValue::Null {
             known.value = over;
-        } else if over.data != Data::Null {
+        } else if over.data != ComposeValue::Null {
             let aliases = over.at("aliases").data.clone();
             known.value.set("aliases", aliases, schema);
             for key in ["ipv4_address", "ipv6_address"] {

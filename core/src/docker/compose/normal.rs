@@ -8,11 +8,11 @@ use std::fmt::Write as _;
 use std::net::IpAddr;
 
 use super::error::StackError;
-use super::schema::{Map, Others, Printed, Schema};
-use super::value::{Data, Entry, Node, resolve, to_int};
+use super::schema::{Map, Others, PrintRule, Schema};
+use super::value::{ComposeEntry, ComposeNode, ComposeValue, resolve, to_int};
 use super::volume;
 use super::yaml::order_names;
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::Span;
 use crate::base::time::format_duration;
 use crate::docker::cli::values;
@@ -63,10 +63,10 @@ pub(super) enum Form {
 /// Normalises a mapping, which errors call `path`. Output that docker logs meanwhile is added to `notices`.
 pub(super) fn normal(
     path: &str,
-    node: &Node,
+    node: &ComposeNode,
     map: &Map,
     notices: &mut String,
-) -> Result<Node, StackError> {
+) -> Result<ComposeNode, StackError> {
     let mut normalizer = Normalizer {
         path: path.to_owned(),
         notices,
@@ -75,7 +75,7 @@ pub(super) fn normal(
     let data = normalizer.map(node, map);
     let Some(&(span, _)) = normalizer.errors.first() else {
         let span = node.span;
-        return Ok(Node { data, span });
+        return Ok(ComposeNode { data, span });
     };
     let mut message = "decoding failed due to the following error(s):\n".to_owned();
     for (_, why) in &normalizer.errors {
@@ -98,7 +98,7 @@ impl Normalizer<'_> {
         self.errors.push((span, why));
     }
 
-    fn within(&mut self, part: &str, node: &Node, schema: &Schema) -> Node {
+    fn within(&mut self, part: &str, node: &ComposeNode, schema: &Schema) -> ComposeNode {
         let length = self.path.len();
         if length > 0 && !part.starts_with('[') {
             self.path.push('.');
@@ -109,33 +109,35 @@ impl Normalizer<'_> {
         value
     }
 
-    fn value(&mut self, node: &Node, schema: &Schema) -> Node {
+    fn value(&mut self, node: &ComposeNode, schema: &Schema) -> ComposeNode {
         let data = match schema {
             Schema::Any => return sorted(node),
             Schema::As(form, schema) => self.form(*form, node, schema),
             Schema::Unchecked(schema) => return self.value(node, schema),
             Schema::Either(schemas) => match schemas.iter().find(|one| one.takes(&node.data)) {
                 Some(schema) => return self.value(node, schema),
-                None => Data::Null,
+                None => ComposeValue::Null,
             },
             Schema::Map(map) => self.map(node, map),
-            Schema::List(item, _) => Data::List(self.items(node, item)),
+            Schema::List(item, _) => ComposeValue::List(self.items(node, item)),
             Schema::Duration if node.is_negative_duration() => node.data.clone(),
             Schema::Duration => {
                 let duration_ns = node.duration();
-                duration_ns.map_or(Data::Null, |ns| Data::Text(format_duration(ns)))
+                duration_ns.map_or(ComposeValue::Null, |ns| {
+                    ComposeValue::Text(format_duration(ns))
+                })
             }
             schema if schema.takes(&node.data) => {
-                truncated(node).map_or(node.data.clone(), Data::Int)
+                truncated(node).map_or(node.data.clone(), ComposeValue::Int)
             }
-            _ => Data::Null,
+            _ => ComposeValue::Null,
         };
         let span = node.span;
-        Node { data, span }
+        ComposeNode { data, span }
     }
 
-    fn items(&mut self, node: &Node, item: &Schema) -> Vec<Node> {
-        if !matches!(node.data, Data::List(_) | Data::Null) {
+    fn items(&mut self, node: &ComposeNode, item: &Schema) -> Vec<ComposeNode> {
+        if !matches!(node.data, ComposeValue::List(_) | ComposeValue::Null) {
             let kind = node.go_type().split('[').next().unwrap_or_default();
             let why = format!(
                 "'{}': source data must be an array or slice, got {kind}",
@@ -149,30 +151,30 @@ impl Normalizer<'_> {
             .collect()
     }
 
-    fn map(&mut self, node: &Node, map: &Map) -> Data {
-        let mut entries: Vec<Entry> = Vec::new();
+    fn map(&mut self, node: &ComposeNode, map: &Map) -> ComposeValue {
+        let mut entries: Vec<ComposeEntry> = Vec::new();
         for (index, key) in map.keys.iter().enumerate() {
             // The second row of a key is for older versions.
             let is_second = map.keys[..index].iter().any(|one| one.name == key.name);
             let Some(entry) = node.entry(key.name).filter(|_| !is_second) else {
-                if key.printed == Printed::Always {
-                    let is_text = key.value.takes(&Data::Text(String::new()));
+                if key.printed == PrintRule::Always {
+                    let is_text = key.value.takes(&ComposeValue::Text(String::new()));
                     let zero = if is_text {
-                        Data::Text(String::new())
+                        ComposeValue::Text(String::new())
                     } else {
-                        Data::Int(0)
+                        ComposeValue::Int(0)
                     };
-                    entries.push(Entry::new(key.name, Node::new(zero)));
+                    entries.push(ComposeEntry::new(key.name, ComposeNode::new(zero)));
                 }
                 continue;
             };
             let value = self.within(&field(key.name), &entry.value, &key.value);
             let is_kept = match key.printed {
-                Printed::Filled => !value.is_zero(&key.value),
-                Printed::Given | Printed::Always => value.data != Data::Null,
+                PrintRule::Filled => !value.is_zero(&key.value),
+                PrintRule::Given | PrintRule::Always => value.data != ComposeValue::Null,
             };
             if is_kept {
-                entries.push(Entry {
+                entries.push(ComposeEntry {
                     value,
                     ..entry.clone()
                 });
@@ -192,25 +194,25 @@ impl Normalizer<'_> {
                 }
                 _ => continue,
             };
-            entries.push(Entry {
+            entries.push(ComposeEntry {
                 value,
                 ..entry.clone()
             });
         }
         order(&mut entries, map);
-        Data::Map(entries)
+        ComposeValue::Map(entries)
     }
 
-    fn form(&mut self, form: Form, node: &Node, schema: &Schema) -> Data {
+    fn form(&mut self, form: Form, node: &ComposeNode, schema: &Schema) -> ComposeValue {
         match form {
-            Form::Unread => Data::Null,
+            Form::Unread => ComposeValue::Null,
             Form::Text => self.text(node),
             Form::Texts => strings(texts(node)),
             Form::Command => match node.text().map(values::split_command_line) {
                 Some(Ok(words)) => strings(words),
                 Some(Err(why)) => {
                     self.error(node.span, &why);
-                    Data::Null
+                    ComposeValue::Null
                 }
                 None => strings(texts(node)),
             },
@@ -220,11 +222,16 @@ impl Normalizer<'_> {
             },
             Form::Labels => {
                 let pairs = pairs(node).into_iter();
-                named(pairs.map(|(name, value)| (name, Data::Text(value.unwrap_or_default()))))
+                named(
+                    pairs
+                        .map(|(name, value)| (name, ComposeValue::Text(value.unwrap_or_default()))),
+                )
             }
             Form::Variables => {
                 let pairs = pairs(node).into_iter();
-                named(pairs.map(|(name, value)| (name, value.map_or(Data::Null, Data::Text))))
+                named(pairs.map(|(name, value)| {
+                    (name, value.map_or(ComposeValue::Null, ComposeValue::Text))
+                }))
             }
             Form::Hosts => strings(hosts(node)),
             Form::Count => {
@@ -234,31 +241,33 @@ impl Normalizer<'_> {
                     let why = format!("cannot parse '{path}', {number} overflows uint");
                     self.errors.push((node.span, why));
                 }
-                Data::Int(number)
+                ComposeValue::Int(number)
             }
             Form::Ratio => {
                 let ratio: Option<f32> = node.printed().and_then(|text| text.parse().ok());
                 resolve(&ratio.unwrap_or_default().to_string())
             }
             Form::Bytes => match values::parse_bytes(&node.printed().unwrap_or_default()) {
-                Ok(0) => Data::Null,
-                Ok(bytes) => Data::Text(bytes.to_string()),
+                Ok(0) => ComposeValue::Null,
+                Ok(bytes) => ComposeValue::Text(bytes.to_string()),
                 Err(why) => {
                     self.error(node.span, &why);
-                    Data::Null
+                    ComposeValue::Null
                 }
             },
             Form::Short(map) => match (node.text(), map.keys.first()) {
                 (Some(text), Some(key)) if !text.is_empty() => {
-                    Data::Map(vec![Entry::new(key.name, node.clone())])
+                    ComposeValue::Map(vec![ComposeEntry::new(key.name, node.clone())])
                 }
                 _ => self.map(node, map),
             },
             Form::Networks(map) => {
-                let listed = node.items().iter().filter_map(Node::text);
-                let listed: Vec<_> = listed.map(|name| (name.to_owned(), Data::Null)).collect();
+                let listed = node.items().iter().filter_map(ComposeNode::text);
+                let listed: Vec<_> = listed
+                    .map(|name| (name.to_owned(), ComposeValue::Null))
+                    .collect();
                 let entries = node.entries().iter().map(|entry| match entry.value.data {
-                    Data::Null => (entry.key.clone(), Data::Null),
+                    ComposeValue::Null => (entry.key.clone(), ComposeValue::Null),
                     _ => (entry.key.clone(), self.map(&entry.value, map)),
                 });
                 named(listed.into_iter().chain(entries))
@@ -266,7 +275,7 @@ impl Normalizer<'_> {
             Form::Ports => self.ports(node, schema),
             Form::Mounts => {
                 let mut mounts = self.value(node, schema);
-                if let Data::List(mounts) = &mut mounts.data {
+                if let ComposeValue::List(mounts) = &mut mounts.data {
                     for (index, mount) in mounts.iter_mut().enumerate() {
                         match mount.text().map(volume::short) {
                             None => {}
@@ -282,20 +291,23 @@ impl Normalizer<'_> {
             }
             Form::Ulimits => {
                 let mut limits = self.value(node, schema);
-                if let Data::Map(entries) = &mut limits.data {
+                if let ComposeValue::Map(entries) = &mut limits.data {
                     for entry in entries.iter_mut().filter(|entry| entry.value.is_empty()) {
-                        entry.value.data = Data::Map(Vec::new());
+                        entry.value.data = ComposeValue::Map(Vec::new());
                     }
                 }
                 limits.data
             }
             Form::References | Form::Logging => self.value(node, schema).data,
-            Form::External => Data::Bool(!matches!(node.data, Data::Bool(false) | Data::Null)),
+            Form::External => ComposeValue::Bool(!matches!(
+                node.data,
+                ComposeValue::Bool(false) | ComposeValue::Null
+            )),
         }
     }
 
-    fn text(&mut self, node: &Node) -> Data {
-        if !matches!(node.data, Data::Text(_) | Data::Null) {
+    fn text(&mut self, node: &ComposeNode) -> ComposeValue {
+        if !matches!(node.data, ComposeValue::Text(_) | ComposeValue::Null) {
             let value = node.go_value();
             let (path, found) = (&self.path, node.go_type());
             let why = format!(
@@ -306,9 +318,9 @@ impl Normalizer<'_> {
         node.data.clone()
     }
 
-    fn ports(&mut self, node: &Node, schema: &Schema) -> Data {
+    fn ports(&mut self, node: &ComposeNode, schema: &Schema) -> ComposeValue {
         let Schema::List(item, _) = schema else {
-            return Data::Null;
+            return ComposeValue::Null;
         };
         let mut ports = Vec::new();
         for (index, port) in node.items().iter().enumerate() {
@@ -316,7 +328,7 @@ impl Normalizer<'_> {
                 ports.push(self.within(&format!("[{index}]"), port, item));
                 continue;
             };
-            if let Data::Float(_) = port.data {
+            if let ComposeValue::Float(_) = port.data {
                 self.error(port.span, "invalid type float64 for port");
                 break;
             }
@@ -325,10 +337,10 @@ impl Normalizer<'_> {
                 Err(why) => self.error(port.span, &why),
             }
         }
-        Data::List(ports)
+        ComposeValue::List(ports)
     }
 
-    fn short_port(&mut self, text: &str) -> Result<Vec<Node>, String> {
+    fn short_port(&mut self, text: &str) -> Result<Vec<ComposeNode>, String> {
         let (mut found, _) = values::port_spec(text)?;
         // The client sorts target ports as text.
         found.order_by_key(|port| format!("{}/{}", port.target_port, port.protocol));
@@ -353,17 +365,23 @@ impl Normalizer<'_> {
         }
         let ports = found.iter().map(|port| {
             mapping([
-                ("mode", Data::Text(port.publish_mode.as_str().to_owned())),
-                ("target", Data::Int(port.target_port.into())),
-                ("published", Data::Int(port.published_port.into())),
-                ("protocol", Data::Text(port.protocol.as_str().to_owned())),
+                (
+                    "mode",
+                    ComposeValue::Text(port.publish_mode.as_str().to_owned()),
+                ),
+                ("target", ComposeValue::Int(port.target_port.into())),
+                ("published", ComposeValue::Int(port.published_port.into())),
+                (
+                    "protocol",
+                    ComposeValue::Text(port.protocol.as_str().to_owned()),
+                ),
             ])
         });
-        Ok(ports.map(Node::new).collect())
+        Ok(ports.map(ComposeNode::new).collect())
     }
 }
 
-impl Node {
+impl ComposeNode {
     /// Whether a value of this schema is what Go calls its zero value.
     pub(super) fn is_zero(&self, schema: &Schema) -> bool {
         self.is_empty() || (matches!(schema, Schema::Duration) && self.duration() == Some(0))
@@ -371,9 +389,9 @@ impl Node {
 }
 
 /// A number as docker stores it in an integer field.
-fn truncated(node: &Node) -> Option<i64> {
+fn truncated(node: &ComposeNode) -> Option<i64> {
     match node.data {
-        Data::Float(number) => to_int(number.trunc()),
+        ComposeValue::Float(number) => to_int(number.trunc()),
         _ => node.int(),
     }
 }
@@ -392,7 +410,7 @@ fn field(key: &str) -> String {
 }
 
 /// Puts the keys of a mapping in docker's order; unknown keys come last, sorted.
-pub(super) fn order(entries: &mut [Entry], map: &Map) {
+pub(super) fn order(entries: &mut [ComposeEntry], map: &Map) {
     order_names(entries);
     entries.order_by_key(|entry| {
         let place = map.keys.iter().position(|key| key.name == entry.key);
@@ -401,10 +419,10 @@ pub(super) fn order(entries: &mut [Entry], map: &Map) {
 }
 
 /// The same value with all keys sorted.
-fn sorted(value: &Node) -> Node {
+fn sorted(value: &ComposeNode) -> ComposeNode {
     let data = match &value.data {
-        Data::List(items) => Data::List(items.iter().map(sorted).collect()),
-        Data::Map(entries) => named(
+        ComposeValue::List(items) => ComposeValue::List(items.iter().map(sorted).collect()),
+        ComposeValue::Map(entries) => named(
             entries
                 .iter()
                 .map(|entry| (entry.key.clone(), sorted(&entry.value).data)),
@@ -412,43 +430,52 @@ fn sorted(value: &Node) -> Node {
         data => data.clone(),
     };
     let span = value.span;
-    Node { data, span }
+    ComposeNode { data, span }
 }
 
 /// A mapping with keys in this order, without empty values.
-pub(super) fn mapping<const N: usize>(entries: [(&str, Data); N]) -> Data {
+pub(super) fn mapping<const N: usize>(entries: [(&str, ComposeValue); N]) -> ComposeValue {
     let entries = entries.into_iter();
-    let entries = entries.map(|(key, data)| Entry::new(key, Node::new(data)));
-    Data::Map(entries.filter(|entry| !entry.value.is_empty()).collect())
+    let entries = entries.map(|(key, data)| ComposeEntry::new(key, ComposeNode::new(data)));
+    ComposeValue::Map(entries.filter(|entry| !entry.value.is_empty()).collect())
 }
 
 /// A mapping sorted by name. Of entries with the same name, the last one wins.
-pub(super) fn named(entries: impl IntoIterator<Item = (String, Data)>) -> Data {
-    let entries: crate::base::collections::BTreeMap<String, Data> = entries.into_iter().collect();
+pub(super) fn named(entries: impl IntoIterator<Item = (String, ComposeValue)>) -> ComposeValue {
+    let entries: crate::base::collections::BTreeMap<String, ComposeValue> =
+        entries.into_iter().collect();
     let entries = entries.into_iter();
-    let mut entries: Vec<Entry> = entries
-        .map(|(name, data)| Entry::new(&name, Node::new(data)))
+    let mut entries: Vec<ComposeEntry> = entries
+        .map(|(name, data)| ComposeEntry::new(&name, ComposeNode::new(data)))
         .collect();
     order_names(&mut entries);
-    Data::Map(entries)
+    ComposeValue::Map(entries)
 }
 
-fn strings(texts: Vec<String>) -> Data {
+fn strings(texts: Vec<String>) -> ComposeValue {
     let texts = texts.into_iter();
-    Data::List(texts.map(|text| Node::new(Data::Text(text))).collect())
+    ComposeValue::List(
+        texts
+            .map(|text| ComposeNode::new(ComposeValue::Text(text)))
+            .collect(),
+    )
 }
 
 /// The strings of a list of scalars, or a single string.
-pub(super) fn texts(node: &Node) -> Vec<String> {
+pub(super) fn texts(node: &ComposeNode) -> Vec<String> {
     match &node.data {
-        Data::Text(text) => vec![text.clone()],
-        _ => node.items().iter().filter_map(Node::printed).collect(),
+        ComposeValue::Text(text) => vec![text.clone()],
+        _ => node
+            .items()
+            .iter()
+            .filter_map(ComposeNode::printed)
+            .collect(),
     }
 }
 
 /// `key: value` or `- key=value`
-pub(super) fn pairs(node: &Node) -> Vec<(String, Option<String>)> {
-    let listed = node.items().iter().filter_map(Node::text);
+pub(super) fn pairs(node: &ComposeNode) -> Vec<(String, Option<String>)> {
+    let listed = node.items().iter().filter_map(ComposeNode::text);
     let listed = listed.map(|text| match text.split_once('=') {
         Some((key, value)) => (key.to_owned(), Some(value.to_owned())),
         None => (text.to_owned(), None),
@@ -459,14 +486,14 @@ pub(super) fn pairs(node: &Node) -> Vec<(String, Option<String>)> {
 }
 
 /// `host:address` lines; those of a mapping are sorted.
-fn hosts(node: &Node) -> Vec<String> {
+fn hosts(node: &ComposeNode) -> Vec<String> {
     let mapped = node
         .entries()
         .iter()
-        .filter_map(|Entry { key, value, .. }| {
+        .filter_map(|ComposeEntry { key, value, .. }| {
             let address = value.printed()?;
             Some(match value.data {
-                Data::Int(_) | Data::Float(_) => {
+                ComposeValue::Int(_) | ComposeValue::Float(_) => {
                     format!("{key}:%!s({}={address})", value.go_type())
                 }
                 _ => format!("{key}:{address}"),

@@ -10,10 +10,10 @@ use libyaml_safer::{
 
 use super::advice;
 use super::error::StackError;
-use super::input::Input;
-use super::value::{Data, Entry, Node, resolve};
-use crate::base::collections::{BTreeMap, Order as _};
-use crate::base::diagnostic::{Source, Span};
+use super::input::ComposeInput;
+use super::value::{ComposeEntry, ComposeNode, ComposeValue, resolve};
+use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::diagnostic::{SourceText, Span};
 use crate::shell::file_text;
 use crate::state::api::from_base64;
 
@@ -25,21 +25,21 @@ const TEXT_BYTES_MAX: usize = 16 << 20;
 const STANDARD_TAG: &str = "tag:yaml.org,2002:";
 
 /// A parsed file.
-pub(super) struct Parsed {
-    pub(super) root: Node,
+pub(super) struct ParsedFile {
+    pub(super) root: ComposeNode,
     /// The first value that JSON cannot express. Docker notices it when it validates the file.
     pub(super) not_json: Option<StackError>,
 }
 
 /// Parses the first document of a file.
-pub(super) fn parse(file: &str) -> Result<Parsed, StackError> {
-    let input = Input::new(file)?;
+pub(super) fn parse(file: &str) -> Result<ParsedFile, StackError> {
+    let input = ComposeInput::new(file)?;
     let mut parser = Parser::new();
     parser.set_encoding(Encoding::Utf8);
     parser.set_input(input.guarded().as_bytes());
-    let mut reader = Reader {
+    let mut reader = ComposeParser {
         parser,
-        source: Source::new(input.text()),
+        source: SourceText::new(input.text()),
         input: &input,
         anchors: BTreeMap::new(),
         open: Vec::new(),
@@ -62,17 +62,17 @@ pub(super) fn parse(file: &str) -> Result<Parsed, StackError> {
     }
     let not_json = reader.not_json;
     match root.data {
-        Data::Map(_) => Ok(Parsed { root, not_json }),
+        ComposeValue::Map(_) => Ok(ParsedFile { root, not_json }),
         _ => Err(StackError::new("top-level object must be a mapping")),
     }
 }
 
-struct Reader<'i> {
+struct ComposeParser<'i> {
     parser: Parser<&'i [u8]>,
-    input: &'i Input,
-    source: Source<'i>,
+    input: &'i ComposeInput,
+    source: SourceText<'i>,
     /// Anchored values; `None` while one is being read.
-    anchors: BTreeMap<String, Option<Node>>,
+    anchors: BTreeMap<String, Option<ComposeNode>>,
     /// The enclosing collections: where each starts, and its closing bracket if it has one.
     open: Vec<(Mark, Option<char>)>,
     nodes: usize,
@@ -83,7 +83,7 @@ struct Reader<'i> {
     not_json: Option<StackError>,
 }
 
-impl Reader<'_> {
+impl ComposeParser<'_> {
     fn span(&self, start: Mark, end: Mark) -> Span {
         let [start, end] = [start, end].map(|mark| self.input.offset(mark.index));
         self.source.span(start..end)
@@ -135,10 +135,10 @@ impl Reader<'_> {
             .with_help(advice::of_syntax(problem, rest))
     }
 
-    fn reject(&mut self, span: Span, why: &str) -> Data {
+    fn reject(&mut self, span: Span, why: &str) -> ComposeValue {
         let error = || StackError::at(span, format!("yaml: {why}"));
         self.invalid.get_or_insert_with(error);
-        Data::Null
+        ComposeValue::Null
     }
 
     fn note_not_json(&mut self, span: Span, what: &str) {
@@ -147,10 +147,10 @@ impl Reader<'_> {
         self.not_json.get_or_insert(error.with_help(help));
     }
 
-    fn document(&mut self) -> Result<Node, StackError> {
+    fn document(&mut self) -> Result<ComposeNode, StackError> {
         self.next()?;
         if self.next()?.data == EventData::StreamEnd {
-            return Ok(Node::new(Data::Null));
+            return Ok(ComposeNode::new(ComposeValue::Null));
         }
         let event = self.next()?;
         let root = self.node(event)?;
@@ -165,7 +165,7 @@ impl Reader<'_> {
     }
 
     /// Reads the value that starts with this event.
-    fn node(&mut self, event: Event) -> Result<Node, StackError> {
+    fn node(&mut self, event: Event) -> Result<ComposeNode, StackError> {
         let mut span = self.span(event.start_mark, event.end_mark);
         self.count(span, self.open.len(), 0)?;
         let (anchor, is_mapping, bracket) = match event.data {
@@ -195,24 +195,24 @@ impl Reader<'_> {
         let data = if is_mapping {
             self.mapping(children, duplicates_before)
         } else {
-            Data::List(children)
+            ComposeValue::List(children)
         };
-        Ok(self.anchored(anchor, Node { data, span }))
+        Ok(self.anchored(anchor, ComposeNode { data, span }))
     }
 
-    fn anchored(&mut self, anchor: Option<String>, node: Node) -> Node {
+    fn anchored(&mut self, anchor: Option<String>, node: ComposeNode) -> ComposeNode {
         if let Some(anchor) = anchor {
             self.anchors.insert(anchor, Some(node.clone()));
         }
         node
     }
 
-    fn alias(&mut self, name: &str, span: Span) -> Result<Node, StackError> {
+    fn alias(&mut self, name: &str, span: Span) -> Result<ComposeNode, StackError> {
         match self.anchors.get(name).cloned() {
             Some(Some(node)) => self.count_all(&node, span, self.open.len()).map(|()| node),
             Some(None) => {
                 let why = format!("anchor '{name}' value contains itself");
-                Ok(Node::new(self.reject(span, &why)))
+                Ok(ComposeNode::new(self.reject(span, &why)))
             }
             None => {
                 let help = advice::word(name, self.anchors.keys().map(String::as_str));
@@ -240,7 +240,12 @@ impl Reader<'_> {
         Err(StackError::at(span, message))
     }
 
-    fn count_all(&mut self, node: &Node, span: Span, depth: usize) -> Result<(), StackError> {
+    fn count_all(
+        &mut self,
+        node: &ComposeNode,
+        span: Span,
+        depth: usize,
+    ) -> Result<(), StackError> {
         self.count(span, depth, node.text().map_or(0, str::len))?;
         for entry in node.entries() {
             self.count(span, depth, entry.key.len())?;
@@ -249,7 +254,7 @@ impl Reader<'_> {
         (node.items().iter()).try_for_each(|item| self.count_all(item, span, depth + 1))
     }
 
-    fn scalar(&mut self, event: Event, span: Span) -> Result<Node, StackError> {
+    fn scalar(&mut self, event: Event, span: Span) -> Result<ComposeNode, StackError> {
         let EventData::Scalar {
             anchor,
             tag,
@@ -258,7 +263,7 @@ impl Reader<'_> {
             ..
         } = event.data
         else {
-            return Ok(Node::new(Data::Null));
+            return Ok(ComposeNode::new(ComposeValue::Null));
         };
         let is_plain = style == ScalarStyle::Plain;
         // Unlike libyaml, go-yaml ends a plain scalar in brackets at a question mark.
@@ -272,11 +277,11 @@ impl Reader<'_> {
         let text = self.input.restore(&value, event.end_mark.index);
         let data = match tag.as_deref().filter(|tag| *tag != "!") {
             None if is_plain => resolve(&text),
-            None => Data::Text(text),
+            None => ComposeValue::Text(text),
             Some(tag) => tagged(tag, text).unwrap_or_else(|why| self.reject(span, &why)),
         };
-        let node = Node { data, span };
-        if matches!(node.data, Data::Float(number) if !number.is_finite()) {
+        let node = ComposeNode { data, span };
+        if matches!(node.data, ComposeValue::Float(number) if !number.is_finite()) {
             let value = node.printed().unwrap_or_default();
             self.note_not_json(span, &format!("value: {value}"));
         }
@@ -284,14 +289,14 @@ impl Reader<'_> {
     }
 
     /// Makes a mapping of alternating keys and values.
-    fn mapping(&mut self, children: Vec<Node>, duplicates_before: usize) -> Data {
+    fn mapping(&mut self, children: Vec<ComposeNode>, duplicates_before: usize) -> ComposeValue {
         let (mut entries, mut merged, mut duplicates) = (Vec::new(), Vec::new(), Vec::new());
         let mut places: BTreeMap<String, Span> = BTreeMap::new();
         let mut has_other_keys = false;
         let mut children = children.into_iter();
         while let (Some(key), Some(value)) = (children.next(), children.next()) {
             let key_span = key.span;
-            if matches!(key.data, Data::Map(_) | Data::List(_)) {
+            if matches!(key.data, ComposeValue::Map(_) | ComposeValue::List(_)) {
                 return self.reject(key_span, &format!("invalid map key: {}", go_syntax(&key)));
             } else if key.text().is_none() {
                 has_other_keys = true;
@@ -304,11 +309,11 @@ impl Reader<'_> {
             // In quotes it is an ordinary key.
             if key == "<<" && self.input.text()[..key_span.end as usize].ends_with("<<") {
                 merged = match value.data {
-                    Data::List(items) => items,
+                    ComposeValue::List(items) => items,
                     _ => vec![value],
                 };
             } else {
-                entries.push(Entry {
+                entries.push(ComposeEntry {
                     key,
                     key_span,
                     value,
@@ -322,18 +327,19 @@ impl Reader<'_> {
             (self.duplicates).extend(duplicates.into_iter().map(|(_, error)| error));
         }
         for other in merged {
-            let Data::Map(more) = other.data else {
+            let ComposeValue::Map(more) = other.data else {
                 let why = "map merge requires map or sequence of maps as the value";
                 return self.reject(other.span, why);
             };
-            let is_new = |one: &Entry| places.insert(one.key.clone(), one.key_span).is_none();
+            let is_new =
+                |one: &ComposeEntry| places.insert(one.key.clone(), one.key_span).is_none();
             entries.extend(more.into_iter().filter(is_new));
         }
         // At the top level, docker takes only a mapping with string keys for a mapping.
         if has_other_keys && self.open.is_empty() {
-            return Data::Null;
+            return ComposeValue::Null;
         }
-        Data::Map(entries)
+        ComposeValue::Map(entries)
     }
 }
 
@@ -348,43 +354,43 @@ fn duplicate(key: &str, first: Span, again: Span) -> (u32, StackError) {
 }
 
 /// Resolves a scalar with a tag. With an unknown tag, such as `!reset`, it is a string.
-fn tagged(tag: &str, text: String) -> Result<Data, String> {
+fn tagged(tag: &str, text: String) -> Result<ComposeValue, String> {
     match tag.strip_prefix(STANDARD_TAG) {
         Some("binary") => from_base64(&text)
-            .map(|bytes| Data::Text(file_text(&bytes)))
+            .map(|bytes| ComposeValue::Text(file_text(&bytes)))
             .ok_or_else(|| "!!binary value contains invalid base64 data".to_owned()),
         Some(wanted @ ("null" | "bool" | "int" | "float" | "timestamp")) => {
             let data = resolve(&text);
             let found = match data {
-                Data::Int(number) if wanted == "float" => {
+                ComposeValue::Int(number) if wanted == "float" => {
                     return Ok(resolve(&format!("{number}.0")));
                 }
-                Data::Null => "null",
-                Data::Bool(_) => "bool",
-                Data::Int(_) => "int",
-                Data::Float(_) => "float",
-                Data::Time(_) if wanted == "timestamp" => "timestamp",
+                ComposeValue::Null => "null",
+                ComposeValue::Bool(_) => "bool",
+                ComposeValue::Int(_) => "int",
+                ComposeValue::Float(_) => "float",
+                ComposeValue::Time(_) if wanted == "timestamp" => "timestamp",
                 _ => "str",
             };
             (found == wanted)
                 .then_some(data)
                 .ok_or_else(|| format!("cannot decode !!{found} `{text}` as a !!{wanted}"))
         }
-        _ => Ok(Data::Text(text)),
+        _ => Ok(ComposeValue::Text(text)),
     }
 }
 
 /// A value as Go's `%#v` prints it. An unquoted template, `{{.Node.ID}}`, ends up here.
-fn go_syntax(node: &Node) -> String {
+fn go_syntax(node: &ComposeNode) -> String {
     match &node.data {
-        Data::Null => "interface {}(nil)".to_owned(),
-        Data::Text(text) => format!("{text:?}"),
-        Data::List(items) => {
+        ComposeValue::Null => "interface {}(nil)".to_owned(),
+        ComposeValue::Text(text) => format!("{text:?}"),
+        ComposeValue::List(items) => {
             let items: Vec<String> = items.iter().map(go_syntax).collect();
             format!("[]interface {{}}{{{}}}", items.join(", "))
         }
-        Data::Map(entries) => {
-            let entry = |one: &Entry| format!("{:?}:{}", one.key, go_syntax(&one.value));
+        ComposeValue::Map(entries) => {
+            let entry = |one: &ComposeEntry| format!("{:?}:{}", one.key, go_syntax(&one.value));
             let mut entries: Vec<String> = entries.iter().map(entry).collect();
             entries.order();
             format!("map[string]interface {{}}{{{}}}", entries.join(", "))

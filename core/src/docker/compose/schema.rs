@@ -10,7 +10,7 @@
 use super::advice;
 use super::error::StackError;
 use super::normal::Form;
-use super::value::{Data, Node, to_int};
+use super::value::{ComposeNode, ComposeValue, to_int};
 use crate::base::diagnostic::Span;
 use crate::base::time::parse_duration;
 use crate::docker::cli::values::is_port_spec;
@@ -83,13 +83,13 @@ pub(super) struct Key {
     /// The minor version that introduced it: 3.`since`.
     pub(super) since: u8,
     pub(super) value: Schema,
-    pub(super) printed: Printed,
-    pub(super) effect: Effect,
+    pub(super) printed: PrintRule,
+    pub(super) effect: KeyEffect,
 }
 
 /// When docker prints a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Printed {
+pub(super) enum PrintRule {
     /// If its value is not empty.
     Filled,
     /// If it has a value.
@@ -99,7 +99,7 @@ pub(super) enum Printed {
 
 /// What docker does with a key when it deploys a stack.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Effect {
+pub(super) enum KeyEffect {
     Used,
     /// It warns that the key has no effect.
     Unsupported,
@@ -139,23 +139,23 @@ impl Type {
         }
     }
 
-    fn fits(self, data: &Data) -> bool {
+    fn fits(self, data: &ComposeValue) -> bool {
         match (self, data) {
-            (Self::Text, Data::Text(_) | Data::Time(_))
-            | (Self::Number, Data::Int(_) | Data::Float(_))
-            | (Self::Integer, Data::Int(_))
-            | (Self::Bool, Data::Bool(_))
-            | (Self::Null, Data::Null)
-            | (Self::Map, Data::Map(_))
-            | (Self::List, Data::List(_)) => true,
-            (Self::Integer, Data::Float(number)) => to_int(*number).is_some(),
+            (Self::Text, ComposeValue::Text(_) | ComposeValue::Time(_))
+            | (Self::Number, ComposeValue::Int(_) | ComposeValue::Float(_))
+            | (Self::Integer, ComposeValue::Int(_))
+            | (Self::Bool, ComposeValue::Bool(_))
+            | (Self::Null, ComposeValue::Null)
+            | (Self::Map, ComposeValue::Map(_))
+            | (Self::List, ComposeValue::List(_)) => true,
+            (Self::Integer, ComposeValue::Float(number)) => to_int(*number).is_some(),
             _ => false,
         }
     }
 }
 
 /// An error, with the data that decides which error is reported.
-struct Mistake {
+struct SchemaError {
     path: Vec<String>,
     message: String,
     is_type: bool,
@@ -164,17 +164,17 @@ struct Mistake {
 }
 
 /// Validates a file of version 3.`minor`.
-pub(super) fn validate(root: &Node, minor: u8, schema: Schema) -> Result<(), StackError> {
-    let mut check = Check {
+pub(super) fn validate(root: &ComposeNode, minor: u8, schema: Schema) -> Result<(), StackError> {
+    let mut check = SchemaCheck {
         minor,
         path: Vec::new(),
         mistakes: Vec::new(),
         score: 0,
     };
     check.value(root, root.span, schema);
-    let mut worst: Option<Mistake> = None;
+    let mut worst: Option<SchemaError> = None;
     for mistake in check.mistakes {
-        let depth = |mistake: &Mistake| {
+        let depth = |mistake: &SchemaError| {
             mistake
                 .path
                 .iter()
@@ -204,18 +204,18 @@ pub(super) fn validate(root: &Node, minor: u8, schema: Schema) -> Result<(), Sta
     }
 }
 
-struct Check {
+struct SchemaCheck {
     minor: u8,
     path: Vec<String>,
-    mistakes: Vec<Mistake>,
+    mistakes: Vec<SchemaError>,
     /// How well the values fit, in the points of gojsonschema.
     score: i64,
 }
 
-impl Check {
+impl SchemaCheck {
     fn mistake(&mut self, span: Span, message: impl Into<String>, help: Option<String>) {
         self.score -= 2;
-        self.mistakes.push(Mistake {
+        self.mistakes.push(SchemaError {
             path: self.path.clone(),
             message: message.into(),
             is_type: false,
@@ -224,14 +224,14 @@ impl Check {
         });
     }
 
-    fn wrong_type(&mut self, node: &Node, span: Span, expected: &[Type]) {
+    fn wrong_type(&mut self, node: &ComposeNode, span: Span, expected: &[Type]) {
         let words: Vec<&str> = expected.iter().map(|one| one.word()).collect();
         let words = match words.as_slice() {
             [rest @ .., last] if !rest.is_empty() => format!("{} or {last}", rest.join(", ")),
             words => words.concat(),
         };
         self.score -= 2;
-        self.mistakes.push(Mistake {
+        self.mistakes.push(SchemaError {
             path: self.path.clone(),
             message: format!("must be a {words}"),
             is_type: true,
@@ -240,14 +240,14 @@ impl Check {
         });
     }
 
-    fn value(&mut self, node: &Node, span: Span, schema: Schema) {
+    fn value(&mut self, node: &ComposeNode, span: Span, schema: Schema) {
         let is_checked = match schema {
             Schema::Any | Schema::Unchecked(_) | Schema::As(..) => false,
             Schema::Either(_) => true,
             _ => schema.takes(&node.data),
         };
         if is_checked {
-            self.score += if matches!(node.data, Data::Null | Data::Bool(_)) {
+            self.score += if matches!(node.data, ComposeValue::Null | ComposeValue::Bool(_)) {
                 3
             } else {
                 4
@@ -262,9 +262,9 @@ impl Check {
                 }
             }
             Schema::Duration => match &node.data {
-                Data::Text(text)
+                ComposeValue::Text(text)
                     if parse_duration(text.strip_prefix('-').unwrap_or(text)).is_ok() => {}
-                Data::Text(_) => {
+                ComposeValue::Text(_) => {
                     let help = Some(advice::DURATION.to_owned());
                     self.mistake(span, "Does not match format 'duration'", help);
                 }
@@ -276,8 +276,8 @@ impl Check {
                 }
             },
             Schema::OneOf(words) => match &node.data {
-                Data::Text(text) if words.contains(&text.as_str()) => {}
-                Data::Text(text) => {
+                ComposeValue::Text(text) if words.contains(&text.as_str()) => {}
+                ComposeValue::Text(text) => {
                     let help = advice::word(text, words.iter().copied());
                     let words: Vec<String> = words.iter().map(|word| format!("{word:?}")).collect();
                     let words = words.join(", ");
@@ -289,14 +289,14 @@ impl Check {
             Schema::Size => {
                 if !Type::Integer.fits(&node.data) {
                     self.wrong_type(node, span, &[Type::Integer]);
-                } else if matches!(node.data, Data::Int(size) if size < 0) {
+                } else if matches!(node.data, ComposeValue::Int(size) if size < 0) {
                     self.mistake(span, "Must be greater than or equal to 0", None);
                 }
             }
             Schema::Port(kind) => {
                 if !kind.fits(&node.data) {
                     self.wrong_type(node, span, &[kind]);
-                } else if !matches!(node.data, Data::Float(_))
+                } else if !matches!(node.data, ComposeValue::Float(_))
                     && !node.printed().is_some_and(|text| is_port_spec(&text))
                 {
                     let help = Some(advice::PORT.to_owned());
@@ -310,7 +310,7 @@ impl Check {
     }
 
     /// If no alternative is valid, reports the errors of the first one with the best score.
-    fn either(&mut self, node: &Node, span: Span, schemas: &[Schema]) {
+    fn either(&mut self, node: &ComposeNode, span: Span, schemas: &[Schema]) {
         let mut best: Option<Self> = None;
         for &schema in schemas {
             let mut check = Self {
@@ -333,8 +333,8 @@ impl Check {
         }
     }
 
-    fn list(&mut self, node: &Node, span: Span, item: &Schema, repeats: Repeats) {
-        let Data::List(items) = &node.data else {
+    fn list(&mut self, node: &ComposeNode, span: Span, item: &Schema, repeats: Repeats) {
+        let ComposeValue::List(items) = &node.data else {
             return self.wrong_type(node, span, &[Type::List]);
         };
         if repeats == Repeats::Refused {
@@ -356,8 +356,8 @@ impl Check {
         }
     }
 
-    fn map(&mut self, node: &Node, span: Span, map: &Map) {
-        let Data::Map(entries) = &node.data else {
+    fn map(&mut self, node: &ComposeNode, span: Span, map: &Map) {
+        let ComposeValue::Map(entries) = &node.data else {
             if map.or.iter().any(|one| one.fits(&node.data)) {
                 return;
             }
@@ -375,7 +375,7 @@ impl Check {
                 self.score += 1;
             }
         }
-        let mut known: Vec<(&super::value::Entry, Schema)> = Vec::new();
+        let mut known: Vec<(&super::value::ComposeEntry, Schema)> = Vec::new();
         for entry in entries {
             match self.schema_of(map, &entry.key) {
                 Some(schema) => known.push((entry, schema)),
@@ -389,7 +389,10 @@ impl Check {
         for (entry, schema) in known {
             self.score += i64::from(map.keys.is_empty());
             self.path.push(entry.key.clone());
-            let span = if matches!(entry.value.data, Data::Map(_) | Data::List(_)) {
+            let span = if matches!(
+                entry.value.data,
+                ComposeValue::Map(_) | ComposeValue::List(_)
+            ) {
                 entry.key_span
             } else {
                 entry.value.span
@@ -441,7 +444,7 @@ impl Map {
 
 impl Schema {
     /// Whether a value is of the right type, whatever it contains.
-    pub(super) fn takes(&self, data: &Data) -> bool {
+    pub(super) fn takes(&self, data: &ComposeValue) -> bool {
         match self {
             Self::Any | Self::Unchecked(_) => true,
             Self::As(_, schema) => schema.takes(data),
@@ -457,12 +460,12 @@ impl Schema {
 }
 
 /// Whether two values are equal, regardless of their locations.
-fn same(a: &Node, b: &Node) -> bool {
+fn same(a: &ComposeNode, b: &ComposeNode) -> bool {
     match (&a.data, &b.data) {
-        (Data::List(a), Data::List(b)) => {
+        (ComposeValue::List(a), ComposeValue::List(b)) => {
             a.len() == b.len() && a.iter().zip(b).all(|(a, b)| same(a, b))
         }
-        (Data::Map(entries), Data::Map(others)) => {
+        (ComposeValue::Map(entries), ComposeValue::Map(others)) => {
             entries.len() == others.len()
                 && entries.iter().all(|entry| {
                     b.get(&entry.key)

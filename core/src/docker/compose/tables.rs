@@ -8,7 +8,7 @@
 use super::normal::Form;
 use super::schema::Repeats::{Allowed, Refused};
 use super::schema::Schema::{self, As, Duration, Either, Is, List, OneOf, Port, Size, Unchecked};
-use super::schema::{Effect, Key, Map, Others, Printed, Type};
+use super::schema::{Key, KeyEffect, Map, Others, PrintRule, Type};
 
 const TEXT: Schema = As(Form::Text, &Is(&[Type::Text]));
 const NUMBER: Schema = Is(&[Type::Number]);
@@ -33,8 +33,8 @@ const fn key(since: u8, name: &'static str, value: Schema) -> Key {
         name,
         since,
         value,
-        printed: Printed::Filled,
-        effect: Effect::Used,
+        printed: PrintRule::Filled,
+        effect: KeyEffect::Used,
     }
 }
 
@@ -42,14 +42,14 @@ const fn key(since: u8, name: &'static str, value: Schema) -> Key {
 /// that is merged by a key.
 const fn optional(since: u8, name: &'static str, value: Schema) -> Key {
     Key {
-        printed: Printed::Given,
+        printed: PrintRule::Given,
         ..key(since, name, value)
     }
 }
 
 const fn always(since: u8, name: &'static str, value: Schema) -> Key {
     Key {
-        printed: Printed::Always,
+        printed: PrintRule::Always,
         ..key(since, name, value)
     }
 }
@@ -57,7 +57,7 @@ const fn always(since: u8, name: &'static str, value: Schema) -> Key {
 /// A key that docker warns about when a stack is deployed.
 const fn unsupported(since: u8, name: &'static str, value: Schema) -> Key {
     Key {
-        effect: Effect::Unsupported,
+        effect: KeyEffect::Unsupported,
         ..key(since, name, value)
     }
 }
@@ -131,7 +131,7 @@ pub(super) const SERVICE: Map = Map {
         key(0, "command", COMMAND),
         optional(3, "configs", REFERENCES),
         Key {
-            effect: Effect::Deprecated("Setting the container name is not supported."),
+            effect: KeyEffect::Deprecated("Setting the container name is not supported."),
             ..key(0, "container_name", TEXT)
         },
         key(3, "credential_spec", Schema::Map(&CREDENTIAL_SPEC)),
@@ -145,7 +145,7 @@ pub(super) const SERVICE: Map = Map {
         key(0, "environment", VARIABLES),
         key(0, "env_file", TEXT_OR_SET),
         Key {
-            effect: Effect::Deprecated(
+            effect: KeyEffect::Deprecated(
                 "Exposing ports is unnecessary - services on the same network can access each \
                  other's containers on any port.",
             ),

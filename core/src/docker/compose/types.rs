@@ -1,6 +1,6 @@
 //! Merged stack files in normal form.
 
-use super::value::{Entry, Node};
+use super::value::{ComposeEntry, ComposeNode};
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Span;
 
@@ -16,7 +16,7 @@ pub struct StackConfig {
     pub(super) secrets: Objects,
     pub(super) configs: Objects,
     /// Keys that begin with `x-`.
-    pub(super) extensions: Vec<Entry>,
+    pub(super) extensions: Vec<ComposeEntry>,
     /// The output that docker logs while it loads the files.
     pub notices: String,
     /// Docker's warnings about keys without effect.
@@ -24,7 +24,7 @@ pub struct StackConfig {
 }
 
 /// The objects of a section by name.
-pub(super) type Objects = BTreeMap<String, Node>;
+pub(super) type Objects = BTreeMap<String, ComposeNode>;
 
 /// A service.
 #[derive(Clone, Debug)]
@@ -35,7 +35,7 @@ pub struct ServiceConfig {
     pub file: String,
     /// Its location in that file.
     pub span: Span,
-    pub(super) body: Node,
+    pub(super) body: ComposeNode,
     /// The variables in its image that have no value, and the location of the image.
     pub(super) unset_in_image: Option<(String, Span)>,
 }
@@ -45,7 +45,7 @@ impl ServiceConfig {
     pub fn depends_on(&self) -> Vec<&str> {
         let named = self.body.at("depends_on");
         let keys = named.entries().iter().map(|entry| entry.key.as_str());
-        let items = named.items().iter().filter_map(Node::text);
+        let items = named.items().iter().filter_map(ComposeNode::text);
         keys.chain(items).collect()
     }
 }
@@ -67,6 +67,6 @@ fn external(objects: &Objects) -> impl Iterator<Item = String> {
     objects.map(|object| object.text_of("name"))
 }
 
-pub(super) fn is_external(object: &Node) -> bool {
+pub(super) fn is_external(object: &ComposeNode) -> bool {
     object.bool_of("external").unwrap_or_default()
 }

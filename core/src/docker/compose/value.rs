@@ -9,41 +9,41 @@
 use super::normal::order;
 use super::schema::Map;
 use super::timestamp::Timestamp;
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::Span;
 use crate::base::time::parse_duration;
 use crate::state::model::Labels;
 
 /// A value with its location in the file.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Node {
-    pub(super) data: Data,
+pub(super) struct ComposeNode {
+    pub(super) data: ComposeValue,
     pub(super) span: Span,
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Data {
+pub(super) enum ComposeValue {
     Null,
     Bool(bool),
     Int(i64),
     Float(f64),
     Text(String),
     Time(Box<Timestamp>),
-    List(Vec<Node>),
-    Map(Vec<Entry>),
+    List(Vec<ComposeNode>),
+    Map(Vec<ComposeEntry>),
 }
 
 /// A key of a mapping and its value.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Entry {
+pub(super) struct ComposeEntry {
     pub(super) key: String,
     pub(super) key_span: Span,
-    pub(super) value: Node,
+    pub(super) value: ComposeNode,
 }
 
-impl Entry {
+impl ComposeEntry {
     /// An entry without a location.
-    pub(super) fn new(key: &str, value: Node) -> Self {
+    pub(super) fn new(key: &str, value: ComposeNode) -> Self {
         Self {
             key: key.to_owned(),
             key_span: NOWHERE,
@@ -60,11 +60,11 @@ const NOWHERE: Span = Span {
 };
 
 /// The value of an absent key.
-const NOTHING: &Node = &Node::new(Data::Null);
+const NOTHING: &ComposeNode = &ComposeNode::new(ComposeValue::Null);
 
-impl Node {
+impl ComposeNode {
     /// A value without a location.
-    pub(super) const fn new(data: Data) -> Self {
+    pub(super) const fn new(data: ComposeValue) -> Self {
         Self {
             data,
             span: NOWHERE,
@@ -72,9 +72,9 @@ impl Node {
     }
 
     /// The entries of a mapping; empty for other types.
-    pub(super) fn entries(&self) -> &[Entry] {
+    pub(super) fn entries(&self) -> &[ComposeEntry] {
         match &self.data {
-            Data::Map(entries) => entries,
+            ComposeValue::Map(entries) => entries,
             _ => &[],
         }
     }
@@ -82,7 +82,7 @@ impl Node {
     /// The items of a list; empty for other types.
     pub(super) fn items(&self) -> &[Self] {
         match &self.data {
-            Data::List(items) => items,
+            ComposeValue::List(items) => items,
             _ => &[],
         }
     }
@@ -98,7 +98,7 @@ impl Node {
     }
 
     pub(super) fn get_mut(&mut self, key: &str) -> Option<&mut Self> {
-        let Data::Map(entries) = &mut self.data else {
+        let ComposeValue::Map(entries) = &mut self.data else {
             return None;
         };
         let mut entries = entries.iter_mut();
@@ -106,11 +106,11 @@ impl Node {
     }
 
     /// Sets a key of this mapping. Null removes it.
-    pub(super) fn set(&mut self, key: &str, data: Data, map: &Map) {
-        if let Data::Map(entries) = &mut self.data {
+    pub(super) fn set(&mut self, key: &str, data: ComposeValue, map: &Map) {
+        if let ComposeValue::Map(entries) = &mut self.data {
             entries.retain(|entry| entry.key != key);
-            if data != Data::Null {
-                entries.push(Entry::new(key, Self::new(data)));
+            if data != ComposeValue::Null {
+                entries.push(ComposeEntry::new(key, Self::new(data)));
             }
             order(entries, map);
         }
@@ -119,26 +119,26 @@ impl Node {
     /// Whether docker omits it: null, zero, false or empty.
     pub(super) fn is_empty(&self) -> bool {
         match &self.data {
-            Data::Null => true,
-            Data::Time(_) => false,
-            Data::Bool(value) => !value,
-            Data::Int(number) => *number == 0,
-            Data::Float(number) => *number == 0.0,
-            Data::Text(text) => text.is_empty(),
-            Data::List(items) => items.is_empty(),
-            Data::Map(entries) => entries.is_empty(),
+            ComposeValue::Null => true,
+            ComposeValue::Time(_) => false,
+            ComposeValue::Bool(value) => !value,
+            ComposeValue::Int(number) => *number == 0,
+            ComposeValue::Float(number) => *number == 0.0,
+            ComposeValue::Text(text) => text.is_empty(),
+            ComposeValue::List(items) => items.is_empty(),
+            ComposeValue::Map(entries) => entries.is_empty(),
         }
     }
 
     /// A key and its value.
-    pub(super) fn entry(&self, key: &str) -> Option<&Entry> {
+    pub(super) fn entry(&self, key: &str) -> Option<&ComposeEntry> {
         self.entries().iter().find(|entry| entry.key == key)
     }
 
     /// The value of a string.
     pub(super) fn text(&self) -> Option<&str> {
         match &self.data {
-            Data::Text(text) => Some(text),
+            ComposeValue::Text(text) => Some(text),
             _ => None,
         }
     }
@@ -168,8 +168,8 @@ impl Node {
     /// The value of an integer.
     pub(super) fn int(&self) -> Option<i64> {
         match self.data {
-            Data::Int(number) => Some(number),
-            Data::Float(number) => to_int(number),
+            ComposeValue::Int(number) => Some(number),
+            ComposeValue::Float(number) => to_int(number),
             _ => None,
         }
     }
@@ -193,7 +193,7 @@ impl Node {
     /// The boolean under a key.
     pub(super) fn bool_of(&self, key: &str) -> Option<bool> {
         match self.at(key).data {
-            Data::Bool(value) => Some(value),
+            ComposeValue::Bool(value) => Some(value),
             _ => None,
         }
     }
@@ -201,14 +201,14 @@ impl Node {
     /// The name of its type in Go.
     pub(super) fn go_type(&self) -> &'static str {
         match self.data {
-            Data::Null => "<nil>",
-            Data::Bool(_) => "bool",
-            Data::Int(_) => "int",
-            Data::Float(_) => "float64",
-            Data::Text(_) => "string",
-            Data::Time(_) => "time.Time",
-            Data::List(_) => "[]interface {}",
-            Data::Map(_) => "map[string]interface {}",
+            ComposeValue::Null => "<nil>",
+            ComposeValue::Bool(_) => "bool",
+            ComposeValue::Int(_) => "int",
+            ComposeValue::Float(_) => "float64",
+            ComposeValue::Text(_) => "string",
+            ComposeValue::Time(_) => "time.Time",
+            ComposeValue::List(_) => "[]interface {}",
+            ComposeValue::Map(_) => "map[string]interface {}",
         }
     }
 
@@ -222,8 +222,8 @@ impl Node {
         parts.order();
         parts.extend(self.items().iter().map(Self::go_value));
         match self.data {
-            Data::List(_) => format!("[{}]", parts.join(" ")),
-            Data::Map(_) => format!("map[{}]", parts.join(" ")),
+            ComposeValue::List(_) => format!("[{}]", parts.join(" ")),
+            ComposeValue::Map(_) => format!("map[{}]", parts.join(" ")),
             _ => self.printed().unwrap_or_else(|| "<nil>".to_owned()),
         }
     }
@@ -231,12 +231,12 @@ impl Node {
     /// A scalar as Go prints it; `None` for null, lists and mappings.
     pub(super) fn printed(&self) -> Option<String> {
         match &self.data {
-            Data::Null | Data::List(_) | Data::Map(_) => None,
-            Data::Bool(value) => Some(value.to_string()),
-            Data::Int(number) => Some(number.to_string()),
-            Data::Float(number) => Some(go_float(*number)),
-            Data::Text(text) => Some(text.clone()),
-            Data::Time(time) => Some(time.printed()),
+            ComposeValue::Null | ComposeValue::List(_) | ComposeValue::Map(_) => None,
+            ComposeValue::Bool(value) => Some(value.to_string()),
+            ComposeValue::Int(number) => Some(number.to_string()),
+            ComposeValue::Float(number) => Some(go_float(*number)),
+            ComposeValue::Text(text) => Some(text.clone()),
+            ComposeValue::Time(time) => Some(time.printed()),
         }
     }
 }
@@ -251,35 +251,35 @@ pub(super) fn to_int(number: f64) -> Option<i64> {
 }
 
 /// Resolves a plain scalar.
-pub(super) fn resolve(text: &str) -> Data {
+pub(super) fn resolve(text: &str) -> ComposeValue {
     match text {
-        "" | "~" | "null" | "Null" | "NULL" => return Data::Null,
-        "true" | "True" | "TRUE" => return Data::Bool(true),
-        "false" | "False" | "FALSE" => return Data::Bool(false),
+        "" | "~" | "null" | "Null" | "NULL" => return ComposeValue::Null,
+        "true" | "True" | "TRUE" => return ComposeValue::Bool(true),
+        "false" | "False" | "FALSE" => return ComposeValue::Bool(false),
         ".inf" | ".Inf" | ".INF" | "+.inf" | "+.Inf" | "+.INF" => {
-            return Data::Float(f64::INFINITY);
+            return ComposeValue::Float(f64::INFINITY);
         }
-        "-.inf" | "-.Inf" | "-.INF" => return Data::Float(f64::NEG_INFINITY),
-        ".nan" | ".NaN" | ".NAN" => return Data::Float(f64::NAN),
+        "-.inf" | "-.Inf" | "-.INF" => return ComposeValue::Float(f64::NEG_INFINITY),
+        ".nan" | ".NaN" | ".NAN" => return ComposeValue::Float(f64::NAN),
         _ => {}
     }
     if !text.starts_with(|c: char| c.is_ascii_digit() || matches!(c, '+' | '-' | '.')) {
-        return Data::Text(text.to_owned());
+        return ComposeValue::Text(text.to_owned());
     }
     if let Some(time) = Timestamp::parse(text) {
-        return Data::Time(Box::new(time));
+        return ComposeValue::Time(Box::new(time));
     }
     let plain = text.replace('_', "");
     if let Some(number) = parse_int(&plain) {
-        return Data::Int(number);
+        return ComposeValue::Int(number);
     }
     if is_float(&plain)
         && let Ok(number) = plain.parse::<f64>()
         && number.is_finite()
     {
-        return Data::Float(number);
+        return ComposeValue::Float(number);
     }
-    Data::Text(text.to_owned())
+    ComposeValue::Text(text.to_owned())
 }
 
 /// `strconv.ParseInt(text, 0, 64)`
@@ -354,21 +354,21 @@ mod tests {
     #[test]
     fn plain_scalars_mean_what_they_mean_to_docker() {
         for (text, want) in [
-            ("0400", Data::Int(256)),
-            ("0o17", Data::Int(15)),
-            ("-0x1F", Data::Int(-31)),
-            ("1_000", Data::Int(1000)),
-            ("08", Data::Float(8.0)),
-            ("1.50", Data::Float(1.5)),
-            (".5", Data::Float(0.5)),
-            ("1e3", Data::Float(1000.0)),
-            ("yes", Data::Text("yes".to_owned())),
-            ("22:22", Data::Text("22:22".to_owned())),
-            ("1.2.3", Data::Text("1.2.3".to_owned())),
-            ("-", Data::Text("-".to_owned())),
-            ("2026-02-30", Data::Text("2026-02-30".to_owned())),
-            ("~", Data::Null),
-            ("TRUE", Data::Bool(true)),
+            ("0400", ComposeValue::Int(256)),
+            ("0o17", ComposeValue::Int(15)),
+            ("-0x1F", ComposeValue::Int(-31)),
+            ("1_000", ComposeValue::Int(1000)),
+            ("08", ComposeValue::Float(8.0)),
+            ("1.50", ComposeValue::Float(1.5)),
+            (".5", ComposeValue::Float(0.5)),
+            ("1e3", ComposeValue::Float(1000.0)),
+            ("yes", ComposeValue::Text("yes".to_owned())),
+            ("22:22", ComposeValue::Text("22:22".to_owned())),
+            ("1.2.3", ComposeValue::Text("1.2.3".to_owned())),
+            ("-", ComposeValue::Text("-".to_owned())),
+            ("2026-02-30", ComposeValue::Text("2026-02-30".to_owned())),
+            ("~", ComposeValue::Null),
+            ("TRUE", ComposeValue::Bool(true)),
         ] {
             assert_eq!(resolve(text), want, "{text}");
         }

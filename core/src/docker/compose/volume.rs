@@ -4,11 +4,11 @@
 
 use super::normal::mapping;
 use super::tables::MOUNT;
-use super::value::{Data, Node};
-use crate::shell::{Client, absolute};
+use super::value::{ComposeNode, ComposeValue};
+use crate::shell::{HostShells, absolute};
 
 /// Parses the short form of a mount.
-pub(super) fn short(spec: &str) -> Result<Data, String> {
+pub(super) fn short(spec: &str) -> Result<ComposeValue, String> {
     const PROPAGATIONS: [&str; 6] = [
         "rprivate", "private", "rshared", "shared", "rslave", "slave",
     ];
@@ -51,16 +51,16 @@ pub(super) fn short(spec: &str) -> Result<Data, String> {
         return Err(format!("invalid spec: {spec}: {why}"));
     }
     let kind = if is_path(&source) { "bind" } else { "volume" };
-    let propagation = propagation.map_or(Data::Null, |propagation| {
-        mapping([("propagation", Data::Text(propagation))])
+    let propagation = propagation.map_or(ComposeValue::Null, |propagation| {
+        mapping([("propagation", ComposeValue::Text(propagation))])
     });
     Ok(mapping([
-        ("type", Data::Text(kind.to_owned())),
-        ("source", Data::Text(source)),
-        ("target", Data::Text(target)),
-        ("read_only", Data::Bool(read_only)),
+        ("type", ComposeValue::Text(kind.to_owned())),
+        ("source", ComposeValue::Text(source)),
+        ("target", ComposeValue::Text(target)),
+        ("read_only", ComposeValue::Bool(read_only)),
         ("bind", propagation),
-        ("volume", mapping([("nocopy", Data::Bool(no_copy))])),
+        ("volume", mapping([("nocopy", ComposeValue::Bool(no_copy))])),
     ]))
 }
 
@@ -92,7 +92,11 @@ fn is_path(source: &str) -> bool {
 }
 
 /// Makes the source of a bind mount an absolute path.
-pub(super) fn resolve(mount: &mut Node, client: &Client, directory: &str) -> Result<(), String> {
+pub(super) fn resolve(
+    mount: &mut ComposeNode,
+    client: &HostShells,
+    directory: &str,
+) -> Result<(), String> {
     if mount.text_of("type") != "bind" {
         return Ok(());
     }
@@ -111,7 +115,7 @@ pub(super) fn resolve(mount: &mut Node, client: &Client, directory: &str) -> Res
     if !source.starts_with('/') && !is_windows {
         source = absolute(directory, &source);
     }
-    mount.set("source", Data::Text(source), &MOUNT);
+    mount.set("source", ComposeValue::Text(source), &MOUNT);
     Ok(())
 }
 
@@ -143,7 +147,7 @@ mod tests {
             let got = short(spec).map_or_else(
                 |why| why,
                 |mount| {
-                    let mount = Node::new(mount);
+                    let mount = ComposeNode::new(mount);
                     let texts = ["type", "source", "target"].map(|key| mount.text_of(key));
                     let mut text = texts.join(" ");
                     if mount.bool_of("read_only") == Some(true) {

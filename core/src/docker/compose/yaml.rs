@@ -6,8 +6,8 @@ use std::fmt::Write as _;
 
 use super::normal::named;
 use super::types::{Objects, StackConfig};
-use super::value::{Data, Entry, Node, go_float, resolve};
-use crate::base::collections::Order as _;
+use super::value::{ComposeEntry, ComposeNode, ComposeValue, go_float, resolve};
+use crate::base::collections::StableSort as _;
 
 /// Prints the merged files as YAML.
 pub fn to_yaml(config: &StackConfig) -> String {
@@ -27,11 +27,16 @@ pub fn to_yaml(config: &StackConfig) -> String {
         ("configs", &config.configs),
     ];
     let mut whole = vec![
-        Entry::new("version", Node::new(Data::Text(config.version.clone()))),
-        Entry::new("services", Node::new(named(services))),
+        ComposeEntry::new(
+            "version",
+            ComposeNode::new(ComposeValue::Text(config.version.clone())),
+        ),
+        ComposeEntry::new("services", ComposeNode::new(named(services))),
     ];
     let sections = sections.into_iter().filter(|(_, all)| !all.is_empty());
-    whole.extend(sections.map(|(name, all)| Entry::new(name, Node::new(objects(all)))));
+    whole.extend(
+        sections.map(|(name, all)| ComposeEntry::new(name, ComposeNode::new(objects(all)))),
+    );
     whole.extend(config.extensions.iter().cloned());
     let mut text = String::new();
     write_map(&mut text, &whole, 0);
@@ -39,19 +44,21 @@ pub fn to_yaml(config: &StackConfig) -> String {
 }
 
 /// A service without the empty collections that were only kept for merging.
-fn without_empty_collections(service: &Node) -> Data {
+fn without_empty_collections(service: &ComposeNode) -> ComposeValue {
     let mut entries = service.entries().to_vec();
-    entries.retain(|one| one.key.starts_with("x-") || one.value.data != Data::List(Vec::new()));
+    entries.retain(|one| {
+        one.key.starts_with("x-") || one.value.data != ComposeValue::List(Vec::new())
+    });
     if let Some(logging) = entries.iter_mut().find(|one| one.key == "logging")
-        && let Data::Map(parts) = &mut logging.value.data
+        && let ComposeValue::Map(parts) = &mut logging.value.data
     {
         parts.retain(|part| !part.value.is_empty());
     }
-    Data::Map(entries)
+    ComposeValue::Map(entries)
 }
 
 /// Sorts keys in natural order: numbers by value; other signs before letters, but after them behind a digit.
-pub(super) fn order_names(entries: &mut [Entry]) {
+pub(super) fn order_names(entries: &mut [ComposeEntry]) {
     entries.order_by(|a, b| name_parts(&a.key).cmp(name_parts(&b.key)));
 }
 
@@ -74,8 +81,8 @@ fn name_parts(mut rest: &str) -> impl Iterator<Item = (u8, u64, usize)> {
 }
 
 /// Writes entries. The line of the first one is indented already.
-fn write_map(text: &mut String, entries: &[Entry], indent: usize) {
-    for (index, Entry { key, value, .. }) in entries.iter().enumerate() {
+fn write_map(text: &mut String, entries: &[ComposeEntry], indent: usize) {
+    for (index, ComposeEntry { key, value, .. }) in entries.iter().enumerate() {
         push_indent(text, if index > 0 { indent } else { 0 });
         let is_simple = key.len() <= 128 && !key.contains('\n');
         let key = scalar(key, indent + 2);
@@ -100,10 +107,12 @@ fn push_indent(text: &mut String, indent: usize) {
     text.extend(std::iter::repeat_n(' ', indent));
 }
 
-fn write_value(text: &mut String, value: &Node, indent: usize) {
+fn write_value(text: &mut String, value: &ComposeNode, indent: usize) {
     let plain = match &value.data {
-        Data::Map(entries) if !entries.is_empty() => return write_map(text, entries, indent),
-        Data::List(items) if !items.is_empty() => {
+        ComposeValue::Map(entries) if !entries.is_empty() => {
+            return write_map(text, entries, indent);
+        }
+        ComposeValue::List(items) if !items.is_empty() => {
             for (index, item) in items.iter().enumerate() {
                 push_indent(text, if index > 0 { indent } else { 0 });
                 text.push_str("- ");
@@ -111,14 +120,14 @@ fn write_value(text: &mut String, value: &Node, indent: usize) {
             }
             return;
         }
-        Data::Map(_) => "{}".to_owned(),
-        Data::List(_) => "[]".to_owned(),
-        Data::Null => "null".to_owned(),
-        Data::Bool(value) => value.to_string(),
-        Data::Int(number) => number.to_string(),
-        Data::Float(number) => go_float(*number),
-        Data::Time(time) => time.rfc3339(),
-        Data::Text(string) => scalar(string, indent),
+        ComposeValue::Map(_) => "{}".to_owned(),
+        ComposeValue::List(_) => "[]".to_owned(),
+        ComposeValue::Null => "null".to_owned(),
+        ComposeValue::Bool(value) => value.to_string(),
+        ComposeValue::Int(number) => number.to_string(),
+        ComposeValue::Float(number) => go_float(*number),
+        ComposeValue::Time(time) => time.rfc3339(),
+        ComposeValue::Text(string) => scalar(string, indent),
     };
     text.push_str(&plain);
     text.push('\n');
@@ -186,7 +195,7 @@ fn scalar(text: &str, indent: usize) -> String {
         "y", "Y", "yes", "Yes", "YES", "on", "On", "ON", "n", "N", "no", "No", "NO", "off", "Off",
         "OFF",
     ];
-    let is_other = !matches!(resolve(text), Data::Text(same) if same == text);
+    let is_other = !matches!(resolve(text), ComposeValue::Text(same) if same == text);
     if is_other || old_words.contains(&text) || is_sexagesimal(text) {
         return double_quoted(text);
     }

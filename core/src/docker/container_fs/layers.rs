@@ -7,7 +7,7 @@
 use std::fmt::Write as _;
 
 use super::first_files;
-use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::ids::TaskId;
 use crate::shell::Files;
 use crate::shell::{absolute, directory};

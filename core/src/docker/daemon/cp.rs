@@ -7,27 +7,27 @@ use std::sync::Arc;
 
 use super::container;
 use crate::base::ids::NodeId;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::container_fs::{container_files, set_container_files};
 use crate::shell::Files;
 use crate::shell::absolute;
 use crate::swarm::Swarm;
 
-pub(super) fn cp(swarm: &mut Swarm, at: NodeId, matches: &Matches) -> Outcome {
+pub(super) fn cp(swarm: &mut Swarm, at: NodeId, matches: &Matches) -> CommandOutput {
     let [source, target] = matches.args.as_slice() else {
-        return Outcome::refused("docker cp needs a source and a destination");
+        return CommandOutput::refused("docker cp needs a source and a destination");
     };
     if source == "-" || target == "-" {
-        return Outcome::not_simulated("docker cp with a tar stream is not simulated");
+        return CommandOutput::not_simulated("docker cp with a tar stream is not simulated");
     }
     let copied = match (in_container(source), in_container(target)) {
         (None, Some((name, path))) => copy_into(swarm, at, source, name, path),
         (Some((name, path)), None) => copy_from(swarm, at, name, path, target),
-        (Some(_), Some(_)) => Err(Outcome::refused(
+        (Some(_), Some(_)) => Err(CommandOutput::refused(
             "copying between containers is not supported",
         )),
-        (None, None) => Err(Outcome::refused(
+        (None, None) => Err(CommandOutput::refused(
             "must specify at least one container source",
         )),
     };
@@ -46,21 +46,21 @@ fn copy_into(
     source: &str,
     name: &str,
     path: &str,
-) -> Result<(), Outcome> {
+) -> Result<(), CommandOutput> {
     let task = container::find(swarm, at, name)
-        .map_err(Outcome::refused_by_daemon)?
+        .map_err(CommandOutput::refused_by_daemon)?
         .task;
     let client = &swarm.kernel.client;
     let full = client.path(source);
     let tree = client.files().tree(&full);
     if tree.is_empty() {
-        return Err(Outcome::refused(format!(
+        return Err(CommandOutput::refused(format!(
             "lstat {full}: no such file or directory"
         )));
     }
     let mut files = container_files(swarm, task);
     unpack(tree, [source, path], absolute("/", path), &mut files)?;
-    set_container_files(swarm, task, &files).map_err(Outcome::refused_by_daemon)
+    set_container_files(swarm, task, &files).map_err(CommandOutput::refused_by_daemon)
 }
 
 fn copy_from(
@@ -69,13 +69,13 @@ fn copy_from(
     name: &str,
     path: &str,
     target: &str,
-) -> Result<(), Outcome> {
+) -> Result<(), CommandOutput> {
     let task = container::find(swarm, at, name)
-        .map_err(Outcome::refused_by_daemon)?
+        .map_err(CommandOutput::refused_by_daemon)?
         .task;
     let tree = container_files(swarm, task).tree(&absolute("/", path));
     if tree.is_empty() {
-        return Err(Outcome::refused_by_daemon(format!(
+        return Err(CommandOutput::refused_by_daemon(format!(
             "Could not find the file {path} in container {name}"
         )));
     }
@@ -92,7 +92,7 @@ fn unpack(
     [source, target]: [&str; 2],
     mut root: String,
     files: &mut Files,
-) -> Result<(), Outcome> {
+) -> Result<(), CommandOutput> {
     let is_file = tree.iter().all(|(path, _)| path.is_empty());
     // The name of `DIRECTORY/.` is a dot, so only its contents are copied.
     let name = source
@@ -101,7 +101,7 @@ fn unpack(
         .next()
         .filter(|name| *name != "..");
     if files.read(&root).is_some() && (!is_file || target.ends_with('/')) {
-        return Err(Outcome::refused(if is_file {
+        return Err(CommandOutput::refused(if is_file {
             "not a directory"
         } else {
             "cannot copy directory"
@@ -121,7 +121,7 @@ fn unpack(
             }
         };
         let path = path.trim_end_matches('/');
-        return Err(Outcome::refused_by_daemon(format!(
+        return Err(CommandOutput::refused_by_daemon(format!(
             "cannot overwrite {there} {path:?} with {new} {root:?}"
         )));
     }

@@ -6,17 +6,17 @@ use std::sync::Arc;
 
 use super::inspect::{finish, look_up};
 use super::{find, join};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::data_object::{DataCommand, DataCreate};
 use crate::docker::cli::print::{self, DataPretty, DataRow, InspectFormat};
-use crate::docker::cli::values::Filter;
+use crate::docker::cli::values::ListFilter;
 use crate::manager::control::{self, DataObject, Refusal};
 use crate::state::api::{self, to_base64};
 use crate::state::context::Context;
 use crate::state::model::{Annotations, ServiceSpec};
 
 /// Runs a command of `docker config` or `docker secret`.
-pub(super) fn run<T: DataObject>(context: &mut Context, command: &DataCommand) -> Outcome {
+pub(super) fn run<T: DataObject>(context: &mut Context, command: &DataCommand) -> CommandOutput {
     match command {
         DataCommand::Create(create) => create_one::<T>(context, create),
         DataCommand::Inspect { names, format } => inspect::<T>(context, names, format),
@@ -34,13 +34,13 @@ pub(super) fn run<T: DataObject>(context: &mut Context, command: &DataCommand) -
             } else {
                 print::secret_ls(rows, format, *quiet)
             };
-            printed.map_or_else(|refusal| refusal, Outcome::printed)
+            printed.map_or_else(|refusal| refusal, CommandOutput::printed)
         }
         DataCommand::Rm { names } => join(names.iter().map(|name| {
             let removed = find::data_object::<T>(context, name)
                 .and_then(|object| Ok(control::remove_data::<T>(context, object.id())?));
             match removed {
-                Ok(()) => Outcome::printed(format!("{name}\n")),
+                Ok(()) => CommandOutput::printed(format!("{name}\n")),
                 Err(refusal) => refusal.into(),
             }
         })),
@@ -52,25 +52,28 @@ fn shows_data<T: DataObject>() -> bool {
     T::WORD == "config"
 }
 
-fn create_one<T: DataObject>(context: &mut Context, create: &DataCreate) -> Outcome {
+fn create_one<T: DataObject>(context: &mut Context, create: &DataCreate) -> CommandOutput {
     if !create.driver.is_empty() {
-        return Outcome::not_simulated("a secret that a driver provides is not simulated yet");
+        return CommandOutput::not_simulated(
+            "a secret that a driver provides is not simulated yet",
+        );
     }
     let input = context.client.input();
     let data = match create.file.as_deref() {
-        None | Some("") => return Outcome::refused(format!("{} file is required", T::WORD)),
+        None | Some("") => return CommandOutput::refused(format!("{} file is required", T::WORD)),
         Some("-") => match input.filter(|input| !input.is_empty()) {
             Some(input) => input,
             // A simulated terminal has no input.
-            None => return Outcome::refused("error reading from STDIN: data is empty"),
+            None => return CommandOutput::refused("error reading from STDIN: data is empty"),
         },
         Some(file) => match context.client.read(file) {
             Ok(content) if content.is_empty() => {
-                return Outcome::refused(format!("error reading from {file}: data is empty"));
+                return CommandOutput::refused(format!("error reading from {file}: data is empty"));
             }
             Ok(content) => Arc::clone(content),
             Err(why) => {
-                return Outcome::refused(format!("error reading from {file}: {why}")).as_mistake();
+                return CommandOutput::refused(format!("error reading from {file}: {why}"))
+                    .as_mistake();
             }
         },
     };
@@ -84,12 +87,16 @@ fn create_one<T: DataObject>(context: &mut Context, create: &DataCreate) -> Outc
         create.template_driver.clone(),
     );
     match control::create_data(context, object) {
-        Ok(id) => Outcome::printed(format!("{}\n", context.ids.text(id))),
+        Ok(id) => CommandOutput::printed(format!("{}\n", context.ids.text(id))),
         Err(error) => error.into(),
     }
 }
 
-fn inspect<T: DataObject>(context: &Context, names: &[String], format: &InspectFormat) -> Outcome {
+fn inspect<T: DataObject>(
+    context: &Context,
+    names: &[String],
+    format: &InspectFormat,
+) -> CommandOutput {
     let (found, refusal) = look_up(names, |name| find::data_object::<T>(context, name));
     let printed = if *format == InspectFormat::Pretty {
         let objects: Vec<_> = found.iter().map(|one| pretty(context, &**one)).collect();
@@ -133,7 +140,7 @@ fn pretty<T: DataObject>(context: &Context, object: &T) -> DataPretty {
     }
 }
 
-fn rows<T: DataObject>(context: &Context, filters: &[Filter]) -> Result<Vec<DataRow>, Refusal> {
+fn rows<T: DataObject>(context: &Context, filters: &[ListFilter]) -> Result<Vec<DataRow>, Refusal> {
     let row = |object: &Arc<T>| DataRow {
         id: context.ids.text(object.id()),
         name: object.annotations().name.clone(),
@@ -147,7 +154,7 @@ fn rows<T: DataObject>(context: &Context, filters: &[Filter]) -> Result<Vec<Data
 /// The objects that match the filters.
 pub(in crate::docker) fn listed<T: DataObject>(
     context: &Context,
-    filters: &[Filter],
+    filters: &[ListFilter],
 ) -> Result<Vec<Arc<T>>, Refusal> {
     let known = ["id", "name", "names", "label"];
     if let Some(unknown) = filters.iter().find(|f| !known.contains(&f.key.as_str())) {

@@ -9,22 +9,22 @@ use super::find::has_label;
 use super::{image, network, volume};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::disk::{DiskCommand, Prune, PruneKind};
 use crate::docker::cli::print::{self, DiskRow};
-use crate::docker::cli::values::{Filter, parse_moment};
+use crate::docker::cli::values::{ListFilter, parse_moment};
 use crate::docker::container_fs::layers::{volume_bytes, written_bytes};
 use crate::manager::control::Refusal;
 use crate::state::api::{self, Pruned};
 use crate::state::model::Labels;
 use crate::swarm::Swarm;
 
-pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &DiskCommand) -> Outcome {
+pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &DiskCommand) -> CommandOutput {
     let done = match command {
         DiskCommand::Prune(command) => prune(swarm, at, command),
         DiskCommand::Usage(format) => print::list(&rows(&usage(swarm, at)), format, false),
     };
-    done.map_or_else(|error| error, Outcome::printed)
+    done.map_or_else(|error| error, CommandOutput::printed)
 }
 
 /// What takes up space on the disk of an engine.
@@ -109,7 +109,7 @@ fn question(command: &Prune) -> String {
     format!("WARNING! This will remove{what}\nAre you sure you want to continue? [y/N] ")
 }
 
-fn prune(swarm: &mut Swarm, at: NodeId, command: &Prune) -> Result<String, Outcome> {
+fn prune(swarm: &mut Swarm, at: NodeId, command: &Prune) -> Result<String, CommandOutput> {
     let mut text = String::new();
     if !command.force {
         text = question(command);
@@ -121,9 +121,9 @@ fn prune(swarm: &mut Swarm, at: NodeId, command: &Prune) -> Result<String, Outco
             .is_some_and(|it| it.trim().eq_ignore_ascii_case("y"))
         {
             let hint = "the simulated client cannot wait for an answer: add --force".to_owned();
-            return Err(Outcome {
+            return Err(CommandOutput {
                 stdout: text + "\n",
-                ..Outcome::refused("prune has been cancelled").with_hint(Some(hint))
+                ..CommandOutput::refused("prune has been cancelled").with_hint(Some(hint))
             });
         }
     }
@@ -172,12 +172,12 @@ fn prune(swarm: &mut Swarm, at: NodeId, command: &Prune) -> Result<String, Outco
 /// Turns filters into a test of an object's labels and creation time. `other` is the key that is allowed beside
 /// those for labels.
 fn selection<'f>(
-    filters: &'f [Filter],
+    filters: &'f [ListFilter],
     other: &str,
     now: SimTime,
 ) -> Result<impl Fn(&Labels, SimTime) -> bool + use<'f>, Refusal> {
     let mut until = SimTime::MAX;
-    for Filter { key, value } in filters {
+    for ListFilter { key, value } in filters {
         if !["label", "label!", other].contains(&key.as_str()) {
             return Err(Refusal::invalid(format!("invalid filter '{key}'")));
         }
@@ -198,7 +198,7 @@ fn selection<'f>(
 pub(in crate::docker) fn prune_containers(
     swarm: &mut Swarm,
     at: NodeId,
-    filters: &[Filter],
+    filters: &[ListFilter],
 ) -> Result<Pruned, Refusal> {
     let is_selected = selection(filters, "until", swarm.kernel.now)?;
     let selected = swarm.containers(at).filter(|of| {
@@ -222,7 +222,7 @@ pub(in crate::docker) fn prune_containers(
 pub(in crate::docker) fn prune_networks(
     swarm: &mut Swarm,
     at: NodeId,
-    filters: &[Filter],
+    filters: &[ListFilter],
 ) -> Result<Pruned, Refusal> {
     let is_selected = selection(filters, "until", swarm.kernel.now)?;
     let can_write = swarm.writes_at_once() && swarm.reaches_leader(at);
@@ -242,7 +242,7 @@ pub(in crate::docker) fn prune_networks(
 pub(in crate::docker) fn prune_volumes(
     swarm: &mut Swarm,
     at: NodeId,
-    filters: &[Filter],
+    filters: &[ListFilter],
     all: bool,
 ) -> Result<Pruned, Refusal> {
     let is_selected = selection(filters, "all", swarm.kernel.now)?;

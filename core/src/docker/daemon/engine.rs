@@ -12,7 +12,7 @@ use crate::base::ids::{NodeId, engine_id};
 use crate::docker::cli::print::{
     self, EngineInfo, LocalState, ServerVersion, SwarmInfo, SwarmManagerInfo,
 };
-use crate::docker::cli::{CLIENT_COMMIT, CLIENT_VERSION, EngineFormat, Outcome};
+use crate::docker::cli::{CLIENT_COMMIT, CLIENT_VERSION, CommandOutput, EngineFormat};
 use crate::manager::control::ControlError;
 use crate::state::api;
 use crate::state::context::Context;
@@ -20,7 +20,7 @@ use crate::state::model::{Node, NodeDescription, NodeRole};
 use crate::swarm::Swarm;
 
 /// `docker info`
-pub(super) fn info(swarm: &Swarm, at: NodeId, format: &EngineFormat) -> Outcome {
+pub(super) fn info(swarm: &Swarm, at: NodeId, format: &EngineFormat) -> CommandOutput {
     if *format == EngineFormat::Text {
         return print::info(&engine(swarm, at));
     }
@@ -33,7 +33,7 @@ pub(in crate::docker) fn leaderless_info(
     at: NodeId,
     format: &EngineFormat,
     error: &ControlError,
-) -> Outcome {
+) -> CommandOutput {
     if *format != EngineFormat::Text {
         return formatted(
             &leaderless_api_info(swarm, at, error),
@@ -130,7 +130,7 @@ pub(in crate::docker) fn info_outside(
     description: &NodeDescription,
     swarm: Option<SwarmInfo>,
     format: &EngineFormat,
-) -> Outcome {
+) -> CommandOutput {
     let engine = EngineInfo {
         swarm,
         ..described(description)
@@ -142,7 +142,7 @@ pub(in crate::docker) fn info_outside(
 }
 
 /// `docker version`
-pub(super) fn version(context: &Context, at: NodeId, format: &EngineFormat) -> Outcome {
+pub(super) fn version(context: &Context, at: NodeId, format: &EngineFormat) -> CommandOutput {
     let node = context.store.node(at);
     version_of(node.and_then(|node| node.description.as_deref()), format)
 }
@@ -207,10 +207,10 @@ fn version_of_server(server: ServerVersion) -> api::Version {
 pub(in crate::docker) fn version_of(
     description: Option<&NodeDescription>,
     format: &EngineFormat,
-) -> Outcome {
+) -> CommandOutput {
     let server = server_of(description);
     if *format == EngineFormat::Text {
-        return Outcome::printed(print::version(&server));
+        return CommandOutput::printed(print::version(&server));
     }
     let client = ServerVersion::default();
     let versions = api::VersionInfo {
@@ -230,14 +230,14 @@ pub(in crate::docker) fn version_of(
     formatted(&versions, format, "system.versionInfo")
 }
 
-fn formatted(object: &impl Serialize, format: &EngineFormat, type_name: &str) -> Outcome {
+fn formatted(object: &impl Serialize, format: &EngineFormat, type_name: &str) -> CommandOutput {
     let json = print::json(object);
     match format {
         EngineFormat::Template(template) => match template.execute_on(&json, type_name) {
-            Ok(text) => Outcome::printed(format!("{text}\n")),
-            Err(message) => Outcome::refused(message),
+            Ok(text) => CommandOutput::printed(format!("{text}\n")),
+            Err(message) => CommandOutput::refused(message),
         },
-        EngineFormat::Text | EngineFormat::Json => Outcome::printed(json + "\n"),
+        EngineFormat::Text | EngineFormat::Json => CommandOutput::printed(json + "\n"),
     }
 }
 

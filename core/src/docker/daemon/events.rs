@@ -10,16 +10,16 @@
 use super::Execution;
 use super::container::{id_of, labels_of, name_of};
 use super::wait::Wait;
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::events::Events;
-use crate::docker::cli::print::{CONTAINER, Event, event_line};
+use crate::docker::cli::print::{CONTAINER, EngineEvent, event_line};
 use crate::docker::cli::values::parse_moment;
 use crate::docker::wait_step::WaitStep;
 use crate::manager::control::Refusal;
-use crate::node::agent::{Happening, HealthState};
+use crate::node::agent::{ContainerEvent, HealthState};
 use crate::state::context::Context;
 use crate::state::model::{Labels, Node, NodeRole, Service, ServiceMode};
 use crate::state::store::{Change, Delta};
@@ -30,7 +30,7 @@ const REMEMBERED_COUNT: usize = 256;
 
 /// A terminal that follows events.
 #[derive(Clone, Debug)]
-pub(super) struct Watch {
+pub(super) struct EventWatch {
     node: NodeId,
     command: Events,
     /// Events before this time have been printed.
@@ -44,7 +44,9 @@ pub(super) fn events(swarm: &Swarm, at: NodeId, command: &Events) -> Execution {
     let now = swarm.kernel.now;
     let moment = |text: &str| match text {
         "" => Ok(None),
-        text => parse_moment(text, now).map(Some).map_err(Outcome::refused),
+        text => parse_moment(text, now)
+            .map(Some)
+            .map_err(CommandOutput::refused),
     };
     let (since, until) =
         match moment(&command.since).and_then(|it| Ok((it, moment(&command.until)?))) {
@@ -54,7 +56,7 @@ pub(super) fn events(swarm: &Swarm, at: NodeId, command: &Events) -> Execution {
     if let (Some(since), Some(until)) = (since, until)
         && until < since
     {
-        return Outcome::refused_by_daemon(format!(
+        return CommandOutput::refused_by_daemon(format!(
             "`since` time ({}) cannot be after `until` time ({})",
             since.to_unix(),
             until.to_unix()
@@ -67,11 +69,11 @@ pub(super) fn events(swarm: &Swarm, at: NodeId, command: &Events) -> Execution {
         past = between(swarm, at, since.unwrap_or_default(), end);
         past.drain(..past.len().saturating_sub(REMEMBERED_COUNT));
     }
-    let printed = Outcome::printed(text(&past, command));
+    let printed = CommandOutput::printed(text(&past, command));
     if until.is_some_and(|until| until < now) {
         return printed.into();
     }
-    let watch = Watch {
+    let watch = EventWatch {
         node: at,
         command: command.clone(),
         told_before: now,
@@ -96,7 +98,7 @@ pub(in crate::docker) fn told(
     Ok(text(&events, command))
 }
 
-impl Watch {
+impl EventWatch {
     /// Returns the output since the last call.
     pub(super) fn take_fresh(&mut self) -> String {
         std::mem::take(&mut self.fresh)
@@ -121,7 +123,7 @@ impl Watch {
     }
 }
 
-fn text(events: &[Event], command: &Events) -> String {
+fn text(events: &[EngineEvent], command: &Events) -> String {
     let wanted = events.iter().filter(|event| command.include(event));
     wanted
         .map(|event| event_line(event, &command.format))
@@ -135,14 +137,14 @@ fn next_of_containers(swarm: &Swarm, at: NodeId) -> Option<SimTime> {
     let removed = swarm
         .standalones()
         .removed()
-        .map(|(at, _)| (at, Happening::Removed));
+        .map(|(at, _)| (at, ContainerEvent::Removed));
     let moments = moments.chain(removed);
     let next = moments.map(|(at, _)| at).filter(|at| *at >= now).min();
     next.map(|at| at + 1)
 }
 
 /// The events of an engine at or after `from` and before `end`, in order of time.
-fn between(swarm: &Swarm, at: NodeId, from: SimTime, end: SimTime) -> Vec<Event> {
+fn between(swarm: &Swarm, at: NodeId, from: SimTime, end: SimTime) -> Vec<EngineEvent> {
     let context = &swarm.kernel;
     let is_within = |moment: SimTime| from <= moment && moment < end;
     let mut events = Vec::new();
@@ -155,7 +157,7 @@ fn between(swarm: &Swarm, at: NodeId, from: SimTime, end: SimTime) -> Vec<Event>
     let removed = swarm.removed_containers(at).map(|(at, of)| (Some(at), of));
     for (removed_at, of) in present.chain(removed) {
         let mut past = of.past(removed_at.unwrap_or(end));
-        past.extend(removed_at.map(|at| (at, Happening::Removed)));
+        past.extend(removed_at.map(|at| (at, ContainerEvent::Removed)));
         past.retain(|(at, _)| is_within(*at));
         if past.is_empty() {
             continue;
@@ -173,35 +175,39 @@ fn between(swarm: &Swarm, at: NodeId, from: SimTime, end: SimTime) -> Vec<Event>
     events
 }
 
-fn of_container((at, what): (SimTime, Happening), id: &str, attributes: &Labels) -> Event {
+fn of_container(
+    (at, what): (SimTime, ContainerEvent),
+    id: &str,
+    attributes: &Labels,
+) -> EngineEvent {
     let mut attributes = attributes.clone();
     let mut add = |key: &str, value: String| {
         attributes.insert(key.to_owned(), value);
     };
     let action = match what {
-        Happening::Created => "create",
-        Happening::Started => "start",
-        Happening::Health(HealthState::Starting) => "health_status: starting",
-        Happening::Health(HealthState::Healthy) => "health_status: healthy",
-        Happening::Health(HealthState::Unhealthy) => "health_status: unhealthy",
-        Happening::Signalled(signal) => {
+        ContainerEvent::Created => "create",
+        ContainerEvent::Started => "start",
+        ContainerEvent::Health(HealthState::Starting) => "health_status: starting",
+        ContainerEvent::Health(HealthState::Healthy) => "health_status: healthy",
+        ContainerEvent::Health(HealthState::Unhealthy) => "health_status: unhealthy",
+        ContainerEvent::Signalled(signal) => {
             add("signal", signal.to_string());
             "kill"
         }
-        Happening::Stopped => "stop",
-        Happening::Died { code, ran_s } => {
+        ContainerEvent::Stopped => "stop",
+        ContainerEvent::Died { code, ran_s } => {
             add("exitCode", code.to_string());
             add("execDuration", ran_s.to_string());
             "die"
         }
-        Happening::Removed => "destroy",
-        Happening::Paused => "pause",
-        Happening::Unpaused => "unpause",
-        Happening::Restarted => "restart",
-        Happening::Renamed => "rename",
-        Happening::Updated => "update",
+        ContainerEvent::Removed => "destroy",
+        ContainerEvent::Paused => "pause",
+        ContainerEvent::Unpaused => "unpause",
+        ContainerEvent::Restarted => "restart",
+        ContainerEvent::Renamed => "rename",
+        ContainerEvent::Updated => "update",
     };
-    Event {
+    EngineEvent {
         at,
         kind: CONTAINER,
         action: action.to_owned(),
@@ -211,7 +217,7 @@ fn of_container((at, what): (SimTime, Happening), id: &str, attributes: &Labels)
 }
 
 /// The event that managers emit for a change in the store, if any.
-fn of_change(context: &Context, at: SimTime, change: &Change) -> Option<Event> {
+fn of_change(context: &Context, at: SimTime, change: &Change) -> Option<EngineEvent> {
     let ids = &context.ids;
     let (kind, id, action, name, differences) = match change {
         Change::Node(delta) => {
@@ -282,7 +288,7 @@ fn of_change(context: &Context, at: SimTime, change: &Change) -> Option<Event> {
             attributes.extend(old.into_iter().chain(new));
         }
     }
-    Some(Event {
+    Some(EngineEvent {
         at,
         kind,
         action: action.to_owned(),
@@ -300,9 +306,9 @@ fn action<T>(delta: &Delta<T>) -> &'static str {
 }
 
 /// An attribute with its old and new value.
-type Difference = (&'static str, Option<String>, Option<String>);
+type AttributeChange = (&'static str, Option<String>, Option<String>);
 
-fn of_node(delta: &Delta<Node>) -> Vec<Difference> {
+fn of_node(delta: &Delta<Node>) -> Vec<AttributeChange> {
     let Delta::Updated { old, new } = delta else {
         return Vec::new();
     };
@@ -316,7 +322,7 @@ fn of_node(delta: &Delta<Node>) -> Vec<Difference> {
     ]
 }
 
-fn of_service(delta: &Delta<Service>) -> Vec<Difference> {
+fn of_service(delta: &Delta<Service>) -> Vec<AttributeChange> {
     let Delta::Updated { old, new } = delta else {
         return Vec::new();
     };

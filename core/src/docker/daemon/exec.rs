@@ -9,10 +9,10 @@
 
 use super::{ContainerProcess, Execution, container};
 use crate::base::ids::{NodeId, TaskId};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::container_fs::hostname;
-use crate::manager::control::{Code, Refusal};
+use crate::manager::control::{GrpcCode, Refusal};
 use crate::shell::{Process, Shell};
 use crate::state::template::spec_on_node;
 use crate::swarm::Swarm;
@@ -29,7 +29,7 @@ pub(in crate::docker) fn find_enterable(
     let found = container::lifecycle::find_running(swarm, at, name)?;
     if found.container.is_paused_at(swarm.kernel.now) {
         let message = format!("Container {name} is paused, unpause the container before exec");
-        return Err(Refusal::new(Code::AlreadyExists, message));
+        return Err(Refusal::new(GrpcCode::AlreadyExists, message));
     }
     Ok(found.task)
 }
@@ -37,7 +37,7 @@ pub(in crate::docker) fn find_enterable(
 /// `docker exec`
 pub(super) fn exec(swarm: &Swarm, at: NodeId, matches: &Matches) -> Execution {
     let [name, command @ ..] = matches.args.as_slice() else {
-        return Outcome::refused("docker exec needs a container").into();
+        return CommandOutput::refused("docker exec needs a container").into();
     };
     let task = match find_enterable(swarm, at, name) {
         Ok(task) => task,

@@ -9,7 +9,7 @@ use crate::state::model::{Labels, Network, Node, Service, Task, Volume};
 use crate::state::naming::task_name;
 
 /// The number of matching objects.
-enum Found<T> {
+enum MatchCount<T> {
     One(T),
     None,
     Several(usize),
@@ -21,11 +21,11 @@ fn find<T>(
     id: impl Fn(&T) -> String,
     is_named: impl Fn(&T) -> bool,
     text: &str,
-) -> Found<T> {
+) -> MatchCount<T> {
     if text.len() == ID_LENGTH
         && let Some(object) = objects.clone().find(|object| id(object) == text)
     {
-        return Found::One(object);
+        return MatchCount::One(object);
     }
     let mut found: Vec<T> = objects.clone().filter(is_named).collect();
     if found.is_empty() && !text.is_empty() {
@@ -34,9 +34,9 @@ fn find<T>(
             .collect();
     }
     match found.len() {
-        0 => Found::None,
-        1 => found.pop().map_or(Found::None, Found::One),
-        count => Found::Several(count),
+        0 => MatchCount::None,
+        1 => found.pop().map_or(MatchCount::None, MatchCount::One),
+        count => MatchCount::Several(count),
     }
 }
 
@@ -64,9 +64,9 @@ pub(in crate::docker) fn service(context: &Context, text: &str) -> Result<Arc<Se
         |service| service.name() == text,
         text,
     ) {
-        Found::One(service) => Ok(Arc::clone(service)),
-        Found::None => Err(refuse("service", text, None)),
-        Found::Several(count) => Err(refuse("service", text, Some(count))),
+        MatchCount::One(service) => Ok(Arc::clone(service)),
+        MatchCount::None => Err(refuse("service", text, None)),
+        MatchCount::Several(count) => Err(refuse("service", text, Some(count))),
     }
 }
 
@@ -82,9 +82,9 @@ pub(in crate::docker) fn data_object<T: DataObject>(
         |object| object.annotations().name == text,
         text,
     ) {
-        Found::One(object) => Ok(Arc::clone(object)),
-        Found::None => Err(refuse(T::WORD, text, None)),
-        Found::Several(count) => Err(refuse(T::WORD, text, Some(count))),
+        MatchCount::One(object) => Ok(Arc::clone(object)),
+        MatchCount::None => Err(refuse(T::WORD, text, None)),
+        MatchCount::Several(count) => Err(refuse(T::WORD, text, Some(count))),
     }
 }
 
@@ -97,9 +97,9 @@ pub(super) fn volume(context: &Context, text: &str) -> Result<Arc<Volume>, Refus
         |volume| volume.annotations.name == text,
         text,
     ) {
-        Found::One(volume) => Ok(Arc::clone(volume)),
-        Found::None => Err(refuse("volume", text, None)),
-        Found::Several(count) => Err(refuse("volume", text, Some(count))),
+        MatchCount::One(volume) => Ok(Arc::clone(volume)),
+        MatchCount::None => Err(refuse("volume", text, None)),
+        MatchCount::Several(count) => Err(refuse("volume", text, Some(count))),
     }
 }
 
@@ -124,9 +124,9 @@ pub(in crate::docker) fn node(
     let id = |node: &&Arc<Node>| context.ids.text(node.id);
     let nodes: Vec<_> = context.store.nodes().collect();
     match find(nodes.into_iter(), id, |node| node.hostname() == text, text) {
-        Found::One(node) => Ok(Arc::clone(node)),
-        Found::None => Err(refuse("node", text, None)),
-        Found::Several(count) => Err(refuse("node", text, Some(count))),
+        MatchCount::One(node) => Ok(Arc::clone(node)),
+        MatchCount::None => Err(refuse("node", text, None)),
+        MatchCount::Several(count) => Err(refuse("node", text, Some(count))),
     }
 }
 
@@ -136,9 +136,9 @@ pub(in crate::docker) fn task(context: &Context, text: &str) -> Result<Arc<Task>
     let tasks: Vec<_> = context.store.tasks().collect();
     let is_named = |task: &&Arc<Task>| text.contains('.') && task_name(context, task) == text;
     match find(tasks.into_iter(), id, is_named, text) {
-        Found::One(task) => Ok(Arc::clone(task)),
-        Found::None => Err(refuse("task", text, None)),
-        Found::Several(count) => Err(refuse("task", text, Some(count))),
+        MatchCount::One(task) => Ok(Arc::clone(task)),
+        MatchCount::None => Err(refuse("task", text, None)),
+        MatchCount::Several(count) => Err(refuse("task", text, Some(count))),
     }
 }
 
@@ -158,9 +158,9 @@ pub(super) fn network(context: &Context, text: &str) -> Result<Arc<Network>, Ref
         |network| network.name() == text,
         text,
     ) {
-        Found::One(network) => Ok(Arc::clone(network)),
-        Found::None => Err(refuse("network", text, None)),
-        Found::Several(count) => Err(refuse("network", text, Some(count))),
+        MatchCount::One(network) => Ok(Arc::clone(network)),
+        MatchCount::None => Err(refuse("network", text, None)),
+        MatchCount::Several(count) => Err(refuse("network", text, Some(count))),
     }
 }
 

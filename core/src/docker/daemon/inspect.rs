@@ -12,7 +12,7 @@ use super::find;
 use super::node::manager_status;
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::node::NodeInspect;
 use crate::docker::cli::print::{
     self, InspectFormat, ManagerPretty, ManagerStatus, NodePretty, ServicePretty,
@@ -29,8 +29,8 @@ use crate::state::model::{Node, Service, Task};
 pub const MANAGER_PORT: u16 = 2377;
 
 /// `docker service inspect`
-pub(super) fn services(context: &Context, command: &ServiceInspect) -> Outcome {
-    let missing = |name: &str| Outcome::refused(format!("Error: no such service: {name}"));
+pub(super) fn services(context: &Context, command: &ServiceInspect) -> CommandOutput {
+    let missing = |name: &str| CommandOutput::refused(format!("Error: no such service: {name}"));
     let (found, refusal) = look_up(&command.services, |name| {
         find::service(context, name).map_err(|refusal| {
             if refusal.is_not_found() {
@@ -54,7 +54,7 @@ pub(super) fn services(context: &Context, command: &ServiceInspect) -> Outcome {
 }
 
 /// `docker node inspect`
-pub(super) fn nodes(context: &Context, at: NodeId, command: &NodeInspect) -> Outcome {
+pub(super) fn nodes(context: &Context, at: NodeId, command: &NodeInspect) -> CommandOutput {
     let (found, refusal) = look_up(&command.nodes, |name| find::node(context, name, Some(at)));
     let printed = if command.format == InspectFormat::Pretty {
         let pretty: Vec<NodePretty> = found.iter().map(|one| node_pretty(context, one)).collect();
@@ -67,12 +67,12 @@ pub(super) fn nodes(context: &Context, at: NodeId, command: &NodeInspect) -> Out
 }
 
 /// Looks up several names. Returns the objects that exist, and the errors for the others in one outcome.
-pub(super) fn look_up<T, E: Into<Outcome>>(
+pub(super) fn look_up<T, E: Into<CommandOutput>>(
     names: &[String],
     find: impl Fn(&str) -> Result<Arc<T>, E>,
-) -> (Vec<Arc<T>>, Option<Outcome>) {
+) -> (Vec<Arc<T>>, Option<CommandOutput>) {
     let mut found = Vec::new();
-    let mut refusal: Option<Outcome> = None;
+    let mut refusal: Option<CommandOutput> = None;
     for name in names {
         match (find(name).map_err(Into::into), &mut refusal) {
             (Ok(object), _) => found.push(object),
@@ -84,9 +84,12 @@ pub(super) fn look_up<T, E: Into<Outcome>>(
 }
 
 /// Joins the printed objects and the errors for the missing ones.
-pub(super) fn finish(printed: Result<String, Outcome>, refusal: Option<Outcome>) -> Outcome {
+pub(super) fn finish(
+    printed: Result<String, CommandOutput>,
+    refusal: Option<CommandOutput>,
+) -> CommandOutput {
     match printed {
-        Ok(text) => super::join(std::iter::once(Outcome::printed(text)).chain(refusal)),
+        Ok(text) => super::join(std::iter::once(CommandOutput::printed(text)).chain(refusal)),
         Err(wrong_template) => wrong_template,
     }
 }

@@ -1,6 +1,6 @@
 //! The output of list commands.
 
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::print::Format;
 use crate::state::context::Context;
 
@@ -8,10 +8,10 @@ use crate::state::context::Context;
 pub(super) fn print_list(
     context: &Context,
     format: &Format,
-    render: impl FnOnce() -> Result<String, Outcome>,
-) -> Outcome {
+    render: impl FnOnce() -> Result<String, CommandOutput>,
+) -> CommandOutput {
     if context.discards_output && *format == Format::Table {
-        return Outcome::default();
+        return CommandOutput::default();
     }
-    render().map_or_else(|refusal| refusal, Outcome::printed)
+    render().map_or_else(|refusal| refusal, CommandOutput::printed)
 }

@@ -9,16 +9,16 @@
 
 use super::wait::Wait;
 use super::{Execution, find};
-use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::print::{self, LogSource};
 use crate::docker::cli::service::ServiceLogs;
 use crate::docker::cli::values::parse_moment;
 use crate::docker::wait_step::WaitStep;
 use crate::manager::control::Refusal;
-use crate::node::agent::Process;
+use crate::node::agent::ProcessBehaviour;
 use crate::state::context::Context;
 use crate::state::model::{NodeState, ServiceMode, Task};
 use crate::state::template::spec_on_node;
@@ -26,7 +26,7 @@ use crate::swarm::Swarm;
 
 /// The source of the logs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Target {
+enum LogTarget {
     Service(ServiceId),
     Task(TaskId),
 }
@@ -45,7 +45,7 @@ enum Layout {
 /// A terminal that follows the output of containers.
 #[derive(Clone, Debug)]
 pub(super) struct Follow {
-    target: Target,
+    target: LogTarget,
     layout: Layout,
     /// Lines up to this time have been printed.
     told_until: SimTime,
@@ -66,7 +66,7 @@ impl Follow {
         let mut lines: Vec<(SimTime, usize, TaskId, String)> = Vec::new();
         let mut next: Option<SimTime> = None;
         for (node, task) in places(&swarm.kernel, self.target) {
-            let Some(output) = Output::of(swarm, node, task) else {
+            let Some(output) = ContainerOutput::of(swarm, node, task) else {
                 continue;
             };
             if from <= now {
@@ -124,12 +124,12 @@ impl Layout {
 }
 
 /// The output of one container.
-struct Output<'s> {
+struct ContainerOutput<'s> {
     container: &'s crate::node::agent::Container,
-    process: Process<'s>,
+    process: ProcessBehaviour<'s>,
 }
 
-impl<'s> Output<'s> {
+impl<'s> ContainerOutput<'s> {
     fn of(swarm: &'s Swarm, node: NodeId, task: TaskId) -> Option<Self> {
         if !swarm.is_up(node) {
             return None;
@@ -137,7 +137,7 @@ impl<'s> Output<'s> {
         let stored = swarm.kernel.store.task(task)?;
         let container = swarm.agent(node)?.container(task)?;
         let spec = spec_on_node(&swarm.kernel, stored);
-        let process = Process::of(&swarm.kernel.settings, &spec, task);
+        let process = ProcessBehaviour::of(&swarm.kernel.settings, &spec, task);
         Some(Self { container, process })
     }
 
@@ -152,16 +152,16 @@ impl<'s> Output<'s> {
 }
 
 /// The tasks that have the output of a target, with their nodes, in order of slot.
-fn places(context: &Context, target: Target) -> Vec<(NodeId, TaskId)> {
+fn places(context: &Context, target: LogTarget) -> Vec<(NodeId, TaskId)> {
     let place = |task: &Task| task.node_id.map(|node| (node, task.id));
     match target {
-        Target::Service(service) => {
+        LogTarget::Service(service) => {
             let tasks = context.store.tasks_of_service(service);
             let mut tasks: Vec<&Task> = tasks.map(|task| &**task).collect();
             tasks.order_by_key(|task| (task.slot, task.id));
             tasks.into_iter().filter_map(place).collect()
         }
-        Target::Task(task) => {
+        LogTarget::Task(task) => {
             let task = context.store.task(task);
             task.and_then(|task| place(task)).into_iter().collect()
         }
@@ -201,23 +201,23 @@ pub(super) fn service_logs(swarm: &Swarm, command: &ServiceLogs) -> Execution {
                 _ => 1,
             };
             let is_tty = service.spec.task.container.runtime.tty;
-            (Target::Service(service.id), is_tty, largest)
+            (LogTarget::Service(service.id), is_tty, largest)
         }
         Err(refusal) if !refusal.is_not_found() => return refusal.into(),
         Err(_) => match find::task(context, &command.target) {
             Ok(task) => {
                 let is_tty = task.spec.container.runtime.tty;
-                (Target::Task(task.id), is_tty, task.slot)
+                (LogTarget::Task(task.id), is_tty, task.slot)
             }
             Err(refusal) if !refusal.is_not_found() => return refusal.into(),
             Err(_) => {
                 let message = format!("no such task or service: {}", command.target);
-                return Outcome::refused(message).into();
+                return CommandOutput::refused(message).into();
             }
         },
     };
     if is_tty && !command.raw {
-        return Outcome::refused("tty service logs only supported with --raw").into();
+        return CommandOutput::refused("tty service logs only supported with --raw").into();
     }
     let from = match since("since", &command.since, context.now) {
         Ok(from) => from.unwrap_or(SimTime::ZERO),
@@ -233,7 +233,7 @@ pub(super) fn service_logs(swarm: &Swarm, command: &ServiceLogs) -> Execution {
         // `--raw`, which prints no names.
         slot_digits: largest_slot.to_string().len(),
     };
-    let printed = Outcome::printed(past(swarm, target, &layout, from, context.now, tail));
+    let printed = CommandOutput::printed(past(swarm, target, &layout, from, context.now, tail));
     answer(swarm, target, layout, command.follow, printed, || {
         missing(swarm, target)
     })
@@ -247,8 +247,8 @@ pub(in crate::docker) fn sent(
 ) -> Result<String, Refusal> {
     let context = &swarm.kernel;
     let target = match find::service(context, target) {
-        Ok(service) => Target::Service(service.id),
-        Err(_) => Target::Task(find::task(context, target)?.id),
+        Ok(service) => LogTarget::Service(service.id),
+        Err(_) => LogTarget::Task(find::task(context, target)?.id),
     };
     let layout = Layout::Sent {
         timestamps: options.timestamps,
@@ -262,7 +262,7 @@ pub(in crate::docker) fn sent(
 /// The output so far: the last `tail` lines of every container.
 fn past(
     swarm: &Swarm,
-    target: Target,
+    target: LogTarget,
     layout: &Layout,
     from: SimTime,
     until: SimTime,
@@ -271,7 +271,7 @@ fn past(
     let mut text = String::new();
     let mut sources = BTreeMap::new();
     for (node, task) in places(&swarm.kernel, target) {
-        let Some(output) = Output::of(swarm, node, task) else {
+        let Some(output) = ContainerOutput::of(swarm, node, task) else {
             continue;
         };
         let lines = output.lines(from, until);
@@ -285,10 +285,10 @@ fn past(
 
 fn answer(
     swarm: &Swarm,
-    target: Target,
+    target: LogTarget,
     layout: Layout,
     follow: bool,
-    mut printed: Outcome,
+    mut printed: CommandOutput,
     missing: impl Fn() -> Option<String>,
 ) -> Execution {
     if follow {
@@ -313,14 +313,14 @@ fn answer(
 }
 
 /// The reasons why some logs are missing (SwarmKit `manager/logbroker/subscription.go`).
-fn missing(swarm: &Swarm, target: Target) -> Option<String> {
+fn missing(swarm: &Swarm, target: LogTarget) -> Option<String> {
     let store = &swarm.kernel.store;
     let tasks: Vec<&Task> = match target {
-        Target::Service(service) => store
+        LogTarget::Service(service) => store
             .tasks_of_service(service)
             .map(|task| &**task)
             .collect(),
-        Target::Task(task) => store.task(task).map(|task| &**task).into_iter().collect(),
+        LogTarget::Task(task) => store.task(task).map(|task| &**task).into_iter().collect(),
     };
     let nodes: crate::base::collections::BTreeSet<NodeId> =
         tasks.iter().filter_map(|task| task.node_id).collect();

@@ -41,9 +41,9 @@ use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::docker::cli::network::NetworkCommand;
 use crate::docker::cli::node::NodeCommand;
 use crate::docker::cli::service::ServiceCommand;
-use crate::docker::cli::{Command, Outcome};
-use crate::docker::http::Answer;
-use crate::manager::control::{Code, Refusal};
+use crate::docker::cli::{CommandOutput, DockerCommand};
+use crate::docker::http::TimedResponse;
+use crate::manager::control::{GrpcCode, Refusal};
 use crate::shell::Process;
 use crate::state::context::Context;
 use crate::state::model::{Config, NodeRole, Secret};
@@ -56,15 +56,15 @@ pub const NO_NODE: NodeId = NodeId(u32::MAX);
 #[derive(Clone, Debug)]
 pub enum Execution {
     /// It has ended.
-    Ended(Outcome),
+    Ended(CommandOutput),
     /// An engine has answered a request. The outcome has what the program prints.
-    Answered(Answer, Outcome),
+    Answered(TimedResponse, CommandOutput),
     /// It blocks its terminal. The outcome has the output so far.
-    Waits(Outcome, Vec<Wait>),
+    Waits(CommandOutput, Vec<Wait>),
     /// It runs in a container, and ends when that process does.
     Process(Box<ContainerProcess>),
     /// It continues once the manager has processed its first part.
-    Then(Outcome, Next),
+    Then(CommandOutput, Continuation),
 }
 
 /// A program that `docker exec` starts.
@@ -84,7 +84,7 @@ pub struct ContainerProcess {
 
 /// The rest of a command, which runs after the manager has processed its first part.
 #[derive(Clone, Debug)]
-pub enum Next {
+pub enum Continuation {
     /// Networks of stacks are removed.
     RemoveNetworks {
         /// For each stack: its name, the names of its networks, and whether removing something else has
@@ -101,11 +101,11 @@ pub enum Next {
 pub fn go_on(
     context: &mut Context,
     at: NodeId,
-    printed: Outcome,
-    next: &Next,
-) -> (Outcome, Vec<Wait>) {
+    printed: CommandOutput,
+    next: &Continuation,
+) -> (CommandOutput, Vec<Wait>) {
     match next {
-        Next::RemoveNetworks {
+        Continuation::RemoveNetworks {
             stacks,
             awaited,
             later,
@@ -126,76 +126,80 @@ impl From<Refusal> for Execution {
     }
 }
 
-impl From<Outcome> for Execution {
-    fn from(outcome: Outcome) -> Self {
+impl From<CommandOutput> for Execution {
+    fn from(outcome: CommandOutput) -> Self {
         Self::Ended(outcome)
     }
 }
 
 /// Runs a command at a node.
-pub fn run(swarm: &mut Swarm, at: NodeId, command: &Command) -> Execution {
+pub fn run(swarm: &mut Swarm, at: NodeId, command: &DockerCommand) -> Execution {
     let context = &mut swarm.kernel;
     if matches!(
         command,
-        Command::Service(_)
-            | Command::Node(_)
-            | Command::Swarm(_)
-            | Command::Config(_)
-            | Command::Secret(_)
+        DockerCommand::Service(_)
+            | DockerCommand::Node(_)
+            | DockerCommand::Swarm(_)
+            | DockerCommand::Config(_)
+            | DockerCommand::Secret(_)
     ) && let Some(refusal) = refuse_without_manager(context, at)
     {
         return needs::refused(command, refusal).into();
     }
     match command {
-        Command::Service(ServiceCommand::Create(create)) => service::create(context, create),
-        Command::Service(ServiceCommand::Ls(ls)) => service::ls(context, ls).into(),
-        Command::Service(ServiceCommand::Ps(ps)) => service::ps(context, at, ps).into(),
-        Command::Service(ServiceCommand::Scale(scale)) => service::scale(context, scale),
-        Command::Service(ServiceCommand::Rm(rm)) => service::rm(context, rm).into(),
-        Command::Service(ServiceCommand::Inspect(look)) => inspect::services(context, look).into(),
-        Command::Service(ServiceCommand::Rollback(back)) => update::rollback(context, back),
-        Command::Service(ServiceCommand::Update(change)) => update::update(context, change),
-        Command::Node(NodeCommand::Ls(ls)) => node::ls(context, at, ls).into(),
-        Command::Node(NodeCommand::Update(update)) => node::update(context, update).into(),
-        Command::Node(NodeCommand::Inspect(look)) => inspect::nodes(context, at, look).into(),
-        Command::Node(NodeCommand::Promote(change) | NodeCommand::Demote(change)) => {
+        DockerCommand::Service(ServiceCommand::Create(create)) => service::create(context, create),
+        DockerCommand::Service(ServiceCommand::Ls(ls)) => service::ls(context, ls).into(),
+        DockerCommand::Service(ServiceCommand::Ps(ps)) => service::ps(context, at, ps).into(),
+        DockerCommand::Service(ServiceCommand::Scale(scale)) => service::scale(context, scale),
+        DockerCommand::Service(ServiceCommand::Rm(rm)) => service::rm(context, rm).into(),
+        DockerCommand::Service(ServiceCommand::Inspect(look)) => {
+            inspect::services(context, look).into()
+        }
+        DockerCommand::Service(ServiceCommand::Rollback(back)) => update::rollback(context, back),
+        DockerCommand::Service(ServiceCommand::Update(change)) => update::update(context, change),
+        DockerCommand::Node(NodeCommand::Ls(ls)) => node::ls(context, at, ls).into(),
+        DockerCommand::Node(NodeCommand::Update(update)) => node::update(context, update).into(),
+        DockerCommand::Node(NodeCommand::Inspect(look)) => inspect::nodes(context, at, look).into(),
+        DockerCommand::Node(NodeCommand::Promote(change) | NodeCommand::Demote(change)) => {
             node::change_role(context, change).into()
         }
-        Command::Node(NodeCommand::Rm(rm)) => node::rm(context, rm).into(),
-        Command::Node(NodeCommand::Ps(ps)) => node::ps(context, at, ps).into(),
-        Command::Swarm(command) => swarm::run(context, at, command),
-        Command::Network(NetworkCommand::Create(create)) => {
+        DockerCommand::Node(NodeCommand::Rm(rm)) => node::rm(context, rm).into(),
+        DockerCommand::Node(NodeCommand::Ps(ps)) => node::ps(context, at, ps).into(),
+        DockerCommand::Swarm(command) => swarm::run(context, at, command),
+        DockerCommand::Network(NetworkCommand::Create(create)) => {
             network::create(context, at, create).into()
         }
-        Command::Network(NetworkCommand::Ls(ls)) => network::ls(context, at, ls).into(),
-        Command::Network(NetworkCommand::Inspect(look)) => {
+        DockerCommand::Network(NetworkCommand::Ls(ls)) => network::ls(context, at, ls).into(),
+        DockerCommand::Network(NetworkCommand::Inspect(look)) => {
             network::inspect(context, at, look).into()
         }
-        Command::Network(NetworkCommand::Rm(rm)) => network::rm(context, at, rm).into(),
-        Command::Config(command) => data_object::run::<Config>(context, command).into(),
-        Command::Secret(command) => data_object::run::<Secret>(context, command).into(),
-        Command::Image(command) => image::run(swarm, at, command).unwrap_or_else(Execution::from),
-        Command::Stack(command) => stack::run(context, at, command),
-        Command::Volume(command) => volume::run(swarm, at, command).into(),
-        Command::Disk(command) => disk::run(swarm, at, command).into(),
-        Command::Events(command) => events::events(swarm, at, command),
-        Command::Info(format) => engine::info(swarm, at, format).into(),
-        Command::Version(format) => engine::version(context, at, format).into(),
-        Command::Container(command) => container::run(swarm, at, command),
-        Command::Service(ServiceCommand::Logs(logs)) => logs::service_logs(swarm, logs),
-        Command::Other(invocation) if invocation.path == ["cp"] => {
+        DockerCommand::Network(NetworkCommand::Rm(rm)) => network::rm(context, at, rm).into(),
+        DockerCommand::Config(command) => data_object::run::<Config>(context, command).into(),
+        DockerCommand::Secret(command) => data_object::run::<Secret>(context, command).into(),
+        DockerCommand::Image(command) => {
+            image::run(swarm, at, command).unwrap_or_else(Execution::from)
+        }
+        DockerCommand::Stack(command) => stack::run(context, at, command),
+        DockerCommand::Volume(command) => volume::run(swarm, at, command).into(),
+        DockerCommand::Disk(command) => disk::run(swarm, at, command).into(),
+        DockerCommand::Events(command) => events::events(swarm, at, command),
+        DockerCommand::Info(format) => engine::info(swarm, at, format).into(),
+        DockerCommand::Version(format) => engine::version(context, at, format).into(),
+        DockerCommand::Container(command) => container::run(swarm, at, command),
+        DockerCommand::Service(ServiceCommand::Logs(logs)) => logs::service_logs(swarm, logs),
+        DockerCommand::Other(invocation) if invocation.path == ["cp"] => {
             cp::cp(swarm, at, &invocation.matches).into()
         }
-        Command::Other(invocation) if invocation.path == ["exec"] => {
+        DockerCommand::Other(invocation) if invocation.path == ["exec"] => {
             exec::exec(swarm, at, &invocation.matches)
         }
-        Command::Other(invocation) => not_yet(&invocation.path.join(" ")),
+        DockerCommand::Other(invocation) => not_yet(&invocation.path.join(" ")),
     }
 }
 
 /// The error for a command that is known but not simulated yet.
 fn not_yet(command: &str) -> Execution {
-    Outcome::not_simulated(format!("docker {command} is not simulated yet")).into()
+    CommandOutput::not_simulated(format!("docker {command} is not simulated yet")).into()
 }
 
 /// The error of a worker for requests about the swarm.
@@ -214,7 +218,7 @@ fn is_manager(context: &Context, at: NodeId) -> bool {
 
 /// The error of a node without a working manager.
 pub(super) fn refuse_without_manager(context: &Context, at: NodeId) -> Option<Refusal> {
-    let unavailable = |message: String| Some(Refusal::new(Code::Unavailable, message));
+    let unavailable = |message: String| Some(Refusal::new(GrpcCode::Unavailable, message));
     if context.raft.awaited_key(at).is_some() {
         return unavailable(
             "Swarm is encrypted and needs to be unlocked before it can be used. Please use \
@@ -241,10 +245,10 @@ pub(super) fn refuse_without_manager(context: &Context, at: NodeId) -> Option<Re
 }
 
 /// Joins several outcomes into one.
-fn join(outcomes: impl IntoIterator<Item = Outcome>) -> Outcome {
+fn join(outcomes: impl IntoIterator<Item = CommandOutput>) -> CommandOutput {
     outcomes
         .into_iter()
-        .fold(Outcome::default(), |mut all, outcome| {
+        .fold(CommandOutput::default(), |mut all, outcome| {
             all.append(&outcome);
             all
         })

@@ -8,8 +8,8 @@ use crate::docker::cli::service::ServiceCommand;
 use crate::docker::cli::stack::StackCommand;
 use crate::docker::cli::swarm::SwarmCommand;
 use crate::docker::cli::volume::VolumeCommand;
-use crate::docker::cli::{Command, Outcome};
-use crate::docker::http::{Request, Target};
+use crate::docker::cli::{CommandOutput, DockerCommand};
+use crate::docker::http::{Request, RequestTarget};
 use crate::manager::control::{ControlError, Refusal};
 
 /// What a command needs from the managers.
@@ -24,37 +24,37 @@ pub enum Needs {
 }
 
 /// What a command needs from the managers.
-pub(in crate::docker) fn of_command(command: &Command) -> Needs {
+pub(in crate::docker) fn of_command(command: &DockerCommand) -> Needs {
     match command {
-        Command::Events(_)
-        | Command::Image(_)
-        | Command::Version(_)
-        | Command::Container(_)
-        | Command::Disk(_)
-        | Command::Stack(StackCommand::Config(_))
-        | Command::Network(NetworkCommand::Ls(_) | NetworkCommand::Inspect(_))
-        | Command::Other(_) => Needs::Nothing,
-        Command::Info(_)
-        | Command::Service(
+        DockerCommand::Events(_)
+        | DockerCommand::Image(_)
+        | DockerCommand::Version(_)
+        | DockerCommand::Container(_)
+        | DockerCommand::Disk(_)
+        | DockerCommand::Stack(StackCommand::Config(_))
+        | DockerCommand::Network(NetworkCommand::Ls(_) | NetworkCommand::Inspect(_))
+        | DockerCommand::Other(_) => Needs::Nothing,
+        DockerCommand::Info(_)
+        | DockerCommand::Service(
             ServiceCommand::Ls(_)
             | ServiceCommand::Ps(_)
             | ServiceCommand::Inspect(_)
             | ServiceCommand::Logs(_),
         )
-        | Command::Stack(
+        | DockerCommand::Stack(
             StackCommand::Ls { .. } | StackCommand::Ps(_) | StackCommand::Services(_),
         )
-        | Command::Config(DataCommand::Ls { .. } | DataCommand::Inspect { .. })
-        | Command::Secret(DataCommand::Ls { .. } | DataCommand::Inspect { .. })
-        | Command::Node(NodeCommand::Ls(_) | NodeCommand::Ps(_) | NodeCommand::Inspect(_)) => {
+        | DockerCommand::Config(DataCommand::Ls { .. } | DataCommand::Inspect { .. })
+        | DockerCommand::Secret(DataCommand::Ls { .. } | DataCommand::Inspect { .. })
+        | DockerCommand::Node(NodeCommand::Ls(_) | NodeCommand::Ps(_) | NodeCommand::Inspect(_)) => {
             Needs::Answer
         }
-        Command::Network(NetworkCommand::Create(create))
+        DockerCommand::Network(NetworkCommand::Create(create))
             if super::network::local::is_meant(&create.spec, &create.scope) =>
         {
             Needs::Nothing
         }
-        Command::Volume(VolumeCommand::Create(create)) if create.cluster.is_none() => {
+        DockerCommand::Volume(VolumeCommand::Create(create)) if create.cluster.is_none() => {
             Needs::Nothing
         }
         _ => Needs::Write,
@@ -62,17 +62,21 @@ pub(in crate::docker) fn of_command(command: &Command) -> Needs {
 }
 
 /// The output of a command if the managers cannot answer.
-pub(in crate::docker) fn unavailable_to(command: &Command, error: ControlError) -> Outcome {
+pub(in crate::docker) fn unavailable_to(
+    command: &DockerCommand,
+    error: ControlError,
+) -> CommandOutput {
     match command {
-        Command::Service(ServiceCommand::Scale(scale)) => {
+        DockerCommand::Service(ServiceCommand::Scale(scale)) => {
             let names = scale.services.iter().map(|(name, _)| name);
             let errors: Vec<String> = names
                 .map(|name| format!("{name}: Error response from daemon: {error}"))
                 .collect();
-            Outcome::refused(errors.join("\n"))
+            CommandOutput::refused(errors.join("\n"))
         }
-        Command::Node(NodeCommand::Inspect(_)) | Command::Service(ServiceCommand::Inspect(_)) => {
-            let mut outcome = Outcome::refused(format!(
+        DockerCommand::Node(NodeCommand::Inspect(_))
+        | DockerCommand::Service(ServiceCommand::Inspect(_)) => {
+            let mut outcome = CommandOutput::refused(format!(
                 "Status: Error response from daemon: {error}, Code: 1"
             ));
             outcome.stdout.push_str("[]\n");
@@ -84,16 +88,16 @@ pub(in crate::docker) fn unavailable_to(command: &Command, error: ControlError) 
 
 /// The output of a command whose first request is refused (docker/cli `cli/command/inspect/inspector.go`,
 /// `cli/command/swarm/unlock_key.go`).
-pub(super) fn refused(command: &Command, refusal: Refusal) -> Outcome {
-    let mut outcome = Outcome::from(refusal);
+pub(super) fn refused(command: &DockerCommand, refusal: Refusal) -> CommandOutput {
+    let mut outcome = CommandOutput::from(refusal);
     let format = match command {
-        Command::Swarm(SwarmCommand::UnlockKey(key)) if !key.rotate => {
+        DockerCommand::Swarm(SwarmCommand::UnlockKey(key)) if !key.rotate => {
             return outcome.after("could not fetch unlock key: ");
         }
-        Command::Node(NodeCommand::Inspect(inspect)) => &inspect.format,
-        Command::Service(ServiceCommand::Inspect(inspect)) => &inspect.format,
-        Command::Config(DataCommand::Inspect { format, .. })
-        | Command::Secret(DataCommand::Inspect { format, .. }) => format,
+        DockerCommand::Node(NodeCommand::Inspect(inspect)) => &inspect.format,
+        DockerCommand::Service(ServiceCommand::Inspect(inspect)) => &inspect.format,
+        DockerCommand::Config(DataCommand::Inspect { format, .. })
+        | DockerCommand::Secret(DataCommand::Inspect { format, .. }) => format,
         _ => return outcome,
     };
     outcome.stdout += match format {
@@ -106,8 +110,8 @@ pub(super) fn refused(command: &Command, refusal: Refusal) -> Outcome {
 
 /// What a request needs from the managers.
 pub(in crate::docker) fn of_request(request: &Request) -> Needs {
-    let target = Target::read(&request.target);
-    match (target.path().as_slice(), request.is_question()) {
+    let target = RequestTarget::read(&request.target);
+    match (target.path().as_slice(), request.is_read_only()) {
         // These concern the machine, not its node.
         (
             ["swarm", "init" | "join" | "leave" | "unlock"]

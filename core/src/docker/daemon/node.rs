@@ -5,13 +5,13 @@ use std::sync::Arc;
 use super::list::print_list;
 use super::tasks::{TaskFilters, task_row};
 use super::{find, join};
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::ids::NodeId;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::node::{NodeLs, NodePs, NodeRm, NodeRoleChange, NodeUpdate};
 use crate::docker::cli::print::{self, ManagerStatus, NodeRow};
-use crate::docker::cli::values::Filter;
-use crate::manager::control::{self, Code, Refusal};
+use crate::docker::cli::values::ListFilter;
+use crate::manager::control::{self, GrpcCode, Refusal};
 use crate::state::context::Context;
 use crate::state::model::{Labels, Node, NodeRole, NodeSpec, Version};
 use crate::state::raft::Reachability;
@@ -31,7 +31,7 @@ pub fn manager_status(context: &Context, node: &Node) -> Option<ManagerStatus> {
 }
 
 /// `docker node ls`
-pub(super) fn ls(context: &Context, at: NodeId, command: &NodeLs) -> Outcome {
+pub(super) fn ls(context: &Context, at: NodeId, command: &NodeLs) -> CommandOutput {
     let nodes = match listed(context, &command.filters) {
         Ok(nodes) => nodes,
         Err(refusal) => return refusal.into(),
@@ -45,7 +45,7 @@ pub(super) fn ls(context: &Context, at: NodeId, command: &NodeLs) -> Outcome {
 /// The nodes that match the filters.
 pub(in crate::docker) fn listed(
     context: &Context,
-    filters: &[Filter],
+    filters: &[ListFilter],
 ) -> Result<Vec<Arc<Node>>, Refusal> {
     if let Some(unknown) = filters.iter().find(|it| !is_known_filter(&it.key)) {
         let message = format!("invalid filter '{}'", unknown.key);
@@ -87,8 +87,8 @@ fn is_known_filter(key: &str) -> bool {
 }
 
 /// The error for an invalid value of a filter.
-fn wrong_value(filters: &[Filter]) -> Option<Refusal> {
-    let is_wrong = |filter: &&Filter| match filter.key.as_str() {
+fn wrong_value(filters: &[ListFilter]) -> Option<Refusal> {
+    let is_wrong = |filter: &&ListFilter| match filter.key.as_str() {
         _ if filter.value.is_empty() => false,
         "role" => NodeRole::parse(&filter.value.to_ascii_lowercase()).is_none(),
         "membership" => {
@@ -98,19 +98,19 @@ fn wrong_value(filters: &[Filter]) -> Option<Refusal> {
         _ => false,
     };
     filters.iter().find(is_wrong).map(|filter| {
-        let Filter { key, value } = filter;
+        let ListFilter { key, value } = filter;
         let message = format!("Invalid {key} filter: '{value}'");
-        Refusal::new(Code::Unknown, message)
+        Refusal::new(GrpcCode::Unknown, message)
     })
 }
 
 /// Whether a node matches the filters. Values of one key are alternatives, except for labels; different keys
 /// must all match.
-fn passes(context: &Context, node: &Node, filters: &[Filter]) -> bool {
+fn passes(context: &Context, node: &Node, filters: &[ListFilter]) -> bool {
     let keys = ["id", "name", "role", "membership"];
     let alternatives = keys.into_iter().all(|key| {
         // An empty role or membership is ignored.
-        let is_asked = |filter: &&Filter| {
+        let is_asked = |filter: &&ListFilter| {
             filter.key == key && (matches!(key, "id" | "name") || !filter.value.is_empty())
         };
         let mut values = filters.iter().filter(is_asked).peekable();
@@ -123,7 +123,7 @@ fn passes(context: &Context, node: &Node, filters: &[Filter]) -> bool {
             })
     });
     let engine = node.description.as_ref().and_then(|it| it.engine.as_ref());
-    let has_label = |labels: &Labels, filter: &Filter| {
+    let has_label = |labels: &Labels, filter: &ListFilter| {
         let (key, value) = filter.value.split_once('=').unwrap_or((&filter.value, ""));
         let found = labels.get(key);
         found.is_some_and(|found| value.is_empty() || found == value)
@@ -137,7 +137,7 @@ fn passes(context: &Context, node: &Node, filters: &[Filter]) -> bool {
 }
 
 /// `docker node update`
-pub(super) fn update(context: &mut Context, command: &NodeUpdate) -> Outcome {
+pub(super) fn update(context: &mut Context, command: &NodeUpdate) -> CommandOutput {
     let node = match find::node(context, &command.node, None) {
         Ok(node) => node,
         Err(refusal) => return refusal.into(),
@@ -147,7 +147,7 @@ pub(super) fn update(context: &mut Context, command: &NodeUpdate) -> Outcome {
         Err(refusal) => return refusal,
     };
     match write(context, &node, node.meta.version, spec) {
-        Ok(()) => Outcome::printed(format!("{}\n", command.node)),
+        Ok(()) => CommandOutput::printed(format!("{}\n", command.node)),
         Err(refusal) => refusal.into(),
     }
 }
@@ -164,8 +164,8 @@ pub(in crate::docker) fn write(
 }
 
 /// `docker node promote` and `docker node demote`. The first failure ends the command.
-pub(super) fn change_role(context: &mut Context, command: &NodeRoleChange) -> Outcome {
-    let mut printed = Outcome::default();
+pub(super) fn change_role(context: &mut Context, command: &NodeRoleChange) -> CommandOutput {
+    let mut printed = CommandOutput::default();
     for name in &command.nodes {
         let changed = find::node(context, name, None).and_then(|node| {
             if node.spec.desired_role == command.role {
@@ -184,19 +184,19 @@ pub(super) fn change_role(context: &mut Context, command: &NodeRoleChange) -> Ou
 }
 
 /// `docker node rm`
-pub(super) fn rm(context: &mut Context, command: &NodeRm) -> Outcome {
+pub(super) fn rm(context: &mut Context, command: &NodeRm) -> CommandOutput {
     join(command.nodes.iter().map(|name| {
         let removed = find::node(context, name, None)
             .and_then(|node| Ok(control::remove_node(context, node.id, command.force)?));
         match removed {
-            Ok(()) => Outcome::printed(format!("{name}\n")),
+            Ok(()) => CommandOutput::printed(format!("{name}\n")),
             Err(refusal) => refusal.into(),
         }
     }))
 }
 
 /// `docker node ps`
-pub(super) fn ps(context: &Context, at: NodeId, command: &NodePs) -> Outcome {
+pub(super) fn ps(context: &Context, at: NodeId, command: &NodePs) -> CommandOutput {
     let mut nodes = Vec::new();
     let mut refusals = Vec::new();
     for name in &command.nodes {
@@ -225,5 +225,8 @@ pub(super) fn ps(context: &Context, at: NodeId, command: &NodePs) -> Outcome {
         return join(refusals);
     }
     let table = print::task_ls(rows, &command.options);
-    join(std::iter::once(table.map_or_else(|refusal| refusal, Outcome::printed)).chain(refusals))
+    join(
+        std::iter::once(table.map_or_else(|refusal| refusal, CommandOutput::printed))
+            .chain(refusals),
+    )
 }

@@ -3,7 +3,7 @@
 use super::Execution;
 use super::Wait;
 use crate::base::ids::{NodeId, TaskId};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::net_tools::fetch::{curl, wget};
 use crate::docker::net_tools::{look_up, ping};
 use crate::docker::wait_step::WaitStep;
@@ -35,7 +35,7 @@ pub fn ask_network(
         Some(Outside::Curl | Outside::Wget | Outside::Ping)
     ) && let Some(word) = arguments.iter().find(needs_ipv6)
     {
-        return Outcome::not_simulated(ipv6::refusal(&format!("{name} {word}"))).into();
+        return CommandOutput::not_simulated(ipv6::refusal(&format!("{name} {word}"))).into();
     }
     match program.program {
         Some(Outside::Curl) => begin(curl::start(asker, arguments).map(Wait::fetch), swarm),
@@ -43,27 +43,28 @@ pub fn ask_network(
         Some(Outside::Ping) => begin(ping::start(swarm, asker, arguments).map(Wait::ping), swarm),
         Some(Outside::Nslookup | Outside::Getent) if container.is_none() => {
             let why = "the names of services are known in containers: docker exec CONTAINER";
-            Outcome::not_simulated(format!("{name} is not simulated here; {why} {name} ...")).into()
+            CommandOutput::not_simulated(format!("{name} is not simulated here; {why} {name} ..."))
+                .into()
         }
         Some(Outside::Nslookup) => look_up::nslookup(swarm, container, arguments).into(),
         Some(Outside::Getent) => look_up::getent(swarm, container, arguments).into(),
         Some(Outside::Top) => {
-            Outcome::not_simulated("top is not simulated: docker ps lists what runs").into()
+            CommandOutput::not_simulated("top is not simulated: docker ps lists what runs").into()
         }
-        Some(Outside::Docker) | None => Outcome {
+        Some(Outside::Docker) | None => CommandOutput {
             stderr: not_found(name),
-            ..Outcome::not_simulated("").with_exit_code(127)
+            ..CommandOutput::not_simulated("").with_exit_code(127)
         }
         .into(),
     }
 }
 
 /// Polls a program for the first time: it ends at once or blocks its terminal.
-fn begin(started: Result<Wait, Outcome>, swarm: &mut Swarm) -> Execution {
+fn begin(started: Result<Wait, CommandOutput>, swarm: &mut Swarm) -> Execution {
     match started {
         Ok(mut wait) => match wait.poll(swarm) {
             WaitStep::Answered(outcome) => outcome.into(),
-            _ => Execution::Waits(Outcome::default(), vec![wait]),
+            _ => Execution::Waits(CommandOutput::default(), vec![wait]),
         },
         Err(refusal) => refusal.into(),
     }

@@ -9,17 +9,17 @@ use super::list::print_list;
 use super::tasks::{TaskFilters, task_row};
 use super::wait::Wait;
 use super::{Execution, find, join, network};
-use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::print::{self, ServiceRow};
 use crate::docker::cli::service::{
     ServiceCreate, ServiceLs, ServicePs, ServiceRm, ServiceScale, scaled,
 };
-use crate::docker::cli::values::Filter;
+use crate::docker::cli::values::ListFilter;
 use crate::docker::compose::env_file;
 use crate::manager::control::{self, Refusal};
-use crate::shell::Client;
+use crate::shell::HostShells;
 use crate::state::context::Context;
 use crate::state::model::{Service, ServiceMode, ServiceSpec, Task, TaskState};
 
@@ -53,7 +53,7 @@ pub(super) fn create(context: &mut Context, command: &ServiceCreate) -> Executio
     match control::create_service(context, spec) {
         Ok(id) => {
             let text = context.ids.text(id);
-            let mut printed = Outcome::printed(format!("{text}\n"));
+            let mut printed = CommandOutput::printed(format!("{text}\n"));
             printed.stderr = notice;
             if command.detach {
                 return printed.into();
@@ -61,20 +61,20 @@ pub(super) fn create(context: &mut Context, command: &ServiceCreate) -> Executio
             let wait = Wait::new(id, text, command.quiet);
             Execution::Waits(printed, vec![wait])
         }
-        Err(error) => Outcome::from(error).into(),
+        Err(error) => CommandOutput::from(error).into(),
     }
 }
 
 /// Adds the variables of env files before those of flags. A name without a value gets the value from the
 /// client's environment (docker/cli `opts/{env,parse}.go`).
 pub(super) fn complete_environment(
-    client: &Client,
+    client: &HostShells,
     env: &mut Vec<String>,
     files: &[String],
-) -> Result<(), Outcome> {
+) -> Result<(), CommandOutput> {
     let mut read: Vec<(String, Option<String>)> = Vec::new();
     for name in files {
-        let refused = |why: String| Outcome::refused(why).as_mistake();
+        let refused = |why: String| CommandOutput::refused(why).as_mistake();
         // Line by line, because the order of the file is kept.
         for line in client.read(name).map_err(refused)?.lines() {
             let mut variable = BTreeMap::new();
@@ -99,7 +99,7 @@ pub(super) fn complete_environment(
 }
 
 /// Makes the sources of mounts absolute that start with a dot (docker/cli `opts/mount.go`).
-pub(super) fn complete_mounts(client: &Client, spec: &mut ServiceSpec) {
+pub(super) fn complete_mounts(client: &HostShells, spec: &mut ServiceSpec) {
     for mount in &mut Arc::make_mut(&mut spec.task).container.mounts {
         if mount.source.starts_with('.') {
             mount.source = client.path(&mount.source);
@@ -141,7 +141,7 @@ pub(super) fn invent_name(mut attempt: usize, is_free: &dyn Fn(&str) -> bool) ->
 }
 
 /// `docker service ls`
-pub(super) fn ls(context: &Context, command: &ServiceLs) -> Outcome {
+pub(super) fn ls(context: &Context, command: &ServiceLs) -> CommandOutput {
     let services = match listed(context, &command.filters) {
         Ok(services) => services,
         Err(refusal) => return refusal.into(),
@@ -155,10 +155,10 @@ pub(super) fn ls(context: &Context, command: &ServiceLs) -> Outcome {
 /// The services that match the filters.
 pub(in crate::docker) fn listed<'k>(
     context: &'k Context,
-    filters: &'k [Filter],
+    filters: &'k [ListFilter],
 ) -> Result<impl Iterator<Item = &'k Arc<Service>>, Refusal> {
     let known = ["id", "name", "label", "mode", "runtime"];
-    let is_known = |filter: &&Filter| known.contains(&filter.key.as_str());
+    let is_known = |filter: &&ListFilter| known.contains(&filter.key.as_str());
     if let Some(unknown) = filters.iter().find(|filter| !is_known(filter)) {
         return Err(Refusal::invalid(format!(
             "invalid filter '{}'",
@@ -169,13 +169,13 @@ pub(in crate::docker) fn listed<'k>(
     Ok(services.filter(|service| is_listed(context, service, filters)))
 }
 
-fn is_listed(context: &Context, service: &Service, filters: &[Filter]) -> bool {
+fn is_listed(context: &Context, service: &Service, filters: &[ListFilter]) -> bool {
     let passes = |key: &str, holds: &dyn Fn(&str) -> bool| {
         let mut values = filters.iter().filter(|filter| filter.key == key).peekable();
         values.peek().is_none() || values.any(|filter| holds(&filter.value))
     };
     let has_label =
-        |filter: &Filter| find::has_label(&service.spec.annotations.labels, &filter.value);
+        |filter: &ListFilter| find::has_label(&service.spec.annotations.labels, &filter.value);
     // Only the container runtime is simulated.
     passes("runtime", &|value| value == "container")
         && passes("id", &|value| {
@@ -237,18 +237,18 @@ pub(in crate::docker) fn row(context: &Context, service: &Service) -> ServiceRow
 }
 
 /// `docker service ps`
-pub(super) fn ps(context: &Context, at: NodeId, command: &ServicePs) -> Outcome {
+pub(super) fn ps(context: &Context, at: NodeId, command: &ServicePs) -> CommandOutput {
     let mut services: Vec<ServiceId> = Vec::new();
     let mut missing = Vec::new();
     for name in &command.services {
         match find::service(context, name) {
             Ok(service) => services.push(service.id),
             Err(refusal) if !refusal.is_not_found() => {
-                return Outcome::refused(format!(
+                return CommandOutput::refused(format!(
                     "multiple services found with provided prefix: {name}"
                 ));
             }
-            Err(_) => missing.push(Outcome::refused(format!("no such service: {name}"))),
+            Err(_) => missing.push(CommandOutput::refused(format!("no such service: {name}"))),
         }
     }
     if missing.len() == command.services.len() {
@@ -275,7 +275,7 @@ pub(super) fn ps(context: &Context, at: NodeId, command: &ServicePs) -> Outcome 
 
 /// `docker service scale`
 pub(super) fn scale(context: &mut Context, command: &ServiceScale) -> Execution {
-    let mut printed = Outcome::default();
+    let mut printed = CommandOutput::default();
     let mut waits = Vec::new();
     let mut errors = Vec::new();
     for (name, count) in &command.services {
@@ -293,7 +293,7 @@ pub(super) fn scale(context: &mut Context, command: &ServiceScale) -> Execution 
         }
     }
     if !errors.is_empty() {
-        printed.append(&Outcome::refused(errors.join("\n")));
+        printed.append(&CommandOutput::refused(errors.join("\n")));
     }
     if command.detach || waits.is_empty() {
         return printed.into();
@@ -311,12 +311,12 @@ fn scale_one(context: &mut Context, name: &str, count: u64) -> Result<ServiceId,
 }
 
 /// `docker service rm`
-pub(super) fn rm(context: &mut Context, command: &ServiceRm) -> Outcome {
+pub(super) fn rm(context: &mut Context, command: &ServiceRm) -> CommandOutput {
     join(command.services.iter().map(|name| {
         let removed = find::service(context, name)
             .and_then(|service| Ok(control::remove_service(context, service.id)?));
         match removed {
-            Ok(()) => Outcome::printed(format!("{name}\n")),
+            Ok(()) => CommandOutput::printed(format!("{name}\n")),
             Err(refusal) => refusal.into(),
         }
     }))

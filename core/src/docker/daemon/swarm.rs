@@ -4,7 +4,7 @@
 //! in `simulation::membership`, because they concern machines.
 
 use crate::base::ids::NodeId;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::print;
 use crate::docker::cli::swarm::{
     SwarmCa, SwarmCommand, SwarmJoinToken, SwarmUnlockKey, SwarmUpdate,
@@ -26,17 +26,17 @@ pub(super) fn run(context: &mut Context, at: NodeId, command: &SwarmCommand) -> 
 }
 
 /// Runs a command that ends at once.
-fn answer(context: &mut Context, at: NodeId, command: &SwarmCommand) -> Outcome {
+fn answer(context: &mut Context, at: NodeId, command: &SwarmCommand) -> CommandOutput {
     match command {
         SwarmCommand::JoinToken(token) => join_token(context, at, *token),
         SwarmCommand::UnlockKey(key) => unlock_key(context, *key),
         SwarmCommand::Update(update) => self::update(context, update),
-        SwarmCommand::Unlock => Outcome::refused("Error: swarm is not locked"),
+        SwarmCommand::Unlock => CommandOutput::refused("Error: swarm is not locked"),
         SwarmCommand::Ca(_)
         | SwarmCommand::Init(_)
         | SwarmCommand::Join(_)
         | SwarmCommand::Leave(_) => {
-            Outcome::not_simulated("this line is not simulated here: it needs a machine")
+            CommandOutput::not_simulated("this line is not simulated here: it needs a machine")
         }
     }
 }
@@ -46,7 +46,7 @@ fn send(
     context: &mut Context,
     rotation: Rotation,
     change: impl FnOnce(&mut ClusterSpec),
-) -> Result<(), Outcome> {
+) -> Result<(), CommandOutput> {
     let cluster = context.store.cluster();
     let (seen, mut spec) = (cluster.meta.version, cluster.spec.clone());
     change(&mut spec);
@@ -54,7 +54,7 @@ fn send(
 }
 
 /// `docker swarm update`
-fn update(context: &mut Context, command: &SwarmUpdate) -> Outcome {
+fn update(context: &mut Context, command: &SwarmUpdate) -> CommandOutput {
     let is_locked = |context: &Context| {
         let spec = &context.store.cluster().spec;
         spec.encryption_config.auto_lock_managers
@@ -70,11 +70,11 @@ fn update(context: &mut Context, command: &SwarmUpdate) -> Outcome {
     if is_locked(context) && !was_locked {
         printed += &print::unlock_command(&unlock_key_text(context));
     }
-    Outcome::printed(printed)
+    CommandOutput::printed(printed)
 }
 
 /// `docker swarm join-token`
-fn join_token(context: &mut Context, at: NodeId, command: SwarmJoinToken) -> Outcome {
+fn join_token(context: &mut Context, at: NodeId, command: SwarmJoinToken) -> CommandOutput {
     let role = command.role;
     let mut printed = String::new();
     if command.rotate {
@@ -92,21 +92,21 @@ fn join_token(context: &mut Context, at: NodeId, command: SwarmJoinToken) -> Out
     }
     let token = ca::join_token(context.settings.seed, context.store.cluster(), role);
     if command.quiet {
-        return Outcome::printed(format!("{token}\n"));
+        return CommandOutput::printed(format!("{token}\n"));
     }
     if let Some(node) = context.store.node(at) {
         printed += &print::join_command(role, &token, &manager_address(node));
     }
-    Outcome::printed(printed)
+    CommandOutput::printed(printed)
 }
 
 /// `docker swarm unlock-key`
-fn unlock_key(context: &mut Context, command: SwarmUnlockKey) -> Outcome {
+fn unlock_key(context: &mut Context, command: SwarmUnlockKey) -> CommandOutput {
     let mut printed = String::new();
     if command.rotate {
         let spec = &context.store.cluster().spec;
         if !spec.encryption_config.auto_lock_managers {
-            return Outcome::refused("cannot rotate because autolock is not turned on");
+            return CommandOutput::refused("cannot rotate because autolock is not turned on");
         }
         let rotation = Rotation {
             manager_unlock_key: true,
@@ -121,9 +121,9 @@ fn unlock_key(context: &mut Context, command: SwarmUnlockKey) -> Outcome {
     }
     let key = unlock_key_text(context);
     if key.is_empty() {
-        return Outcome::refused("no unlock key is set");
+        return CommandOutput::refused("no unlock key is set");
     }
-    Outcome::printed(if command.quiet {
+    CommandOutput::printed(if command.quiet {
         format!("{key}\n")
     } else {
         printed + &print::unlock_command(&key)
@@ -146,7 +146,7 @@ fn ca(context: &mut Context, command: &SwarmCa) -> Execution {
     if !command.rotate {
         let root = context.store.cluster().root_ca.root;
         let text = ca::root_certificate(context.settings.seed, root);
-        return Outcome::printed(text).into();
+        return CommandOutput::printed(text).into();
     }
     let sent = send(context, Rotation::default(), |spec| {
         command.settings.apply(spec);
@@ -154,7 +154,7 @@ fn ca(context: &mut Context, command: &SwarmCa) -> Execution {
     });
     match sent {
         Err(refusal) => refusal.into(),
-        Ok(()) if command.detach => Outcome::default().into(),
-        Ok(()) => Execution::Waits(Outcome::default(), vec![Wait::roots(command.quiet)]),
+        Ok(()) if command.detach => CommandOutput::default().into(),
+        Ok(()) => Execution::Waits(CommandOutput::default(), vec![Wait::roots(command.quiet)]),
     }
 }

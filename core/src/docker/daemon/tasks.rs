@@ -6,8 +6,8 @@
 use super::find;
 use crate::base::ids::{NodeId, ServiceId};
 use crate::docker::cli::print::{TaskListOptions, TaskRow};
-use crate::docker::cli::values::Filter;
-use crate::manager::control::{Code, Refusal};
+use crate::docker::cli::values::ListFilter;
+use crate::manager::control::{GrpcCode, Refusal};
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::state::context::Context;
 use crate::state::model::{Task, TaskState};
@@ -15,7 +15,7 @@ use crate::state::naming;
 
 /// Filters on tasks. Values of one key are alternatives, except for labels; different keys must all match.
 pub(in crate::docker) struct TaskFilters<'f> {
-    filters: &'f [Filter],
+    filters: &'f [ListFilter],
     nodes: Vec<NodeId>,
     services: Vec<ServiceId>,
     states: Vec<TaskState>,
@@ -26,7 +26,7 @@ impl<'f> TaskFilters<'f> {
     pub(in crate::docker) fn read(
         context: &Context,
         at: NodeId,
-        filters: &'f [Filter],
+        filters: &'f [ListFilter],
     ) -> Result<Self, Refusal> {
         let known = [
             "id",
@@ -49,14 +49,14 @@ impl<'f> TaskFilters<'f> {
             services: Vec::new(),
             states: Vec::new(),
         };
-        for Filter { key, value } in filters {
+        for ListFilter { key, value } in filters {
             match key.as_str() {
                 "node" => read.nodes.push(find::node(context, value, Some(at))?.id),
                 "service" => read.services.push(find::service(context, value)?.id),
                 _ => {}
             }
         }
-        for Filter { key, value } in filters {
+        for ListFilter { key, value } in filters {
             if key == "desired-state" && !value.is_empty() {
                 let word = value.to_ascii_lowercase();
                 let state = TaskState::ALL
@@ -65,7 +65,7 @@ impl<'f> TaskFilters<'f> {
                     .copied();
                 read.states.push(state.ok_or_else(|| {
                     let message = format!("Invalid desired-state filter: '{value}'");
-                    Refusal::new(Code::Unknown, message)
+                    Refusal::new(GrpcCode::Unknown, message)
                 })?);
             }
         }
@@ -89,7 +89,7 @@ impl<'f> TaskFilters<'f> {
             values.peek().is_none() || values.any(|filter| holds(&filter.value))
         };
         let service = task.service_id.and_then(|id| context.store.service(id));
-        let has_label = |filter: &Filter| {
+        let has_label = |filter: &ListFilter| {
             let (key, value) = filter.value.split_once('=').unwrap_or((&filter.value, ""));
             let labels = service.map(|service| &service.spec.annotations.labels);
             let found = labels.and_then(|labels| labels.get(key));

@@ -8,7 +8,7 @@ use super::image::{Lookup, pin};
 use super::service::{complete_environment, complete_mounts};
 use super::wait::Wait;
 use super::{Execution, find};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::service::{ServiceRollback, ServiceUpdate};
 use crate::manager::control;
 use crate::state::context::Context;
@@ -46,7 +46,7 @@ pub(super) fn update(context: &mut Context, command: &ServiceUpdate) -> Executio
     let notice = pin(context, &mut spec, lookup);
     let version = service.meta.version;
     if let Err(error) = control::update_service(context, service.id, version, spec) {
-        return Outcome::from(error).into();
+        return CommandOutput::from(error).into();
     }
     let wait = Wait::new(service.id, command.service.clone(), command.quiet);
     answer(&command.service, command.detach, notice, wait)
@@ -65,7 +65,7 @@ fn back(context: &mut Context, name: &str, detach: bool, quiet: bool) -> Executi
     };
     let version = service.meta.version;
     if let Err(error) = control::rollback_service(context, service.id, version) {
-        return Outcome::from(error).into();
+        return CommandOutput::from(error).into();
     }
     let notice = String::new();
     answer(
@@ -78,7 +78,7 @@ fn back(context: &mut Context, name: &str, detach: bool, quiet: bool) -> Executi
 
 /// Prints the service as it was typed. Without `detach`, then waits until it has converged.
 fn answer(name: &str, detach: bool, notice: String, wait: Wait) -> Execution {
-    let mut printed = Outcome::printed(format!("{name}\n"));
+    let mut printed = CommandOutput::printed(format!("{name}\n"));
     printed.stderr = notice;
     if detach {
         printed.into()

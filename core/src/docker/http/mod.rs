@@ -2,7 +2,7 @@
 
 mod target;
 
-pub use target::Target;
+pub use target::RequestTarget;
 
 use std::fmt::Write as _;
 
@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use crate::base::time::SimTime;
 use crate::docker::cli::print;
-use crate::docker::cli::{CLIENT_VERSION, Outcome};
+use crate::docker::cli::{CLIENT_VERSION, CommandOutput};
 use crate::manager::control::Refusal;
 use crate::shell::quoted;
 use crate::state::api::{AuthConfig, ErrorResponse, from_body, to_base64};
@@ -70,13 +70,13 @@ impl Request {
     pub fn set_registry_auth(&mut self, header: &str) {
         self.login = (!header.trim().is_empty()).then(|| AuthConfig::of_header(header).is_login());
         let is_login = |body| from_body::<AuthConfig>(body).is_ok_and(|it| it.is_login());
-        if Target::read(&self.target).path() == ["auth"] && is_login(&self.body) {
+        if RequestTarget::read(&self.target).path() == ["auth"] && is_login(&self.body) {
             ANY_LOGIN.clone_into(&mut self.body);
         }
     }
 
     /// Whether it is read-only.
-    pub fn is_question(&self) -> bool {
+    pub fn is_read_only(&self) -> bool {
         matches!(self.method.as_str(), "GET" | "HEAD")
     }
 
@@ -108,7 +108,7 @@ impl Request {
     }
 
     /// Parses a `curl` command. Returns the request, and whether to print the headers of the response.
-    pub(super) fn read(words: &[&str]) -> Result<(Self, bool), Outcome> {
+    pub(super) fn read(words: &[&str]) -> Result<(Self, bool), CommandOutput> {
         let mut request = Self {
             method: String::new(),
             target: String::new(),
@@ -118,7 +118,8 @@ impl Request {
         };
         let (mut shows_head, mut words) = (false, words.iter().copied());
         let missing = |option: &str| {
-            Outcome::refused(format!("curl: option {option}: requires parameter")).with_exit_code(2)
+            CommandOutput::refused(format!("curl: option {option}: requires parameter"))
+                .with_exit_code(2)
         };
         while let Some(word) = words.next() {
             let mut value = || words.next().ok_or_else(|| missing(word));
@@ -127,7 +128,7 @@ impl Request {
                     let socket = value()?;
                     if socket != SOCKET {
                         let text = format!("curl: (7) Couldn't connect to server: {socket}");
-                        return Err(Outcome::refused(text).with_exit_code(7));
+                        return Err(CommandOutput::refused(text).with_exit_code(7));
                     }
                 }
                 "-X" | "--request" => value()?.clone_into(&mut request.method),
@@ -147,7 +148,7 @@ impl Request {
                 "-i" | "--include" | "-si" | "-is" => shows_head = true,
                 "-s" | "--silent" | "-S" | "--show-error" | "-sS" | "-g" | "--globoff" | "-sg" => {}
                 option if option.starts_with('-') => {
-                    return Err(Outcome::not_simulated(format!(
+                    return Err(CommandOutput::not_simulated(format!(
                         "curl {option} is not simulated at the socket of an engine"
                     )));
                 }
@@ -160,7 +161,7 @@ impl Request {
         }
         if request.target.is_empty() {
             let hint = "curl: (3) URL using bad/illegal format or missing URL";
-            return Err(Outcome::refused(hint).with_exit_code(3));
+            return Err(CommandOutput::refused(hint).with_exit_code(3));
         }
         if request.method.is_empty() {
             let method = if request.body.is_empty() {
@@ -245,14 +246,14 @@ pub(super) fn is_asked(words: &[&str]) -> bool {
 
 /// A response, and when it is sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Answer {
+pub struct TimedResponse {
     /// The response.
     pub response: Response,
     /// The moment at which it is sent, if that is not now.
     pub sent_at: Option<SimTime>,
 }
 
-impl From<Response> for Answer {
+impl From<Response> for TimedResponse {
     fn from(response: Response) -> Self {
         Self {
             response,
@@ -261,7 +262,7 @@ impl From<Response> for Answer {
     }
 }
 
-impl From<Refusal> for Answer {
+impl From<Refusal> for TimedResponse {
     fn from(refusal: Refusal) -> Self {
         Response::from(refusal).into()
     }

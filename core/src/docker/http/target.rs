@@ -4,14 +4,14 @@ use percent_encoding::percent_decode_str;
 
 /// A parsed request target.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Target {
+pub struct RequestTarget {
     /// The API version, such as `v1.50`, if the path has one.
     pub(in crate::docker) version: Option<String>,
     path: Vec<String>,
     query: Vec<(String, String)>,
 }
 
-impl Target {
+impl RequestTarget {
     /// Parses a percent-encoded path with its query.
     pub fn read(text: &str) -> Self {
         let (path, query) = text.split_once('?').unwrap_or((text, ""));

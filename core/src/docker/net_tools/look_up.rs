@@ -4,7 +4,7 @@
 //! with options, and IPv6 (the answer is empty).
 
 use crate::base::ids::TaskId;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::swarm::Swarm;
 
 /// The address of docker's embedded DNS server, the resolver of every container on a swarm network.
@@ -15,9 +15,9 @@ pub(in crate::docker) fn nslookup(
     swarm: &mut Swarm,
     task: Option<TaskId>,
     arguments: &[&str],
-) -> Outcome {
+) -> CommandOutput {
     let (Some(task), [name] | [name, RESOLVER]) = (task, arguments) else {
-        return Outcome::refused(
+        return CommandOutput::refused(
             "usage: nslookup NAME; other servers and options are not simulated",
         );
     };
@@ -29,11 +29,11 @@ pub(in crate::docker) fn nslookup(
                 .iter()
                 .map(|address| format!("Name:\t{name}\nAddress: {address}\n"));
             let names: String = names.collect();
-            Outcome::printed(format!("{head}{answer}{names}\n{answer}\n"))
+            CommandOutput::printed(format!("{head}{answer}{names}\n{answer}\n"))
         }
         None => {
             let nothing = format!("** server can't find {name}: NXDOMAIN\n\n");
-            Outcome::printed(format!("{head}{nothing}{nothing}")).with_exit_code(1)
+            CommandOutput::printed(format!("{head}{nothing}{nothing}")).with_exit_code(1)
         }
     }
 }
@@ -42,16 +42,18 @@ pub(in crate::docker) fn getent(
     swarm: &mut Swarm,
     task: Option<TaskId>,
     arguments: &[&str],
-) -> Outcome {
+) -> CommandOutput {
     let (Some(task), ["hosts", name]) = (task, arguments) else {
-        return Outcome::refused("usage: getent hosts NAME; other databases are not simulated");
+        return CommandOutput::refused(
+            "usage: getent hosts NAME; other databases are not simulated",
+        );
     };
     match swarm.data_plane().resolve_host(task, name) {
         Some(addresses) => {
             let lines = addresses.iter();
             let lines = lines.map(|address| format!("{:<15} {name}\n", address.to_string()));
-            Outcome::printed(lines.collect::<String>())
+            CommandOutput::printed(lines.collect::<String>())
         }
-        None => Outcome::default().with_exit_code(2),
+        None => CommandOutput::default().with_exit_code(2),
     }
 }

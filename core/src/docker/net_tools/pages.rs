@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::escape::html;
 use crate::base::ids::TaskId;
 use crate::docker::container_fs::{NGINX_ROOT, hostname, image_of, read};

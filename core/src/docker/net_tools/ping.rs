@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use std::net::Ipv4Addr;
 
 use crate::base::time::{MICROSECOND, MILLISECOND, SECOND, SimTime};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::wait_step::WaitStep;
 use crate::node::mesh::{Asker, Owner};
 use crate::swarm::Swarm;
@@ -42,7 +42,7 @@ pub(in crate::docker) fn start(
     swarm: &mut Swarm,
     asker: Asker,
     arguments: &[&str],
-) -> Result<Ping, Outcome> {
+) -> Result<Ping, CommandOutput> {
     let (mut count, mut patience_ns, mut is_quiet, mut host) = (None, PATIENCE_NS, false, None);
     let mut arguments = arguments.iter().copied();
     while let Some(argument) = arguments.next() {
@@ -52,7 +52,7 @@ pub(in crate::docker) fn start(
                 behind => behind,
             };
             text.parse::<u64>()
-                .map_err(|_| Outcome::refused(format!("ping: invalid number '{text}'")))
+                .map_err(|_| CommandOutput::refused(format!("ping: invalid number '{text}'")))
         };
         let read = match argument.split_at_checked(2) {
             Some(("-c", behind)) => number(behind).map(|it| count = Some(it)),
@@ -65,7 +65,7 @@ pub(in crate::docker) fn start(
             }
             _ if argument.starts_with('-') => {
                 let text = format!("ping {argument} is not simulated yet");
-                Err(Outcome::refused(text))
+                Err(CommandOutput::refused(text))
             }
             _ => {
                 host = Some(argument);
@@ -75,12 +75,14 @@ pub(in crate::docker) fn start(
         read?;
     }
     let Some(host) = host else {
-        return Err(Outcome::refused(
+        return Err(CommandOutput::refused(
             "ping: no host is given; usage: ping [-c COUNT] HOST",
         ));
     };
     let Some(&(address, owner)) = swarm.find_host(asker, host).first() else {
-        return Err(Outcome::refused(format!("ping: bad address '{host}'")));
+        return Err(CommandOutput::refused(format!(
+            "ping: bad address '{host}'"
+        )));
     };
     let ping = Ping {
         asker,
@@ -112,7 +114,7 @@ impl Ping {
             if self.count.is_some_and(|count| self.sent >= count) {
                 let (text, exit_code) = self.end();
                 return WaitStep::Answered(
-                    Outcome::printed(self.take_fresh() + &text).with_exit_code(exit_code),
+                    CommandOutput::printed(self.take_fresh() + &text).with_exit_code(exit_code),
                 );
             }
             if let Some(round_trip_ns) = swarm.data_plane().echo(self.asker, self.owner) {

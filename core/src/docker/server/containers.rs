@@ -3,21 +3,21 @@
 //! Upstream: moby `api/server/router/{container,network,volume,system}`. A request that streams is answered
 //! with what is known now; a server that keeps the connection open follows an [`Attachment`].
 
-use super::{Asked, Refusal, found, list};
+use super::{ParsedRequest, Refusal, found, list};
 use crate::base::time::SimTime;
 use crate::docker::cli::container::ContainerLogs;
 use crate::docker::cli::volume::VolumeCreate;
 use crate::docker::container_fs::layers;
-use crate::docker::daemon::container::lifecycle::{self, Done};
+use crate::docker::daemon::container::lifecycle::{self, Completion};
 use crate::docker::daemon::container::{self, attach, create, endpoints, usage};
 use crate::docker::daemon::{Attachment, Until, disk, exec, volume};
-use crate::docker::http::Target;
-use crate::docker::http::{Answer, Response};
+use crate::docker::http::RequestTarget;
+use crate::docker::http::{Response, TimedResponse};
 use crate::node::agent::container_id;
 use crate::state::api::{self, ContainerSettings, HostConfig};
 use crate::swarm::Swarm;
 
-impl Target {
+impl RequestTarget {
     /// The options of a request for the logs of a container.
     pub fn log_options(&self) -> ContainerLogs {
         let bound = |name| {
@@ -49,7 +49,7 @@ impl Target {
 }
 
 /// Answers a read-only request, if it is one of these.
-pub(super) fn read(swarm: &Swarm, asked: &Asked<'_>) -> Result<Option<Response>, Refusal> {
+pub(super) fn read(swarm: &Swarm, asked: &ParsedRequest<'_>) -> Result<Option<Response>, Refusal> {
     let (at, target) = (asked.at, &asked.target);
     let find = |name| container::find(swarm, at, name);
     Ok(Some(match *target.path() {
@@ -77,9 +77,9 @@ pub(super) fn read(swarm: &Swarm, asked: &Asked<'_>) -> Result<Option<Response>,
 /// Answers a request that changes something, if it is one of these.
 pub(super) fn write(
     swarm: &mut Swarm,
-    asked: &Asked<'_>,
+    asked: &ParsedRequest<'_>,
     method: &str,
-) -> Result<Option<Answer>, Refusal> {
+) -> Result<Option<TimedResponse>, Refusal> {
     let (at, target) = (asked.at, &asked.target);
     let empty = |status| Response::plain(status, "");
     let response = match (method, &*target.path()) {
@@ -139,11 +139,11 @@ pub(super) fn write(
 /// `POST /containers/{name}/{action}`
 fn act(
     swarm: &mut Swarm,
-    asked: &Asked<'_>,
+    asked: &ParsedRequest<'_>,
     name: &str,
     action: &str,
-) -> Result<Option<Answer>, Refusal> {
-    let (at, target, now) = (asked.at, &asked.target, Done::At(swarm.kernel.now));
+) -> Result<Option<TimedResponse>, Refusal> {
+    let (at, target, now) = (asked.at, &asked.target, Completion::At(swarm.kernel.now));
     let (signal, timeout_s) = (target.value("signal"), target.value("t").parse().ok());
     let done = match action {
         "start" => lifecycle::start(swarm, at, name)?,
@@ -178,17 +178,17 @@ fn act(
         _ => return Ok(None),
     };
     let (status, sent_at) = match done {
-        Done::Already => (304, None),
-        Done::At(at) => (204, Some(at)),
-        Done::Never => (204, Some(SimTime::MAX)),
+        Completion::Already => (304, None),
+        Completion::At(at) => (204, Some(at)),
+        Completion::Never => (204, Some(SimTime::MAX)),
     };
-    Ok(Some(Answer {
+    Ok(Some(TimedResponse {
         response: Response::plain(status, ""),
         sent_at,
     }))
 }
 
-fn create_volume(swarm: &mut Swarm, asked: &Asked<'_>) -> Result<Response, Refusal> {
+fn create_volume(swarm: &mut Swarm, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
     let sent: api::VolumeCreate = asked.decode()?;
     if sent.cluster_volume_spec.is_some() {
         return Err(Refusal::not_simulated(

@@ -1,17 +1,17 @@
 //! The routes for images and registries (moby `api/server/router/{image,distribution}`).
 
-use super::{Asked, Refusal, found, list, routes};
+use super::{ParsedRequest, Refusal, found, list, routes};
 use crate::docker::cli::print;
 use crate::docker::daemon::image;
-use crate::docker::http::{Answer, Response};
-use crate::manager::control::Code;
+use crate::docker::http::{Response, TimedResponse};
+use crate::manager::control::GrpcCode;
 use crate::node::agent::{PullError, resolve};
 use crate::state::api;
 use crate::state::context::Context;
 use crate::swarm::Swarm;
 
 /// Answers a read-only request.
-pub(super) fn read(context: &Context, asked: &Asked<'_>) -> Result<Response, Refusal> {
+pub(super) fn read(context: &Context, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
     let host = &image::host(context, asked.at);
     match asked.target.path().as_slice() {
         ["images", "json"] => Ok(list(image::listed(context, host, &asked.filters()?)?)),
@@ -24,7 +24,11 @@ pub(super) fn read(context: &Context, asked: &Asked<'_>) -> Result<Response, Ref
 }
 
 /// Answers a request that changes something.
-pub(super) fn write(swarm: &mut Swarm, asked: &Asked<'_>, method: &str) -> Result<Answer, Refusal> {
+pub(super) fn write(
+    swarm: &mut Swarm,
+    asked: &ParsedRequest<'_>,
+    method: &str,
+) -> Result<TimedResponse, Refusal> {
     let (context, target) = (&mut swarm.kernel, &asked.target);
     let (host, login) = (&image::host(context, asked.at), asked.login == Some(true));
     let tagged = |name: &str| with_tag(name, target.value("tag"));
@@ -32,7 +36,7 @@ pub(super) fn write(swarm: &mut Swarm, asked: &Asked<'_>, method: &str) -> Resul
         ("POST", ["auth"]) => {
             if !asked.decode::<api::AuthConfig>()?.is_login() {
                 return Err(Refusal::new(
-                    Code::Unauthenticated,
+                    GrpcCode::Unauthenticated,
                     "unauthorized: incorrect username or password",
                 ));
             }
@@ -44,7 +48,7 @@ pub(super) fn write(swarm: &mut Swarm, asked: &Asked<'_>, method: &str) -> Resul
         ("POST", ["images", "create"]) if target.value("fromSrc").is_empty() => {
             let (progress, ready_at) =
                 image::pull_progress(context, host, &tagged(target.value("fromImage")), login)?;
-            return Ok(Answer {
+            return Ok(TimedResponse {
                 sent_at: (ready_at > context.now).then_some(ready_at),
                 ..stream(&progress).into()
             });
@@ -107,7 +111,11 @@ fn stream(progress: &[api::Progress]) -> Response {
 }
 
 /// The response of a registry about an image. All images are for linux/amd64.
-fn distribution(context: &Context, asked: &Asked<'_>, name: &str) -> Result<Response, Refusal> {
+fn distribution(
+    context: &Context,
+    asked: &ParsedRequest<'_>,
+    name: &str,
+) -> Result<Response, Refusal> {
     image::parse_name(name)?;
     let content =
         resolve(context, name, asked.login == Some(true)).map_err(|error| match error {
@@ -116,7 +124,7 @@ fn distribution(context: &Context, asked: &Asked<'_>, name: &str) -> Result<Resp
                     .is_some_and(|it| it.private) =>
             {
                 Refusal::new(
-                    Code::Unauthenticated,
+                    GrpcCode::Unauthenticated,
                     "unauthorized: authentication required",
                 )
             }

@@ -1,13 +1,13 @@
 //! Requests to initialise, join, leave and unlock a swarm (moby `daemon/server/router/swarm`).
 
 use crate::docker::cli::swarm::{SwarmInit, SwarmJoin, SwarmLeave};
-use crate::docker::http::{Request, Target};
+use crate::docker::http::{Request, RequestTarget};
 use crate::manager::control::Refusal;
 use crate::state::api::{InitRequest, JoinRequest, SwarmSpec, UnlockRequest, from_body};
 
 /// A change of a machine's membership in a swarm.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Membership {
+pub enum MembershipRequest {
     /// Initialise a swarm with these settings.
     Init(Box<SwarmInit>, Box<SwarmSpec>),
     /// Join one.
@@ -20,17 +20,17 @@ pub enum Membership {
 
 impl Request {
     /// The membership change that it requests. `None` if it is a request to the engine of a node.
-    pub fn membership(&self) -> Option<Result<Membership, Refusal>> {
-        let target = Target::read(&self.target);
+    pub fn membership(&self) -> Option<Result<MembershipRequest, Refusal>> {
+        let target = RequestTarget::read(&self.target);
         let read = match (self.method.as_str(), target.path().as_slice()) {
             ("POST", ["swarm", "init"]) => from_body(&self.body).map(init),
             ("POST", ["swarm", "join"]) => from_body(&self.body).map(join),
-            ("POST", ["swarm", "leave"]) => Ok(Membership::Leave(SwarmLeave {
+            ("POST", ["swarm", "leave"]) => Ok(MembershipRequest::Leave(SwarmLeave {
                 force: target.flag("force"),
             })),
             ("POST", ["swarm", "unlock"]) => {
                 let sent = from_body::<UnlockRequest>(&self.body);
-                sent.map(|sent| Membership::Unlock(sent.unlock_key))
+                sent.map(|sent| MembershipRequest::Unlock(sent.unlock_key))
             }
             _ => return None,
         };
@@ -42,7 +42,7 @@ fn given(text: String) -> Option<String> {
     (!text.is_empty()).then_some(text)
 }
 
-fn init(sent: InitRequest) -> Membership {
+fn init(sent: InitRequest) -> MembershipRequest {
     // Without a list the engine shows the built-in pool. With an empty one, as docker sends it, it shows none.
     let (address_pools, mask_length) = match sent.default_addr_pool {
         Some(pools) => (pools, Some(sent.subnet_size.into())),
@@ -61,11 +61,11 @@ fn init(sent: InitRequest) -> Membership {
     };
     let mut spec = sent.spec;
     spec.encryption_config.auto_lock_managers |= sent.auto_lock_managers;
-    Membership::Init(Box::new(command), Box::new(spec))
+    MembershipRequest::Init(Box::new(command), Box::new(spec))
 }
 
-fn join(sent: JoinRequest) -> Membership {
-    Membership::Join(Box::new(SwarmJoin {
+fn join(sent: JoinRequest) -> MembershipRequest {
+    MembershipRequest::Join(Box::new(SwarmJoin {
         remote: sent.remote_addrs.into_iter().next().unwrap_or_default(),
         token: sent.join_token,
         availability: sent.availability,

@@ -1,7 +1,7 @@
 //! The Engine API, which docker clients use.
 //!
 //! Upstream: moby `daemon/server/router`, `daemon/cluster`. A [`Request`] enters the simulation as a value,
-//! waits for a manager like a typed command, and is answered by an [`Answer`]. A user can send one with
+//! waits for a manager like a typed command, and is answered by an [`TimedResponse`]. A user can send one with
 //! `curl --unix-socket /var/run/docker.sock http://localhost/nodes`; a saved session writes the requests of
 //! programs in this form.
 //!
@@ -15,16 +15,16 @@ mod read;
 mod routes;
 mod write;
 
-pub use membership::Membership;
+pub use membership::MembershipRequest;
 pub(super) use read::ask_outside;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::base::ids::NodeId;
-use crate::docker::cli::values::Filter;
+use crate::docker::cli::values::ListFilter;
 use crate::docker::daemon::refuse_without_manager;
-use crate::docker::http::{Answer, Request, Response, Target, VERSION};
+use crate::docker::http::{Request, RequestTarget, Response, TimedResponse, VERSION};
 use crate::manager::control::Refusal;
 use crate::state::api::{BodyError, from_body};
 use crate::swarm::Swarm;
@@ -39,17 +39,17 @@ impl From<BodyError> for Refusal {
 }
 
 /// A request with its target parsed.
-struct Asked<'r> {
+struct ParsedRequest<'r> {
     at: NodeId,
-    target: Target,
+    target: RequestTarget,
     body: &'r str,
     login: Option<bool>,
 }
 
-impl<'r> Asked<'r> {
+impl<'r> ParsedRequest<'r> {
     /// Parses a request and validates what all requests have in common.
     fn of(swarm: &Swarm, at: NodeId, request: &'r Request) -> Result<Self, Refusal> {
-        let target = Target::read(&request.target);
+        let target = RequestTarget::read(&request.target);
         if let Some(version) = &target.version {
             check_version(version)?;
         }
@@ -77,7 +77,7 @@ impl<'r> Asked<'r> {
     }
 
     /// The filters of a list: `{"name":{"web":true}}`, or `{"name":["web"]}`.
-    fn filters(&self) -> Result<Vec<Filter>, Refusal> {
+    fn filters(&self) -> Result<Vec<ListFilter>, Refusal> {
         let text = self.target.value("filters");
         if text.is_empty() {
             return Ok(Vec::new());
@@ -94,7 +94,7 @@ impl<'r> Asked<'r> {
                 }
                 _ => return Err(wrong()),
             };
-            filters.extend(values.into_iter().map(|value| Filter {
+            filters.extend(values.into_iter().map(|value| ListFilter {
                 key: key.clone(),
                 value,
             }));
@@ -120,22 +120,22 @@ impl<'r> Asked<'r> {
 
 /// Answers a read-only request at a node.
 pub fn look(swarm: &Swarm, at: NodeId, request: &Request) -> Response {
-    let asked = Asked::of(swarm, at, request);
+    let asked = ParsedRequest::of(swarm, at, request);
     let answer = asked.and_then(|asked| read::answer(swarm, &asked));
     answer.unwrap_or_else(Response::from)
 }
 
 /// Answers a request at a node.
-pub(super) fn ask(swarm: &mut Swarm, at: NodeId, request: &Request) -> Answer {
-    let asked = Asked::of(swarm, at, request);
+pub(super) fn ask(swarm: &mut Swarm, at: NodeId, request: &Request) -> TimedResponse {
+    let asked = ParsedRequest::of(swarm, at, request);
     let answer = asked.and_then(|asked| {
-        if request.is_question() {
-            read::answer(swarm, &asked).map(Answer::from)
+        if request.is_read_only() {
+            read::answer(swarm, &asked).map(TimedResponse::from)
         } else {
             write::answer(swarm, &asked, &request.method)
         }
     });
-    answer.unwrap_or_else(Answer::from)
+    answer.unwrap_or_else(TimedResponse::from)
 }
 
 /// Refuses unsupported versions of the API.

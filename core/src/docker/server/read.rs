@@ -1,6 +1,6 @@
 //! Read-only requests.
 
-use super::{Asked, Refusal, found, list, routes};
+use super::{ParsedRequest, Refusal, found, list, routes};
 use crate::docker::cli::events::Events;
 use crate::docker::cli::print::{EventFormat, SwarmInfo};
 use crate::docker::cli::service::ServiceLogs;
@@ -10,7 +10,7 @@ use crate::docker::daemon::{
     data_object, engine, events, find, inspect, logs, network, node, service, swarm as settings,
     volume,
 };
-use crate::docker::http::{Answer, Request, Response, Target};
+use crate::docker::http::{Request, RequestTarget, Response, TimedResponse};
 use crate::manager::control::DataObject;
 use crate::state::api;
 use crate::state::ca;
@@ -21,7 +21,7 @@ use crate::swarm::Swarm;
 /// The content type of logs of several containers.
 const LOG_STREAM: &str = "application/vnd.docker.multiplexed-stream";
 
-pub(super) fn answer(swarm: &Swarm, asked: &Asked<'_>) -> Result<Response, Refusal> {
+pub(super) fn answer(swarm: &Swarm, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
     let (context, at) = (&swarm.kernel, asked.at);
     let path = asked.target.path();
     Ok(match *path.as_slice() {
@@ -114,8 +114,8 @@ pub(in crate::docker) fn ask_outside(
     request: &Request,
     description: &NodeDescription,
     swarm: Option<SwarmInfo>,
-) -> Option<Answer> {
-    let target = Target::read(&request.target);
+) -> Option<TimedResponse> {
+    let target = RequestTarget::read(&request.target);
     let response = match target.path().as_slice() {
         ["info"] => found(&engine::api_info_outside(description, swarm)),
         ["version"] => found(&engine::api_version(Some(description))),
@@ -136,7 +136,7 @@ fn the_swarm(context: &Context) -> api::Cluster {
     api::Cluster::of(cluster, id, inspect::tls(context), Some(tokens))
 }
 
-fn services(context: &Context, asked: &Asked<'_>) -> Result<Response, Refusal> {
+fn services(context: &Context, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
     let filters = asked.filters()?;
     let with_status = asked.target.flag("status");
     let shown = |listed: &Service| {
@@ -154,7 +154,10 @@ fn services(context: &Context, asked: &Asked<'_>) -> Result<Response, Refusal> {
     Ok(list(listed.map(|one| shown(one))))
 }
 
-fn data_objects<T: DataObject>(context: &Context, asked: &Asked<'_>) -> Result<Response, Refusal> {
+fn data_objects<T: DataObject>(
+    context: &Context,
+    asked: &ParsedRequest<'_>,
+) -> Result<Response, Refusal> {
     let objects = data_object::listed::<T>(context, &asked.filters()?)?;
     let objects = objects.iter();
     Ok(list(
@@ -167,12 +170,12 @@ fn data_of<T: DataObject>(context: &Context, name: &str) -> Result<Response, Ref
     Ok(found(&data_object::api_data(context, &*object)))
 }
 
-fn service_logs(swarm: &Swarm, asked: &Asked<'_>, name: &str) -> Result<Response, Refusal> {
+fn service_logs(swarm: &Swarm, asked: &ParsedRequest<'_>, name: &str) -> Result<Response, Refusal> {
     let text = logs::sent(swarm, name, &log_options(asked))?;
     Ok(log_stream(text))
 }
 
-fn log_options(asked: &Asked<'_>) -> ServiceLogs {
+fn log_options(asked: &ParsedRequest<'_>) -> ServiceLogs {
     ServiceLogs {
         details: asked.target.flag("details"),
         timestamps: asked.target.flag("timestamps"),
@@ -191,7 +194,7 @@ pub(super) fn log_stream(text: String) -> Response {
     }
 }
 
-fn containers(swarm: &Swarm, asked: &Asked<'_>) -> Result<Response, Refusal> {
+fn containers(swarm: &Swarm, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
     let limit = asked
         .target
         .value("limit")

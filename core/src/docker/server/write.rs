@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use super::{Asked, Refusal, found, routes};
+use super::{ParsedRequest, Refusal, found, routes};
 use crate::base::ids::ObjectId;
 use crate::docker::daemon::{data_object, find, image, network, node, service};
-use crate::docker::http::{Answer, Response};
+use crate::docker::http::{Response, TimedResponse};
 use crate::manager::control::{self, DataObject, Rotation};
 use crate::state::api::{self, from_base64};
 use crate::state::context::Context;
@@ -14,9 +14,9 @@ use crate::swarm::Swarm;
 
 pub(super) fn answer(
     swarm: &mut Swarm,
-    asked: &Asked<'_>,
+    asked: &ParsedRequest<'_>,
     method: &str,
-) -> Result<Answer, Refusal> {
+) -> Result<TimedResponse, Refusal> {
     let path = asked.target.path();
     if let ["images" | "auth", ..] = *path.as_slice() {
         return super::images::write(swarm, asked, method);
@@ -66,7 +66,7 @@ fn created(context: &Context, id: impl Into<ObjectId>) -> Response {
     Response::json(201, &api::Created { id })
 }
 
-fn update_swarm(context: &mut Context, asked: &Asked<'_>) -> Result<Response, Refusal> {
+fn update_swarm(context: &mut Context, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
     let seen = asked.seen("swarm")?;
     let mut spec = context.store.cluster().spec.clone();
     asked.decode::<api::SwarmSpec>()?.apply(&mut spec);
@@ -79,7 +79,11 @@ fn update_swarm(context: &mut Context, asked: &Asked<'_>) -> Result<Response, Re
     Ok(done(200))
 }
 
-fn update_node(context: &mut Context, asked: &Asked<'_>, name: &str) -> Result<Response, Refusal> {
+fn update_node(
+    context: &mut Context,
+    asked: &ParsedRequest<'_>,
+    name: &str,
+) -> Result<Response, Refusal> {
     let seen = asked.seen("node")?;
     let wanted: api::NodeSpec = asked.decode()?;
     let spec = NodeSpec {
@@ -110,7 +114,7 @@ fn negative(body: &str) -> Option<Refusal> {
 }
 
 /// Parses the spec of a service. Networks are found by id or name, secrets and configs by name.
-fn service_spec(context: &Context, asked: &Asked<'_>) -> Result<ServiceSpec, Refusal> {
+fn service_spec(context: &Context, asked: &ParsedRequest<'_>) -> Result<ServiceSpec, Refusal> {
     let sent: api::ServiceSpec = asked
         .decode()
         .map_err(|why| negative(asked.body).unwrap_or(why))?;
@@ -144,7 +148,7 @@ fn service_spec(context: &Context, asked: &Asked<'_>) -> Result<ServiceSpec, Ref
     Ok(spec)
 }
 
-fn create_service(context: &mut Context, asked: &Asked<'_>) -> Result<Response, Refusal> {
+fn create_service(context: &mut Context, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
     let mut spec = service_spec(context, asked)?;
     if spec.annotations.name.is_empty() {
         spec.annotations.name = service::invented_name(context);
@@ -157,7 +161,7 @@ fn create_service(context: &mut Context, asked: &Asked<'_>) -> Result<Response, 
 
 fn update_service(
     context: &mut Context,
-    asked: &Asked<'_>,
+    asked: &ParsedRequest<'_>,
     name: &str,
 ) -> Result<Response, Refusal> {
     let seen = asked.seen("service")?;
@@ -178,7 +182,7 @@ fn update_service(
 }
 
 /// Parses the spec of a secret or config: name and labels, data, template driver.
-fn data_spec(asked: &Asked<'_>) -> Result<(Annotations, Vec<u8>, String), Refusal> {
+fn data_spec(asked: &ParsedRequest<'_>) -> Result<(Annotations, Vec<u8>, String), Refusal> {
     let sent: api::DataSpec = asked.decode()?;
     let data = from_base64(&sent.data);
     let data = data.ok_or_else(|| Refusal::invalid("invalid JSON: illegal base64 data"))?;
@@ -192,7 +196,7 @@ fn data_spec(asked: &Asked<'_>) -> Result<(Annotations, Vec<u8>, String), Refusa
 
 fn create_data<T: DataObject>(
     context: &mut Context,
-    asked: &Asked<'_>,
+    asked: &ParsedRequest<'_>,
 ) -> Result<Response, Refusal> {
     let (annotations, data, driver) = data_spec(asked)?;
     let object = T::new(annotations, data.as_slice().into(), driver);
@@ -202,7 +206,7 @@ fn create_data<T: DataObject>(
 
 fn update_data<T: DataObject>(
     context: &mut Context,
-    asked: &Asked<'_>,
+    asked: &ParsedRequest<'_>,
     name: &str,
 ) -> Result<Response, Refusal> {
     let seen = asked.seen(T::WORD)?;
@@ -225,7 +229,7 @@ fn remove_data<T: DataObject>(context: &mut Context, name: &str) -> Result<Respo
 }
 
 /// Refuses the options of a network that the model has no field for.
-fn check_network_options(asked: &Asked<'_>) -> Result<(), Refusal> {
+fn check_network_options(asked: &ParsedRequest<'_>) -> Result<(), Refusal> {
     #[derive(Default, serde::Deserialize)]
     #[serde(default)]
     struct Options {
@@ -258,7 +262,7 @@ fn check_network_options(asked: &Asked<'_>) -> Result<(), Refusal> {
     }
 }
 
-fn create_network(context: &mut Context, asked: &Asked<'_>) -> Result<Response, Refusal> {
+fn create_network(context: &mut Context, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
     let sent = api::Network::from_body(asked.body)?;
     check_network_options(asked)?;
     let id = network::create_one(context, asked.at, &sent.to_model(), &sent.scope)?;

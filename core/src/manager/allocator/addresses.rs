@@ -42,7 +42,7 @@ struct Allocated {
 }
 
 /// The allocation of a network, as shown to users.
-pub(super) struct State {
+pub(super) struct AllocationState {
     pub(super) ipam: Vec<IpamConfig>,
     pub(super) options: Labels,
 }
@@ -111,14 +111,14 @@ impl Addresses {
     }
 
     /// Allocates the subnets, gateways and VXLAN ID of a network. None if they are not available.
-    pub(super) fn allocate(&mut self, network: &Network) -> Option<State> {
+    pub(super) fn allocate(&mut self, network: &Network) -> Option<AllocationState> {
         if network.is_node_local() {
             let allocated = Allocated {
                 pools: Vec::new(),
                 vxlan: None,
             };
             self.networks.insert(network.id, allocated);
-            return Some(State {
+            return Some(AllocationState {
                 ipam: Vec::new(),
                 options: Labels::new(),
             });
@@ -183,7 +183,7 @@ impl Addresses {
             self.subnets.insert(first, last);
         }
         self.networks.insert(network.id, Allocated { pools, vxlan });
-        Some(State { ipam, options })
+        Some(AllocationState { ipam, options })
     }
 
     /// Frees everything allocated to a network.
@@ -295,7 +295,7 @@ mod tests {
         network
     }
 
-    fn shown(state: Option<State>) -> String {
+    fn shown(state: Option<AllocationState>) -> String {
         state.map_or_else(
             || "nothing".to_owned(),
             |state| {

@@ -19,9 +19,9 @@ use std::sync::Arc;
 
 use addresses::Addresses;
 use ports::Ports;
-use waiting::{Key, Obstacle, Waiting};
+use waiting::{AllocationObstacle, Waiting, WaitingKey};
 
-use crate::base::collections::{BTreeMap, BTreeSet, FlatSet, Order as _};
+use crate::base::collections::{BTreeMap, BTreeSet, FlatSet, StableSort as _};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::{MINUTE, SimTime};
 use crate::state::context::Context;
@@ -355,8 +355,8 @@ impl Allocator {
         let mut waiting = std::mem::take(&mut self.waiting);
         let hopeful = waiting.take_hopeful(&context.store, &self.addresses);
         let mut skipped = waiting.skipped();
-        let mut failed: Vec<(Option<Obstacle>, Key)> = Vec::new();
-        let mut last_failure: Option<(Arc<TaskSpec>, Obstacle)> = None;
+        let mut failed: Vec<(Option<AllocationObstacle>, WaitingKey)> = Vec::new();
+        let mut last_failure: Option<(Arc<TaskSpec>, AllocationObstacle)> = None;
         let now = context.now;
         let mut batch = context.store.batch(now);
         for &key in &hopeful {
@@ -407,11 +407,15 @@ impl Allocator {
 
     /// The endpoint of a task's service and an address in each of its networks; as an error, the
     /// obstacle, if known.
-    fn needs_of(&mut self, store: &Store, task: &Task) -> Result<Needs, Option<Obstacle>> {
+    fn needs_of(
+        &mut self,
+        store: &Store,
+        task: &Task,
+    ) -> Result<TaskAllocation, Option<AllocationObstacle>> {
         let service = task.service_id.map(|id| store.service(id));
         // The service may be deleted before its tasks.
         let service = service.map(|service| service.ok_or(None)).transpose()?;
-        let not_allocated = || Obstacle {
+        let not_allocated = || AllocationObstacle {
             service: service.map(|service| (service.id, service.meta.version)),
             full: None,
             before: Vec::new(),
@@ -427,7 +431,7 @@ impl Allocator {
                 networks,
             )),
             Err(Full { network, before }) => {
-                Err(self.addresses.is_full(network).then(|| Obstacle {
+                Err(self.addresses.is_full(network).then(|| AllocationObstacle {
                     full: Some(network),
                     before,
                     ..not_allocated()
@@ -467,7 +471,7 @@ impl Allocator {
 }
 
 /// What is allocated for a task.
-type Needs = (Option<Arc<Endpoint>>, Vec<NetworkAttachment>);
+type TaskAllocation = (Option<Arc<Endpoint>>, Vec<NetworkAttachment>);
 
 /// A network without a free address.
 struct Full {

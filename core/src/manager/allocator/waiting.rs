@@ -12,15 +12,15 @@ use crate::state::model::{Task, Version};
 use crate::state::store::Store;
 
 /// Tasks are processed by slot, then by age.
-pub(super) type Key = (u64, TaskId);
+pub(super) type WaitingKey = (u64, TaskId);
 
-pub(super) fn key_of(task: &Task) -> Key {
+pub(super) fn key_of(task: &Task) -> WaitingKey {
     (task.slot, task.id)
 }
 
 /// Why a task cannot be allocated.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Obstacle {
+pub(super) struct AllocationObstacle {
     /// The task's service, and the version that was checked.
     pub(super) service: Option<(ServiceId, Version)>,
     /// The network without a free address. If there is none, the service or one of its networks is
@@ -30,7 +30,7 @@ pub(super) struct Obstacle {
     pub(super) before: Vec<NetworkId>,
 }
 
-impl Obstacle {
+impl AllocationObstacle {
     /// Whether the obstacle may be gone. Changes of networks are handled by [`Waiting::retry_all`].
     fn may_be_gone(&self, store: &Store, addresses: &Addresses) -> bool {
         let has_changed = self.service.is_some_and(|(id, version)| {
@@ -52,8 +52,8 @@ impl Obstacle {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Waiting {
     /// Tasks to try at the next commit.
-    hopeful: SortedList<Key>,
-    blocked: BTreeMap<Obstacle, BTreeSet<Key>>,
+    hopeful: SortedList<WaitingKey>,
+    blocked: BTreeMap<AllocationObstacle, BTreeSet<WaitingKey>>,
 }
 
 impl Waiting {
@@ -74,12 +74,13 @@ impl Waiting {
         if self.hopeful.remove(&key) || self.blocked.is_empty() {
             return;
         }
-        let first = Obstacle {
+        let first = AllocationObstacle {
             service: task.service_id.map(|id| (id, Version::default())),
             full: None,
             before: Vec::new(),
         };
-        let is_own = |obstacle: &Obstacle| obstacle.service.map(|(id, _)| id) == task.service_id;
+        let is_own =
+            |obstacle: &AllocationObstacle| obstacle.service.map(|(id, _)| id) == task.service_id;
         let of_service = self.blocked.range(first..);
         let mut of_service = of_service.take_while(|(obstacle, _)| is_own(obstacle));
         let found = of_service.find(|(_, tasks)| tasks.contains(&key));
@@ -100,7 +101,11 @@ impl Waiting {
     }
 
     /// Takes the tasks that are worth trying.
-    pub(super) fn take_hopeful(&mut self, store: &Store, addresses: &Addresses) -> SortedList<Key> {
+    pub(super) fn take_hopeful(
+        &mut self,
+        store: &Store,
+        addresses: &Addresses,
+    ) -> SortedList<WaitingKey> {
         let mut hopeful = std::mem::take(&mut self.hopeful);
         self.blocked.retain(|obstacle, tasks| {
             let is_kept = !obstacle.may_be_gone(store, addresses);
@@ -113,7 +118,7 @@ impl Waiting {
     }
 
     /// Adds tasks whose attempt failed.
-    pub(super) fn block(&mut self, failed: Vec<(Option<Obstacle>, Key)>) {
+    pub(super) fn block(&mut self, failed: Vec<(Option<AllocationObstacle>, WaitingKey)>) {
         for (obstacle, key) in failed {
             match obstacle {
                 Some(obstacle) => self.blocked.entry(obstacle).or_default().insert(key),
@@ -141,16 +146,16 @@ impl Waiting {
 pub(super) struct Skipped<'w>(Vec<Attempts<'w>>);
 
 struct Attempts<'w> {
-    obstacle: &'w Obstacle,
-    tasks: &'w BTreeSet<Key>,
+    obstacle: &'w AllocationObstacle,
+    tasks: &'w BTreeSet<WaitingKey>,
     /// Their effect has been applied up to `next`.
     made_count: usize,
-    next: Key,
+    next: WaitingKey,
 }
 
 impl Skipped<'_> {
     /// Applies the effect of the skipped attempts that come before a task, or of all.
-    pub(super) fn catch_up(&mut self, addresses: &mut Addresses, until: Option<Key>) {
+    pub(super) fn catch_up(&mut self, addresses: &mut Addresses, until: Option<WaitingKey>) {
         for attempts in &mut self.0 {
             let Attempts { tasks, next, .. } = *attempts;
             let until = until.filter(|key| tasks.last().is_some_and(|last| last > key));

@@ -3,7 +3,7 @@
 //! A new root certificate is made when the requested rotation number differs from the last one
 //! (`manager/controlapi/ca_rotation.go`). Left out: user-supplied certificates and external CAs.
 
-use super::error::{Code, ControlError};
+use super::error::{ControlError, GrpcCode};
 use crate::base::time::HOUR;
 use crate::state::context::Context;
 use crate::state::model::{ClusterSpec, Version};
@@ -44,7 +44,10 @@ pub fn update_cluster(
         return Err(ControlError::invalid(message));
     }
     if seen != current.meta.version {
-        return Err(ControlError::new(Code::Unknown, "update out of sequence"));
+        return Err(ControlError::new(
+            GrpcCode::Unknown,
+            "update out of sequence",
+        ));
     }
     let now = context.now;
     context.store.update(now, |tx| {

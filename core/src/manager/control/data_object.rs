@@ -8,7 +8,7 @@
 
 use std::sync::Arc;
 
-use super::error::{Code, ControlError};
+use super::error::{ControlError, GrpcCode};
 use crate::base::collections::BTreeMap;
 use crate::base::ids::{ConfigId, ObjectId, SecretId};
 use crate::state::context::Context;
@@ -158,7 +158,7 @@ pub fn create_data_of_any_size<T: DataObject>(
     context.store.update(context.now, |tx| {
         if by_name::<T>(tx.store(), &name).is_some() {
             let message = format!("{word} {name} already exists");
-            return Err(ControlError::new(Code::AlreadyExists, message));
+            return Err(ControlError::new(GrpcCode::AlreadyExists, message));
         }
         Ok(object.insert(tx))
     })
@@ -206,7 +206,10 @@ pub fn update_data<T: DataObject>(
         return Err(ControlError::invalid("only updates to Labels are allowed"));
     }
     if current.meta().version != seen {
-        return Err(ControlError::new(Code::Unknown, "update out of sequence"));
+        return Err(ControlError::new(
+            GrpcCode::Unknown,
+            "update out of sequence",
+        ));
     }
     let labels = annotations.labels.clone();
     context.store.update(context.now, |tx| {
@@ -251,7 +254,7 @@ pub fn remove_data<T: DataObject>(context: &mut Context, id: T::Id) -> Result<()
 
 fn not_found<T: DataObject>(context: &Context, id: T::Id) -> ControlError {
     let message = format!("{} {} not found", T::WORD, context.ids.text(id));
-    ControlError::new(Code::NotFound, message)
+    ControlError::new(GrpcCode::NotFound, message)
 }
 
 /// Validates the references to secrets and configs: they need names and different target files. Whether

@@ -8,7 +8,7 @@ use std::fmt;
 /// The code of a gRPC status, as far as the control API and engines use it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the names are gRPC's own")]
-pub enum Code {
+pub enum GrpcCode {
     Unknown,
     InvalidArgument,
     DeadlineExceeded,
@@ -21,7 +21,7 @@ pub enum Code {
     Unauthenticated,
 }
 
-impl Code {
+impl GrpcCode {
     /// The name that gRPC prints.
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -57,13 +57,13 @@ impl Code {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ControlError {
     /// The gRPC code.
-    pub code: Code,
+    pub code: GrpcCode,
     /// The message.
     pub message: String,
 }
 
 impl ControlError {
-    pub(super) fn new(code: Code, message: impl Into<String>) -> Self {
+    pub(super) fn new(code: GrpcCode, message: impl Into<String>) -> Self {
         Self {
             code,
             message: message.into(),
@@ -71,13 +71,13 @@ impl ControlError {
     }
 
     pub(super) fn invalid(message: impl Into<String>) -> Self {
-        Self::new(Code::InvalidArgument, message)
+        Self::new(GrpcCode::InvalidArgument, message)
     }
 
     /// No manager leads the swarm.
     pub fn no_leader() -> Self {
         Self::new(
-            Code::Unknown,
+            GrpcCode::Unknown,
             "The swarm does not have a leader. It's possible that too few managers are online. Make \
              sure more than half of the managers are online.",
         )
@@ -86,12 +86,12 @@ impl ControlError {
     /// Another manager became the leader before a majority accepted the write.
     pub fn lost_leader() -> Self {
         let message = "raft: failed to process the request: node lost leader status";
-        Self::new(Code::Unknown, message)
+        Self::new(GrpcCode::Unknown, message)
     }
 
     /// The managers did not answer in time.
     pub fn timeout() -> Self {
-        Self::new(Code::DeadlineExceeded, "context deadline exceeded")
+        Self::new(GrpcCode::DeadlineExceeded, "context deadline exceeded")
     }
 }
 
@@ -113,7 +113,7 @@ impl std::error::Error for ControlError {}
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Refusal {
     /// Its kind, which decides the HTTP status.
-    pub code: Code,
+    pub code: GrpcCode,
     /// The message of the engine.
     pub message: String,
     /// Whether the docker client reports it itself, without `Error response from daemon`.
@@ -122,7 +122,7 @@ pub struct Refusal {
 
 impl Refusal {
     /// An error of the engine.
-    pub fn new(code: Code, message: impl Into<String>) -> Self {
+    pub fn new(code: GrpcCode, message: impl Into<String>) -> Self {
         Self {
             code,
             message: message.into(),
@@ -132,12 +132,12 @@ impl Refusal {
 
     /// An invalid request.
     pub fn invalid(message: impl Into<String>) -> Self {
-        Self::new(Code::InvalidArgument, message)
+        Self::new(GrpcCode::InvalidArgument, message)
     }
 
     /// Something does not exist.
     pub fn not_found(message: impl Into<String>) -> Self {
-        Self::new(Code::NotFound, message)
+        Self::new(GrpcCode::NotFound, message)
     }
 
     /// An error that the docker client finds before it sends the request.
@@ -151,14 +151,14 @@ impl Refusal {
     /// A request that the simulator does not support.
     pub fn not_simulated(message: impl Into<String>) -> Self {
         Self {
-            code: Code::Unimplemented,
+            code: GrpcCode::Unimplemented,
             ..Self::by_client(message)
         }
     }
 
     /// Whether the named object does not exist.
     pub fn is_not_found(&self) -> bool {
-        self.code == Code::NotFound
+        self.code == GrpcCode::NotFound
     }
 }
 

@@ -16,7 +16,7 @@ mod volume;
 
 pub use cluster::{Rotation, update_cluster};
 pub use data_object::{DataObject, create_data, create_data_of_any_size, remove_data, update_data};
-pub use error::{Code, ControlError, Refusal};
+pub use error::{ControlError, GrpcCode, Refusal};
 pub(crate) use image::is_reference as is_image_reference;
 pub use network::{create_network, remove_network};
 pub use node::{check_demotion, remove_node, update_node};

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use super::error::{Code, ControlError};
+use super::error::{ControlError, GrpcCode};
 use super::validate;
 use crate::base::ids::NetworkId;
 use crate::state::context::Context;
@@ -22,13 +22,13 @@ pub fn create_network(context: &mut Context, spec: NetworkSpec) -> Result<Networ
     {
         let id = context.ids.text(present.id);
         let message = format!("ingress network ({id}) is already present");
-        return Err(ControlError::new(Code::AlreadyExists, message));
+        return Err(ControlError::new(GrpcCode::AlreadyExists, message));
     }
     let name = &spec.annotations.name;
     // Names are compared ignoring case.
     if store.networks_by_name(name).next().is_some() {
         return Err(ControlError::new(
-            Code::Unknown,
+            GrpcCode::Unknown,
             "name conflicts with an existing object",
         ));
     }
@@ -49,7 +49,7 @@ fn check(spec: &NetworkSpec) -> Result<(), ControlError> {
             "label {PREDEFINED_LABEL} is for internally created predefined networks and cannot be \
              applied by users"
         );
-        return Err(ControlError::new(Code::PermissionDenied, message));
+        return Err(ControlError::new(GrpcCode::PermissionDenied, message));
     }
     let driver = &spec.driver_name;
     if !driver.is_empty() && driver != OVERLAY {
@@ -102,9 +102,9 @@ pub fn remove_network(context: &mut Context, id: NetworkId) -> Result<(), Contro
     let store = &context.store;
     let Some(network) = store.network(id) else {
         let message = format!("network {text} not found");
-        return Err(ControlError::new(Code::NotFound, message));
+        return Err(ControlError::new(GrpcCode::NotFound, message));
     };
-    let refuse = |message: String| Err(ControlError::new(Code::FailedPrecondition, message));
+    let refuse = |message: String| Err(ControlError::new(GrpcCode::FailedPrecondition, message));
     if network.is_predefined() {
         return refuse(format!(
             "network {} ({text}) is a swarm predefined network and cannot be removed",

@@ -2,7 +2,7 @@
 //!
 //! A change of role only writes the desired role; the managers do the rest ([`crate::swarm`]).
 
-use super::error::{Code, ControlError};
+use super::error::{ControlError, GrpcCode};
 use crate::base::ids::NodeId;
 use crate::state::context::Context;
 use crate::state::model::{
@@ -18,10 +18,13 @@ pub fn update_node(
 ) -> Result<(), ControlError> {
     let Some(node) = context.store.node(id) else {
         let message = format!("node {} not found", context.ids.text(id));
-        return Err(ControlError::new(Code::NotFound, message));
+        return Err(ControlError::new(GrpcCode::NotFound, message));
     };
     if seen != node.meta.version {
-        return Err(ControlError::new(Code::Unknown, "update out of sequence"));
+        return Err(ControlError::new(
+            GrpcCode::Unknown,
+            "update out of sequence",
+        ));
     }
     context.store.update(context.now, |tx| {
         tx.update_node(id, |node| node.spec = spec);
@@ -44,18 +47,18 @@ pub fn check_demotion(context: &Context, node: &Node, spec: &NodeSpec) -> Result
     }
     if managers.count() == 1 {
         let message = "attempting to demote the last manager of the swarm";
-        return Err(ControlError::new(Code::FailedPrecondition, message));
+        return Err(ControlError::new(GrpcCode::FailedPrecondition, message));
     }
     if context.raft.is_empty() {
         return Ok(());
     }
     let Some(member) = context.raft.membership_of(node.id) else {
         let message = "can't find manager in raft memberlist";
-        return Err(ControlError::new(Code::NotFound, message));
+        return Err(ControlError::new(GrpcCode::NotFound, message));
     };
     if !context.raft.can_remove(member, context.now) {
         let message = "can't remove member from the raft: this would result in a loss of quorum";
-        return Err(ControlError::new(Code::FailedPrecondition, message));
+        return Err(ControlError::new(GrpcCode::FailedPrecondition, message));
     }
     Ok(())
 }
@@ -65,9 +68,9 @@ pub fn remove_node(context: &mut Context, id: NodeId, force: bool) -> Result<(),
     let text = context.ids.text(id);
     let Some(node) = context.store.node(id) else {
         let message = format!("node {text} not found");
-        return Err(ControlError::new(Code::NotFound, message));
+        return Err(ControlError::new(GrpcCode::NotFound, message));
     };
-    let refuse = |message: String| Err(ControlError::new(Code::FailedPrecondition, message));
+    let refuse = |message: String| Err(ControlError::new(GrpcCode::FailedPrecondition, message));
     let is_member = context.raft.is_empty() || context.raft.is_member(id);
     if node.spec.desired_role == NodeRole::Manager && is_member {
         return refuse(format!(

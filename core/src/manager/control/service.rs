@@ -4,7 +4,7 @@ use std::mem::discriminant;
 use std::sync::Arc;
 
 use super::amendment::amend;
-use super::error::{Code, ControlError};
+use super::error::{ControlError, GrpcCode};
 use super::network::needs_ingress;
 use super::{data_object, validate};
 use crate::base::ids::ServiceId;
@@ -27,7 +27,7 @@ pub fn create_service(context: &mut Context, spec: ServiceSpec) -> Result<Servic
         if tx.store().has_service_named(name) {
             let message =
                 format!("name conflicts with an existing object: service {name} already exists");
-            return Err(ControlError::new(Code::AlreadyExists, message));
+            return Err(ControlError::new(GrpcCode::AlreadyExists, message));
         }
         Ok(tx.create_service(Service {
             job_status: is_job.then_some(JobStatus {
@@ -61,7 +61,7 @@ fn ingress(context: &Context, spec: &ServiceSpec) -> Result<(), ControlError> {
     let has_ingress = || context.store.ingress_network().is_some();
     if needs_ingress(spec.endpoint.as_deref()) && !has_ingress() {
         let message = "service needs ingress network, but no ingress network is present";
-        return Err(ControlError::new(Code::FailedPrecondition, message));
+        return Err(ControlError::new(GrpcCode::FailedPrecondition, message));
     }
     Ok(())
 }
@@ -77,14 +77,14 @@ pub fn update_service(
     validate::spec(&spec)?;
     let Some(current) = context.store.service(id).cloned() else {
         let message = format!("service {} not found", context.ids.text(id));
-        return Err(ControlError::new(Code::NotFound, message));
+        return Err(ControlError::new(GrpcCode::NotFound, message));
     };
     networks(context, &spec)?;
     if spec.endpoint.is_some() && spec.endpoint != current.spec.endpoint {
         validate::ports(&context.store, &context.ids, &spec, Some(&current))?;
     }
     data_object::check_existence(&context.store, &spec.task)?;
-    let refuse = |message: &str| Err(ControlError::new(Code::Unimplemented, message));
+    let refuse = |message: &str| Err(ControlError::new(GrpcCode::Unimplemented, message));
     if discriminant(&spec.mode) != discriminant(&current.spec.mode) {
         return refuse("service mode change is not allowed");
     }
@@ -92,7 +92,10 @@ pub fn update_service(
         return refuse("renaming services is not supported");
     }
     if seen != current.meta.version {
-        return Err(ControlError::new(Code::Unknown, "update out of sequence"));
+        return Err(ControlError::new(
+            GrpcCode::Unknown,
+            "update out of sequence",
+        ));
     }
     ingress(context, &spec)?;
     let now = context.now;
@@ -122,17 +125,20 @@ pub fn rollback_service(
 ) -> Result<(), ControlError> {
     let Some(current) = context.store.service(id) else {
         let message = format!("service {} not found", context.ids.text(id));
-        return Err(ControlError::new(Code::NotFound, message));
+        return Err(ControlError::new(GrpcCode::NotFound, message));
     };
     let Some(previous) = current.previous_spec.clone() else {
         let message = format!(
             "service {} does not have a previous spec",
             context.ids.text(id)
         );
-        return Err(ControlError::new(Code::FailedPrecondition, message));
+        return Err(ControlError::new(GrpcCode::FailedPrecondition, message));
     };
     if seen != current.meta.version {
-        return Err(ControlError::new(Code::Unknown, "update out of sequence"));
+        return Err(ControlError::new(
+            GrpcCode::Unknown,
+            "update out of sequence",
+        ));
     }
     let now = context.now;
     context.store.update(now, |tx| {
@@ -165,7 +171,7 @@ pub fn remove_service(context: &mut Context, id: ServiceId) -> Result<(), Contro
         Ok(true) => Ok(()),
         _ => {
             let message = format!("service {} not found", context.ids.text(id));
-            Err(ControlError::new(Code::NotFound, message))
+            Err(ControlError::new(GrpcCode::NotFound, message))
         }
     }
 }

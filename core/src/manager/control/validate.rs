@@ -1,7 +1,7 @@
 //! Validation of service specs (`manager/controlapi/service.go` validateServiceSpec).
 
 use super::data_object;
-use super::error::{Code, ControlError};
+use super::error::{ControlError, GrpcCode};
 use super::image::is_reference;
 use crate::base::collections::BTreeSet;
 use crate::base::ids::IdTexts;
@@ -12,7 +12,7 @@ use crate::state::model::{
     TaskSpec, UpdateConfig,
 };
 use crate::state::store::Store;
-use crate::state::template::try_out;
+use crate::state::template::validate_templates;
 
 const CPU_NANO_MIN: i64 = 1_000_000;
 const MEMORY_BYTES_MIN: i64 = 4 << 20;
@@ -32,7 +32,7 @@ pub(super) fn spec(spec: &ServiceSpec) -> Result<(), ControlError> {
     };
     if tasks > TASKS_MAX {
         let message = format!("services of more than {TASKS_MAX} tasks are not simulated");
-        return Err(ControlError::new(Code::Unimplemented, message));
+        return Err(ControlError::new(GrpcCode::Unimplemented, message));
     }
     task(&spec.task)?;
     if let Some(update) = &spec.update {
@@ -71,7 +71,7 @@ fn task(spec: &TaskSpec) -> Result<(), ControlError> {
     resources(&spec.resources.reservations)?;
     // The plain error of the parser, without a code of its own.
     constraint::parse_all(&spec.placement.constraints)
-        .map_err(|error| ControlError::new(Code::Unknown, error.to_string()))?;
+        .map_err(|error| ControlError::new(GrpcCode::Unknown, error.to_string()))?;
     data_object::check_targets(spec)?;
     container(spec)
 }
@@ -111,7 +111,7 @@ fn go_float(nano: i64) -> String {
 }
 
 fn container(spec: &TaskSpec) -> Result<(), ControlError> {
-    let container = try_out(&spec.container).map_err(ControlError::invalid)?;
+    let container = validate_templates(&spec.container).map_err(ControlError::invalid)?;
     if container.image.is_empty() {
         return Err(ControlError::invalid(
             "ContainerSpec: image reference must be provided",

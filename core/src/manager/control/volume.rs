@@ -2,7 +2,7 @@
 //!
 //! Left out: changes of labels.
 
-use super::error::{Code, ControlError};
+use super::error::{ControlError, GrpcCode};
 use crate::base::ids::VolumeId;
 use crate::state::context::Context;
 use crate::state::model::{Volume, VolumeAvailability};
@@ -37,7 +37,7 @@ pub fn create_volume(context: &mut Context, volume: Volume) -> Result<VolumeId, 
     let mut others = context.store.volumes();
     if others.any(|other| other.annotations.name.eq_ignore_ascii_case(name)) {
         let message = "name conflicts with an existing object";
-        return Err(ControlError::new(Code::Unknown, message));
+        return Err(ControlError::new(GrpcCode::Unknown, message));
     }
     drop(others);
     context
@@ -62,7 +62,7 @@ pub fn remove_volume(context: &mut Context, id: VolumeId, force: bool) -> Result
     let volume = context.store.volume(id);
     if !force && volume.is_some_and(|volume| !volume.publish_status.is_empty()) {
         let message = "volume is still in use";
-        return Err(ControlError::new(Code::FailedPrecondition, message));
+        return Err(ControlError::new(GrpcCode::FailedPrecondition, message));
     }
     context.store.update(context.now, |tx| {
         if force {

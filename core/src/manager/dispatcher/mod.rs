@@ -19,7 +19,7 @@ use crate::base::ids::{NodeId, TaskId};
 use crate::base::kernel::Timer;
 use crate::base::time::{HOUR, MILLISECOND, SECOND, SimTime};
 use crate::state::context::{Context, Event};
-use crate::state::engine::{Assignments, Report};
+use crate::state::engine::{Assignments, StatusReport};
 use crate::state::model::{NodeState, TaskState, TaskStatus, Text};
 use crate::state::store::{Change, Delta};
 
@@ -297,7 +297,7 @@ impl Dispatcher {
     }
 
     /// Collects status reports from an agent.
-    pub fn report(&mut self, context: &mut Context, reports: Vec<Report>) {
+    pub fn report(&mut self, context: &mut Context, reports: Vec<StatusReport>) {
         if reports.is_empty() {
             return;
         }

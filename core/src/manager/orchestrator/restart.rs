@@ -8,7 +8,7 @@
 use std::sync::Arc;
 
 use super::task::{new_task, restart_policy};
-use crate::base::collections::{BTreeMap, BTreeSet, DenseMap, Order as _, VecDeque};
+use crate::base::collections::{BTreeMap, BTreeSet, DenseMap, StableSort as _, VecDeque};
 use crate::base::ids::{IdTexts, ServiceId, TaskId};
 use crate::base::kernel::{EventQueue, Timer};
 use crate::base::time::{MINUTE, SimTime};
@@ -29,7 +29,7 @@ pub struct RestartSupervisor {
     delays: DenseMap<DelayedStart>,
     /// Old tasks that have to stop first, each with the replacement that waits for it.
     awaited: BTreeSet<(TaskId, TaskId)>,
-    history: BTreeMap<ServiceId, BTreeMap<SlotKey, History>>,
+    history: BTreeMap<ServiceId, BTreeMap<SlotKey, RestartHistory>>,
     generation: u32,
     ended_starts: u64,
     /// Delayed tasks that updates wait for, with their service.
@@ -63,7 +63,7 @@ impl DelayedStart {
 
 /// The restart history of a slot.
 #[derive(Clone, Debug, Default)]
-struct History {
+struct RestartHistory {
     spec_version: Option<Version>,
     total_restarts: u64,
     /// The times of the restarts, kept only for policies with a window.
@@ -411,9 +411,9 @@ impl RestartSupervisor {
         let slots = self.history.entry(service.id).or_default();
         let history = slots.entry(place_of(service, replacement)).or_default();
         if history.spec_version != replacement.spec_version {
-            *history = History {
+            *history = RestartHistory {
                 spec_version: replacement.spec_version,
-                ..History::default()
+                ..RestartHistory::default()
             };
         }
         history.total_restarts += 1;

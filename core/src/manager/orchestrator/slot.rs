@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use super::restart::RestartSupervisor;
-use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::state::model::{Service, SlotKey, Task, TaskState, UpdateState};
 

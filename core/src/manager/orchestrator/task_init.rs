@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::restart::{RestartSupervisor, place_of, start_now};
 use super::task::restart_policy;
-use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::ids::ServiceId;
 use crate::base::kernel::EventQueue;
 use crate::state::context::{Context, Event};

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::{BTreeSet, Order as _, SortedList};
+use crate::base::collections::{BTreeSet, SortedList, StableSort as _};
 use crate::base::ids::{ServiceId, TaskId};
 use crate::base::kernel::Timer;
 use crate::base::time::MILLISECOND;

@@ -5,7 +5,7 @@ use crate::base::ids::NodeId;
 
 /// Counts by node: a map while few nodes have tasks, then an array.
 #[derive(Clone, Debug)]
-pub(super) enum Counts {
+pub(super) enum CountsByNode {
     Sparse(BTreeMap<NodeId, u32>),
     Dense(Vec<u32>),
 }
@@ -13,13 +13,13 @@ pub(super) enum Counts {
 /// A map entry takes about as much memory as this many array elements.
 const ELEMENTS_PER_ENTRY: usize = 8;
 
-impl Default for Counts {
+impl Default for CountsByNode {
     fn default() -> Self {
         Self::Sparse(BTreeMap::new())
     }
 }
 
-impl Counts {
+impl CountsByNode {
     #[inline]
     pub(super) fn get(&self, node: NodeId) -> u32 {
         match self {

@@ -6,8 +6,8 @@
 
 use std::sync::Arc;
 
-use super::placement::{Claims, Placed};
-use super::view::View;
+use super::placement::{Claims, PlacedTask};
+use super::view::SchedulerView;
 use super::{MESSAGE_ASSIGNED, MESSAGE_CONFIRMED};
 use crate::base::ids::{NodeId, TaskId, VolumeId};
 use crate::state::context::Context;
@@ -19,15 +19,15 @@ use crate::state::store::{Store, Transaction};
 
 /// A scheduling decision for a task.
 #[derive(Clone, Debug)]
-pub(super) struct Decision {
+pub(super) struct SchedulingDecision {
     /// The task when the decision was made.
     pub(super) task: Arc<Task>,
-    pub(super) what: Verdict,
+    pub(super) what: DecisionKind,
 }
 
 /// The kinds of decisions.
 #[derive(Clone, Debug)]
-pub(super) enum Verdict {
+pub(super) enum DecisionKind {
     /// The task is assigned to a node.
     Assigned {
         node: NodeId,
@@ -41,9 +41,9 @@ pub(super) enum Verdict {
     ShutDown,
 }
 
-impl Decision {
-    pub(super) fn assigned(placed: Placed) -> Self {
-        let what = Verdict::Assigned {
+impl SchedulingDecision {
+    pub(super) fn assigned(placed: PlacedTask) -> Self {
+        let what = DecisionKind::Assigned {
             node: placed.node,
             claims: placed.claims,
             is_preassigned: false,
@@ -60,7 +60,7 @@ impl Decision {
         generic: Vec<GenericResource>,
         volumes: Vec<VolumeAttachment>,
     ) -> Self {
-        let what = Verdict::Assigned {
+        let what = DecisionKind::Assigned {
             node,
             claims: Claims::new(generic, volumes),
             is_preassigned: true,
@@ -74,36 +74,36 @@ impl Decision {
     pub(super) fn failed(task: &Arc<Task>, err: Text) -> Self {
         Self {
             task: Arc::clone(task),
-            what: Verdict::Failed { err },
+            what: DecisionKind::Failed { err },
         }
     }
 
     pub(super) fn shut_down(task: &Arc<Task>) -> Self {
         Self {
             task: Arc::clone(task),
-            what: Verdict::ShutDown,
+            what: DecisionKind::ShutDown,
         }
     }
 
     pub(super) fn is_assigned(&self) -> bool {
-        matches!(self.what, Verdict::Assigned { .. })
+        matches!(self.what, DecisionKind::Assigned { .. })
     }
 
     /// Whether writing the decision would change the stored task.
     fn is_news(&self, stored: &Task) -> bool {
         let status = &stored.status;
         match &self.what {
-            Verdict::Assigned { is_preassigned, .. } => {
+            DecisionKind::Assigned { is_preassigned, .. } => {
                 status.state != TaskState::Assigned
                     || status.message != message(*is_preassigned)
                     || !status.err.is_empty()
             }
-            Verdict::Failed { err } => {
+            DecisionKind::Failed { err } => {
                 status.state != self.task.status.state
                     || status.message != self.task.status.message
                     || status.err != *err
             }
-            Verdict::ShutDown => status.state != TaskState::Shutdown,
+            DecisionKind::ShutDown => status.state != TaskState::Shutdown,
         }
     }
 }
@@ -122,61 +122,69 @@ pub(super) struct Applied {
     /// Tasks that were assigned to a node.
     pub(super) assigned: Vec<TaskId>,
     /// Decisions that would have changed nothing.
-    pub(super) dropped: Vec<Decision>,
+    pub(super) dropped: Vec<SchedulingDecision>,
     /// Decisions refused because the store has changed meanwhile.
-    pub(super) failed: Vec<Decision>,
+    pub(super) failed: Vec<SchedulingDecision>,
     /// Tasks that have been deleted.
     pub(super) missing: Vec<Arc<Task>>,
 }
 
 /// Writes decisions in order, in batches of limited size.
-pub(super) fn apply(context: &mut Context, view: &mut View, decisions: Vec<Decision>) -> Applied {
+pub(super) fn apply(
+    context: &mut Context,
+    view: &mut SchedulerView,
+    decisions: Vec<SchedulingDecision>,
+) -> Applied {
     let mut applied = Applied::default();
     let now = context.now;
     let mut batch = context.store.batch(now);
     for decision in decisions {
         let outcome = batch.update(|tx| write(tx, view, &decision));
         match outcome {
-            Outcome::Written => {
+            DecisionResult::Written => {
                 if decision.is_assigned() {
                     applied.assigned.push(decision.task.id);
                 }
             }
-            Outcome::NoNews => {
+            DecisionResult::NoNews => {
                 // The store already has this assignment, so the view keeps it too.
                 if !decision.is_assigned() {
                     applied.dropped.push(decision);
                 }
             }
-            Outcome::Refused => applied.failed.push(decision),
-            Outcome::Missing => applied.missing.push(decision.task),
+            DecisionResult::Refused => applied.failed.push(decision),
+            DecisionResult::Missing => applied.missing.push(decision.task),
         }
     }
     batch.commit();
     applied
 }
 
-enum Outcome {
+enum DecisionResult {
     Written,
     NoNews,
     Refused,
     Missing,
 }
 
-fn write(tx: &mut Transaction<'_>, view: &View, decision: &Decision) -> Outcome {
+fn write(
+    tx: &mut Transaction<'_>,
+    view: &SchedulerView,
+    decision: &SchedulingDecision,
+) -> DecisionResult {
     let id = decision.task.id;
     let Some(stored) = tx.store().task(id) else {
-        return Outcome::Missing;
+        return DecisionResult::Missing;
     };
     if !decision.is_news(stored) {
-        return Outcome::NoNews;
+        return DecisionResult::NoNews;
     }
     if stored.status.state >= TaskState::Assigned && !knows_node(tx.store(), view, decision) {
-        return Outcome::Refused;
+        return DecisionResult::Refused;
     }
     let now = tx.now();
     match &decision.what {
-        Verdict::Assigned {
+        DecisionKind::Assigned {
             node,
             claims,
             is_preassigned,
@@ -184,7 +192,7 @@ fn write(tx: &mut Transaction<'_>, view: &View, decision: &Decision) -> Outcome 
             if let Some(claims) = claims
                 && !publish_volumes(tx, &claims.volumes, *node)
             {
-                return Outcome::Refused;
+                return DecisionResult::Refused;
             }
             tx.update_task(id, |task| {
                 task.node_id = Some(*node);
@@ -197,13 +205,13 @@ fn write(tx: &mut Transaction<'_>, view: &View, decision: &Decision) -> Outcome 
                 task.status.err = Text::EMPTY;
             });
         }
-        Verdict::Failed { err } => {
+        DecisionKind::Failed { err } => {
             tx.update_task(id, |task| {
                 task.status.timestamp = now;
                 task.status.err = err.clone();
             });
         }
-        Verdict::ShutDown => {
+        DecisionKind::ShutDown => {
             tx.update_task(id, |task| {
                 task.status.timestamp = now;
                 task.status.state = TaskState::Shutdown;
@@ -211,13 +219,13 @@ fn write(tx: &mut Transaction<'_>, view: &View, decision: &Decision) -> Outcome 
             });
         }
     }
-    Outcome::Written
+    DecisionResult::Written
 }
 
 /// A task beyond PENDING is only changed if its node has not changed since the decision.
-fn knows_node(store: &Store, view: &View, decision: &Decision) -> bool {
+fn knows_node(store: &Store, view: &SchedulerView, decision: &SchedulingDecision) -> bool {
     let node = match &decision.what {
-        Verdict::Assigned { node, .. } => Some(*node),
+        DecisionKind::Assigned { node, .. } => Some(*node),
         _ => decision.task.node_id,
     };
     let Some(node) = node else { return false };
@@ -257,8 +265,8 @@ fn publish_volumes(tx: &mut Transaction<'_>, volumes: &[VolumeAttachment], node:
 }
 
 /// Reverts the effect of a decision on the view.
-pub(super) fn undo(view: &mut View, decision: &Decision) {
-    if let Verdict::Assigned {
+pub(super) fn undo(view: &mut SchedulerView, decision: &SchedulingDecision) {
+    if let DecisionKind::Assigned {
         claims,
         is_preassigned,
         ..
@@ -276,7 +284,7 @@ pub(super) fn undo(view: &mut View, decision: &Decision) {
 }
 
 /// Unpublishes volumes from nodes on which no task uses them (`freeVolumes`).
-pub(super) fn release_unused_volumes(context: &mut Context, view: &View) {
+pub(super) fn release_unused_volumes(context: &mut Context, view: &SchedulerView) {
     if view.volumes().is_empty() {
         return;
     }

@@ -16,12 +16,12 @@
 //! Difference: upstream keeps deleted tasks in its queue, where they can briefly take up resources;
 //! here they are removed.
 
-pub mod explain;
-pub mod filters;
+pub(crate) mod explain;
+pub(crate) mod filters;
 pub mod generic;
 pub mod order;
-pub mod placement;
-pub mod view;
+pub(crate) mod placement;
+pub(crate) mod view;
 pub mod volumes;
 
 mod counts;
@@ -33,18 +33,18 @@ mod tree;
 
 use std::sync::Arc;
 
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
 use crate::base::ids::{IdTexts, ServiceId, TaskId};
 use crate::base::rng::Stream;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
-use crate::state::context::{Context, Event, Followed, Ties};
+use crate::state::context::{Context, Event, Replay, Ties};
 use crate::state::model::{Node, Task, TaskState, Text, Volume};
 use crate::state::store::{Change, Delta, Store};
-use decisions::Decision;
+use decisions::SchedulingDecision;
 use one_off::OneOffs;
-use placement::{Observer, Placement, Unobserved};
+use placement::{Observer, PlacementState, Unobserved};
 use queue::TaskQueue;
-use view::View;
+use view::SchedulerView;
 
 /// Commits closer together than this are handled in one round (`commitDebounceGap`).
 pub const COMMIT_DEBOUNCE_GAP_NS: u64 = 50 * MILLISECOND;
@@ -58,7 +58,7 @@ const MESSAGE_CONFIRMED: Text =
 /// The leader's scheduler.
 #[derive(Clone, Debug, Default)]
 pub struct Scheduler {
-    view: View,
+    view: SchedulerView,
     /// Tasks without a node, waiting for the next round (`unassignedTasks`).
     queue: TaskQueue,
     /// Pending tasks that already have a node, waiting to be confirmed (`pendingPreassignedTasks`).
@@ -120,7 +120,7 @@ impl Scheduler {
     }
 
     /// The scheduler's view of the cluster.
-    pub fn view(&self) -> &View {
+    pub fn view(&self) -> &SchedulerView {
         &self.view
     }
 
@@ -313,7 +313,7 @@ impl Scheduler {
         if context.settings.ties == Ties::Seeded {
             context.streams.ties.shuffle(&mut order);
         }
-        let decisions: Vec<Decision> = order
+        let decisions: Vec<SchedulingDecision> = order
             .into_iter()
             .filter_map(|id| {
                 let task = self.view.known_task(id).cloned()?;
@@ -332,20 +332,24 @@ impl Scheduler {
         }
     }
 
-    fn try_preassigned(&mut self, context: &Context, task: &Arc<Task>) -> Option<Decision> {
+    fn try_preassigned(
+        &mut self,
+        context: &Context,
+        task: &Arc<Task>,
+    ) -> Option<SchedulingDecision> {
         let node = task.node_id?;
         // The node is not known yet: no decision, and no error.
         let info = self.view.node(node)?;
         let mut pipeline = filters::Pipeline::new(task);
         if !pipeline.process(&self.view, info, &context.ids) {
-            return Some(Decision::failed(task, pipeline.explain().into()));
+            return Some(SchedulingDecision::failed(task, pipeline.explain().into()));
         }
         let volumes = match self.view.volumes().choose(task, &info.node) {
             Ok(volumes) => volumes,
-            Err(error) => return Some(Decision::failed(task, error.into())),
+            Err(error) => return Some(SchedulingDecision::failed(task, error.into())),
         };
         let generic = self.view.add_task(node, task).unwrap_or_default();
-        Some(Decision::confirmed(task, node, generic, volumes))
+        Some(SchedulingDecision::confirmed(task, node, generic, volumes))
     }
 
     /// Tries to place all waiting tasks (`tick`).
@@ -379,17 +383,17 @@ impl Scheduler {
         store: &Store,
         ids: &IdTexts,
         mut ties: Option<&mut Stream>,
-        followed: Option<&Followed>,
+        followed: Option<&Replay>,
         now: SimTime,
         observer: &mut impl Observer,
-    ) -> Vec<Decision> {
+    ) -> Vec<SchedulingDecision> {
         let (mut groups, mut one_offs) = self.drain_queue();
         if let Some(stream) = &mut ties {
             stream.shuffle(&mut groups);
             stream.shuffle(&mut one_offs);
         }
         let mut decisions = Vec::with_capacity(one_offs.len());
-        let mut placement = Placement {
+        let mut placement = PlacementState {
             view: &mut self.view,
             ids,
             ties,
@@ -424,7 +428,7 @@ impl Scheduler {
                 continue;
             }
             match shapes.place(&mut placement, &task) {
-                Ok(placed) => decisions.push(Decision::assigned(placed)),
+                Ok(placed) => decisions.push(SchedulingDecision::assigned(placed)),
                 Err(why) => {
                     decisions.extend(no_suitable_node(store, &mut self.queue, &task, &why));
                 }
@@ -459,14 +463,14 @@ impl Scheduler {
 
 /// Places as many tasks of a group as possible and records why the rest do not fit.
 fn decide_group<O: Observer>(
-    placement: &mut Placement<'_, O>,
+    placement: &mut PlacementState<'_, O>,
     store: &Store,
     queue: &mut TaskQueue,
     group: Vec<Arc<Task>>,
-    decisions: &mut Vec<Decision>,
+    decisions: &mut Vec<SchedulingDecision>,
 ) {
     let outcome = placement.place_group(group);
-    decisions.extend(outcome.placed.into_iter().map(Decision::assigned));
+    decisions.extend(outcome.placed.into_iter().map(SchedulingDecision::assigned));
     if outcome.left_over.is_empty() {
         return;
     }
@@ -484,7 +488,7 @@ fn no_suitable_node(
     queue: &mut TaskQueue,
     task: &Arc<Task>,
     explanation: &str,
-) -> Option<Decision> {
+) -> Option<SchedulingDecision> {
     // A task without a service is dropped.
     let service = store.service(task.service_id?)?;
     let is_outdated = task
@@ -494,10 +498,10 @@ fn no_suitable_node(
         // It waits for the updater, or is shut down here if it is no longer wanted.
         let ends =
             task.status.state == TaskState::Pending && task.desired_state >= TaskState::Shutdown;
-        return ends.then(|| Decision::shut_down(task));
+        return ends.then(|| SchedulingDecision::shut_down(task));
     }
     queue.insert(task.id);
-    Some(Decision::failed(
+    Some(SchedulingDecision::failed(
         task,
         no_suitable_node_text(explanation).into(),
     ))

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use super::filters::Pipeline;
 use super::order::OrderKey;
-use super::placement::{Keys, Observer, Placed, Placement, Placing, Turn, place_task};
+use super::placement::{Keys, Observer, PlacedTask, PlacementState, Placing, Turn, place_task};
 use crate::base::collections::BinaryHeap;
 use crate::base::ids::NodeId;
 use crate::state::model::Task;
@@ -21,12 +21,12 @@ const SHAPE_COUNT_MAX: usize = 16;
 /// The heaps of one round.
 #[derive(Default)]
 pub(super) struct OneOffs {
-    shapes: Vec<Shape>,
+    shapes: Vec<TaskShape>,
     ranked: Option<Arc<[NodeId]>>,
 }
 
 /// Tasks that are equal in everything that affects placement.
-struct Shape {
+struct TaskShape {
     sample: Arc<Task>,
     keys: Keys,
     pipeline: Pipeline,
@@ -42,9 +42,9 @@ impl OneOffs {
     /// Places a task, or returns why it does not fit.
     pub(super) fn place<O: Observer>(
         &mut self,
-        placement: &mut Placement<'_, O>,
+        placement: &mut PlacementState<'_, O>,
         task: &Arc<Task>,
-    ) -> Result<Placed, String> {
+    ) -> Result<PlacedTask, String> {
         let ranked = self
             .ranked
             .get_or_insert_with(|| placement.ranked_nodes().into());
@@ -57,7 +57,7 @@ impl OneOffs {
                 self.shapes.remove(0);
             }
             self.shapes
-                .push(Shape::new(placement, task, Arc::clone(ranked)));
+                .push(TaskShape::new(placement, task, Arc::clone(ranked)));
             self.shapes.len() - 1
         });
         self.shapes[index].place(placement, task)
@@ -72,8 +72,8 @@ fn is_same_shape(left: &Task, right: &Task) -> bool {
         && (Arc::ptr_eq(&left.spec, &right.spec) || left.spec == right.spec)
 }
 
-impl Shape {
-    fn new<O>(placement: &Placement<'_, O>, task: &Arc<Task>, ranked: Arc<[NodeId]>) -> Self {
+impl TaskShape {
+    fn new<O>(placement: &PlacementState<'_, O>, task: &Arc<Task>, ranked: Arc<[NodeId]>) -> Self {
         let keys = Keys::new(placement.view, task, placement.now);
         let places = ranked.iter().enumerate();
         let heap = places.map(|(rank, &node)| Reverse(keys.key(placement.view, node, rank)));
@@ -90,9 +90,9 @@ impl Shape {
 
     fn place<O: Observer>(
         &mut self,
-        placement: &mut Placement<'_, O>,
+        placement: &mut PlacementState<'_, O>,
         task: &Arc<Task>,
-    ) -> Result<Placed, String> {
+    ) -> Result<PlacedTask, String> {
         while let Some(mut top) = self.heap.peek_mut() {
             let Reverse(key) = *top;
             let node = self.ranked[key.rank() as usize];
@@ -135,7 +135,7 @@ impl Shape {
     }
 
     /// Checks every node again, as upstream does, to count the failures per filter.
-    fn explain<O>(&mut self, placement: &Placement<'_, O>) -> String {
+    fn explain<O>(&mut self, placement: &PlacementState<'_, O>) -> String {
         let revision = placement.view.revision;
         if let Some((about, text)) = &self.explanation
             && *about == revision

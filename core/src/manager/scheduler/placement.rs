@@ -10,18 +10,18 @@ use std::sync::Arc;
 use super::filters::Pipeline;
 use super::order::OrderKey;
 use super::recorded_ties::RecordedTies;
-use super::tree::{Candidates, DecisionTree, Spread};
-use super::view::View;
-use crate::base::collections::Order as _;
+use super::tree::{Candidates, DecisionTree, SpreadPreference};
+use super::view::SchedulerView;
+use crate::base::collections::StableSort as _;
 use crate::base::ids::{IdTexts, NodeId};
 use crate::base::rng::Stream;
 use crate::base::time::SimTime;
-use crate::state::context::Followed;
+use crate::state::context::Replay;
 use crate::state::model::{GenericResource, Task, VolumeAttachment};
 
 /// A placed task.
 #[derive(Clone, Debug)]
-pub struct Placed {
+pub struct PlacedTask {
     /// The task before it was placed.
     pub task: Arc<Task>,
     /// Its node.
@@ -64,7 +64,7 @@ pub trait Observer {
     fn placing(&mut self, _placing: &Placing<'_>) {}
 
     /// These tasks of the group fit nowhere.
-    fn left_over(&mut self, _tasks: &[Arc<Task>], _view: &View, _pipeline: &Pipeline) {}
+    fn left_over(&mut self, _tasks: &[Arc<Task>], _view: &SchedulerView, _pipeline: &Pipeline) {}
 }
 
 /// An observer that does nothing.
@@ -88,7 +88,7 @@ pub struct Placing<'p> {
     /// The nodes, indexed by the rank in those keys.
     pub ranked: &'p [NodeId],
     /// The scheduler's view.
-    pub view: &'p View,
+    pub view: &'p SchedulerView,
     /// The filters.
     pub pipeline: &'p Pipeline,
 }
@@ -126,26 +126,26 @@ pub struct BranchAsked<'b> {
 }
 
 /// The shared state while tasks are placed.
-pub(super) struct Placement<'p, O> {
-    pub(super) view: &'p mut View,
+pub(super) struct PlacementState<'p, O> {
+    pub(super) view: &'p mut SchedulerView,
     pub(super) ids: &'p IdTexts,
     /// Breaks ties at random; if absent, by name.
     pub(super) ties: Option<&'p mut Stream>,
     /// Breaks ties as a recorded swarm did.
-    pub(super) followed: Option<&'p Followed>,
+    pub(super) followed: Option<&'p Replay>,
     pub(super) now: SimTime,
     pub(super) observer: &'p mut O,
 }
 
 /// The result of placing a group.
 pub(super) struct GroupOutcome {
-    pub(super) placed: Vec<Placed>,
+    pub(super) placed: Vec<PlacedTask>,
     pub(super) left_over: Vec<Arc<Task>>,
     /// The filters with their counters, for the error text of the remaining tasks.
     pub(super) pipeline: Pipeline,
 }
 
-impl<O: Observer> Placement<'_, O> {
+impl<O: Observer> PlacementState<'_, O> {
     /// Places as many tasks of a group as possible, in the given order. They have to be equal for
     /// all filters.
     pub(super) fn place_group(&mut self, members: Vec<Arc<Task>>) -> GroupOutcome {
@@ -205,7 +205,7 @@ impl<O: Observer> Placement<'_, O> {
     fn build_tree(
         &mut self,
         members: &[Arc<Task>],
-        spreads: &[Spread],
+        spreads: &[SpreadPreference],
         ranked: &[NodeId],
         pipeline: &mut Pipeline,
         mut recorded_ties: Option<&mut RecordedTies>,
@@ -229,12 +229,12 @@ impl<O: Observer> Placement<'_, O> {
 }
 
 /// The supported spread preferences of a task.
-pub(super) fn spreads_of(task: &Task) -> Vec<Spread> {
+pub(super) fn spreads_of(task: &Task) -> Vec<SpreadPreference> {
     task.spec
         .placement
         .preferences
         .iter()
-        .filter_map(|text| Spread::parse(text))
+        .filter_map(|text| SpreadPreference::parse(text))
         .collect()
 }
 
@@ -246,7 +246,7 @@ pub(super) struct Keys {
 }
 
 impl Keys {
-    pub(super) fn new(view: &View, task: &Task, now: SimTime) -> Self {
+    pub(super) fn new(view: &SchedulerView, task: &Task, now: SimTime) -> Self {
         let version = task.spec_version.map_or(0, |version| version.index);
         let failures = view
             .recent_failures((task.service_id, version), now)
@@ -258,7 +258,7 @@ impl Keys {
     }
 
     #[inline]
-    pub(super) fn key(&self, view: &View, node: NodeId, rank: usize) -> OrderKey {
+    pub(super) fn key(&self, view: &SchedulerView, node: NodeId, rank: usize) -> OrderKey {
         let failures = if self.failures.is_empty() {
             0
         } else {
@@ -274,14 +274,14 @@ impl Keys {
 
 /// Walks down the tree and assigns the tasks of a group.
 struct Descent<'d, 'p, O> {
-    placement: &'d mut Placement<'p, O>,
+    placement: &'d mut PlacementState<'p, O>,
     tree: DecisionTree,
     ranked: Vec<NodeId>,
     pipeline: Pipeline,
     members: std::vec::IntoIter<Arc<Task>>,
     /// The nodes that a recorded swarm gave to these tasks.
     recorded_ties: Option<RecordedTies>,
-    placed: Vec<Placed>,
+    placed: Vec<PlacedTask>,
 }
 
 impl<O: Observer> Descent<'_, '_, O> {
@@ -475,10 +475,10 @@ impl<O: Observer> Descent<'_, '_, O> {
 }
 
 /// Applies a placement to the view.
-pub(super) fn place_task(view: &mut View, task: Arc<Task>, node: NodeId) -> Placed {
+pub(super) fn place_task(view: &mut SchedulerView, task: Arc<Task>, node: NodeId) -> PlacedTask {
     let volumes = choose_volumes(view, &task, node);
     let generic = view.add_task(node, &task).unwrap_or_default();
-    Placed {
+    PlacedTask {
         task,
         node,
         claims: Claims::new(generic, volumes),
@@ -486,7 +486,7 @@ pub(super) fn place_task(view: &mut View, task: Arc<Task>, node: NodeId) -> Plac
 }
 
 /// Chooses volumes for a placed task. As upstream, it gets none if one is unavailable.
-fn choose_volumes(view: &mut View, task: &Task, node: NodeId) -> Vec<VolumeAttachment> {
+fn choose_volumes(view: &mut SchedulerView, task: &Task, node: NodeId) -> Vec<VolumeAttachment> {
     if view.volumes().is_empty() {
         return Vec::new();
     }

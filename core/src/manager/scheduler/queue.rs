@@ -1,6 +1,6 @@
 //! The queue of tasks waiting for a round.
 
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::ids::TaskId;
 
 /// A set of tasks that is filled mostly in order of age and emptied as a whole: a list, plus a flag

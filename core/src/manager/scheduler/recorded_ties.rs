@@ -8,10 +8,10 @@
 use std::sync::Arc;
 
 use super::tree::DecisionTree;
-use super::view::View;
-use crate::base::collections::{BTreeMap, Order as _};
+use super::view::SchedulerView;
+use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::ids::{NodeId, TaskId};
-use crate::state::context::Followed;
+use crate::state::context::Replay;
 use crate::state::model::{NodeState, Task};
 
 /// The recorded placement of a group.
@@ -26,8 +26,8 @@ pub(super) struct RecordedTies {
 
 impl RecordedTies {
     pub(super) fn new(
-        followed: &Followed,
-        view: &View,
+        followed: &Replay,
+        view: &SchedulerView,
         nodes: &[NodeId],
         members: &[Arc<Task>],
     ) -> Self {

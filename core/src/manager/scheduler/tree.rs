@@ -11,14 +11,14 @@ use crate::state::model::Node;
 
 /// A supported spread preference. Upstream ignores all others.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Spread {
+pub(super) enum SpreadPreference {
     /// By the value of a node label.
     NodeLabel(String),
     /// By the value of an engine label.
     EngineLabel(String),
 }
 
-impl Spread {
+impl SpreadPreference {
     /// Parses a descriptor such as `node.labels.zone`.
     pub(super) fn parse(descriptor: &str) -> Option<Self> {
         let label = |prefix| strip_prefix_fold(descriptor, prefix).map(str::to_owned);
@@ -83,7 +83,12 @@ impl DecisionTree {
     }
 
     /// Adds a node's tasks of the service to the counts of its branches and returns its leaf.
-    pub(super) fn descend(&mut self, node: &Node, spreads: &[Spread], tasks: u32) -> usize {
+    pub(super) fn descend(
+        &mut self,
+        node: &Node,
+        spreads: &[SpreadPreference],
+        tasks: u32,
+    ) -> usize {
         let mut at = 0;
         self.vertices[at].tasks += i64::from(tasks);
         for spread in spreads {
@@ -161,8 +166,8 @@ mod tests {
     /// Upstream: `TestTreeTaskCountConsistency`.
     #[test]
     fn every_vertex_counts_what_its_branches_count() {
-        let spreads =
-            ["node.labels.datacenter", "node.labels.rack"].map(|text| Spread::parse(text).unwrap());
+        let spreads = ["node.labels.datacenter", "node.labels.rack"]
+            .map(|text| SpreadPreference::parse(text).unwrap());
         let mut tree = DecisionTree::new();
         for (labels, tasks) in [
             (&[("datacenter", "dc1"), ("rack", "r1")][..], 3),

@@ -9,10 +9,10 @@
 
 use std::sync::Arc;
 
-use super::counts::Counts;
+use super::counts::CountsByNode;
 use super::generic;
 use super::volumes::VolumeSet;
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _, VecDeque};
+use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _, VecDeque};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{MINUTE, SimTime};
 use crate::state::model::{
@@ -26,7 +26,7 @@ pub const FAILURE_COUNT_MAX: u32 = 5;
 
 /// The scheduler's view of nodes and tasks.
 #[derive(Clone, Debug, Default)]
-pub struct View {
+pub struct SchedulerView {
     nodes: Vec<Option<NodeInfo>>,
     /// All nodes by hostname and id. Rebuilt on demand after a change.
     order: Vec<NodeId>,
@@ -34,7 +34,7 @@ pub struct View {
     /// The number of node entries ever created, to detect tasks counted on an earlier entry.
     entries_made: u32,
     known: Vec<KnownTask>,
-    active_by_service: BTreeMap<Option<ServiceId>, Counts>,
+    active_by_service: BTreeMap<Option<ServiceId>, CountsByNode>,
     failures: BTreeMap<FailureKey, BTreeMap<NodeId, VecDeque<SimTime>>>,
     volumes: VolumeSet,
     /// Incremented by everything that can change the result of a filter.
@@ -93,7 +93,7 @@ pub(super) fn host_ports(task: &Task) -> impl Iterator<Item = (PortProtocol, u32
         .map(|port| (port.protocol, port.published_port))
 }
 
-impl View {
+impl SchedulerView {
     /// The nodes sorted by hostname (bytewise) and id.
     pub fn order(&mut self) -> &[NodeId] {
         if self.order_is_stale {

@@ -84,14 +84,14 @@ const IMAGES: &[(&str, &[&str], &[&str])] = &[
 
 /// The command line of a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct CommandLine {
+pub struct ContainerArgv {
     /// The entrypoint, if there is one.
     pub entrypoint: Vec<String>,
     /// The arguments of the entrypoint; without one, the whole command line.
     pub command: Vec<String>,
 }
 
-impl CommandLine {
+impl ContainerArgv {
     /// The command line of a task's container. A service's entrypoint replaces both parts of the
     /// image's; service arguments replace only the command.
     pub fn of(settings: &Settings, spec: &TaskSpec) -> Self {
@@ -189,7 +189,7 @@ mod tests {
             spec.container.image = image.to_owned();
             spec.container.command = owned(command);
             spec.container.args = owned(args);
-            let words = CommandLine::of(&settings, &spec).words();
+            let words = ContainerArgv::of(&settings, &spec).words();
             let _ = writeln!(text, "{image} {words:?}");
         }
         expect![[r#"

@@ -7,7 +7,7 @@
 use super::container_events::Signalled;
 use super::health::{self, HealthPlan};
 use super::pause::Pause;
-use super::process::Process;
+use super::process::ProcessBehaviour;
 use super::signal::{KILL, TERM, signal_number};
 use super::timing;
 use crate::base::collections::BTreeMap;
@@ -15,7 +15,7 @@ use crate::base::ids::TaskId;
 use crate::base::rng::Stream;
 use crate::base::time::{SECOND, SimTime};
 use crate::state::context::Settings;
-use crate::state::engine::{Behaviour, OnSigterm, Output, Serving};
+use crate::state::engine::{Behaviour, OnSigterm, OutputLine, Serving};
 use crate::state::model::{ContainerStatus, Task, TaskSpec, TaskState};
 
 /// Exit code of a killed process.
@@ -82,14 +82,14 @@ pub enum HealthState {
 
 /// How a process is asked to exit.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Ending<'s> {
+pub(super) struct StopRequest<'s> {
     /// The signal's name or number; SIGTERM if empty.
     pub(super) signal: &'s str,
     /// The time until it is killed; `None` for never.
     pub(super) grace_ns: Option<u64>,
 }
 
-impl<'s> Ending<'s> {
+impl<'s> StopRequest<'s> {
     /// The stop signal and grace period of the service.
     pub(super) fn of(spec: &'s TaskSpec) -> Self {
         let grace_ns = spec.container.stop_grace_period_ns;
@@ -125,7 +125,7 @@ impl Container {
     ) {
         self.started_at = Some(at);
         self.health = health::plan_of(settings, spec);
-        self.end = match Process::of(settings, spec, task).behaviour {
+        self.end = match ProcessBehaviour::of(settings, spec, task).behaviour {
             Behaviour::Forever => None,
             Behaviour::Exits { code, after } => Some((at + after.0, i32::from(code))),
             Behaviour::Crashes {
@@ -196,7 +196,7 @@ impl Container {
         task: TaskId,
         spec: &TaskSpec,
         at: SimTime,
-        ending: &Ending<'_>,
+        ending: &StopRequest<'_>,
     ) {
         // The engine thaws a process so that it can handle the signal.
         self.unpause(at);
@@ -206,7 +206,7 @@ impl Container {
             signal,
             is_stop: ending.grace_ns.is_some(),
         });
-        let ignores = Process::of(settings, spec, task).ignores_sigterm;
+        let ignores = ProcessBehaviour::of(settings, spec, task).ignores_sigterm;
         let stop_ns = timing::stop_ns(settings, spec);
         let limit_ns = ending.grace_ns.unwrap_or(u64::MAX);
         if signal == KILL {
@@ -301,7 +301,7 @@ impl Container {
     /// latest lines.
     pub fn output_between(
         &self,
-        output: &[Output],
+        output: &[OutputLine],
         from: SimTime,
         now: SimTime,
     ) -> Vec<(SimTime, String)> {
@@ -348,9 +348,9 @@ impl Container {
     }
 
     /// The time of its next line of output, if nothing else happens to it.
-    pub fn next_output(&self, output: &[Output], now: SimTime) -> Option<SimTime> {
+    pub fn next_output(&self, output: &[OutputLine], now: SimTime) -> Option<SimTime> {
         let started_at = self.started_at?;
-        let next = |output: &Output| {
+        let next = |output: &OutputLine| {
             let first = started_at + output.after.0;
             if first > now {
                 return Some(first);
@@ -388,7 +388,7 @@ mod tests {
 
     #[test]
     fn output_depends_only_on_start_and_end() {
-        let line = |line: &str, after, every: Option<u64>| Output {
+        let line = |line: &str, after, every: Option<u64>| OutputLine {
             line: line.to_owned(),
             after: Duration(after * SECOND),
             every: every.map(|every| Duration(every * SECOND)),
@@ -433,7 +433,7 @@ mod tests {
         let mut container = Container::default();
         container.start(&settings, TaskId(1), &spec, SimTime(SECOND));
         container.end_by(SimTime(2 * SECOND), 3);
-        let ending = Ending::of(&spec);
+        let ending = StopRequest::of(&spec);
         let at = SimTime(5 * SECOND);
         container.stop(&settings, TaskId(1), &spec, at, &ending);
         assert_eq!(container.end, Some((SimTime(2 * SECOND), 3)));

@@ -8,7 +8,7 @@ use super::container::{Container, KILLED};
 use super::controller::Controller;
 use super::signal::KILL;
 use super::{ContainerOf, HealthState};
-use crate::base::collections::{Order as _, VecDeque};
+use crate::base::collections::{StableSort as _, VecDeque};
 use crate::base::time::{SECOND, SimTime};
 
 /// Maximum number of removed containers kept; moby keeps the same number of events.
@@ -16,7 +16,7 @@ const REMOVED_COUNT_MAX: usize = 256;
 
 /// A container event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Happening {
+pub enum ContainerEvent {
     /// It was created.
     Created,
     /// Its process was started.
@@ -59,15 +59,15 @@ pub(super) struct Signalled {
 
 impl Container {
     /// All events up to a time, in order.
-    pub fn past(&self, now: SimTime) -> Vec<(SimTime, Happening)> {
-        let mut past = vec![(self.created_at, Happening::Created)];
+    pub fn past(&self, now: SimTime) -> Vec<(SimTime, ContainerEvent)> {
+        let mut past = vec![(self.created_at, ContainerEvent::Created)];
         let Some(started_at) = self.started_at else {
             return past;
         };
-        past.push((started_at, Happening::Started));
+        past.push((started_at, ContainerEvent::Started));
         for pause in &self.pauses {
-            past.push((pause.from, Happening::Paused));
-            past.extend(pause.until.map(|at| (at, Happening::Unpaused)));
+            past.push((pause.from, ContainerEvent::Paused));
+            past.extend(pause.until.map(|at| (at, ContainerEvent::Unpaused)));
         }
         let end = self.end;
         let health = self.health.unwrap_or_default();
@@ -77,23 +77,23 @@ impl Container {
         ] {
             let at = age_ns.map(|age_ns| started_at + age_ns);
             let at = at.filter(|at| end.is_none_or(|(end, _)| *at < end));
-            past.extend(at.map(|at| (at, Happening::Health(state))));
+            past.extend(at.map(|at| (at, ContainerEvent::Health(state))));
         }
         let signalled = self
             .signalled
             .filter(|it| end.is_none_or(|(end, _)| it.at <= end));
-        past.extend(signalled.map(|it| (it.at, Happening::Signalled(it.signal))));
+        past.extend(signalled.map(|it| (it.at, ContainerEvent::Signalled(it.signal))));
         if let Some((end, code)) = end {
             if let Some(signalled) = signalled {
                 if code == KILLED && signalled.signal != KILL {
-                    past.push((end, Happening::Signalled(KILL)));
+                    past.push((end, ContainerEvent::Signalled(KILL)));
                 }
                 if signalled.is_stop {
-                    past.push((end, Happening::Stopped));
+                    past.push((end, ContainerEvent::Stopped));
                 }
             }
             let ran_s = end.since(started_at) / SECOND;
-            past.push((end, Happening::Died { code, ran_s }));
+            past.push((end, ContainerEvent::Died { code, ran_s }));
         }
         past.retain(|(at, _)| *at <= now);
         past.order_by_key(|(at, _)| *at);

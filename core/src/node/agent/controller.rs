@@ -3,7 +3,7 @@
 //! Upstream: `moby daemon/cluster/executor/container/controller.go`. Not modelled: waiting for
 //! volumes.
 
-use super::container::{Container, Ending, UNSEEN};
+use super::container::{Container, StopRequest, UNSEEN};
 use super::health;
 use super::timing;
 use super::{ContainerOf, EngineEnd};
@@ -34,7 +34,7 @@ pub(super) struct Controller {
     pub(super) spec: Arc<TaskSpec>,
     /// Why the agent does not accept the task.
     pub(super) refusal: Option<String>,
-    pub(super) owner: Owner,
+    pub(super) owner: TaskOwner,
     /// Whether it is attached to a network other than the node's own.
     is_on_network: bool,
     /// Whether it shares the network of its machine, or why its networks conflict.
@@ -51,14 +51,14 @@ pub(super) struct Controller {
 
 /// The service and endpoint of the task, as they were when it was assigned.
 #[derive(Clone, Debug)]
-pub(super) struct Owner {
+pub(super) struct TaskOwner {
     pub(super) service: Option<ServiceId>,
     pub(super) service_name: Text,
     pub(super) slot: u64,
     pub(super) endpoint: Option<Arc<Endpoint>>,
 }
 
-impl Owner {
+impl TaskOwner {
     fn of(context: &Context, task: &Task) -> Self {
         let service = task.service_id.and_then(|id| context.store.service(id));
         let name = service.map(|service| Text::from(service.name().to_owned()));
@@ -89,16 +89,17 @@ impl Controller {
             .and_then(|it| it.description.clone())
             .unwrap_or_default();
         let checked = engine::check_task(&task.spec, &machine);
-        let (spec, refusal) = match checked.and_then(|()| template::fill_in(context, node, task)) {
-            Ok(spec) => (spec, None),
-            Err(why) => (Arc::clone(&task.spec), Some(why)),
-        };
+        let (spec, refusal) =
+            match checked.and_then(|()| template::expand_templates(context, node, task)) {
+                Ok(spec) => (spec, None),
+                Err(why) => (Arc::clone(&task.spec), Some(why)),
+            };
         Self {
             node,
             task: task.id,
             spec,
             refusal,
-            owner: Owner::of(context, task),
+            owner: TaskOwner::of(context, task),
             is_on_network: is_published || is_attached,
             is_host_network: engine::check_networks(&task.networks),
             machine,
@@ -316,7 +317,7 @@ impl Controller {
             // The recorded exit applies anyway.
             Some((None, Some(_))) => {}
             _ => {
-                let ending = Ending::of(&self.spec);
+                let ending = StopRequest::of(&self.spec);
                 container.stop(&context.settings, self.task, &self.spec, stop_at, &ending);
             }
         }
@@ -335,7 +336,11 @@ impl Controller {
     }
 
     /// Sends a stop signal to the process. Returns when it will exit, if known.
-    pub(super) fn stop_now(&mut self, context: &Context, ending: &Ending<'_>) -> Option<SimTime> {
+    pub(super) fn stop_now(
+        &mut self,
+        context: &Context,
+        ending: &StopRequest<'_>,
+    ) -> Option<SimTime> {
         let container = self.container.as_mut()?;
         let settings = &context.settings;
         container.stop(settings, self.task, &self.spec, context.now, ending);
@@ -349,7 +354,7 @@ impl Controller {
         };
         container.forget_start(context.now);
         if how == EngineEnd::Stopped {
-            let ending = Ending::of(&self.spec);
+            let ending = StopRequest::of(&self.spec);
             container.stop(
                 &context.settings,
                 self.task,

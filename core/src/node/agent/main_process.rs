@@ -3,7 +3,7 @@
 
 use super::command_line::well_known;
 use super::program;
-use crate::shell::{self, Files, Outside, Process, Step};
+use crate::shell::{self, Files, Outside, Process, ProcessStep};
 use crate::state::context::Settings;
 use crate::state::engine::Behaviour;
 use crate::state::model::TaskSpec;
@@ -46,10 +46,10 @@ pub(crate) fn is_endless(words: &[String], spec: &TaskSpec) -> bool {
     let (mut files, mut age_ns) = (Files::default(), 0_u64);
     for _ in 0..STEPS_MAX {
         match process.next(&mut files, age_ns) {
-            Step::Ended => return false,
-            Step::Sleep(Some(ns)) => age_ns = age_ns.saturating_add(ns),
-            Step::Sleep(None) | Step::Watch(_) => break,
-            Step::Run(call) => match call.program {
+            ProcessStep::Ended => return false,
+            ProcessStep::Sleep(Some(ns)) => age_ns = age_ns.saturating_add(ns),
+            ProcessStep::Sleep(None) | ProcessStep::Watch(_) => break,
+            ProcessStep::Run(call) => match call.program {
                 Some(Outside::Top) => break,
                 Some(Outside::Ping) if !call.words.iter().any(|it| it.starts_with("-c")) => break,
                 None if !is_base_image(spec) => break,

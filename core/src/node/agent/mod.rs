@@ -24,16 +24,16 @@ mod tests;
 mod timing;
 mod volume;
 
-pub use command_line::CommandLine;
-use container::Ending;
+pub use command_line::ContainerArgv;
+use container::StopRequest;
 pub use container::{Container, HealthState, Reception, container_id, hostname_of};
 pub(crate) use container::{KILLED, UNSEEN};
-pub use container_events::Happening;
+pub use container_events::ContainerEvent;
 use container_events::RemovedContainers;
 pub use health::{EarlyStop, early_stop};
 pub(crate) use main_process::{is_base_image, is_endless, script_of};
 pub(crate) use port::Listening;
-pub(crate) use process::Process;
+pub(crate) use process::ProcessBehaviour;
 pub(crate) use pull::{PullError, origin_of, pull, resolve, use_image};
 pub use signal::{KILL, TERM, signal_number};
 pub use standalone::LogLine;
@@ -42,7 +42,7 @@ use timing::boot_ns;
 pub use volume::LOCAL;
 pub(crate) use volume::check_path;
 
-use crate::state::engine::{BoundPort, Report};
+use crate::state::engine::{BoundPort, StatusReport};
 use crate::state::registry::familiar;
 
 use std::sync::Arc;
@@ -162,7 +162,12 @@ impl ContainerOf<'_> {
 
 impl Agent {
     /// Handles a new or changed assignment.
-    pub fn assign(&mut self, context: &mut Context, node: NodeId, task: &Task) -> Vec<Report> {
+    pub fn assign(
+        &mut self,
+        context: &mut Context,
+        node: NodeId,
+        task: &Task,
+    ) -> Vec<StatusReport> {
         let mut reports = Vec::new();
         let manager = self
             .tasks
@@ -224,7 +229,7 @@ impl Agent {
     }
 
     /// Handles the end of an operation or a change of a container.
-    pub fn on_step(&mut self, context: &mut Context, task: TaskId) -> Vec<Report> {
+    pub fn on_step(&mut self, context: &mut Context, task: TaskId) -> Vec<StatusReport> {
         let mut reports = Vec::new();
         match self.tasks.get_mut(&task) {
             Some(manager) if manager.binds_ports() => {
@@ -240,10 +245,10 @@ impl Agent {
     }
 
     /// The status of all tasks, which an agent reports at the start of a session.
-    pub(crate) fn report_all(&self, node: NodeId) -> Vec<Report> {
+    pub(crate) fn report_all(&self, node: NodeId) -> Vec<StatusReport> {
         let tasks = self.tasks.iter();
         tasks
-            .map(|(&task, manager)| Report {
+            .map(|(&task, manager)| StatusReport {
                 node,
                 task,
                 status: manager.status.clone(),
@@ -447,7 +452,7 @@ impl Agent {
         signal: &str,
         grace_ns: Option<u64>,
     ) -> Option<SimTime> {
-        let ending = Ending { signal, grace_ns };
+        let ending = StopRequest { signal, grace_ns };
         self.tasks.get_mut(&task)?.stop(context, &ending)
     }
 

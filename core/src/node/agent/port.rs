@@ -4,7 +4,7 @@
 //! scenario can declare the port of an image; those of some popular images are known. A command
 //! line that the simulated shell can run listens on no port.
 
-use super::program::Program;
+use super::program::ProgramBehaviour;
 use crate::base::ids::TaskId;
 use crate::state::context::Settings;
 use crate::state::engine::Serving;
@@ -50,7 +50,7 @@ impl Listening {
         }
         let container = &spec.container;
         if !container.command.is_empty() || !container.args.is_empty() {
-            let is_understood = Program::of(spec, settings.seed, task).is_some();
+            let is_understood = ProgramBehaviour::of(spec, settings.seed, task).is_some();
             return if is_understood {
                 Self::Nowhere
             } else {

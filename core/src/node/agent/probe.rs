@@ -4,9 +4,9 @@
 //! depends on the image counts as passed: its programs, and the answers of its process.
 
 use super::port::Listening;
-use super::program::{Program, environment};
+use super::program::{ProgramBehaviour, environment};
 use crate::base::ids::TaskId;
-use crate::shell::{Call, Files, Outside, Process, Step, absolute};
+use crate::shell::{Call, Files, Outside, Process, ProcessStep, absolute};
 use crate::state::context::Settings;
 use crate::state::model::TaskSpec;
 use crate::state::registry;
@@ -34,7 +34,7 @@ impl Probes {
             Listening::On(_) if !is_declared => Listening::Anywhere,
             known => known,
         };
-        let mut states = Program::of(spec, settings.seed, TaskId(0))
+        let mut states = ProgramBehaviour::of(spec, settings.seed, TaskId(0))
             .unwrap_or_default()
             .files;
         if states.is_empty() {
@@ -85,14 +85,14 @@ fn run(spec: &TaskSpec, mut files: Files, listening: Listening) -> Option<(bool,
     let (mut takes_ns, mut is_guess) = (0_u64, false);
     for _ in 0..STEPS_MAX {
         match process.next(&mut files, takes_ns) {
-            Step::Run(call) => {
+            ProcessStep::Run(call) => {
                 let refusal = refusal(&call, listening);
                 is_guess |= refusal.is_none();
                 process.resume(&mut files, "", "", refusal.unwrap_or(0));
             }
-            Step::Sleep(Some(ns)) => takes_ns = takes_ns.checked_add(ns)?,
-            Step::Sleep(None) | Step::Watch(_) => break,
-            Step::Ended => {
+            ProcessStep::Sleep(Some(ns)) => takes_ns = takes_ns.checked_add(ns)?,
+            ProcessStep::Sleep(None) | ProcessStep::Watch(_) => break,
+            ProcessStep::Ended => {
                 let passes = process.shell().status == 0;
                 return (!process.was_mistaken() && (passes || !is_guess))
                     .then_some((passes, takes_ns));

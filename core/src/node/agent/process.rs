@@ -5,26 +5,26 @@
 
 use std::borrow::Cow;
 
-use super::program::Program;
+use super::program::ProgramBehaviour;
 use crate::base::ids::TaskId;
 use crate::base::units::Duration;
 use crate::state::context::Settings;
-use crate::state::engine::{Behaviour, Output};
+use crate::state::engine::{Behaviour, OutputLine};
 use crate::state::model::TaskSpec;
 use crate::state::registry;
 
 /// The behaviour of a process.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Process<'s> {
+pub(crate) struct ProcessBehaviour<'s> {
     /// When it exits by itself.
     pub(crate) behaviour: Behaviour,
     /// Whether it ignores SIGTERM.
     pub(crate) ignores_sigterm: bool,
     /// Its output.
-    pub(crate) output: Cow<'s, [Output]>,
+    pub(crate) output: Cow<'s, [OutputLine]>,
 }
 
-impl<'s> Process<'s> {
+impl<'s> ProcessBehaviour<'s> {
     /// The process of a task's container.
     pub(crate) fn of(settings: &'s Settings, spec: &TaskSpec, task: TaskId) -> Self {
         let declared = registry::image_of(settings, spec).map(|image| Self {
@@ -36,7 +36,7 @@ impl<'s> Process<'s> {
         if declared != Self::default() {
             return declared;
         }
-        let Some(program) = Program::of(spec, settings.seed, task) else {
+        let Some(program) = ProgramBehaviour::of(spec, settings.seed, task) else {
             return declared;
         };
         Self {

@@ -21,8 +21,8 @@ use super::command_line::well_known;
 use super::container::hostname_of;
 use crate::base::ids::TaskId;
 use crate::base::units::Duration;
-use crate::shell::{self, Call, Files, Outside, Shell, Step};
-use crate::state::engine::Output;
+use crate::shell::{self, Call, Files, Outside, ProcessStep, Shell};
+use crate::state::engine::OutputLine;
 use crate::state::model::TaskSpec;
 
 /// Maximum number of pauses simulated before a script is considered unsupported.
@@ -32,9 +32,9 @@ const INTERPRETERS: [&str; 7] = ["ash", "bash", "dash", "node", "python", "pytho
 
 /// The behaviour of a program.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Program {
+pub(super) struct ProgramBehaviour {
     /// Its output.
-    pub output: Vec<Output>,
+    pub output: Vec<OutputLine>,
     /// If it exits by itself: after how many nanoseconds, and the exit code.
     pub end: Option<(u64, u8)>,
     /// Whether it ignores SIGTERM.
@@ -43,7 +43,7 @@ pub(super) struct Program {
     pub files: Vec<(u64, Files)>,
 }
 
-impl Program {
+impl ProgramBehaviour {
     /// Simulates the command line of a task's container. None if there is none or it is not
     /// supported.
     pub(super) fn of(spec: &TaskSpec, seed: u64, task: TaskId) -> Option<Self> {
@@ -95,7 +95,7 @@ struct Preview {
     process: shell::Process,
     files: Files,
     age_ns: u64,
-    output: Vec<Output>,
+    output: Vec<OutputLine>,
     /// Output of the current line, which has not ended yet.
     line: String,
     hears_sigterm: bool,
@@ -103,7 +103,7 @@ struct Preview {
 }
 
 /// The state of a script at a pause, with its age and the number of lines printed so far.
-struct Moment {
+struct Checkpoint {
     process: shell::Process,
     files: Files,
     age_ns: u64,
@@ -123,8 +123,8 @@ impl Preview {
         }
     }
 
-    fn play(mut self) -> Option<Program> {
-        let mut moments: Vec<Moment> = Vec::new();
+    fn play(mut self) -> Option<ProgramBehaviour> {
+        let mut moments: Vec<Checkpoint> = Vec::new();
         while moments.len() < SLEEPS_MAX {
             let step = self.process.next(&mut self.files, self.age_ns);
             self.read_output();
@@ -139,22 +139,22 @@ impl Preview {
             if self.process.was_mistaken() {
                 return None;
             }
-            if step != Step::Ended {
+            if step != ProcessStep::Ended {
                 self.hears_sigterm = self.process.shell().hears_sigterm;
             }
             let pause_ns = match step {
-                Step::Ended => {
+                ProcessStep::Ended => {
                     let end = (self.age_ns, self.process.shell().status);
                     return Some(self.ends(Some(end)));
                 }
-                Step::Run(Call { program, .. }) => match program? {
+                ProcessStep::Run(Call { program, .. }) => match program? {
                     Outside::Ping | Outside::Top => return Some(self.ends(None)),
                     _ => return None,
                 },
-                Step::Sleep(None) => return Some(self.ends(None)),
-                Step::Sleep(Some(ns)) | Step::Watch(ns) => ns,
+                ProcessStep::Sleep(None) => return Some(self.ends(None)),
+                ProcessStep::Sleep(Some(ns)) | ProcessStep::Watch(ns) => ns,
             };
-            let is_now = |moment: &Moment| {
+            let is_now = |moment: &Checkpoint| {
                 moment.files.is_same(&self.files) && moment.process.is_like(&self.process)
             };
             if let Some(before) = moments.iter().find(|moment| is_now(moment)) {
@@ -166,7 +166,7 @@ impl Preview {
                 self.repeat(before.lines, round_ns);
                 return Some(self.ends(None));
             }
-            moments.push(Moment {
+            moments.push(Checkpoint {
                 process: self.process.clone(),
                 files: self.files.clone(),
                 age_ns: self.age_ns,
@@ -177,8 +177,8 @@ impl Preview {
         None
     }
 
-    fn ends(self, end: Option<(u64, u8)>) -> Program {
-        Program {
+    fn ends(self, end: Option<(u64, u8)>) -> ProgramBehaviour {
+        ProgramBehaviour {
             output: self.output,
             end,
             ignores_sigterm: !self.hears_sigterm,
@@ -191,7 +191,7 @@ impl Preview {
             for part in text.split_inclusive('\n') {
                 self.line.push_str(part.trim_end_matches('\n'));
                 if part.ends_with('\n') {
-                    self.output.push(Output {
+                    self.output.push(OutputLine {
                         line: std::mem::take(&mut self.line),
                         after: Duration(self.age_ns),
                         every: None,
@@ -234,7 +234,7 @@ mod tests {
         spec.container.env = vec!["WHO=world".to_owned()];
         spec.container.hostname = "box".to_owned();
         let mut text = String::new();
-        match Program::of(&spec, 1, TaskId(1)) {
+        match ProgramBehaviour::of(&spec, 1, TaskId(1)) {
             None => text.push_str("not understood"),
             Some(program) => {
                 for output in &program.output {
@@ -358,7 +358,7 @@ mod tests {
             let mut spec = TaskSpec::default();
             spec.container.image = image.to_owned();
             spec.container.runtime.tty = tty;
-            Program::of(&spec, 1, TaskId(1)).map(|program| program.end)
+            ProgramBehaviour::of(&spec, 1, TaskId(1)).map(|program| program.end)
         };
         for image in ["alpine:3", "docker.io/library/node", "hello-world"] {
             assert_eq!(end(image, false), Some(Some((0, 0))), "{image}");

@@ -6,8 +6,8 @@
 
 use std::sync::Arc;
 
-use super::container::Ending;
-use super::{Container, ContainerOf, Happening, container_id, health, hostname_of, timing};
+use super::container::StopRequest;
+use super::{Container, ContainerEvent, ContainerOf, container_id, health, hostname_of, timing};
 use crate::base::collections::{BTreeMap, VecDeque};
 use crate::base::ids::TaskId;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
@@ -95,7 +95,7 @@ pub(crate) struct Standalone {
     /// Its current or last run.
     pub(crate) container: Container,
     pub(crate) phase: Phase,
-    pub(crate) log: Log,
+    pub(crate) log: ContainerLog,
     /// Standard input that its process has not read yet.
     pub(crate) input: String,
     pub(crate) is_input_closed: bool,
@@ -110,7 +110,7 @@ pub(crate) struct Standalone {
     /// Whether its process is expected to run until it is stopped.
     pub(crate) is_endless: bool,
     backoff_ns: u64,
-    past: Vec<(SimTime, Happening)>,
+    past: Vec<(SimTime, ContainerEvent)>,
 }
 
 /// What the engine does next with a standalone container.
@@ -139,13 +139,13 @@ pub struct LogLine {
 
 /// The latest output of all runs of a container.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Log {
+pub(crate) struct ContainerLog {
     lines: VecDeque<LogLine>,
     /// The number of lines so far, dropped ones included.
     pub(crate) count: u64,
 }
 
-impl Log {
+impl ContainerLog {
     /// The lines after the first `seen`.
     pub(crate) fn after(&self, seen: u64) -> impl Iterator<Item = &LogLine> {
         let new = usize::try_from(self.count.saturating_sub(seen)).unwrap_or(usize::MAX);
@@ -171,7 +171,7 @@ impl Standalone {
                 ..Container::default()
             },
             phase: Phase::Idle,
-            log: Log::default(),
+            log: ContainerLog::default(),
             input: String::new(),
             is_input_closed: false,
             exits: (0, 0),
@@ -262,7 +262,7 @@ impl Standalone {
             .started_at
             .unwrap_or_default()
             .max(context.now);
-        let ending = Ending { signal, grace_ns };
+        let ending = StopRequest { signal, grace_ns };
         self.container.stop(
             &context.settings,
             self.task.id,
@@ -322,7 +322,7 @@ impl Standalone {
     }
 
     /// Records an event that does not follow from the current run.
-    pub(crate) fn note(&mut self, at: SimTime, what: Happening) {
+    pub(crate) fn note(&mut self, at: SimTime, what: ContainerEvent) {
         if self.past.len() == PAST_COUNT_MAX {
             self.past.remove(0);
         }
@@ -332,14 +332,14 @@ impl Standalone {
 
 impl ContainerOf<'_> {
     /// The events of all its runs up to a time.
-    pub fn past(&self, now: SimTime) -> Vec<(SimTime, Happening)> {
+    pub fn past(&self, now: SimTime) -> Vec<(SimTime, ContainerEvent)> {
         let mut past = self.container.past(now);
         let earlier = self.standalone.iter().flat_map(|it| &it.past);
         let (last, first): (Vec<_>, Vec<_>) =
             earlier
                 .filter(|(at, _)| *at <= now)
                 .partition(|(at, what)| {
-                    *what == Happening::Restarted && Some(*at) == self.container.started_at
+                    *what == ContainerEvent::Restarted && Some(*at) == self.container.started_at
                 });
         // The current run begins with its creation and its start.
         for (index, events) in [(2, last), (1, first)] {

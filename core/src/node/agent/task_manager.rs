@@ -8,13 +8,13 @@
 //! timeout, instead of ten times a second.
 
 use super::EngineEnd;
-use super::container::Ending;
+use super::container::StopRequest;
 use super::controller::Controller;
 use crate::base::ids::NodeId;
 use crate::base::kernel::{EventQueue, Timer};
 use crate::base::time::{SECOND, SimTime};
 use crate::state::context::{Context, Event};
-use crate::state::engine::{BoundPort, Report};
+use crate::state::engine::{BoundPort, StatusReport};
 use crate::state::model::{ContainerStatus, Task, TaskState, TaskStatus, Text};
 use crate::state::registry::familiar;
 
@@ -28,7 +28,7 @@ const ADDRESS_WAIT_NS: u64 = 30 * SECOND;
 pub(super) struct TaskManager {
     desired_state: TaskState,
     pub(super) status: TaskStatus,
-    operation: Option<Operation>,
+    operation: Option<TaskOperation>,
     /// The end of the operation, or the next change of the container.
     timer: Option<Timer>,
     pub(super) controller: Controller,
@@ -36,7 +36,7 @@ pub(super) struct TaskManager {
 
 /// The current operation for a task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Operation {
+enum TaskOperation {
     /// Waiting for the node to get an address in a network of the task.
     AwaitAddress,
     /// Pulling the image and creating the container.
@@ -72,7 +72,7 @@ impl TaskManager {
         manager.controller.adopt(context, task);
         manager.status.container = manager.controller.status(context.now);
         if task.status.state == TaskState::Running {
-            manager.watch(context, Operation::Wait, &mut Vec::new());
+            manager.watch(context, TaskOperation::Wait, &mut Vec::new());
         }
         manager
     }
@@ -82,7 +82,7 @@ impl TaskManager {
         &mut self,
         context: &mut Context,
         desired_state: TaskState,
-        reports: &mut Vec<Report>,
+        reports: &mut Vec<StatusReport>,
     ) {
         // The desired state never moves backwards.
         let has_changed = desired_state > self.desired_state;
@@ -97,14 +97,14 @@ impl TaskManager {
         }
         match self.operation {
             // Stopping and starting a container are never interrupted.
-            Some(Operation::Shutdown | Operation::Start | Operation::StartAgain) => {}
-            Some(Operation::Pause) | None => {
+            Some(TaskOperation::Shutdown | TaskOperation::Start | TaskOperation::StartAgain) => {}
+            Some(TaskOperation::Pause) | None => {
                 self.abandon(&mut context.queue);
                 self.proceed(context, reports);
             }
             Some(_) if !has_changed => {}
             Some(operation) => {
-                if operation == Operation::Wait {
+                if operation == TaskOperation::Wait {
                     // As upstream, the cancelled wait is reported with the exit code -1.
                     self.status.timestamp = context.now;
                     self.status.container = Some(ContainerStatus {
@@ -113,7 +113,7 @@ impl TaskManager {
                     });
                     self.report(reports);
                 }
-                self.begin(context, Operation::Pause, context.now + RETRY_PAUSE_NS);
+                self.begin(context, TaskOperation::Pause, context.now + RETRY_PAUSE_NS);
             }
         }
     }
@@ -127,7 +127,7 @@ impl TaskManager {
 
     /// Whether its next step binds ports of the machine.
     pub(super) fn binds_ports(&self) -> bool {
-        self.operation == Some(Operation::Start) && self.controller.has_host_ports()
+        self.operation == Some(TaskOperation::Start) && self.controller.has_host_ports()
     }
 
     /// Cancels the current operation.
@@ -150,48 +150,48 @@ impl TaskManager {
         &mut self,
         context: &mut Context,
         busy: &[BoundPort],
-        reports: &mut Vec<Report>,
+        reports: &mut Vec<StatusReport>,
     ) {
         self.timer = None;
         match self.operation.take() {
-            Some(Operation::AwaitAddress) if !self.controller.has_addresses(context) => {
+            Some(TaskOperation::AwaitAddress) if !self.controller.has_addresses(context) => {
                 let err = "node is missing network attachments, ip addresses may be exhausted";
                 self.fail(context, TaskState::Rejected, err.to_owned(), reports);
             }
-            Some(Operation::AwaitAddress) => {
+            Some(TaskOperation::AwaitAddress) => {
                 return self.prepare(context);
             }
-            Some(Operation::Prepare) => match self.controller.create(context) {
+            Some(TaskOperation::Prepare) => match self.controller.create(context) {
                 Ok(()) => self.reach(context, TaskState::Ready, "prepared", reports),
                 Err(why) => self.fail(context, TaskState::Rejected, why, reports),
             },
-            Some(Operation::Start)
+            Some(TaskOperation::Start)
                 if let Err(why) = self.controller.finish_start(context, busy) =>
             {
                 self.fail(context, TaskState::Failed, why, reports);
             }
-            Some(Operation::Start)
+            Some(TaskOperation::Start)
                 if self.has_health_check() && self.desired_state >= TaskState::Shutdown =>
             {
                 // The task should no longer run, so its health check does not matter.
-                return self.begin(context, Operation::Pause, context.now + RETRY_PAUSE_NS);
+                return self.begin(context, TaskOperation::Pause, context.now + RETRY_PAUSE_NS);
             }
-            Some(Operation::Start) if self.has_health_check() => {
-                return self.watch(context, Operation::AwaitHealth, reports);
+            Some(TaskOperation::Start) if self.has_health_check() => {
+                return self.watch(context, TaskOperation::AwaitHealth, reports);
             }
-            Some(Operation::Start | Operation::StartAgain) => {
+            Some(TaskOperation::Start | TaskOperation::StartAgain) => {
                 self.reach(context, TaskState::Running, "started", reports);
             }
-            Some(operation @ (Operation::AwaitHealth | Operation::Wait)) => {
+            Some(operation @ (TaskOperation::AwaitHealth | TaskOperation::Wait)) => {
                 self.watch(context, operation, reports);
                 if self.operation.is_some() {
                     return;
                 }
             }
-            Some(Operation::Shutdown) => {
+            Some(TaskOperation::Shutdown) => {
                 self.reach(context, TaskState::Shutdown, "shutdown", reports);
             }
-            Some(Operation::Pause) | None => {}
+            Some(TaskOperation::Pause) | None => {}
         }
         self.proceed(context, reports);
     }
@@ -203,12 +203,17 @@ impl TaskManager {
 
     /// Checks the running container and waits for its next change. If the task has reached another
     /// state, no operation is left.
-    fn watch(&mut self, context: &mut Context, operation: Operation, reports: &mut Vec<Report>) {
+    fn watch(
+        &mut self,
+        context: &mut Context,
+        operation: TaskOperation,
+        reports: &mut Vec<StatusReport>,
+    ) {
         let now = context.now;
         let Some(container) = &mut self.controller.container else {
             return;
         };
-        let is_awaited = operation == Operation::AwaitHealth;
+        let is_awaited = operation == TaskOperation::AwaitHealth;
         if let Some(code) = container.exit_code_at(now) {
             let is_unhealthy = container.is_unhealthy;
             self.operation = None;
@@ -256,7 +261,7 @@ impl TaskManager {
         };
         container.end_by(now, super::container::KILLED);
         if let Some(operation) = self.operation
-            && matches!(operation, Operation::AwaitHealth | Operation::Wait)
+            && matches!(operation, TaskOperation::AwaitHealth | TaskOperation::Wait)
         {
             self.begin(context, operation, now);
         }
@@ -264,7 +269,11 @@ impl TaskManager {
     }
 
     /// Sends a stop signal to the container. Returns when it will exit, if known.
-    pub(super) fn stop(&mut self, context: &mut Context, ending: &Ending<'_>) -> Option<SimTime> {
+    pub(super) fn stop(
+        &mut self,
+        context: &mut Context,
+        ending: &StopRequest<'_>,
+    ) -> Option<SimTime> {
         let end = self.controller.stop_now(context, ending);
         self.watch_anew(context);
         end
@@ -283,7 +292,7 @@ impl TaskManager {
     pub(super) fn watch_anew(&mut self, context: &mut Context) {
         let now = context.now;
         if let Some(operation) = self.operation
-            && matches!(operation, Operation::AwaitHealth | Operation::Wait)
+            && matches!(operation, TaskOperation::AwaitHealth | TaskOperation::Wait)
         {
             let container = self.controller.container.as_ref();
             let has_ended = container.is_some_and(|it| it.exit_code_at(now).is_some());
@@ -307,13 +316,13 @@ impl TaskManager {
     }
 
     /// Starts the next operation, as upstream's `exec.Do`.
-    pub(super) fn proceed(&mut self, context: &mut Context, reports: &mut Vec<Report>) {
+    pub(super) fn proceed(&mut self, context: &mut Context, reports: &mut Vec<StatusReport>) {
         loop {
             let (state, desired) = (self.status.state, self.desired_state);
             if desired >= TaskState::Shutdown {
                 if state < TaskState::Complete {
                     let done_at = self.controller.shutdown(context);
-                    self.begin(context, Operation::Shutdown, done_at);
+                    self.begin(context, TaskOperation::Shutdown, done_at);
                 }
                 return;
             }
@@ -323,7 +332,7 @@ impl TaskManager {
             match state {
                 TaskState::Preparing if !self.controller.has_addresses(context) => {
                     let until = context.now + ADDRESS_WAIT_NS;
-                    return self.begin(context, Operation::AwaitAddress, until);
+                    return self.begin(context, TaskOperation::AwaitAddress, until);
                 }
                 TaskState::Preparing => return self.prepare(context),
                 // The engine removed the container while it was shut down.
@@ -334,14 +343,14 @@ impl TaskManager {
                 TaskState::Starting => {
                     let (at, again) = self.controller.start(context);
                     let operation = if again {
-                        Operation::StartAgain
+                        TaskOperation::StartAgain
                     } else {
-                        Operation::Start
+                        TaskOperation::Start
                     };
                     return self.begin(context, operation, at);
                 }
                 TaskState::Running => {
-                    self.watch(context, Operation::Wait, reports);
+                    self.watch(context, TaskOperation::Wait, reports);
                     if self.operation.is_some() {
                         return;
                     }
@@ -367,10 +376,10 @@ impl TaskManager {
 
     fn prepare(&mut self, context: &mut Context) {
         let at = self.controller.prepare(context);
-        self.begin(context, Operation::Prepare, at);
+        self.begin(context, TaskOperation::Prepare, at);
     }
 
-    fn begin(&mut self, context: &mut Context, operation: Operation, until: SimTime) {
+    fn begin(&mut self, context: &mut Context, operation: TaskOperation, until: SimTime) {
         self.abandon(&mut context.queue);
         self.operation = Some(operation);
         let event = Event::AgentStep {
@@ -385,7 +394,7 @@ impl TaskManager {
         context: &Context,
         state: TaskState,
         message: &'static str,
-        reports: &mut Vec<Report>,
+        reports: &mut Vec<StatusReport>,
     ) {
         self.status.message = Text::constant(message);
         self.enter(context, state, Text::EMPTY, reports);
@@ -397,12 +406,18 @@ impl TaskManager {
         context: &Context,
         state: TaskState,
         err: String,
-        reports: &mut Vec<Report>,
+        reports: &mut Vec<StatusReport>,
     ) {
         self.enter(context, state, Text::from(err), reports);
     }
 
-    fn enter(&mut self, context: &Context, state: TaskState, err: Text, reports: &mut Vec<Report>) {
+    fn enter(
+        &mut self,
+        context: &Context,
+        state: TaskState,
+        err: Text,
+        reports: &mut Vec<StatusReport>,
+    ) {
         self.status.state = state;
         self.status.err = err;
         self.status.timestamp = context.now;
@@ -412,8 +427,8 @@ impl TaskManager {
         self.report(reports);
     }
 
-    fn report(&self, reports: &mut Vec<Report>) {
-        reports.push(Report {
+    fn report(&self, reports: &mut Vec<StatusReport>) {
+        reports.push(StatusReport {
             node: self.controller.node,
             task: self.controller.task,
             status: self.status.clone(),

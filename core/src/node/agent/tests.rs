@@ -16,7 +16,7 @@ use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::{MILLISECOND, SECOND};
 use crate::base::units::Duration;
 use crate::state::context::{Context, Event, Settings};
-use crate::state::engine::Report;
+use crate::state::engine::StatusReport;
 use crate::state::engine::{Behaviour, Health, Image};
 use crate::state::model::{Task, TaskSpec, TaskState};
 
@@ -85,8 +85,8 @@ impl Bench {
         }
     }
 
-    fn tell(&mut self, reports: Vec<Report>) {
-        for Report { task, status, .. } in reports {
+    fn tell(&mut self, reports: Vec<StatusReport>) {
+        for StatusReport { task, status, .. } in reports {
             let _ = write!(
                 self.told,
                 "{} task {}: {:?} {:?}",

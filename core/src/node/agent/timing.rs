@@ -1,9 +1,9 @@
 //! Durations of an engine's operations for a task: as recorded, as declared for its image, or the
-//! defaults ([`crate::state::engine::Timing`]).
+//! defaults ([`crate::state::engine::EngineTiming`]).
 
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SECOND;
-use crate::state::context::{Context, Failure, Settings};
+use crate::state::context::{Context, Settings, StartFailure};
 use crate::state::model::TaskSpec;
 use crate::state::registry;
 
@@ -14,7 +14,7 @@ pub(super) fn create_ns(context: &Context, task: TaskId) -> u64 {
 }
 
 /// The recorded failure to create or start the container of a task.
-pub(super) fn failure(context: &Context, task: TaskId, is_start: bool) -> Option<&Failure> {
+pub(super) fn failure(context: &Context, task: TaskId, is_start: bool) -> Option<&StartFailure> {
     let failure = context.choice(task)?.failure.as_ref()?;
     (failure.is_start == is_start).then_some(failure)
 }

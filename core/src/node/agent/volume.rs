@@ -7,7 +7,7 @@
 //! Not modelled: anonymous volumes of tasks, and the plugins behind drivers other than `local`.
 
 use crate::base::ids::{NodeId, TaskId};
-use crate::state::context::{Context, What};
+use crate::state::context::{Context, RecordKind};
 use crate::state::message::{Message, fault};
 use crate::state::model::{LocalVolume, Mount, MountType, SlotKey, TaskSpec};
 
@@ -70,7 +70,7 @@ fn make(context: &mut Context, node: NodeId, task: TaskId, mount: &Mount) {
     if stays_behind && let Some(what) = left_behind(context, node, task, name) {
         context
             .trace
-            .record(context.now, What::Fault { what, lost: None });
+            .record(context.now, RecordKind::Fault { what, lost: None });
     }
     context
         .volumes

@@ -9,7 +9,7 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use super::{Cluster, DataPlane, Side, Table, news_at, published, refresh, target_port};
+use super::{BackendTable, DataPlane, MeshView, Side, news_at, published, refresh, target_port};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::MICROSECOND;
 use crate::node::agent::Listening;
@@ -45,7 +45,7 @@ pub enum Owner {
 
 /// The result of a connection attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Answer {
+pub enum ConnectResult {
     /// A task accepts it.
     Served(TaskId),
     /// The connection is refused: no process is listening.
@@ -101,12 +101,12 @@ impl DataPlane<'_> {
         to: Owner,
         port: u32,
         silent: &mut Option<TaskId>,
-    ) -> Answer {
+    ) -> ConnectResult {
         match to {
-            Owner::Node(_) if self.cluster.is_isolated(asker) => Answer::Unreachable,
+            Owner::Node(_) if self.cluster.is_isolated(asker) => ConnectResult::Unreachable,
             Owner::Node(node) => {
                 if !can_talk(self.cluster, asker.node, node) {
-                    return Answer::TimedOut;
+                    return ConnectResult::TimedOut;
                 }
                 if let Some((task, port)) = host_port(self.cluster, node, port) {
                     return received(self.cluster, task, port);
@@ -120,7 +120,7 @@ impl DataPlane<'_> {
                         .bound_port(asker, node, port, PortProtocol::Tcp)
                     {
                         Some((task, port)) => received(self.cluster, task, port),
-                        None => Answer::Refused,
+                        None => ConnectResult::Refused,
                     },
                 }
             }
@@ -129,8 +129,8 @@ impl DataPlane<'_> {
                 self.balanced(asker.node, service, (side, port), silent)
             }
             Owner::Task(task) => reached(self.cluster, asker.node, task, port),
-            Owner::Nobody => Answer::Unreachable,
-            Owner::Elsewhere => Answer::TimedOut,
+            Owner::Nobody => ConnectResult::Unreachable,
+            Owner::Elsewhere => ConnectResult::TimedOut,
         }
     }
 
@@ -141,20 +141,20 @@ impl DataPlane<'_> {
         service: ServiceId,
         (side, port): (Side, u32),
         silent: &mut Option<TaskId>,
-    ) -> Answer {
+    ) -> ConnectResult {
         let table = self.bring_up_to_date(at, service, side);
         if table.is_empty() && side != Side::Ingress {
             // Without backends, the virtual IP does not exist on the node.
-            return Answer::Unreachable;
+            return ConnectResult::Unreachable;
         }
         let kept = silent.filter(|&task| table.contains(task));
         let Some(task) = kept.or_else(|| table.pick()) else {
-            return Answer::Refused;
+            return ConnectResult::Refused;
         };
         *silent = Some(task);
         match reached(self.cluster, at, task, port) {
             // The node still knows the address of the container, but nothing answers there.
-            Answer::Unreachable => Answer::TimedOut,
+            ConnectResult::Unreachable => ConnectResult::TimedOut,
             answer => answer,
         }
     }
@@ -184,7 +184,12 @@ impl DataPlane<'_> {
     }
 
     /// A node's current backend table for a service.
-    fn bring_up_to_date(&mut self, at: NodeId, service: ServiceId, side: Side) -> &mut Table {
+    fn bring_up_to_date(
+        &mut self,
+        at: NodeId,
+        service: ServiceId,
+        side: Side,
+    ) -> &mut BackendTable {
         let news = news_at(self.cluster, at, service);
         let number = self.mesh.number(at, service, side);
         let table = self.mesh.table(number);
@@ -194,7 +199,7 @@ impl DataPlane<'_> {
 }
 
 /// The owner of an address, as seen by a client.
-fn owner(cluster: Cluster<'_>, asker: Asker, address: Ipv4Addr) -> Owner {
+fn owner(cluster: MeshView<'_>, asker: Asker, address: Ipv4Addr) -> Owner {
     let store = &cluster.context.store;
     if let Some(owner) = cluster.local_owner(asker, address) {
         return owner;
@@ -233,19 +238,19 @@ fn owner(cluster: Cluster<'_>, asker: Asker, address: Ipv4Addr) -> Owner {
 }
 
 /// The result of a connection to a task's address.
-fn reached(cluster: Cluster<'_>, from: NodeId, task: TaskId, port: u32) -> Answer {
+fn reached(cluster: MeshView<'_>, from: NodeId, task: TaskId, port: u32) -> ConnectResult {
     let node = cluster.task(task).and_then(|task| task.node_id);
     if !node.is_some_and(|node| has_overlay(cluster, from, node)) {
-        Answer::TimedOut
+        ConnectResult::TimedOut
     } else if runs(cluster, task) {
         received(cluster, task, port)
     } else {
-        Answer::Unreachable
+        ConnectResult::Unreachable
     }
 }
 
 /// The result of a connection that reaches a running task.
-fn received(cluster: Cluster<'_>, task: TaskId, port: u32) -> Answer {
+fn received(cluster: MeshView<'_>, task: TaskId, port: u32) -> ConnectResult {
     let spec = cluster.task(task).map(|task| &task.spec);
     let image = spec.and_then(|spec| image_of(&cluster.context.settings, spec));
     let container = cluster.any_container(task);
@@ -256,31 +261,31 @@ fn received(cluster: Cluster<'_>, task: TaskId, port: u32) -> Answer {
     let listens =
         has_port && reception.is_some_and(|it| it.listens_at <= now && now < it.closes_at);
     if listens && container.is_some_and(|it| it.is_paused_at(now)) {
-        Answer::TimedOut
+        ConnectResult::TimedOut
     } else if listens {
-        Answer::Served(task)
+        ConnectResult::Served(task)
     } else {
-        Answer::Refused
+        ConnectResult::Refused
     }
 }
 
 /// Whether overlay networks carry packets between two nodes.
-fn has_overlay(cluster: Cluster<'_>, a: NodeId, b: NodeId) -> bool {
+fn has_overlay(cluster: MeshView<'_>, a: NodeId, b: NodeId) -> bool {
     can_talk(cluster, a, b) && !cluster.context.network.blocks_data(a, b)
 }
 
-fn can_talk(cluster: Cluster<'_>, a: NodeId, b: NodeId) -> bool {
+fn can_talk(cluster: MeshView<'_>, a: NodeId, b: NodeId) -> bool {
     let is_up = |node| cluster.agents.has_power(node);
     is_up(a) && is_up(b) && (a == b || cluster.context.network.connects(a, b))
 }
 
-fn runs(cluster: Cluster<'_>, task: TaskId) -> bool {
+fn runs(cluster: MeshView<'_>, task: TaskId) -> bool {
     let container = cluster.any_container(task);
     container.is_some_and(|container| container.runs_at(cluster.context.now))
 }
 
 /// The task that publishes a port in host mode on this node, and the target port.
-fn host_port(cluster: Cluster<'_>, node: NodeId, port: u32) -> Option<(TaskId, u32)> {
+fn host_port(cluster: MeshView<'_>, node: NodeId, port: u32) -> Option<(TaskId, u32)> {
     let target = |task: &Arc<Task>| {
         let ports: Vec<_> = task.host_ports().copied().collect();
         let port = target_port(&ports, (port, PortProtocol::Tcp), PublishMode::Host)?;

@@ -15,10 +15,10 @@ mod source;
 mod standalone;
 mod table;
 
-pub use connect::{Answer, Asker, Owner};
-pub use table::Table;
+pub use connect::{Asker, ConnectResult, Owner};
+pub use table::BackendTable;
 
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::rng::Stream;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
@@ -26,7 +26,7 @@ use crate::node::agent::{Agents, Container, Reception};
 use crate::shell::Files;
 use crate::state::context::Context;
 use crate::state::model::{PortConfig, PortProtocol, PublishMode, Service};
-use crate::state::network::Network;
+use crate::state::network::HostNetwork;
 use crate::state::registry::image_of;
 use crate::state::store::Store;
 
@@ -42,7 +42,7 @@ const SILENCE_NS: u64 = 7 * SECOND;
 pub struct Mesh {
     /// The index of each table in `tables`.
     numbers: BTreeMap<(NodeId, ServiceId, Side), u32>,
-    tables: Vec<Table>,
+    tables: Vec<BackendTable>,
     /// Container files that were changed.
     files: BTreeMap<TaskId, Files>,
     /// The number of names that were resolved.
@@ -51,12 +51,12 @@ pub struct Mesh {
 
 /// What the mesh reads: the shared state, and the agents with their containers.
 #[derive(Clone, Copy)]
-pub(crate) struct Cluster<'s> {
+pub(crate) struct MeshView<'s> {
     pub(crate) context: &'s Context,
     pub(crate) agents: &'s Agents,
 }
 
-impl<'s> Cluster<'s> {
+impl<'s> MeshView<'s> {
     /// The container of a task, on its assigned node.
     pub(crate) fn container(self, task: TaskId) -> Option<&'s Container> {
         self.container_of(self.context.store.task(task)?)
@@ -71,7 +71,7 @@ impl<'s> Cluster<'s> {
 
 /// The network as containers see it, for programs that open connections.
 pub struct DataPlane<'s> {
-    pub(crate) cluster: Cluster<'s>,
+    pub(crate) cluster: MeshView<'s>,
     pub(crate) mesh: &'s mut Mesh,
 }
 
@@ -90,13 +90,13 @@ impl Mesh {
         let next = u32::try_from(self.tables.len()).unwrap_or(u32::MAX);
         let number = *self.numbers.entry((node, service, side)).or_insert(next);
         if number == next {
-            self.tables.push(Table::default());
+            self.tables.push(BackendTable::default());
         }
         number
     }
 
     /// The table at an index.
-    pub(crate) fn table(&mut self, number: u32) -> &mut Table {
+    pub(crate) fn table(&mut self, number: u32) -> &mut BackendTable {
         &mut self.tables[number as usize]
     }
 
@@ -113,18 +113,18 @@ impl Mesh {
 
 /// A change to a backend table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum What {
+pub(crate) enum TableChange {
     Added,
     Closed,
     Removed,
 }
 
 /// When a node learns of a change, and of which task.
-pub(crate) type News = (SimTime, What, TaskId);
+pub(crate) type GossipUpdate = (SimTime, TableChange, TaskId);
 
 /// A task as a potential backend.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Fact {
+pub(crate) struct BackendCandidate {
     pub(crate) task: TaskId,
     pub(crate) node: NodeId,
     /// Whether its node has power.
@@ -138,12 +138,12 @@ pub(crate) struct Fact {
 }
 
 /// A published port with its protocol.
-pub(crate) type Port = (u32, PortProtocol);
+pub(crate) type MeshPort = (u32, PortProtocol);
 
 /// The target port of a published port.
 pub(crate) fn target_port(
     ports: &[PortConfig],
-    (published, protocol): Port,
+    (published, protocol): MeshPort,
     mode: PublishMode,
 ) -> Option<u32> {
     let mut ports = ports.iter();
@@ -154,12 +154,12 @@ pub(crate) fn target_port(
 }
 
 /// The target port of a port that a service publishes.
-pub(crate) fn published_by(service: &Service, port: Port, mode: PublishMode) -> Option<u32> {
+pub(crate) fn published_by(service: &Service, port: MeshPort, mode: PublishMode) -> Option<u32> {
     target_port(&service.endpoint.as_ref()?.ports, port, mode)
 }
 
 /// The service that publishes an ingress port, and the target port.
-pub(crate) fn published(store: &Store, port: Port) -> Option<(ServiceId, u32)> {
+pub(crate) fn published(store: &Store, port: MeshPort) -> Option<(ServiceId, u32)> {
     let mut services = store.services();
     services.find_map(|service| {
         let target = published_by(service, port, PublishMode::Ingress)?;
@@ -168,13 +168,16 @@ pub(crate) fn published(store: &Store, port: Port) -> Option<(ServiceId, u32)> {
 }
 
 /// The tasks of a service whose processes have been started, in order of creation.
-pub(crate) fn facts_of(cluster: Cluster<'_>, service: ServiceId) -> impl Iterator<Item = Fact> {
+pub(crate) fn facts_of(
+    cluster: MeshView<'_>,
+    service: ServiceId,
+) -> impl Iterator<Item = BackendCandidate> {
     let tasks = cluster.context.store.tasks_of_service(service);
     tasks.filter_map(move |task| {
         let node = task.node_id?;
         let container = cluster.container(task.id)?;
         let image = image_of(&cluster.context.settings, &task.spec);
-        Some(Fact {
+        Some(BackendCandidate {
             task: task.id,
             node,
             is_up: cluster.agents.has_power(node),
@@ -191,13 +194,13 @@ pub(crate) struct Delays(BTreeMap<TaskId, u64>);
 
 /// The changes to a service's backends as a node learns of them, in order of time.
 pub(crate) fn news_of(
-    facts: &[Fact],
+    facts: &[BackendCandidate],
     at: NodeId,
     nodes: usize,
     seed: u64,
-    network: &Network,
+    network: &HostNetwork,
     delays: &mut Delays,
-) -> Vec<News> {
+) -> Vec<GossipUpdate> {
     let mut news = Vec::new();
     for fact in facts {
         let Some(serves_at) = fact.serves_at else {
@@ -220,18 +223,18 @@ pub(crate) fn news_of(
                 news.push((heard_at, what, task));
             }
         };
-        hear(serves_at, What::Added);
+        hear(serves_at, TableChange::Added);
         if let Some(leaves_at) = fact.leaves_at {
-            hear(leaves_at, What::Closed);
+            hear(leaves_at, TableChange::Closed);
         }
         let ends_at = fact.reception.ends_at;
         let is_silent = is_far && !fact.is_up;
         if ends_at < SimTime::MAX && !is_silent {
-            hear(ends_at, What::Removed);
+            hear(ends_at, TableChange::Removed);
         }
         let silent_since = [cut_at, is_silent.then_some(ends_at)].into_iter().flatten();
         if let Some(since) = silent_since.min() {
-            news.push((since + SILENCE_NS, What::Removed, task));
+            news.push((since + SILENCE_NS, TableChange::Removed, task));
         }
     }
     news.order();
@@ -251,8 +254,8 @@ fn gossip_ns(seed: u64, nodes: usize, at: NodeId, task: TaskId) -> u64 {
 }
 
 /// The changes to a service's backends as a node learns of them, computed from scratch.
-fn news_at(cluster: Cluster<'_>, at: NodeId, service: ServiceId) -> Vec<News> {
-    let facts: Vec<Fact> = facts_of(cluster, service).collect();
+fn news_at(cluster: MeshView<'_>, at: NodeId, service: ServiceId) -> Vec<GossipUpdate> {
+    let facts: Vec<BackendCandidate> = facts_of(cluster, service).collect();
     let context = cluster.context;
     news_of(
         &facts,
@@ -265,17 +268,17 @@ fn news_at(cluster: Cluster<'_>, at: NodeId, service: ServiceId) -> Vec<News> {
 }
 
 /// Whether a node knows a task and has not learned of its removal.
-fn is_known(news: &[News], task: TaskId, now: SimTime) -> bool {
+fn is_known(news: &[GossipUpdate], task: TaskId, now: SimTime) -> bool {
     let past = news.iter().filter(|(at, ..)| *at <= now);
     let mut own = past.filter(|(_, _, other)| *other == task).peekable();
-    own.peek().is_some() && own.all(|(_, what, _)| *what != What::Removed)
+    own.peek().is_some() && own.all(|(_, what, _)| *what != TableChange::Removed)
 }
 
 /// Updates a table with all changes so far. Backends without any known changes are removed.
-pub(crate) fn refresh(table: &mut Table, news: &[News], now: SimTime) {
+pub(crate) fn refresh(table: &mut BackendTable, news: &[GossipUpdate], now: SimTime) {
     let past = || news.iter().filter(|(at, ..)| *at <= now);
     let gone: BTreeSet<TaskId> = past()
-        .filter(|(_, what, _)| *what == What::Removed)
+        .filter(|(_, what, _)| *what == TableChange::Removed)
         .map(|&(.., task)| task)
         .collect();
     let known: BTreeSet<TaskId> = news.iter().map(|&(.., task)| task).collect();
@@ -285,10 +288,10 @@ pub(crate) fn refresh(table: &mut Table, news: &[News], now: SimTime) {
     }
     for &(_, what, task) in past() {
         match what {
-            What::Added if !gone.contains(&task) => table.add(task),
-            What::Added => {}
-            What::Closed => table.close(task),
-            What::Removed => table.remove(task),
+            TableChange::Added if !gone.contains(&task) => table.add(task),
+            TableChange::Added => {}
+            TableChange::Closed => table.close(task),
+            TableChange::Removed => table.remove(task),
         }
     }
 }

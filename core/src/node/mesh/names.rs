@@ -12,7 +12,7 @@
 
 use std::net::Ipv4Addr;
 
-use super::{Cluster, DataPlane, News, What, is_known, news_at};
+use super::{DataPlane, GossipUpdate, MeshView, TableChange, is_known, news_at};
 use crate::base::collections::BTreeSet;
 use crate::base::ids::{NetworkId, NodeId, TaskId};
 use crate::base::time::SimTime;
@@ -60,7 +60,7 @@ fn has_names(network: &Network) -> bool {
 
 /// The addresses of a lower-case name in a network, as far as a node knows.
 fn look_up(
-    cluster: Cluster<'_>,
+    cluster: MeshView<'_>,
     at: NodeId,
     network: NetworkId,
     name: &str,
@@ -73,7 +73,7 @@ fn look_up(
 }
 
 fn look_up_in(
-    cluster: Cluster<'_>,
+    cluster: MeshView<'_>,
     at: NodeId,
     network: NetworkId,
     name: &str,
@@ -127,8 +127,8 @@ fn look_up_in(
 }
 
 /// Whether the latest known change of a task is that it accepts connections.
-fn takes_connections(news: &[News], task: TaskId, now: SimTime) -> bool {
+fn takes_connections(news: &[GossipUpdate], task: TaskId, now: SimTime) -> bool {
     let heard = news.iter().filter(|(at, ..)| *at <= now);
     let mut own = heard.filter(|(_, _, other)| *other == task);
-    own.all(|(_, what, _)| *what == What::Added)
+    own.all(|(_, what, _)| *what == TableChange::Added)
 }

@@ -7,7 +7,7 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use super::{Asker, Cluster, DataPlane, Owner};
+use super::{Asker, DataPlane, MeshView, Owner};
 use crate::base::ids::{NodeId, TaskId};
 use crate::node::agent::{Container, hostname_of};
 use crate::state::engine::{LocalEndpoint, is_predefined_network};
@@ -17,7 +17,7 @@ use crate::state::template::spec_on_node;
 /// The address of a machine in its default bridge network.
 const HOST_GATEWAY: Ipv4Addr = Ipv4Addr::new(172, 17, 0, 1);
 
-impl<'s> Cluster<'s> {
+impl<'s> MeshView<'s> {
     /// The task that describes a container of either kind.
     pub(crate) fn task(self, id: TaskId) -> Option<&'s Arc<Task>> {
         let standalone = self.agents.standalones.get(id).map(|it| &it.task);

@@ -7,20 +7,20 @@ use crate::base::ids::TaskId;
 
 /// The backends that a node knows, newest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Table {
-    backends: Vec<Backend>,
+pub struct BackendTable {
+    backends: Vec<TableEntry>,
     /// The position of the last used backend; `None` before the first connection.
     last: Option<u32>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Backend {
+struct TableEntry {
     task: TaskId,
     /// Whether it accepts new connections.
     is_open: bool,
 }
 
-impl Table {
+impl BackendTable {
     /// Whether there are no backends.
     pub fn is_empty(&self) -> bool {
         self.backends.is_empty()
@@ -34,7 +34,7 @@ impl Table {
     /// Adds a backend at the front.
     pub fn add(&mut self, task: TaskId) {
         if !self.contains(task) {
-            let backend = Backend {
+            let backend = TableEntry {
                 task,
                 is_open: true,
             };
@@ -95,15 +95,15 @@ impl Table {
 mod tests {
     use super::*;
 
-    fn table(tasks: &[u32]) -> Table {
-        let mut table = Table::default();
+    fn table(tasks: &[u32]) -> BackendTable {
+        let mut table = BackendTable::default();
         for task in tasks {
             table.add(TaskId(*task));
         }
         table
     }
 
-    fn picks(table: &mut Table, count: usize) -> Vec<u32> {
+    fn picks(table: &mut BackendTable, count: usize) -> Vec<u32> {
         let picks = (0..count).filter_map(|_| table.pick());
         picks.map(|task| task.0).collect()
     }

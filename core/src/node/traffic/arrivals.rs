@@ -46,7 +46,7 @@ const fn log_2_table() -> [u64; (1 << TABLE_BITS) + 1] {
 
 /// The times at which a client sends requests.
 #[derive(Clone, Debug)]
-pub(super) struct Arrivals {
+pub(super) struct ArrivalTimes {
     /// The next time.
     pub(super) next_ns: u64,
     /// When the client stops.
@@ -58,7 +58,7 @@ pub(super) struct Arrivals {
     stream: Option<Stream>,
 }
 
-impl Arrivals {
+impl ArrivalTimes {
     pub(super) fn of(client: &ClientSetup, seed: u64) -> Self {
         let stream = (client.arrivals == Kind::Poisson)
             .then(|| Stream::new(seed, &format!("requests of {}", client.name)));
@@ -127,12 +127,12 @@ mod tests {
     use super::*;
     use crate::base::time::SimTime;
     use crate::base::units::{Duration, Rate};
-    use crate::node::traffic::Target;
+    use crate::node::traffic::TrafficTarget;
 
     fn client(kind: Kind, rate: u64) -> ClientSetup {
         ClientSetup {
             name: "c".to_owned(),
-            target: Target::Port {
+            target: TrafficTarget::Port {
                 port: 80,
                 nodes: Vec::new(),
             },
@@ -153,7 +153,7 @@ mod tests {
     }
 
     fn moments(kind: Kind, rate: u64) -> Vec<u64> {
-        let mut arrivals = Arrivals::of(&client(kind, rate), 1);
+        let mut arrivals = ArrivalTimes::of(&client(kind, rate), 1);
         let mut moments = Vec::new();
         while let Some(at) = arrivals.next() {
             moments.push(at);

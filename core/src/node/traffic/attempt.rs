@@ -3,10 +3,10 @@
 //! Upstream: see [`crate::state::network::syn_pause_ns`].
 
 use super::Traffic;
-use super::backend::Request;
+use super::backend::ActiveRequest;
 use crate::base::time::SimTime;
 use crate::state::network::{SYN_RETRIES, syn_pause_ns};
-use crate::state::request_stats::{Cause, Ended, Outcome};
+use crate::state::request_stats::{Cause, LoggedRequest, RequestResult};
 
 /// One attempt to send a request.
 #[derive(Clone, Copy, Debug)]
@@ -39,11 +39,11 @@ pub(super) enum Deed {
 
 impl Traffic {
     /// Handles a failed attempt: retries or counts the failure.
-    pub(super) fn fail(&mut self, shot: &Shot, outcome: Outcome, now_ns: u64) {
+    pub(super) fn fail(&mut self, shot: &Shot, outcome: RequestResult, now_ns: u64) {
         let client = &mut self.clients[shot.client as usize];
         if shot.attempt >= client.setup.retries {
             let backends = &self.backends;
-            return client.fail(outcome, shot.cause, shot.entry_point, || Ended {
+            return client.fail(outcome, shot.cause, shot.entry_point, || LoggedRequest {
                 sent_ns: SimTime(shot.first_ns),
                 ended_ns: SimTime(now_ns),
                 outcome,
@@ -92,7 +92,7 @@ impl Traffic {
 
 impl Shot {
     /// The attempt that a request belongs to.
-    pub(super) fn of(request: &Request, backend: u32) -> Self {
+    pub(super) fn of(request: &ActiveRequest, backend: u32) -> Self {
         Self {
             client: request.client,
             first_ns: request.first_ns,

@@ -11,7 +11,7 @@ use super::service_time::ServiceTime;
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::node::agent::{Listening, Reception};
-use crate::node::mesh::{Cluster, Fact};
+use crate::node::mesh::{BackendCandidate, MeshView};
 use crate::state::registry::image_of;
 use crate::state::request_stats::Cause;
 
@@ -34,7 +34,7 @@ pub(super) struct Backend {
     service: ServiceTime,
     capacity: u32,
     /// Open requests, in the order in which they will be done.
-    pub(super) requests: VecDeque<Request>,
+    pub(super) requests: VecDeque<ActiveRequest>,
     /// Whether it has dropped its requests and accepts no more.
     pub(super) is_cut: bool,
     /// The number of answered requests per client in the current interval.
@@ -43,7 +43,7 @@ pub(super) struct Backend {
 
 /// A request that a process is handling or has queued.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Request {
+pub(super) struct ActiveRequest {
     /// When it will be done.
     pub(super) done_ns: u64,
     /// When the client first sent it.
@@ -71,7 +71,7 @@ pub(super) enum Taken {
 }
 
 impl Backend {
-    pub(super) fn of(cluster: Cluster<'_>, fact: &Fact, clients: usize) -> Self {
+    pub(super) fn of(cluster: MeshView<'_>, fact: &BackendCandidate, clients: usize) -> Self {
         let task = cluster.context.store.task(fact.task);
         let image = task.and_then(|task| image_of(&cluster.context.settings, &task.spec));
         let serving = image.map(|image| &image.serving);
@@ -170,8 +170,8 @@ impl Backend {
 
     /// Adds a request at its position in the queue.
     #[inline]
-    pub(super) fn accept(&mut self, request: Request) {
-        let is_last = |last: &Request| last.done_ns <= request.done_ns;
+    pub(super) fn accept(&mut self, request: ActiveRequest) {
+        let is_last = |last: &ActiveRequest| last.done_ns <= request.done_ns;
         if self.requests.back().is_none_or(is_last) {
             return self.requests.push_back(request);
         }
@@ -181,7 +181,7 @@ impl Backend {
 
     /// The open requests whose answers can no longer reach the client, because a node on the way
     /// has failed or is partitioned.
-    pub(super) fn lost<'b>(&'b mut self, ways: &Ways<'_>) -> Vec<&'b mut Request> {
+    pub(super) fn lost<'b>(&'b mut self, ways: &Ways<'_>) -> Vec<&'b mut ActiveRequest> {
         let (node, is_up) = (self.node, self.is_up);
         let requests = self.requests.iter_mut();
         requests

@@ -3,13 +3,15 @@
 use crate::base::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::arrivals::Arrivals;
-use super::entry_point::Way;
+use super::arrivals::ArrivalTimes;
+use super::entry_point::BackendPath;
 use super::setup::ClientSetup;
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
-use crate::state::request_stats::{Cause, Counts, Ended, Histogram, Interval, Outcome, Sums};
+use crate::state::request_stats::{
+    Cause, Counts, Histogram, Interval, LoggedRequest, RequestResult, Sums,
+};
 
 /// Maximum number of requests that a client logs individually.
 const LOG_LENGTH_MAX: u32 = 100_000;
@@ -19,7 +21,7 @@ const LOG_LENGTH_MAX: u32 = 100_000;
 pub(super) struct Client {
     pub(super) setup: Arc<ClientSetup>,
     pub(super) destination: u32,
-    pub(super) arrivals: Arrivals,
+    pub(super) arrivals: ArrivalTimes,
     /// The nodes that it sends requests to, in turn.
     pub(super) entry_points: Vec<u32>,
     /// Whether each of them failed the last health check.
@@ -31,7 +33,7 @@ pub(super) struct Client {
     pub(super) connections: Vec<Option<Connection>>,
     pub(super) next_connection: u32,
     /// The cached result of a name lookup, and when it expires.
-    pub(super) remembered: Option<(u64, Way)>,
+    pub(super) remembered: Option<(u64, BackendPath)>,
     /// Whether it is running: a client in a container depends on its node.
     pub(super) is_up: bool,
     /// Results in the current interval.
@@ -44,7 +46,7 @@ pub(super) struct Client {
     /// Causes of failures in the current interval.
     causes: BTreeMap<Cause, u64>,
     /// Finished requests in the current interval with their entry points, if it logs them.
-    ended: Vec<(Option<u32>, Ended)>,
+    ended: Vec<(Option<u32>, LoggedRequest)>,
     /// How many more requests it logs.
     log_left: u32,
     /// Totals of all earlier intervals.
@@ -57,7 +59,7 @@ pub(super) struct Connection {
     pub(super) entry_point: u32,
     /// The index of the entry point in the client's list.
     pub(super) place: usize,
-    pub(super) way: Way,
+    pub(super) way: BackendPath,
     /// When it carries its last packet.
     pub(super) used_ns: u64,
 }
@@ -66,7 +68,7 @@ impl Client {
     pub(super) fn of(setup: &ClientSetup, destination: u32, seed: u64) -> Self {
         let every = setup.check_every.map(|every| every.0.max(1));
         Self {
-            arrivals: Arrivals::of(setup, seed),
+            arrivals: ArrivalTimes::of(setup, seed),
             setup: Arc::new(setup.clone()),
             destination,
             entry_points: Vec::new(),
@@ -142,9 +144,9 @@ impl Client {
     #[inline]
     pub(super) fn end(
         &mut self,
-        outcome: Outcome,
+        outcome: RequestResult,
         entry_point: Option<u32>,
-        tell: impl FnOnce() -> Ended,
+        tell: impl FnOnce() -> LoggedRequest,
     ) {
         self.counts.count(outcome);
         if self.log_left > 0 {
@@ -156,10 +158,10 @@ impl Client {
     /// Counts a failed request.
     pub(super) fn fail(
         &mut self,
-        outcome: Outcome,
+        outcome: RequestResult,
         cause: Cause,
         entry_point: Option<u32>,
-        tell: impl FnOnce() -> Ended,
+        tell: impl FnOnce() -> LoggedRequest,
     ) {
         *self.causes.entry(cause).or_default() += 1;
         self.end(outcome, entry_point, tell);
@@ -185,7 +187,7 @@ impl Client {
             *count = 0;
         }
         let ended = std::mem::take(&mut self.ended).into_iter();
-        let requests = ended.map(|(entry_point, ended)| Ended {
+        let requests = ended.map(|(entry_point, ended)| LoggedRequest {
             node: entry_point.map(&node_of),
             ..ended
         });

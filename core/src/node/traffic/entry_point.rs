@@ -3,17 +3,19 @@
 use crate::base::collections::BTreeMap;
 
 use super::backend::Backend;
-use super::setup::Target;
+use super::setup::TrafficTarget;
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
-use crate::node::mesh::{self, Cluster, Delays, Fact, Mesh, News, Side, Table};
+use crate::node::mesh::{
+    self, BackendCandidate, BackendTable, Delays, GossipUpdate, Mesh, MeshView, Side,
+};
 use crate::state::model::{EndpointMode, PortProtocol, PublishMode, Service};
-use crate::state::network::Network;
+use crate::state::network::HostNetwork;
 
 /// The target of one or more clients, with its possible backends.
 #[derive(Clone, Debug)]
 pub(super) struct Destination {
-    pub(super) target: Target,
+    pub(super) target: TrafficTarget,
     pub(super) protocol: PortProtocol,
     /// The service behind it.
     pub(super) service: Option<ServiceId>,
@@ -24,15 +26,15 @@ pub(super) struct Destination {
     /// Whether the name resolves to task addresses instead of a virtual IP.
     pub(super) is_rotating: bool,
     /// The tasks of the service.
-    pub(super) facts: Vec<Fact>,
+    pub(super) facts: Vec<BackendCandidate>,
     /// Tasks that publish the port in host mode.
-    pub(super) hosts: Vec<Fact>,
+    pub(super) hosts: Vec<BackendCandidate>,
     /// Incremented when any of this changes.
     pub(super) epoch: u64,
 }
 
 impl Destination {
-    pub(super) fn new(target: Target, protocol: PortProtocol) -> Self {
+    pub(super) fn new(target: TrafficTarget, protocol: PortProtocol) -> Self {
         Self {
             target,
             protocol,
@@ -47,12 +49,12 @@ impl Destination {
     }
 
     /// Updates it from the cluster.
-    pub(super) fn look(&mut self, cluster: Cluster<'_>, network_changed: bool) {
+    pub(super) fn look(&mut self, cluster: MeshView<'_>, network_changed: bool) {
         let store = &cluster.context.store;
         let mut hosts = Vec::new();
         let mut is_rotating = false;
         let service = match &self.target {
-            Target::Port { port, .. } => {
+            TrafficTarget::Port { port, .. } => {
                 let services = store.services();
                 let mut target = None;
                 for service in services {
@@ -67,7 +69,7 @@ impl Destination {
                 self.port = published.map(|(_, port)| port).or(target);
                 published.map(|(service, _)| service)
             }
-            Target::Name { service, .. } => {
+            TrafficTarget::Name { service, .. } => {
                 let service = store.service_by_name(service);
                 let network = service.and_then(|service| network_of(cluster, service));
                 let service = service.filter(|_| network.is_some());
@@ -79,7 +81,7 @@ impl Destination {
                 service.map(|service| service.id)
             }
         };
-        let facts: Vec<Fact> = match service {
+        let facts: Vec<BackendCandidate> = match service {
             Some(service) => mesh::facts_of(cluster, service).collect(),
             None => Vec::new(),
         };
@@ -94,7 +96,7 @@ impl Destination {
 }
 
 /// The first network in which a service can be reached by name.
-fn network_of(cluster: Cluster<'_>, service: &Service) -> Option<NetworkId> {
+fn network_of(cluster: MeshView<'_>, service: &Service) -> Option<NetworkId> {
     let tasks = cluster.context.store.tasks_of_service(service.id);
     let mut networks = tasks
         .flat_map(|task| &task.networks)
@@ -117,11 +119,11 @@ pub(super) struct EntryPoint {
     table: Option<u32>,
     /// The version of the destination for which it was last updated.
     epoch: Option<u64>,
-    news: Vec<News>,
+    news: Vec<GossipUpdate>,
     /// When the backend table has to be updated next.
     next_news_ns: u64,
     /// The backends in table order, with their latency.
-    places: Vec<Way>,
+    places: Vec<BackendPath>,
     delays: Delays,
     /// How often the name has been resolved.
     pub(super) queries: u64,
@@ -129,7 +131,7 @@ pub(super) struct EntryPoint {
 
 /// A backend with its latency.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Way {
+pub(super) struct BackendPath {
     pub(super) backend: u32,
     /// The latency from the client; none if messages do not arrive.
     pub(super) far_ns: Option<u64>,
@@ -139,7 +141,7 @@ pub(super) struct Way {
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Leads {
     /// It is forwarded to a backend.
-    To(Way),
+    To(BackendPath),
     /// The node refuses it.
     Refused,
     /// The name cannot be resolved.
@@ -164,7 +166,7 @@ impl EntryPoint {
     }
 
     /// Updates whether the client can reach it.
-    pub(super) fn look(&mut self, cluster: Cluster<'_>, is_outside: bool) {
+    pub(super) fn look(&mut self, cluster: MeshView<'_>, is_outside: bool) {
         let network = &cluster.context.network;
         let is_up = cluster.agents.has_power(self.node);
         self.is_reached = is_up && (!is_outside || network.connects_outside(self.node));
@@ -181,8 +183,8 @@ impl EntryPoint {
         if self.epoch != Some(destination.epoch) {
             self.epoch = Some(destination.epoch);
             let side = match destination.target {
-                Target::Port { .. } => Side::Ingress,
-                Target::Name { .. } => Side::Inside(destination.network),
+                TrafficTarget::Port { .. } => Side::Ingress,
+                TrafficTarget::Name { .. } => Side::Inside(destination.network),
             };
             self.table = destination
                 .service
@@ -210,7 +212,7 @@ impl EntryPoint {
                 let backend = *around.numbers.get(&task)?;
                 let node = around.backends[backend as usize].node;
                 let far_ns = way_ns(around.network, self.node, node);
-                Some(Way {
+                Some(BackendPath {
                     backend,
                     far_ns: far_ns.map(|far_ns| self.far_ns.saturating_add(far_ns)),
                 })
@@ -231,14 +233,14 @@ impl EntryPoint {
     pub(super) fn open(&mut self, now_ns: u64, around: &mut Around<'_>) -> Leads {
         let destination = &around.destinations[self.destination as usize];
         if let Some(backend) = around.host(destination, self.node, now_ns) {
-            return Leads::To(Way {
+            return Leads::To(BackendPath {
                 backend,
                 far_ns: Some(self.far_ns),
             });
         }
         let nothing = match destination.target {
-            Target::Port { .. } => Leads::Refused,
-            Target::Name { .. } => Leads::Nameless,
+            TrafficTarget::Port { .. } => Leads::Refused,
+            TrafficTarget::Name { .. } => Leads::Nameless,
         };
         let Some(number) = self.table else {
             return nothing;
@@ -262,7 +264,7 @@ impl EntryPoint {
     }
 
     /// Resolves a name to task addresses, in changing order, and returns the first.
-    fn rotate(&mut self, table: &Table, backends: &[Backend]) -> Option<Way> {
+    fn rotate(&mut self, table: &BackendTable, backends: &[Backend]) -> Option<BackendPath> {
         let mut open: Vec<TaskId> = table.open().collect();
         open.sort_unstable();
         let count = u64::try_from(open.len()).ok().filter(|count| *count > 0)?;
@@ -304,10 +306,10 @@ impl EntryPoint {
     }
 
     /// The latency to a backend that was chosen earlier.
-    pub(super) fn way_to(&self, backend: u32, around: &Around<'_>) -> Way {
+    pub(super) fn way_to(&self, backend: u32, around: &Around<'_>) -> BackendPath {
         let node = around.backends[backend as usize].node;
         let far_ns = way_ns(around.network, self.node, node);
-        Way {
+        BackendPath {
             backend,
             far_ns: far_ns.map(|far_ns| self.far_ns.saturating_add(far_ns)),
         }
@@ -321,7 +323,7 @@ impl EntryPoint {
 }
 
 /// The latency between two nodes; none if messages do not arrive.
-fn way_ns(network: &Network, from: NodeId, to: NodeId) -> Option<u64> {
+fn way_ns(network: &HostNetwork, from: NodeId, to: NodeId) -> Option<u64> {
     let connects = from == to || (network.connects(from, to) && !network.blocks_data(from, to));
     connects.then(|| network.latency_ns(from, to))
 }
@@ -329,7 +331,7 @@ fn way_ns(network: &Network, from: NodeId, to: NodeId) -> Option<u64> {
 /// What entry points need from the rest of the traffic model.
 pub(super) struct Around<'a> {
     pub(super) mesh: &'a mut Mesh,
-    pub(super) network: &'a Network,
+    pub(super) network: &'a HostNetwork,
     pub(super) node_count: usize,
     pub(super) seed: u64,
     pub(super) destinations: &'a [Destination],
@@ -353,7 +355,7 @@ impl Around<'_> {
 /// Determines whether answers still reach the clients.
 pub(super) struct Ways<'a> {
     pub(super) entry_points: &'a [EntryPoint],
-    pub(super) network: &'a Network,
+    pub(super) network: &'a HostNetwork,
 }
 
 impl Ways<'_> {

@@ -5,15 +5,15 @@
 use super::Traffic;
 use super::backend::Backend;
 use super::entry_point::EntryPoint;
-use super::setup::Target;
+use super::setup::TrafficTarget;
 use crate::base::collections::BTreeSet;
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::node::mesh::Cluster;
+use crate::node::mesh::MeshView;
 
 impl Traffic {
     /// Updates destinations, backends and entry points.
-    pub(super) fn look(&mut self, cluster: Cluster<'_>) {
+    pub(super) fn look(&mut self, cluster: MeshView<'_>) {
         let network = &cluster.context.network;
         let node_count = cluster.context.store.node_count();
         let changes = Some(network.changes());
@@ -29,7 +29,7 @@ impl Traffic {
         self.abandon_unreachable(network);
     }
 
-    fn update_backends(&mut self, cluster: Cluster<'_>) {
+    fn update_backends(&mut self, cluster: MeshView<'_>) {
         let mut there = BTreeSet::new();
         for destination in &self.destinations {
             for fact in destination.facts.iter().chain(&destination.hosts) {
@@ -67,7 +67,7 @@ impl Traffic {
         }
     }
 
-    fn update_entry_points(&mut self, cluster: Cluster<'_>) {
+    fn update_entry_points(&mut self, cluster: MeshView<'_>) {
         let store = &cluster.context.store;
         let by_name = |name: &str| {
             let mut nodes = store.nodes();
@@ -76,15 +76,19 @@ impl Traffic {
         };
         for client in &mut self.clients {
             let nodes: Vec<NodeId> = match &client.setup.target {
-                Target::Port { nodes, .. } if nodes.is_empty() => {
+                TrafficTarget::Port { nodes, .. } if nodes.is_empty() => {
                     store.nodes().map(|node| node.id).collect()
                 }
-                Target::Port { nodes, .. } => nodes.iter().filter_map(|it| by_name(it)).collect(),
-                Target::Name { on, .. } => by_name(on).into_iter().collect(),
+                TrafficTarget::Port { nodes, .. } => {
+                    nodes.iter().filter_map(|it| by_name(it)).collect()
+                }
+                TrafficTarget::Name { on, .. } => by_name(on).into_iter().collect(),
             };
             client.is_up = match client.setup.target {
-                Target::Port { .. } => true,
-                Target::Name { .. } => nodes.iter().any(|&node| cluster.agents.has_power(node)),
+                TrafficTarget::Port { .. } => true,
+                TrafficTarget::Name { .. } => {
+                    nodes.iter().any(|&node| cluster.agents.has_power(node))
+                }
             };
             let entry_points: Vec<u32> = nodes
                 .into_iter()
@@ -104,7 +108,7 @@ impl Traffic {
         }
         for entry_point in &mut self.entry_points {
             let destination = &self.destinations[entry_point.destination as usize];
-            let is_outside = matches!(destination.target, Target::Port { .. });
+            let is_outside = matches!(destination.target, TrafficTarget::Port { .. });
             entry_point.look(cluster, is_outside);
             entry_point.is_reached &= !self.strangers.contains(&entry_point.node);
         }

@@ -24,7 +24,7 @@ mod persistent;
 mod service_time;
 mod setup;
 
-pub use setup::{Arrivals, ClientSetup, Target};
+pub use setup::{Arrivals, ClientSetup, TrafficTarget};
 
 use crate::base::collections::BTreeMap;
 use std::sync::Arc;
@@ -33,12 +33,12 @@ use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
 use crate::node::agent::Agents;
-use crate::node::mesh::{Cluster, Mesh};
-use crate::state::context::{Context, What};
-use crate::state::network::Network;
-use crate::state::request_stats::{Cause, Ended, INTERVAL_NS, Outcome, Sums};
+use crate::node::mesh::{Mesh, MeshView};
+use crate::state::context::{Context, RecordKind};
+use crate::state::network::HostNetwork;
+use crate::state::request_stats::{Cause, INTERVAL_NS, LoggedRequest, RequestResult, Sums};
 use attempt::{Deed, Shot};
-use backend::{Backend, Request, Taken};
+use backend::{ActiveRequest, Backend, Taken};
 use client::{Client, Connection};
 use entry_point::{Around, Destination, EntryPoint, Leads, Ways};
 
@@ -72,7 +72,7 @@ pub struct Traffic {
 /// What requests need from the swarm.
 struct Plant<'a> {
     mesh: &'a mut Mesh,
-    network: &'a Network,
+    network: &'a HostNetwork,
 }
 
 impl Traffic {
@@ -85,11 +85,11 @@ impl Traffic {
         };
         for setup in setups {
             let target = match &setup.target {
-                Target::Port { port, .. } => Target::Port {
+                TrafficTarget::Port { port, .. } => TrafficTarget::Port {
                     port: *port,
                     nodes: Vec::new(),
                 },
-                Target::Name { service, .. } => Target::Name {
+                TrafficTarget::Name { service, .. } => TrafficTarget::Name {
                     service: service.clone(),
                     on: String::new(),
                     remembers: Duration(0),
@@ -164,7 +164,7 @@ impl Traffic {
     }
 
     /// The targets of the clients, in scenario order.
-    pub(crate) fn targets(&self) -> impl Iterator<Item = &Target> {
+    pub(crate) fn targets(&self) -> impl Iterator<Item = &TrafficTarget> {
         self.clients.iter().map(|client| &client.setup.target)
     }
 
@@ -200,7 +200,7 @@ impl Traffic {
             return;
         }
         if std::mem::take(&mut self.is_stale) {
-            self.look(Cluster { context, agents });
+            self.look(MeshView { context, agents });
         }
         if !self.is_busy() {
             let arrivals = self.clients.iter().filter_map(|it| it.arrivals.next());
@@ -259,7 +259,7 @@ impl Traffic {
             {
                 match deed {
                     Deed::Send | Deed::Knock => self.attempt(shot, at_ns, plant),
-                    Deed::Expire => self.fail(&shot, Outcome::TimedOut, at_ns),
+                    Deed::Expire => self.fail(&shot, RequestResult::TimedOut, at_ns),
                 }
                 continue;
             }
@@ -311,7 +311,7 @@ impl Traffic {
             Some(number) => number,
             None => {
                 let Some(place) = client.next_door() else {
-                    return self.fail(&shot.because(Cause::NoNode), Outcome::Refused, now_ns);
+                    return self.fail(&shot.because(Cause::NoNode), RequestResult::Refused, now_ns);
                 };
                 client.entered[place] += 1;
                 entrance = place;
@@ -323,9 +323,15 @@ impl Traffic {
             return self.knock_later(shot.because(Cause::Unreachable), now_ns);
         }
         match self.lead(&shot, number, now_ns, plant) {
-            Leads::Refused => self.fail(&shot.because(Cause::NoTask), Outcome::Refused, now_ns),
+            Leads::Refused => {
+                self.fail(&shot.because(Cause::NoTask), RequestResult::Refused, now_ns)
+            }
             Leads::Nameless => {
-                self.fail(&shot.because(Cause::NoTask), Outcome::Unresolved, now_ns);
+                self.fail(
+                    &shot.because(Cause::NoTask),
+                    RequestResult::Unresolved,
+                    now_ns,
+                );
             }
             Leads::To(way) => {
                 shot.backend = Some(way.backend);
@@ -343,11 +349,11 @@ impl Traffic {
                 let port = self.destinations[client.destination as usize].port;
                 match backend.knock(now_ns) {
                     Taken::DoneAt(_) if !backend.has_port(port) => {
-                        self.fail(&shot.because(Cause::NoPort), Outcome::Refused, now_ns);
+                        self.fail(&shot.because(Cause::NoPort), RequestResult::Refused, now_ns);
                     }
                     Taken::Refused => {
                         let cause = backend.refusal(now_ns);
-                        self.fail(&shot.because(cause), Outcome::Refused, now_ns);
+                        self.fail(&shot.because(cause), RequestResult::Refused, now_ns);
                     }
                     Taken::Silent => {
                         let cause = backend.silence(now_ns);
@@ -406,7 +412,8 @@ impl Traffic {
             return Leads::To(entry_point.way_to(backend, &around));
         }
         let leads = entry_point.open(now_ns, &mut around);
-        if let (Leads::To(way), Target::Name { remembers, .. }) = (leads, &client.setup.target)
+        if let (Leads::To(way), TrafficTarget::Name { remembers, .. }) =
+            (leads, &client.setup.target)
             && is_rotating
         {
             client.remembered = Some((now_ns.saturating_add(remembers.0), way));
@@ -427,7 +434,7 @@ impl Traffic {
         let answered_ns = done_ns.saturating_add(network_ns);
         let is_late = answered_ns - shot.began_ns > timeout_ns;
         let is_abandoned = is_late || self.forgets(shot.client, backend, done_ns - shot.began_ns);
-        self.backends[backend as usize].accept(Request {
+        self.backends[backend as usize].accept(ActiveRequest {
             done_ns,
             first_ns: shot.first_ns,
             began_ns: shot.began_ns,
@@ -451,7 +458,7 @@ impl Traffic {
     }
 
     /// Fails the requests of processes that have exited.
-    fn drop_requests_of_exited(&mut self, network: &Network) {
+    fn drop_requests_of_exited(&mut self, network: &HostNetwork) {
         for index in 0..self.live.len() {
             let number = self.live[index] as usize;
             let backend = &mut self.backends[number];
@@ -474,7 +481,11 @@ impl Traffic {
                 if is_told && self.clients[shot.client as usize].setup.is_udp() {
                     self.expire_later(shot.because(Cause::Ended));
                 } else if is_told {
-                    self.fail(&shot.because(Cause::Ended), Outcome::Reset, self.now_ns);
+                    self.fail(
+                        &shot.because(Cause::Ended),
+                        RequestResult::Reset,
+                        self.now_ns,
+                    );
                 } else {
                     self.expire_later(shot.because(Cause::Unreachable));
                 }
@@ -483,7 +494,7 @@ impl Traffic {
     }
 
     /// Lets requests time out whose answers can no longer reach the client.
-    fn abandon_unreachable(&mut self, network: &Network) {
+    fn abandon_unreachable(&mut self, network: &HostNetwork) {
         let mut lost = Vec::new();
         for &number in &self.live {
             let backend = &mut self.backends[number as usize];
@@ -539,7 +550,7 @@ impl Traffic {
             let mut interval = client.close(number, SimTime(self.interval_ns), node_of);
             interval.tasks = answered(&self.backends, number);
             client.sums.add(&interval);
-            let record = What::Traffic(Arc::new(interval));
+            let record = RecordKind::Traffic(Arc::new(interval));
             context.trace.record(SimTime(self.now_ns), record);
         }
         for backend in &mut self.backends {
@@ -584,13 +595,15 @@ fn settle(backend: &mut Backend, clients: &mut [Client], now_ns: u64) {
         if !request.is_abandoned {
             let client = &mut clients[request.client as usize];
             let answered_ns = request.done_ns.saturating_add(request.network_ns);
-            client.end(Outcome::Ok, Some(request.entry_point), || Ended {
-                sent_ns: SimTime(request.first_ns),
-                ended_ns: SimTime(answered_ns),
-                outcome: Outcome::Ok,
-                node: None,
-                task: Some(backend.task),
-                retries: request.attempt,
+            client.end(RequestResult::Ok, Some(request.entry_point), || {
+                LoggedRequest {
+                    sent_ns: SimTime(request.first_ns),
+                    ended_ns: SimTime(answered_ns),
+                    outcome: RequestResult::Ok,
+                    node: None,
+                    task: Some(backend.task),
+                    retries: request.attempt,
+                }
             });
             client.latencies.add(answered_ns - request.first_ns);
             backend.answered[request.client as usize] += 1;

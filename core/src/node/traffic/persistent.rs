@@ -11,8 +11,8 @@ use super::client::Connection;
 use super::entry_point::Ways;
 use super::{Plant, Traffic, settle};
 use crate::base::time::SECOND;
-use crate::state::network::Network;
-use crate::state::request_stats::{Cause, Outcome};
+use crate::state::network::HostNetwork;
+use crate::state::request_stats::{Cause, RequestResult};
 
 /// How long IPVS keeps an established TCP connection without a packet.
 const TCP_IDLE_NS: u64 = 900 * SECOND;
@@ -50,7 +50,7 @@ impl Traffic {
     }
 
     /// Why nothing gets from an entry point to a backend.
-    pub(super) fn obstacle(&self, entry_point: u32, backend: u32, network: &Network) -> Cause {
+    pub(super) fn obstacle(&self, entry_point: u32, backend: u32, network: &HostNetwork) -> Cause {
         let (from, to) = (
             &self.entry_points[entry_point as usize],
             &self.backends[backend as usize],
@@ -103,7 +103,7 @@ impl Traffic {
                 entry_point: Some(entry_point),
                 ..shot.because(Cause::Idle)
             };
-            self.fail(&shot, Outcome::Reset, now_ns);
+            self.fail(&shot, RequestResult::Reset, now_ns);
             return true;
         }
         settle(

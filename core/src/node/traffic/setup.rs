@@ -13,7 +13,7 @@ pub struct ClientSetup {
     /// Its name.
     pub name: String,
     /// Its target.
-    pub target: Target,
+    pub target: TrafficTarget,
     /// TCP or UDP.
     pub protocol: PortProtocol,
     /// Requests per second.
@@ -50,7 +50,7 @@ impl ClientSetup {
 
 /// The target of a client's requests.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Target {
+pub enum TrafficTarget {
     /// A published port, from outside of the swarm.
     Port {
         /// The port.

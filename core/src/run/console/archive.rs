@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::Console;
-use super::present::Present;
+use super::state::ConsoleState;
 use crate::shell::{Line, quoted};
 use crate::shell::{absolute, directory};
 
@@ -23,7 +23,7 @@ impl Console {
         container: &str,
         path: &str,
     ) -> Result<Vec<(String, Arc<str>)>, String> {
-        let mut copy = self.present.clone();
+        let mut copy = self.state.clone();
         let source = quoted(&format!("{container}:{path}"));
         run(&mut copy, node, format!("docker cp {source} {STAGING}"))?;
         let mut client = copy.simulation.swarm().kernel.client.clone();
@@ -61,9 +61,9 @@ impl Console {
         commands.dedup_by(|a, b| a == b && a.starts_with("mkdir"));
         let target = quoted(&format!("{container}:{path}"));
         commands.push(format!("docker cp {STAGING}/. {target} && rm -r {STAGING}"));
-        let mut changed = self.present.clone();
+        let mut changed = self.state.clone();
         run(&mut changed, node, commands.join(" && "))?;
-        let before = std::mem::replace(&mut self.present, changed);
+        let before = std::mem::replace(&mut self.state, changed);
         self.remember(before);
         Ok(())
     }
@@ -74,8 +74,8 @@ fn literal(text: &str) -> String {
     text.split_inclusive('{').map(quoted).collect()
 }
 
-fn run(present: &mut Present, node: &str, line: String) -> Result<(), String> {
-    let typed = present.enter(node, Line::new(line));
+fn run(state: &mut ConsoleState, node: &str, line: String) -> Result<(), String> {
+    let typed = state.enter(node, Line::new(line));
     if typed.exit_code == 0 {
         return Ok(());
     }

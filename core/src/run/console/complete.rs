@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use super::Console;
 use super::words;
-use crate::base::collections::{BTreeSet, Order as _};
-use crate::docker::cli::flags::Kind;
+use crate::base::collections::{BTreeSet, StableSort as _};
+use crate::docker::cli::flags::FlagKind;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::cli::tree::{CommandSpec, ROOT};
 use crate::node::agent::Agent;
@@ -36,7 +36,7 @@ impl Console {
             .map_or(0, |(at, c)| at + c.len_utf8());
         let typed = &before[start..];
         let mut earlier: Vec<&str> = before[..start].split_whitespace().collect();
-        let mut node = self.present.node.as_str();
+        let mut node = self.state.node.as_str();
         if let Some(name) = earlier.first().and_then(|word| word.strip_prefix('@')) {
             node = name;
             earlier.remove(0);
@@ -105,7 +105,7 @@ impl Console {
         }
         let flag = words.last().and_then(|word| word.strip_prefix("--"));
         let flag = spec.flags().find(|it| Some(it.name) == flag);
-        if let Some(flag) = flag.filter(|flag| flag.kind != Kind::Bool) {
+        if let Some(flag) = flag.filter(|flag| flag.kind != FlagKind::Bool) {
             return self.values_of(flag.name);
         }
         if typed.starts_with('-') {
@@ -141,7 +141,7 @@ impl Console {
 
     /// The possible values of a flag.
     fn values_of(&self, flag: &str) -> Vec<String> {
-        let store = &self.present.simulation.swarm().kernel.store;
+        let store = &self.state.simulation.swarm().kernel.store;
         let choice: &[&str] = match flag {
             "availability" => &["active", "drain", "pause"],
             "endpoint-mode" => &["dnsrr", "vip"],
@@ -187,20 +187,20 @@ impl Console {
     }
 
     fn node_labels(&self) -> BTreeSet<(String, String)> {
-        let nodes = self.present.simulation.swarm().kernel.store.nodes();
+        let nodes = self.state.simulation.swarm().kernel.store.nodes();
         let labels = nodes.flat_map(|node| node.spec.annotations.labels.clone());
         labels.collect()
     }
 
     fn stack_names(&self) -> Vec<String> {
-        let services = self.present.simulation.swarm().kernel.store.services();
+        let services = self.state.simulation.swarm().kernel.store.services();
         let stacks = services.filter_map(|it| it.spec.annotations.labels.get(LABEL_NAMESPACE));
         stacks.cloned().collect()
     }
 
     /// The running containers of a node.
     fn container_names(&self, name: &str) -> Vec<String> {
-        let swarm = self.present.simulation.swarm();
+        let swarm = self.state.simulation.swarm();
         let context = &swarm.kernel;
         let mut nodes = context.store.nodes();
         let Some(node) = nodes.find(|node| node.hostname() == name) else {

@@ -55,7 +55,7 @@ impl Console {
 
     /// Enters a container if the last line started an interactive shell there.
     pub(super) fn look_inside(&mut self, node: &str) {
-        let simulation = &self.present.simulation;
+        let simulation = &self.state.simulation;
         let Some(left) = simulation.container_shell().filter(|it| it.is_interactive) else {
             return;
         };
@@ -80,14 +80,14 @@ impl Console {
                 return Some((String::new(), 0));
             }
             let line = format!("echo {} | docker attach {}", quoted(line), inside.container);
-            return Some(self.present.docker(&inside.node, line.as_str().into()));
+            return Some(self.state.docker(&inside.node, line.as_str().into()));
         }
         if word.starts_with(['@', '#']) || words::find(word).is_some() {
             return None;
         }
         let line = inside.exec(line).as_str().into();
-        let answer = self.present.docker(&inside.node, line);
-        match self.present.simulation.container_shell() {
+        let answer = self.state.docker(&inside.node, line);
+        match self.state.simulation.container_shell() {
             Some(left) => inside.shell = left.shell.clone(),
             // The engine could not start it: the container has ended, or its node is down.
             None => self.inside = None,

@@ -14,7 +14,7 @@ use crate::state::api::ExecConfig;
 
 /// The output and exit code of a program in a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Printed {
+pub struct ExecOutput {
     /// Its standard output.
     pub stdout: String,
     /// Its standard error.
@@ -27,21 +27,21 @@ impl Console {
     /// Lets time pass, and returns the events since the last report.
     pub fn wait(&mut self, duration_ns: u64) -> String {
         let moment = self.now().0.saturating_add(duration_ns);
-        self.present.go_on(SimTime(moment))
+        self.state.go_on(SimTime(moment))
     }
 
     /// Sends a request to the engine of a node. Returns the response and how many nanoseconds the client
     /// waits for it, for example while managers elect a leader. The error says why there is no response.
     pub fn ask(&mut self, node: &str, request: &Request) -> Result<(Response, u64), String> {
-        if !request.is_question() {
+        if !request.is_read_only() {
             // The swarm has already advanced while this request ran.
-            return Ok((self.undoable(|present| present.ask(node, request))?, 0));
+            return Ok((self.undoable(|state| state.ask(node, request))?, 0));
         }
-        let simulation = &self.present.simulation;
+        let simulation = &self.state.simulation;
         if let Some(at) = simulation.answers_at_once(node, request) {
             return Ok((look(simulation.swarm(), at, request), 0));
         }
-        let mut copy = self.present.clone();
+        let mut copy = self.state.clone();
         let response = copy.ask(node, request)?;
         Ok((response, copy.now().since(self.now())))
     }
@@ -53,7 +53,7 @@ impl Console {
         container: &str,
         config: &ExecConfig,
         input: &str,
-    ) -> Printed {
+    ) -> ExecOutput {
         let flags = config
             .env
             .iter()
@@ -74,8 +74,8 @@ impl Console {
             let input = quoted(&input.replace('\n', "\\n"));
             line = format!("printf {input} | {}", line.replacen("exec", "exec -i", 1));
         }
-        let typed = self.undoable(|present| present.enter(node, Line::new(line)));
-        Printed {
+        let typed = self.undoable(|state| state.enter(node, Line::new(line)));
+        ExecOutput {
             stdout: typed.stdout,
             stderr: typed.stderr + &typed.note,
             exit_code: typed.exit_code,

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::{Console, commands_of};
 use crate::docker::call::files_of;
 use crate::shell::quoted;
-use crate::shell::{Client, WORKING_DIRECTORY};
+use crate::shell::{HostShells, WORKING_DIRECTORY};
 
 impl Console {
     /// The files that a line reads, named relative to where it is typed. Files that a stack file refers
@@ -31,21 +31,21 @@ impl Console {
         let place = (node, name.to_owned());
         let client = self.client_at(&place.0);
         let there = client.read(name).ok();
-        let is_own = there.is_none() || there == self.present.brought.get(&place);
+        let is_own = there.is_none() || there == self.state.brought.get(&place);
         if !is_own || there.is_some_and(|there| **there == *content) || name.contains(['\'', '"']) {
             return;
         }
         let write = format!("printf %s {} > {name}", quoted(content));
-        let (_, exit_code) = self.present.docker(&place.0, write.as_str().into());
+        let (_, exit_code) = self.state.docker(&place.0, write.as_str().into());
         if exit_code == 0 {
             let content: Arc<str> = content.into();
-            Arc::make_mut(&mut self.present.brought).insert(place, content);
+            Arc::make_mut(&mut self.state.brought).insert(place, content);
         }
     }
 
     /// The files at the current node, named relative to its current directory.
     pub fn files(&self) -> Vec<(String, Arc<str>)> {
-        let client = self.client_at(&self.present.node);
+        let client = self.client_at(&self.state.node);
         let short = |name: &str| {
             let inside = name.strip_prefix(WORKING_DIRECTORY);
             let inside = inside.and_then(|rest| rest.strip_prefix('/'));
@@ -68,16 +68,16 @@ impl Console {
         {
             return false;
         }
-        let before = self.present.clone();
-        let node = self.present.node.clone();
+        let before = self.state.clone();
+        let node = self.state.node.clone();
         let write = format!("printf %s {} > {name}", quoted(content));
-        let (_, exit_code) = self.present.docker(&node, write.as_str().into());
+        let (_, exit_code) = self.state.docker(&node, write.as_str().into());
         self.remember(before);
         exit_code == 0
     }
 
-    fn client_at(&self, node: &str) -> Client {
-        let mut client = self.present.simulation.swarm().kernel.client.clone();
+    fn client_at(&self, node: &str) -> HostShells {
+        let mut client = self.state.simulation.swarm().kernel.client.clone();
         client.stand_at(node);
         client
     }
@@ -87,6 +87,6 @@ impl Console {
         let named = line.strip_prefix('@');
         named
             .and_then(|named| named.split_once(char::is_whitespace))
-            .unwrap_or((&self.present.node, line))
+            .unwrap_or((&self.state.node, line))
     }
 }

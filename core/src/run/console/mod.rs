@@ -1,7 +1,7 @@
 //! The console: runs typed lines and advances simulated time as they ask.
 //!
 //! It is behind `swarmlab shell`, `swarmlab serve` and the terminal in the browser. It does no I/O: for
-//! files, the caller gets a [`Request`].
+//! files, the caller gets a [`CallerRequest`].
 //!
 //! Each typed line runs at a moment at which nothing else happens: if the current moment is busy, that is
 //! the next free millisecond. So a session can be saved as a scenario with the same fingerprint, because the
@@ -19,17 +19,17 @@ mod files;
 mod overview;
 mod play;
 mod ports;
-pub(crate) mod present;
+pub(crate) mod state;
 #[cfg(test)]
 mod tests;
 mod words;
 
 pub use beginning::beginning;
 pub use complete::Completions;
-pub use engine::{Printed, is_shell, reads_input};
+pub use engine::{ExecOutput, is_shell, reads_input};
 pub use play::Ahead;
 pub use ports::PublishedPort;
-pub use present::Interrupter;
+pub use state::Interrupter;
 
 use crate::base::diagnostic::{Diagnostics, nearest};
 use crate::base::kernel::Fingerprint;
@@ -38,10 +38,10 @@ use crate::docker::cli;
 use crate::run::report::why;
 use crate::run::scenario::{Operand, Scenario, Verb};
 use crate::run::simulation::Simulation;
-use crate::shell::syntax::Joint;
+use crate::shell::syntax::ListOperator;
 use crate::shell::{self, Line, is_script};
 use container::Inside;
-use present::Present;
+use state::ConsoleState;
 
 /// The maximum number of undo steps.
 const UNDO_COUNT_MAX: usize = 64;
@@ -58,12 +58,12 @@ pub struct Answer {
     /// The time after it.
     pub to: SimTime,
     /// What the caller has to do.
-    pub request: Option<Request>,
+    pub request: Option<CallerRequest>,
 }
 
 /// What only a caller with files and a terminal can do.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Request {
+pub enum CallerRequest {
     /// Write a file.
     Save {
         /// As it was typed.
@@ -94,10 +94,10 @@ fn file_name(text: &str) -> String {
 /// A swarm in which lines are typed.
 #[derive(Clone, Debug)]
 pub struct Console {
-    present: Present,
+    state: ConsoleState,
     interrupter: Interrupter,
-    undo: Vec<Present>,
-    redo: Vec<Present>,
+    undo: Vec<ConsoleState>,
+    redo: Vec<ConsoleState>,
     inside: Option<Inside>,
 }
 
@@ -108,9 +108,9 @@ impl Console {
     /// A console at the beginning of a scenario.
     pub fn new(scenario: Scenario) -> Result<Self, Diagnostics> {
         let interrupter = Interrupter::default();
-        let present = Present::new(scenario, interrupter.clone())?;
+        let state = ConsoleState::new(scenario, interrupter.clone())?;
         Ok(Self {
-            present,
+            state,
             interrupter,
             undo: Vec::new(),
             redo: Vec::new(),
@@ -123,7 +123,7 @@ impl Console {
         let now = short(self.now());
         match &self.inside {
             Some(inside) => format!("[{now}] root@{}:/# ", inside.hostname),
-            None => format!("[{now}] {}$ ", self.present.node),
+            None => format!("[{now}] {}$ ", self.state.node),
         }
     }
 
@@ -134,26 +134,26 @@ impl Console {
 
     /// The simulation at the current time.
     pub fn simulation(&self) -> &Simulation {
-        &self.present.simulation
+        &self.state.simulation
     }
 
     /// The current state, for callers that need more than text.
-    pub(crate) fn present_mut(&mut self) -> &mut Present {
-        &mut self.present
+    pub(crate) fn state_mut(&mut self) -> &mut ConsoleState {
+        &mut self.state
     }
 
     /// The fingerprint of the session.
     pub fn fingerprint(&self) -> Fingerprint {
-        self.present.simulation.fingerprint()
+        self.state.simulation.fingerprint()
     }
 
     /// The session up to now as a scenario.
     pub fn scenario(&self) -> Scenario {
-        self.present.saved()
+        self.state.saved()
     }
 
     fn now(&self) -> SimTime {
-        self.present.simulation.moment().time
+        self.state.simulation.moment().time
     }
 
     /// Runs a line.
@@ -177,8 +177,8 @@ impl Console {
         }
         for (joint, command) in commands {
             match joint {
-                Joint::IfWell if exit_code != 0 => continue,
-                Joint::IfNot if exit_code == 0 => continue,
+                ListOperator::And if exit_code != 0 => continue,
+                ListOperator::Or if exit_code == 0 => continue,
                 _ => {}
             }
             let (more, code) = self
@@ -196,17 +196,17 @@ impl Console {
         }
     }
 
-    /// Starts over with the text of a scenario, as requested by [`Request::Load`].
+    /// Starts over with the text of a scenario, as requested by [`CallerRequest::Load`].
     pub fn load(&mut self, yaml: &str, name: &str) -> Answer {
         let from = self.now();
         let loaded = Scenario::parse(yaml)
-            .and_then(|(scenario, _)| Present::new(scenario, self.interrupter()));
+            .and_then(|(scenario, _)| ConsoleState::new(scenario, self.interrupter()));
         let (text, exit_code) = match loaded {
-            Ok(present) => {
-                let before = std::mem::replace(&mut self.present, present);
+            Ok(state) => {
+                let before = std::mem::replace(&mut self.state, state);
                 self.remember(before);
-                let title = self.present.scenario.title.as_deref().unwrap_or(name);
-                let steps = self.present.scenario.steps.len();
+                let title = self.state.scenario.title.as_deref().unwrap_or(name);
+                let steps = self.state.scenario.steps.len();
                 let next = if steps == 0 {
                     ""
                 } else {
@@ -228,7 +228,7 @@ impl Console {
     fn answer(
         &mut self,
         typed: &Line,
-        request: &mut Option<Request>,
+        request: &mut Option<CallerRequest>,
     ) -> Result<(String, u8), String> {
         let line = &**typed.text();
         if line.is_empty() || line.starts_with('#') {
@@ -244,7 +244,7 @@ impl Console {
             let node = self.known_node(node)?;
             let rest = rest.trim();
             if rest.is_empty() {
-                self.present.node = node;
+                self.state.node = node;
                 return Ok((String::new(), 0));
             }
             if words::is_own(rest.split_whitespace().next().unwrap_or_default()) {
@@ -255,7 +255,7 @@ impl Console {
         let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let rest = rest.trim();
         if !words::is_own(word) && is_script(line) {
-            let node = self.present.node.clone();
+            let node = self.state.node.clone();
             let is_whole = line.len() == typed.text().len();
             let line = if is_whole { typed.clone() } else { line.into() };
             return self.docker(&node, line);
@@ -263,21 +263,21 @@ impl Console {
         self.word(word, rest, request).map(|text| (text, 0))
     }
 
-    fn word(&mut self, word: &str, rest: &str, request: &mut Option<Request>) -> Said {
+    fn word(&mut self, word: &str, rest: &str, request: &mut Option<CallerRequest>) -> Said {
         match word {
             "on" => {
-                self.present.node = self.known_node(rest)?;
+                self.state.node = self.known_node(rest)?;
                 Ok(String::new())
             }
-            "tick" => self.moving(|present| present.tick(rest)),
-            "run" => self.moving(|present| present.run(rest)),
-            "goto" => self.moving(|present| present.go_to(rest)),
-            "undo" => Self::turn_back(&mut self.present, &mut self.undo, &mut self.redo, "undo"),
-            "redo" => Self::turn_back(&mut self.present, &mut self.redo, &mut self.undo, "redo"),
+            "tick" => self.moving(|state| state.tick(rest)),
+            "run" => self.moving(|state| state.run(rest)),
+            "goto" => self.moving(|state| state.go_to(rest)),
+            "undo" => Self::turn_back(&mut self.state, &mut self.undo, &mut self.redo, "undo"),
+            "redo" => Self::turn_back(&mut self.state, &mut self.redo, &mut self.undo, "redo"),
             "status" => Ok(self.status()),
             "tasks" => Ok(self.tasks()),
-            "events" => Ok(self.present.tell()),
-            "timeline" => Ok(self.present.tell_all()),
+            "events" => Ok(self.state.new_events()),
+            "timeline" => Ok(self.state.all_events()),
             "explain" => self.explain(rest),
             "raft" => Ok(self.raft()),
             "save" | "save!" | "load" if rest.is_empty() => {
@@ -285,7 +285,7 @@ impl Console {
             }
             "save" | "save!" => {
                 let path = rest.strip_prefix("--force ").map(str::trim_start);
-                *request = Some(Request::Save {
+                *request = Some(CallerRequest::Save {
                     path: file_name(path.unwrap_or(rest)),
                     text: self.scenario().to_yaml(),
                     overwrites: path.is_some() || word == "save!",
@@ -294,13 +294,13 @@ impl Console {
             }
             "load" => {
                 let path = file_name(rest);
-                *request = Some(Request::Load { path });
+                *request = Some(CallerRequest::Load { path });
                 Ok(String::new())
             }
             "seed" => self.seed(rest),
             "help" => help(rest),
             "exit" | "quit" => {
-                *request = Some(Request::Exit);
+                *request = Some(CallerRequest::Exit);
                 Ok(String::new())
             }
             _ => match Verb::find(word) {
@@ -316,17 +316,17 @@ impl Console {
         if let Err(error) = line.script() {
             return Err(format!("this line cannot be read: {error}"));
         }
-        let answer = self.undoable(|present| present.docker(node, line));
+        let answer = self.undoable(|state| state.docker(node, line));
         self.look_inside(node);
         Ok(answer)
     }
 
     /// Runs something that can be undone if it changes the swarm.
-    fn undoable<T>(&mut self, act: impl FnOnce(&mut Present) -> T) -> T {
-        let before = self.present.clone();
-        let result = act(&mut self.present);
-        let version = |present: &Present| present.simulation.swarm().commit_count();
-        if version(&before) != version(&self.present) {
+    fn undoable<T>(&mut self, act: impl FnOnce(&mut ConsoleState) -> T) -> T {
+        let before = self.state.clone();
+        let result = act(&mut self.state);
+        let version = |state: &ConsoleState| state.simulation.swarm().commit_count();
+        if version(&before) != version(&self.state) {
             self.remember(before);
         }
         result
@@ -336,32 +336,32 @@ impl Console {
     fn act(&mut self, verb: &Verb, rest: &str) -> Said {
         let mut words = verb.words(rest, |letter| letter == ',' || letter.is_whitespace());
         if words.is_empty() && verb.operand == Operand::Terminal {
-            words.push(self.present.node.clone());
+            words.push(self.state.node.clone());
         }
         let action = verb.action(words.clone())?;
         for name in verb.nodes(&words) {
             self.known_node(name)?;
         }
-        self.moving(|present| {
-            present.find_free_moment();
-            present.simulation.act(action);
-            Ok(present.tell())
+        self.moving(|state| {
+            state.find_free_moment();
+            state.simulation.act(action);
+            Ok(state.new_events())
         })
     }
 
     /// Runs something that may advance time, so that it can be undone.
-    fn moving(&mut self, act: impl FnOnce(&mut Present) -> Said) -> Said {
-        let before = self.present.clone();
-        let said = act(&mut self.present);
+    fn moving(&mut self, act: impl FnOnce(&mut ConsoleState) -> Said) -> Said {
+        let before = self.state.clone();
+        let said = act(&mut self.state);
         if before.simulation.fingerprint() != self.fingerprint()
-            || before.simulation.moment() != self.present.simulation.moment()
+            || before.simulation.moment() != self.state.simulation.moment()
         {
             self.remember(before);
         }
         said
     }
 
-    fn remember(&mut self, before: Present) {
+    fn remember(&mut self, before: ConsoleState) {
         if self.undo.len() == UNDO_COUNT_MAX {
             self.undo.remove(0);
         }
@@ -370,16 +370,16 @@ impl Console {
     }
 
     fn turn_back(
-        present: &mut Present,
-        from: &mut Vec<Present>,
-        to: &mut Vec<Present>,
+        state: &mut ConsoleState,
+        from: &mut Vec<ConsoleState>,
+        to: &mut Vec<ConsoleState>,
         word: &str,
     ) -> Said {
         let earlier = from
             .pop()
             .ok_or_else(|| format!("there is nothing to {word}"))?;
         let now = earlier.simulation.moment().time;
-        to.push(std::mem::replace(present, earlier));
+        to.push(std::mem::replace(state, earlier));
         Ok(format!("at {}\n", short(now)))
     }
 
@@ -395,25 +395,25 @@ impl Console {
             if at > self.now() {
                 return Err(format!("{} has not come yet", short(at)));
             }
-            let past = past.insert(self.present.simulation.fork());
+            let past = past.insert(self.state.simulation.fork());
             past.seek(at);
         }
-        let run = past.as_ref().unwrap_or(&self.present.simulation);
+        let run = past.as_ref().unwrap_or(&self.state.simulation);
         why::ask(run, task).map(|why| why::render(&why))
     }
 
     fn seed(&mut self, rest: &str) -> Said {
         if rest.is_empty() {
-            return Ok(format!("{}\n", self.present.scenario.seed));
+            return Ok(format!("{}\n", self.state.scenario.seed));
         }
         let seed = rest
             .parse()
             .map_err(|_| format!("`{rest}` is no seed: a whole number is"))?;
-        let mut scenario = Scenario::clone(&self.present.scenario);
+        let mut scenario = Scenario::clone(&self.state.scenario);
         scenario.seed = seed;
-        let present = Present::new(scenario, self.interrupter())
+        let state = ConsoleState::new(scenario, self.interrupter())
             .map_err(|_| "this cannot be played".to_owned())?;
-        let before = std::mem::replace(&mut self.present, present);
+        let before = std::mem::replace(&mut self.state, state);
         self.remember(before);
         Ok(format!("begun anew with seed {seed}\n"))
     }
@@ -449,7 +449,7 @@ fn short(at: SimTime) -> String {
 
 /// The commands of a line, each with the operator before it. A line without console commands stays whole:
 /// the machine's shell runs it.
-fn commands_of(line: Line) -> Vec<(Joint, Line)> {
+fn commands_of(line: Line) -> Vec<(ListOperator, Line)> {
     let is_own = |line: &Line| {
         let word = line.text().split_whitespace().next().unwrap_or_default();
         word.starts_with('@') || words::is_own(word)
@@ -458,7 +458,7 @@ fn commands_of(line: Line) -> Vec<(Joint, Line)> {
     if commands.iter().any(|(_, command)| is_own(command)) {
         commands
     } else {
-        vec![(Joint::Then, line)]
+        vec![(ListOperator::Then, line)]
     }
 }
 

@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use super::Console;
-use super::present::Present;
-use crate::base::collections::Order as _;
+use super::state::ConsoleState;
+use crate::base::collections::StableSort as _;
 use crate::docker::cli::print::natural;
 use crate::run::report::stalls;
 use crate::run::report::view::raft_table;
@@ -16,12 +16,12 @@ const ROW_COUNT_MAX: usize = 200;
 
 impl Console {
     fn store(&self) -> &Store {
-        &self.present.simulation.swarm().kernel.store
+        &self.state.simulation.swarm().kernel.store
     }
 
     /// The names of all machines, in the order of the scenario.
     pub fn node_names(&self) -> Vec<String> {
-        let setups = self.present.scenario.nodes.iter();
+        let setups = self.state.scenario.nodes.iter();
         setups.map(|setup| setup.name.clone()).collect()
     }
 
@@ -61,12 +61,12 @@ impl Console {
                 "node    {hostname:<20} {state}, {availability}, {count} {noun}"
             );
         }
-        text + &self.present.stalls()
+        text + &self.state.stalls()
     }
 
     /// `raft`: the managers.
     pub(super) fn raft(&self) -> String {
-        raft_table(&self.present.simulation.swarm().kernel)
+        raft_table(&self.state.simulation.swarm().kernel)
     }
 
     /// `tasks`: the current tasks.
@@ -91,7 +91,7 @@ impl Console {
     }
 }
 
-impl Present {
+impl ConsoleState {
     /// What is stalled.
     pub(super) fn stalls(&self) -> String {
         stalls::render(&stalls::of(&self.simulation))

@@ -22,17 +22,17 @@ impl Console {
     /// Seeks to a moment, earlier or later.
     pub fn stand_at(&mut self, moment: SimTime) {
         if moment != self.now() {
-            self.present.simulation.seek(moment);
-            self.present.is_free = false;
-            self.present.told = self.present.simulation.records().len();
+            self.state.simulation.seek(moment);
+            self.state.is_free = false;
+            self.state.reported_count = self.state.simulation.records().len();
         }
     }
 
     /// Runs until a moment, at most this many events, or until nothing more happens and the last moment of
     /// the scenario has passed. At the end the remaining expectations are judged.
     pub fn look_ahead(&mut self, limit: SimTime, events: u64) -> Ahead {
-        let simulation = &mut self.present.simulation;
-        self.present.is_free = false;
+        let simulation = &mut self.state.simulation;
+        self.state.is_free = false;
         let last = simulation.last_moment();
         let stop = simulation.moment().events.saturating_add(events);
         loop {
@@ -54,7 +54,7 @@ impl Console {
 
     /// The scenario without the typed commands.
     pub fn script(&self) -> &Scenario {
-        &self.present.scenario
+        &self.state.scenario
     }
 
     /// The numbers of possible undo and redo steps.

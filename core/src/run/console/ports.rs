@@ -17,7 +17,7 @@ pub struct PublishedPort {
 impl Console {
     /// The published TCP ports, each with the name of its service or task, or the image of its container.
     pub fn published_ports(&self) -> Vec<(PublishedPort, String)> {
-        let swarm = self.present.simulation.swarm();
+        let swarm = self.state.simulation.swarm();
         let mut found = BTreeMap::new();
         for service in swarm.kernel.store.services() {
             let ports = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
@@ -57,7 +57,7 @@ impl Console {
     /// Requests a path from a published port, by `curl` at its machine or at the first node that is up.
     /// Returns the status and the body, or curl's error.
     pub fn fetch(&mut self, at: &PublishedPort, path: &str) -> Result<(u16, String), String> {
-        let swarm = self.present.simulation.swarm();
+        let swarm = self.state.simulation.swarm();
         let first = (swarm.kernel.store.nodes())
             .find(|node| node.status.state == NodeState::Ready && swarm.is_up(node.id))
             .map(|node| node.hostname().to_owned());
@@ -69,9 +69,9 @@ impl Console {
         // Browsers ask for the icon after each page. If that took a turn of the load balancer, the page would
         // always come from the same one of two tasks.
         let mut typed = if path == "/favicon.ico" {
-            self.present.clone().enter(&node, line)
+            self.state.clone().enter(&node, line)
         } else {
-            self.present.enter(&node, line)
+            self.state.enter(&node, line)
         };
         let end = typed
             .stdout

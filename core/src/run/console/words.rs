@@ -5,7 +5,7 @@ use crate::run::scenario::Verb;
 
 /// A command of the console.
 #[derive(Clone, Debug)]
-pub(super) struct Word {
+pub(super) struct ConsoleWord {
     pub(super) name: String,
     /// Its operands.
     operands: &'static str,
@@ -13,10 +13,10 @@ pub(super) struct Word {
 }
 
 /// Usage and help.
-type Row = (&'static str, &'static str);
+type HelpRow = (&'static str, &'static str);
 
 /// The commands that the help lists before the actions.
-const SHELL: &[Row] = &[
+const SHELL: &[HelpRow] = &[
     ("docker ...", "run a docker command at the current node"),
     (
         "on NODE",
@@ -45,7 +45,7 @@ const SHELL: &[Row] = &[
 ];
 
 /// The commands that it lists after them.
-const SESSION: &[Row] = &[
+const SESSION: &[HelpRow] = &[
     (
         "save FILE",
         "save the session as a scenario; `save! FILE` overwrites",
@@ -61,17 +61,17 @@ const SESSION: &[Row] = &[
 ];
 
 /// All commands, in the order of the help.
-pub(super) fn words() -> impl Iterator<Item = Word> {
-    let actions = Verb::ALL.iter().map(|verb| Word {
+pub(super) fn words() -> impl Iterator<Item = ConsoleWord> {
+    let actions = Verb::ALL.iter().map(|verb| ConsoleWord {
         name: verb.key.replace('_', "-"),
         operands: verb.operand.usage(),
         help: verb.help,
     });
-    let rows = |rows: &'static [Row]| {
+    let rows = |rows: &'static [HelpRow]| {
         rows.iter().map(|&(usage, help)| {
             let (name, operands) = usage.split_once(' ').unwrap_or((usage, ""));
             let name = name.to_owned();
-            Word {
+            ConsoleWord {
                 name,
                 operands,
                 help,
@@ -82,7 +82,7 @@ pub(super) fn words() -> impl Iterator<Item = Word> {
 }
 
 /// The command with a name.
-pub(super) fn find(name: &str) -> Option<Word> {
+pub(super) fn find(name: &str) -> Option<ConsoleWord> {
     words().find(|word| word.name == name)
 }
 
@@ -92,7 +92,7 @@ pub(super) fn asks_caller(line: &str) -> bool {
     word.is_some_and(|word| ["save", "save!", "load", "exit", "quit"].contains(&word))
 }
 
-impl Word {
+impl ConsoleWord {
     /// A row of the help.
     pub(super) fn row(&self) -> String {
         let usage = format!("{} {}", self.name, self.operands);

@@ -16,7 +16,7 @@ use crate::base::collections::{BTreeMap, BTreeSet};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{MILLISECOND, SimTime, format_duration};
 use crate::run::simulation::Simulation;
-use crate::state::context::{Record, What};
+use crate::state::context::{Record, RecordKind};
 use crate::state::model::{Node, NodeState, Service, ServiceMode, Task, TaskState};
 use crate::state::store::{Change, Delta};
 
@@ -104,7 +104,7 @@ impl fmt::Display for Availability {
 
 /// The availability of all services up to `now`, in order of creation.
 pub fn of(records: &[Record], now: SimTime) -> Vec<Availability> {
-    let mut watch = Watch::default();
+    let mut watch = AvailabilityWatch::default();
     for record in records {
         watch.see(record);
     }
@@ -160,9 +160,9 @@ pub fn json(simulation: &Simulation) -> String {
 
 /// Computes the availability of services from the records of a run, in order.
 #[derive(Clone, Debug, Default)]
-pub struct Watch {
+pub struct AvailabilityWatch {
     now: SimTime,
-    services: BTreeMap<ServiceId, Counts>,
+    services: BTreeMap<ServiceId, ServiceCounts>,
     /// Services that have changed at the current time.
     changed: BTreeSet<ServiceId>,
     /// The running tasks, with their services and nodes.
@@ -173,7 +173,7 @@ pub struct Watch {
 
 /// The current numbers of a service.
 #[derive(Clone, Debug)]
-struct Counts {
+struct ServiceCounts {
     name: String,
     mode: ServiceMode,
     running: u64,
@@ -197,7 +197,7 @@ struct Counts {
     series: Vec<Point>,
 }
 
-impl Watch {
+impl AvailabilityWatch {
     /// Keeps no series, so that long runs need little memory.
     pub fn without_series() -> Self {
         Self {
@@ -213,15 +213,15 @@ impl Watch {
             self.now = record.at;
         }
         match &record.what {
-            What::Change(Change::Service(delta)) => self.see_service(delta),
-            What::Change(Change::Task(delta)) => self.see_task(delta),
-            What::Change(Change::Node(delta)) => {
+            RecordKind::Change(Change::Service(delta)) => self.see_service(delta),
+            RecordKind::Change(Change::Task(delta)) => self.see_task(delta),
+            RecordKind::Change(Change::Node(delta)) => {
                 let is_down = |node: &Node| node.status.state == NodeState::Down;
                 if delta.present().is_none_or(|node| is_down(node)) {
                     self.lose(delta.object().id);
                 }
             }
-            What::Fault {
+            RecordKind::Fault {
                 lost: Some(node), ..
             } => self.lose(*node),
             _ => {}
@@ -265,7 +265,7 @@ impl Watch {
         let counts = self
             .services
             .entry(service.id)
-            .or_insert_with(|| Counts::of(service));
+            .or_insert_with(|| ServiceCounts::of(service));
         counts.mode = service.spec.mode;
         counts.is_gone = delta.present().is_none();
         self.changed.insert(service.id);
@@ -337,7 +337,7 @@ impl Watch {
     }
 }
 
-impl Counts {
+impl ServiceCounts {
     fn of(service: &Service) -> Self {
         Self {
             name: service.name().to_owned(),

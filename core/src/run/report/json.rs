@@ -4,7 +4,7 @@ use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 use crate::base::ids::{IdTexts, ObjectId};
-use crate::state::context::{Record, What};
+use crate::state::context::{Record, RecordKind};
 use crate::state::store::{Change, Delta};
 
 /// Incremented when a field changes its meaning or is removed.
@@ -16,13 +16,13 @@ pub fn record(record: &Record, ids: &IdTexts) -> Value {
     let mut object = Map::new();
     object.insert("at_ns".to_owned(), record.at.as_nanos().into());
     let (kind, fields) = match &record.what {
-        What::Change(change) => ("change", change_fields(change, ids)),
-        What::OtherSwarm { swarm, change } => {
+        RecordKind::Change(change) => ("change", change_fields(change, ids)),
+        RecordKind::OtherSwarm { swarm, change } => {
             let mut fields = change_fields(change, ids);
             fields["swarm"] = (*swarm).into();
             ("other_swarm", fields)
         }
-        What::Command {
+        RecordKind::Command {
             process,
             node,
             host,
@@ -34,7 +34,7 @@ pub fn record(record: &Record, ids: &IdTexts) -> Value {
             }
             ("command", fields)
         }
-        What::Output {
+        RecordKind::Output {
             process,
             is_error,
             text,
@@ -45,20 +45,20 @@ pub fn record(record: &Record, ids: &IdTexts) -> Value {
                 json!({"process": process, "stream": stream, "text": text}),
             )
         }
-        What::Exit { process, code } => ("exit", json!({"process": process, "code": code})),
-        What::Fault { what, lost } => (
+        RecordKind::Exit { process, code } => ("exit", json!({"process": process, "code": code})),
+        RecordKind::Fault { what, lost } => (
             "fault",
             json!({"text": what.to_string(), "lost_node": lost}),
         ),
-        What::Raft { node, term, step } => {
+        RecordKind::Raft { node, term, step } => {
             ("raft", json!({"node": node, "term": term, "step": step}))
         }
-        What::Traffic(interval) => (
+        RecordKind::Traffic(interval) => (
             "traffic",
             // Plain data: serialization cannot fail.
             serde_json::to_value(interval.as_ref()).unwrap_or(Value::Null),
         ),
-        What::Expectation { index, holds, seen } => (
+        RecordKind::Expectation { index, holds, seen } => (
             "expectation",
             json!({"index": index, "holds": holds, "seen": seen.to_string()}),
         ),

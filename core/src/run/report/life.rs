@@ -17,7 +17,7 @@ use crate::base::collections::BTreeMap;
 use crate::base::ids::{IdTexts, NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
-use crate::state::context::{Record, What};
+use crate::state::context::{Record, RecordKind};
 use crate::state::message::{Message, service, task as message};
 use crate::state::model::{
     Availability, Node, NodeState, RestartCondition, Service, ServiceMode, Task, TaskState,
@@ -120,8 +120,8 @@ pub fn of(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<Life> {
 }
 
 /// Reads the events of a task and the other tasks of its slot or node.
-fn read(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<(Reader, Vec<Chapter>)> {
-    let mut reader = Reader::default();
+fn read(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<(LifeReader, Vec<Chapter>)> {
+    let mut reader = LifeReader::default();
     for record in records {
         reader.read(record, task);
     }
@@ -166,7 +166,7 @@ pub fn render(life: &Life) -> String {
 
 /// The state of the swarm as far as the records have been read.
 #[derive(Default)]
-struct Reader {
+struct LifeReader {
     nodes: BTreeMap<NodeId, Arc<Node>>,
     services: BTreeMap<crate::base::ids::ServiceId, Arc<Service>>,
     /// The requested task and the others of its slot or node.
@@ -178,7 +178,7 @@ struct Reader {
     ended_at: Option<usize>,
 }
 
-impl Reader {
+impl LifeReader {
     /// The task that replaced another.
     fn successor(&self, task: TaskId) -> Option<TaskId> {
         let mut after = self.place.range(task..);
@@ -186,7 +186,7 @@ impl Reader {
     }
 
     fn read(&mut self, record: &Record, task: TaskId) {
-        let What::Change(change) = &record.what else {
+        let RecordKind::Change(change) = &record.what else {
             return;
         };
         match change {

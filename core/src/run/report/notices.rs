@@ -12,7 +12,7 @@ use crate::base::ids::NodeId;
 use crate::run::simulation::Simulation;
 use crate::state::message::{self, CommandLine, Message, cluster};
 use crate::state::model::{Availability, Node, NodeRole, NodeState, Service, TaskState};
-use crate::state::raft::Process;
+use crate::state::raft::ProcessState;
 use crate::swarm::Swarm;
 
 /// The maximum number of notices about workers. More would only repeat the same.
@@ -83,7 +83,7 @@ fn of_managers(swarm: &Swarm) -> Option<Notice> {
     let raft = &swarm.kernel.raft;
     let running = || {
         raft.seats()
-            .filter(|(_, seat)| seat.process == Process::Runs)
+            .filter(|(_, seat)| seat.process == ProcessState::Runs)
     };
     let reaches = |from| move |to| from == to || raft.connects(from, to);
     // The largest group that can agree: the manager that reaches the most others, and those others.
@@ -92,7 +92,7 @@ fn of_managers(swarm: &Swarm) -> Option<Notice> {
         (others.count(), swarm.acting() == Some(id))
     });
     let away = raft.seats().filter(|(id, seat)| {
-        seat.process != Process::Runs || !hub.is_some_and(|hub| reaches(hub)(*id))
+        seat.process != ProcessState::Runs || !hub.is_some_and(|hub| reaches(hub)(*id))
     });
     let away: Vec<NodeId> = away.map(|(_, seat)| seat.host).collect();
     let count = raft.seats().count();

@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-use super::availability::{Availability, Watch};
-use super::problems::{self, Problem, Severity};
+use super::availability::{Availability, AvailabilityWatch};
+use super::problems::{self, Problem, ProblemSeverity};
 use super::stalls::{self, Stall};
 use super::traffic::{self, TrafficView};
 use crate::base::diagnostic::Diagnostics;
@@ -45,7 +45,7 @@ pub struct Outcome {
     /// The last update of each service that had one.
     pub updates: Vec<Update>,
     /// Tasks that fit on no node, by service.
-    pub unplaced: Vec<Unplaced>,
+    pub unplaced: Vec<UnplacedTasks>,
     /// What waits forever.
     pub stalls: Vec<Stall>,
 }
@@ -83,7 +83,8 @@ pub struct Update {
 /// Tasks of a service that fit on no node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Unplaced {
+#[cfg_attr(feature = "schema", schemars(rename = "Unplaced"))]
+pub struct UnplacedTasks {
     /// The service.
     pub service: String,
     /// The number of tasks.
@@ -102,7 +103,13 @@ impl Outcome {
         prepared: &Prepared,
         options: Options,
     ) -> Result<Self, Diagnostics> {
-        Self::watched(scenario, prepared, options, Watch::without_series(), |_| {})
+        Self::watched(
+            scenario,
+            prepared,
+            options,
+            AvailabilityWatch::without_series(),
+            |_| {},
+        )
     }
 
     /// Like [`Self::play`], with the numbers of tasks over time. Calls `see` with each record.
@@ -115,7 +122,7 @@ impl Outcome {
             scenario,
             &Prepared::new(scenario),
             options,
-            Watch::default(),
+            AvailabilityWatch::default(),
             see,
         )
     }
@@ -124,7 +131,7 @@ impl Outcome {
         scenario: &Scenario,
         prepared: &Prepared,
         options: Options,
-        mut watch: Watch,
+        mut watch: AvailabilityWatch,
         mut see: impl FnMut(&Record),
     ) -> Result<Self, Diagnostics> {
         let options = Options {
@@ -189,9 +196,9 @@ impl Outcome {
     /// command or a service lacks tasks at the end, unless the scenario expects it.
     pub fn succeeds(&self, is_strict: bool) -> bool {
         let limit = if is_strict {
-            Severity::Warning
+            ProblemSeverity::Warning
         } else {
-            Severity::Error
+            ProblemSeverity::Error
         };
         self.problems.iter().all(|one| one.severity() < limit)
     }
@@ -239,10 +246,10 @@ fn updates(simulation: &Simulation) -> Vec<Update> {
         .collect()
 }
 
-fn unplaced(simulation: &Simulation) -> Vec<Unplaced> {
+fn unplaced(simulation: &Simulation) -> Vec<UnplacedTasks> {
     let swarm = simulation.swarm();
     let services = swarm.kernel.store.services();
-    let unplaced = services.map(|service| Unplaced {
+    let unplaced = services.map(|service| UnplacedTasks {
         service: service.name().to_owned(),
         count: stalls::unplaced(swarm, service).len() as u64,
     });

@@ -1,9 +1,11 @@
 //! The outcome of a run as a document.
 
-use super::document::{Case, Chart, Document, Item, Part, Place, Table, Verdict};
+use super::document::{
+    Chart, Document, DocumentPart, FileLocation, ListItem, Rating, Table, TestCase,
+};
 use super::outcome::{Expected, Outcome};
-use super::problems::{Problem, Severity};
-use super::timeline::Line;
+use super::problems::{Problem, ProblemSeverity};
+use super::timeline::TimelineEntry;
 use crate::base::time::{MILLISECOND, SimTime, format_duration};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::ExpectationOutcome;
@@ -19,7 +21,7 @@ pub struct Story<'s> {
     /// Its path, as the caller wrote it.
     pub file: &'s str,
     /// The events of the run.
-    pub lines: &'s [Line],
+    pub lines: &'s [TimelineEntry],
     /// The cluster at the end, as an SVG element.
     pub picture: String,
 }
@@ -34,36 +36,40 @@ pub fn document(outcome: &Outcome, story: Story<'_>, is_strict: bool) -> Documen
     } = story;
     let mut parts = Vec::new();
     if let Some(description) = &scenario.description {
-        parts.push(Part::Paragraph(description.trim().to_owned()));
+        parts.push(DocumentPart::Paragraph(description.trim().to_owned()));
     }
-    let mut section = |heading: &str, part: Part, is_empty: bool| {
+    let mut section = |heading: &str, part: DocumentPart, is_empty: bool| {
         if !is_empty {
-            parts.push(Part::Heading(heading.to_owned()));
+            parts.push(DocumentPart::Heading(heading.to_owned()));
             parts.push(part);
         }
     };
-    let problems: Vec<Item> = outcome.problems.iter().map(problem).collect();
+    let problems: Vec<ListItem> = outcome.problems.iter().map(problem).collect();
     let is_empty = problems.is_empty();
-    section("Problems", Part::List(problems), is_empty);
-    let expectations: Vec<Item> = outcome.expectations.iter().map(expectation).collect();
+    section("Problems", DocumentPart::List(problems), is_empty);
+    let expectations: Vec<ListItem> = outcome.expectations.iter().map(expectation).collect();
     let is_empty = expectations.is_empty();
-    section("Expectations", Part::List(expectations), is_empty);
+    section("Expectations", DocumentPart::List(expectations), is_empty);
     let chart = Chart::of(&outcome.services, SimTime::default(), outcome.ended_at_ns);
     let is_empty = chart.lines.is_empty();
     section(
         "Services that lack tasks for a while",
-        Part::Chart(chart),
+        DocumentPart::Chart(chart),
         is_empty,
     );
     let is_empty = outcome.traffic.is_empty();
-    section("Requests", Part::Table(requests(outcome)), is_empty);
-    let picture = Part::Picture {
+    section("Requests", DocumentPart::Table(requests(outcome)), is_empty);
+    let picture = DocumentPart::Picture {
         svg: picture,
         caption: String::new(),
     };
     section("The cluster at the end", picture, false);
-    section("Timeline", Part::Table(timeline(lines)), lines.is_empty());
-    parts.push(Part::Paragraph(format!(
+    section(
+        "Timeline",
+        DocumentPart::Table(timeline(lines)),
+        lines.is_empty(),
+    );
+    parts.push(DocumentPart::Paragraph(format!(
         "Fingerprint {}",
         outcome.fingerprint
     )));
@@ -71,9 +77,9 @@ pub fn document(outcome: &Outcome, story: Story<'_>, is_strict: bool) -> Documen
         title: scenario.title.clone().unwrap_or_else(|| file.to_owned()),
         headline: headline(outcome),
         verdict: if outcome.succeeds(is_strict) {
-            Verdict::Good
+            Rating::Good
         } else {
-            Verdict::Bad
+            Rating::Bad
         },
         parts,
         cases: cases(outcome, file),
@@ -85,7 +91,7 @@ fn headline(outcome: &Outcome) -> String {
     let others = outcome.problems.iter();
     let others = others.filter(|one| !matches!(one, Problem::Expectation(_)));
     let others = others
-        .filter(|one| one.severity() > Severity::Expected)
+        .filter(|one| one.severity() > ProblemSeverity::Expected)
         .count();
     let expectations = match (failed, count) {
         (_, 0) => "The run has no expectations".to_owned(),
@@ -100,30 +106,30 @@ fn headline(outcome: &Outcome) -> String {
     }
 }
 
-fn verdict(problem: &Problem) -> Verdict {
+fn verdict(problem: &Problem) -> Rating {
     match problem.severity() {
-        Severity::Error => Verdict::Bad,
-        Severity::Warning | Severity::Expected => Verdict::Warning,
+        ProblemSeverity::Error => Rating::Bad,
+        ProblemSeverity::Warning | ProblemSeverity::Expected => Rating::Warning,
     }
 }
 
-fn problem(problem: &Problem) -> Item {
+fn problem(problem: &Problem) -> ListItem {
     let why = problem.why().map(|why| why.trim_end().to_owned());
     let remedy = problem.remedy().map(|remedy| format!("→ {remedy}"));
-    Item::judged(verdict(problem), problem.to_string()).with(why.into_iter().chain(remedy))
+    ListItem::judged(verdict(problem), problem.to_string()).with(why.into_iter().chain(remedy))
 }
 
 fn holds(expected: &Expected) -> bool {
     expected.judgement.outcome != ExpectationOutcome::Fails
 }
 
-fn expectation(expected: &Expected) -> Item {
+fn expectation(expected: &Expected) -> ListItem {
     let verdict = if holds(expected) {
-        Verdict::Good
+        Rating::Good
     } else {
-        Verdict::Bad
+        Rating::Bad
     };
-    Item::judged(verdict, expected.claim.clone())
+    ListItem::judged(verdict, expected.claim.clone())
 }
 
 fn requests(outcome: &Outcome) -> Table {
@@ -141,7 +147,7 @@ fn requests(outcome: &Outcome) -> Table {
     table
 }
 
-fn timeline(lines: &[Line]) -> Table {
+fn timeline(lines: &[TimelineEntry]) -> Table {
     let mut table = Table::new(&["#at", "event"]);
     let mut last = None;
     for line in lines.iter().take(EVENTS_TOLD) {
@@ -163,8 +169,8 @@ fn timeline(lines: &[Line]) -> Table {
 }
 
 /// The expectations, and the other problems.
-fn cases(outcome: &Outcome, file: &str) -> Vec<Case> {
-    let place = |line: u32| Place {
+fn cases(outcome: &Outcome, file: &str) -> Vec<TestCase> {
+    let place = |line: u32| FileLocation {
         file: file.to_owned(),
         line: Some(line).filter(|line| *line > 0),
     };
@@ -177,12 +183,12 @@ fn cases(outcome: &Outcome, file: &str) -> Vec<Case> {
         let why = expected.why.iter().cloned();
         text.into_iter().chain(why).collect::<Vec<_>>().join("\n")
     };
-    let expectations = outcome.expectations.iter().map(|expected| Case {
+    let expectations = outcome.expectations.iter().map(|expected| TestCase {
         name: expected.claim.clone(),
         verdict: if holds(expected) {
-            Verdict::Good
+            Rating::Good
         } else {
-            Verdict::Bad
+            Rating::Bad
         },
         text: if holds(expected) {
             String::new()
@@ -193,7 +199,7 @@ fn cases(outcome: &Outcome, file: &str) -> Vec<Case> {
     });
     let problems = outcome.problems.iter();
     let problems = problems.filter(|problem| !matches!(problem, Problem::Expectation(_)));
-    let problems = problems.map(|problem| Case {
+    let problems = problems.map(|problem| TestCase {
         name: problem.to_string(),
         verdict: verdict(problem),
         text: problem.to_string(),

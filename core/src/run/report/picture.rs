@@ -49,7 +49,7 @@ pub fn svg(simulation: &Simulation, scenario: &Scenario) -> String {
     let letters = (width - 2 * MARGIN) / (LETTER_WIDTH + 1);
     text(
         &mut body,
-        Place::Left(MARGIN, top),
+        TextAnchor::Left(MARGIN, top),
         "font-size=\"15\" font-weight=\"600\"",
         &cut(title, letters),
     );
@@ -58,7 +58,7 @@ pub fn svg(simulation: &Simulation, scenario: &Scenario) -> String {
     let at = format_duration(now.as_nanos() / MILLISECOND * MILLISECOND);
     text(
         &mut body,
-        Place::Left(MARGIN, top),
+        TextAnchor::Left(MARGIN, top),
         &fill(MUTED),
         &format!("at {at}"),
     );
@@ -69,7 +69,7 @@ pub fn svg(simulation: &Simulation, scenario: &Scenario) -> String {
         }
         top += row.iter().map(Card::height).max().unwrap_or(0) + GAP;
     }
-    let looks: BTreeSet<Look> = cards
+    let looks: BTreeSet<TaskStyle> = cards
         .iter()
         .flat_map(|card| &card.tasks)
         .map(|task| task.look)
@@ -98,7 +98,7 @@ struct Card {
 struct DrawnTask {
     name: String,
     state: String,
-    look: Look,
+    look: TaskStyle,
 }
 
 fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
@@ -117,7 +117,11 @@ fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
             }
             state => state.to_string(),
         },
-        look: if is_up { Look::of(task) } else { Look::Stopped },
+        look: if is_up {
+            TaskStyle::of(task)
+        } else {
+            TaskStyle::Stopped
+        },
     };
     let nodes = view::sights(simulation);
     let mut cards: Vec<Card> = nodes
@@ -138,7 +142,7 @@ fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
             name: "Waiting for a node".to_owned(),
             about: String::new(),
             state: String::new(),
-            colour: Look::Waiting.colour(),
+            colour: TaskStyle::Waiting.colour(),
             tasks: waiting,
         });
     }
@@ -190,26 +194,31 @@ impl Card {
         let name = cut(&self.name, letters.saturating_sub(self.state.len() + 2));
         text(
             out,
-            Place::Left(left, top + 20),
+            TextAnchor::Left(left, top + 20),
             "font-weight=\"600\"",
             &name,
         );
         let state = format!("font-weight=\"600\" {}", fill(colour));
-        text(out, Place::Right(right, top + 20), &state, &self.state);
-        text(out, Place::Left(left, top + 36), &fill(MUTED), &self.about);
+        text(out, TextAnchor::Right(right, top + 20), &state, &self.state);
+        text(
+            out,
+            TextAnchor::Left(left, top + 36),
+            &fill(MUTED),
+            &self.about,
+        );
         let mut top = top + HEAD_HEIGHT;
         for task in self.tasks.iter().take(TASK_COUNT_MAX) {
             task.look.draw(out, left, top);
             let letters = letters.saturating_sub(task.state.len() + 4);
             text(
                 out,
-                Place::Left(left + 20, top + 12),
+                TextAnchor::Left(left + 20, top + 12),
                 "",
                 &cut(&task.name, letters),
             );
             text(
                 out,
-                Place::Right(right, top + 12),
+                TextAnchor::Right(right, top + 12),
                 &fill(task.look.colour()),
                 &task.state,
             );
@@ -217,14 +226,19 @@ impl Card {
         }
         if self.tasks.len() > TASK_COUNT_MAX {
             let more = format!("and {} more", self.tasks.len() - TASK_COUNT_MAX);
-            text(out, Place::Left(left + 20, top + 12), &fill(MUTED), &more);
+            text(
+                out,
+                TextAnchor::Left(left + 20, top + 12),
+                &fill(MUTED),
+                &more,
+            );
         }
     }
 }
 
 /// How a task is drawn. Several states share a look.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Look {
+enum TaskStyle {
     Waiting,
     Starting,
     Running,
@@ -234,7 +248,7 @@ enum Look {
     Failed,
 }
 
-impl Look {
+impl TaskStyle {
     fn of(task: &Task) -> Self {
         match task.status.state {
             state if state <= TaskState::Running && task.desired_state > TaskState::Complete => {
@@ -294,7 +308,7 @@ impl Look {
 }
 
 /// Draws the signs that the picture contains, and returns where they end.
-fn legend(out: &mut String, looks: &BTreeSet<Look>, width: usize, top: usize) -> usize {
+fn legend(out: &mut String, looks: &BTreeSet<TaskStyle>, width: usize, top: usize) -> usize {
     let (mut left, mut top) = (MARGIN, top);
     for look in looks {
         let own = 20 + (look.name().len() + 2) * LETTER_WIDTH;
@@ -304,7 +318,7 @@ fn legend(out: &mut String, looks: &BTreeSet<Look>, width: usize, top: usize) ->
         look.draw(out, left, top);
         text(
             out,
-            Place::Left(left + 20, top + 12),
+            TextAnchor::Left(left + 20, top + 12),
             &fill(MUTED),
             look.name(),
         );
@@ -319,18 +333,18 @@ fn legend(out: &mut String, looks: &BTreeSet<Look>, width: usize, top: usize) ->
 
 /// Where a text begins or ends, and its baseline.
 #[derive(Clone, Copy)]
-enum Place {
+enum TextAnchor {
     Left(usize, usize),
     Right(usize, usize),
 }
 
-fn text(out: &mut String, place: Place, attributes: &str, text: &str) {
+fn text(out: &mut String, place: TextAnchor, attributes: &str, text: &str) {
     if text.is_empty() {
         return;
     }
     let (x, y, anchor) = match place {
-        Place::Left(x, y) => (x, y, ""),
-        Place::Right(x, y) => (x, y, " text-anchor=\"end\""),
+        TextAnchor::Left(x, y) => (x, y, ""),
+        TextAnchor::Right(x, y) => (x, y, " text-anchor=\"end\""),
     };
     let space = if attributes.is_empty() { "" } else { " " };
     let text = escape::html(text);

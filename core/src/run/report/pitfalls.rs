@@ -21,7 +21,7 @@ use crate::swarm::Swarm;
 
 /// The pitfalls into which a service has fallen.
 pub(super) fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
-    let look = Look { swarm, service };
+    let look = PitfallFinder { swarm, service };
     let found = [
         look.health_check(),
         look.two_in_slot(),
@@ -59,7 +59,7 @@ pub(crate) fn outlives_successor(spec: &TaskSpec) -> bool {
     grace_ns.is_some_and(|grace_ns| grace_ns > OLD_TASK_TIMEOUT_NS)
 }
 
-struct Look<'s> {
+struct PitfallFinder<'s> {
     swarm: &'s Swarm,
     service: &'s Service,
 }
@@ -67,7 +67,7 @@ struct Look<'s> {
 /// The problem and its remedy.
 type Pitfall = Option<(Message, Message)>;
 
-impl<'s> Look<'s> {
+impl<'s> PitfallFinder<'s> {
     fn tasks(&self) -> impl Iterator<Item = &'s Task> {
         let tasks = self.swarm.kernel.store.tasks_of_service(self.service.id);
         tasks.map(|task| &**task)

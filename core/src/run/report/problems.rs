@@ -8,7 +8,7 @@ use std::fmt;
 use serde::{Serialize, Serializer};
 
 use super::outcome::Expected;
-use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::time::MILLISECOND;
 use crate::base::units::Duration;
 use crate::docker::cli::Failure;
@@ -44,7 +44,8 @@ pub enum Problem {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
-pub enum Severity {
+#[cfg_attr(feature = "schema", schemars(rename = "Severity"))]
+pub enum ProblemSeverity {
     /// The scenario expects it.
     Expected,
     /// A command that the cluster refused, a fault without effect, missing tasks or a restart loop. Only
@@ -94,17 +95,17 @@ pub struct RestartLoop {
 
 impl Problem {
     /// Its severity.
-    pub fn severity(&self) -> Severity {
+    pub fn severity(&self) -> ProblemSeverity {
         match self {
-            Self::Line(line) if line.failure == Some(Failure::Refused) => Severity::Warning,
-            Self::Expectation(_) | Self::Line(_) => Severity::Error,
-            Self::Fault(_) => Severity::Warning,
+            Self::Line(line) if line.failure == Some(Failure::Refused) => ProblemSeverity::Warning,
+            Self::Expectation(_) | Self::Line(_) => ProblemSeverity::Error,
+            Self::Fault(_) => ProblemSeverity::Warning,
             Self::Short(ShortService { is_expected, .. })
             | Self::Loop(RestartLoop { is_expected, .. }) => {
                 if *is_expected {
-                    Severity::Expected
+                    ProblemSeverity::Expected
                 } else {
-                    Severity::Warning
+                    ProblemSeverity::Warning
                 }
             }
         }
@@ -115,7 +116,7 @@ impl Problem {
     /// Whether it is a command that is wrong in any cluster or that the simulator does not support. The
     /// rest of the run is then not what the scenario asked for.
     pub fn is_mistake(&self) -> bool {
-        matches!(self, Self::Line(_)) && self.severity() == Severity::Error
+        matches!(self, Self::Line(_)) && self.severity() == ProblemSeverity::Error
     }
 
     /// The line in the scenario file that it is about, if there is one.
@@ -170,9 +171,9 @@ impl Problem {
 #[cfg_attr(feature = "schema", schemars(rename = "Problem"))]
 struct Told<'p> {
     #[serde(flatten)]
-    data: Data<'p>,
+    data: ProblemData<'p>,
     /// How bad it is.
-    severity: Severity,
+    severity: ProblemSeverity,
     /// The problem in words.
     text: String,
 }
@@ -180,7 +181,8 @@ struct Told<'p> {
 #[derive(Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(tag = "kind", rename_all = "kebab-case")]
-enum Data<'p> {
+#[cfg_attr(feature = "schema", schemars(rename = "Data"))]
+enum ProblemData<'p> {
     Line(&'p FailedLine),
     Fault(&'p IdleFault),
     Expectation(&'p Expected),
@@ -191,11 +193,11 @@ enum Data<'p> {
 impl Serialize for Problem {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let data = match self {
-            Self::Line(line) => Data::Line(line),
-            Self::Fault(idle) => Data::Fault(idle),
-            Self::Expectation(expected) => Data::Expectation(expected),
-            Self::Short(short) => Data::Short(short),
-            Self::Loop(endless) => Data::Loop(endless),
+            Self::Line(line) => ProblemData::Line(line),
+            Self::Fault(idle) => ProblemData::Fault(idle),
+            Self::Expectation(expected) => ProblemData::Expectation(expected),
+            Self::Short(short) => ProblemData::Short(short),
+            Self::Loop(endless) => ProblemData::Loop(endless),
         };
         let told = Told {
             data,
@@ -303,7 +305,7 @@ pub fn of(simulation: &Simulation, expectations: &[Expectation]) -> Vec<Problem>
     let services = swarm.kernel.store.services();
     let of_services = services.flat_map(|service| {
         let is_expected = is_expected(&judged, service.name());
-        let look = Look::at(swarm, service, is_expected);
+        let look = ProblemFinder::at(swarm, service, is_expected);
         let endless = if simulation.is_quiet() {
             Vec::new()
         } else {
@@ -337,14 +339,14 @@ fn is_expected(judged: &[(&Expectation, &Judgement)], service: &str) -> bool {
 }
 
 /// Finds the problems of a service.
-struct Look<'s> {
+struct ProblemFinder<'s> {
     swarm: &'s Swarm,
     service: &'s Service,
     tasks: Vec<&'s Task>,
     is_expected: bool,
 }
 
-impl<'s> Look<'s> {
+impl<'s> ProblemFinder<'s> {
     fn at(swarm: &'s Swarm, service: &'s Service, is_expected: bool) -> Self {
         let tasks = swarm.kernel.store.tasks_of_service(service.id);
         Self {

@@ -4,11 +4,11 @@ use std::fmt::Write as _;
 
 use serde::Serialize;
 
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::ids::TaskId;
 use crate::manager::scheduler::explain::remedy::Remedy;
-use crate::manager::scheduler::explain::{Explanation, Verdict, text};
-use crate::manager::scheduler::filters::{Change as _, Finding, UpdateFlag};
+use crate::manager::scheduler::explain::{Explanation, PlacementVerdict, text};
+use crate::manager::scheduler::filters::{FilterChange as _, Mismatch, UpdateFlag};
 use crate::run::simulation::Simulation;
 use crate::shell::quoted;
 use crate::state::message::{Message, placement as message};
@@ -16,7 +16,8 @@ use crate::state::message::{Message, placement as message};
 /// Why a task was placed on its node, or on none.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Why {
+#[cfg_attr(feature = "schema", schemars(rename = "Why"))]
+pub struct PlacementReasons {
     /// The time of the decision in nanoseconds; the current time for a task that waits.
     pub at_ns: u64,
     /// The node of the task, if it has one.
@@ -104,7 +105,7 @@ pub struct WhyBranch {
 }
 
 /// Explains the placement of a task at the current time. Absent if the scheduler never decided about it.
-pub fn of(simulation: &Simulation, task: TaskId) -> Option<Why> {
+pub fn of(simulation: &Simulation, task: TaskId) -> Option<PlacementReasons> {
     let (at, explanation) = simulation.explain(task)?;
     let store = &simulation.swarm().kernel.store;
     let service = store.task(task).and_then(|task| task.service_id);
@@ -139,11 +140,11 @@ fn line(remedy: &Remedy, service: &str) -> Option<String> {
     ))
 }
 
-fn words(at_ns: u64, explanation: &Explanation, service: &str) -> Why {
+fn words(at_ns: u64, explanation: &Explanation, service: &str) -> PlacementReasons {
     let (node, verdict) = match &explanation.verdict {
-        Verdict::Placed { hostname, turn, .. } => (Some(hostname), text::why(*turn)),
-        Verdict::Confirmed { hostname, .. } => (Some(hostname), message::belongs_here()),
-        Verdict::Unplaced { err } => (None, message::no_node(err)),
+        PlacementVerdict::Placed { hostname, turn, .. } => (Some(hostname), text::why(*turn)),
+        PlacementVerdict::Confirmed { hostname, .. } => (Some(hostname), message::belongs_here()),
+        PlacementVerdict::Unplaced { err } => (None, message::no_node(err)),
     };
     let reports = explanation.matrix.iter().flat_map(|report| &report.filters);
     let mut filters: Vec<_> = reports.map(|report| report.filter).collect();
@@ -154,7 +155,7 @@ fn words(at_ns: u64, explanation: &Explanation, service: &str) -> Why {
         let findings = filters.iter().map(|filter| {
             let found = report.filters.iter().find(|one| one.filter == *filter);
             let failed = found.into_iter().flat_map(|one| &one.failed);
-            failed.map(Finding::message).collect()
+            failed.map(Mismatch::message).collect()
         });
         let findings: Vec<Vec<Message>> = findings.collect();
         let first = report.first_failure();
@@ -192,7 +193,7 @@ fn words(at_ns: u64, explanation: &Explanation, service: &str) -> Why {
         }
     });
     let filter_messages: Vec<Message> = filters.iter().map(|filter| filter.title()).collect();
-    Why {
+    PlacementReasons {
         at_ns,
         node: node.cloned(),
         verdict: verdict.to_string(),

@@ -8,13 +8,13 @@
 use serde::Serialize;
 
 use super::notices::Notice;
-use super::traffic::{Failure, Latency, is_updated};
+use super::traffic::{Latency, RequestFailure, is_updated};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
-use crate::node::traffic::{ClientSetup, Target};
+use crate::node::traffic::{ClientSetup, TrafficTarget};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
-use crate::state::context::{Record, What};
+use crate::state::context::{Record, RecordKind};
 use crate::state::request_stats::{Counts, INTERVAL_NS, Interval};
 
 /// No paths are given if there would be more than this: a picture could not show them.
@@ -121,7 +121,7 @@ pub fn pulse(simulation: &Simulation) -> Vec<Pulse> {
     let length_ns = INTERVAL_NS * spans.next_power_of_two();
     let mut pulses: Vec<Pulse> = Vec::new();
     for record in simulation.records() {
-        let What::Traffic(interval) = &record.what else {
+        let RecordKind::Traffic(interval) = &record.what else {
             continue;
         };
         let from_ns = interval.from_ns.0 / length_ns * length_ns;
@@ -148,7 +148,7 @@ fn interval(records: &[Record], client: u32, from: SimTime) -> Option<&Interval>
     let records = records[first..].iter();
     let mut records = records.take_while(|record| record.at <= end);
     records.find_map(|record| match &record.what {
-        What::Traffic(interval) if interval.client == client && interval.from_ns >= from => {
+        RecordKind::Traffic(interval) if interval.client == client && interval.from_ns >= from => {
             Some(&**interval)
         }
         _ => None,
@@ -163,18 +163,18 @@ fn view(
     total: Counts,
 ) -> Requests {
     let (to, on) = match &client.target {
-        Target::Port { port, .. } => (port.to_string(), None),
-        Target::Name { service, on, .. } => (service.clone(), Some(on.clone())),
+        TrafficTarget::Port { port, .. } => (port.to_string(), None),
+        TrafficTarget::Name { service, on, .. } => (service.clone(), Some(on.clone())),
     };
     let causes = interval.map_or(&[][..], |interval| &interval.causes);
     let failures = causes.iter();
     let is_updated = is_updated(simulation.swarm(), &client.target);
-    let failures = failures.map(|&(cause, count)| Failure {
+    let failures = failures.map(|&(cause, count)| RequestFailure {
         cause,
         count,
         is_updated,
     });
-    let failures: Vec<Failure> = failures.collect();
+    let failures: Vec<RequestFailure> = failures.collect();
     Requests {
         client: client.name.clone(),
         to,

@@ -10,7 +10,8 @@ use crate::state::store::Store;
 /// The tasks of a node, and what they reserve.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Room {
+#[cfg_attr(feature = "schema", schemars(rename = "Room"))]
+pub struct NodeCapacity {
     /// The node.
     pub node: String,
     /// The number of its tasks.
@@ -25,7 +26,7 @@ pub struct Room {
     pub memory_reserved_bytes: i64,
 }
 
-impl Room {
+impl NodeCapacity {
     /// The room on a node.
     pub(crate) fn of(store: &Store, node: &Node) -> Self {
         let description = node.description.as_deref();

@@ -124,7 +124,7 @@ pub fn render(stalls: &[Stall]) -> String {
 
 /// The names of the tasks of a service that fit on no node, each with the reason.
 pub fn unplaced(swarm: &Swarm, service: &Service) -> Vec<(String, String)> {
-    let look = Look::at(swarm, service);
+    let look = StallFinder::at(swarm, service);
     let tasks = look.tasks.iter().filter_map(|task| {
         let why = match look.reason(task)? {
             Reason::NoNode(why) => why.to_owned(),
@@ -138,7 +138,7 @@ pub fn unplaced(swarm: &Swarm, service: &Service) -> Vec<(String, String)> {
 
 /// The stalls of a service.
 pub fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
-    let mut look = Look::at(swarm, service);
+    let mut look = StallFinder::at(swarm, service);
     look.find_unaddressed();
     if service.spec.mode.is_job() {
         look.find_unplaced(&[]);
@@ -168,7 +168,7 @@ enum Reason<'s> {
 }
 
 /// Finds the stalls of a service.
-struct Look<'s> {
+struct StallFinder<'s> {
     swarm: &'s Swarm,
     service: &'s Service,
     tasks: Vec<&'s Task>,
@@ -177,7 +177,7 @@ struct Look<'s> {
     found: Vec<Stall>,
 }
 
-impl<'s> Look<'s> {
+impl<'s> StallFinder<'s> {
     fn at(swarm: &'s Swarm, service: &'s Service) -> Self {
         let store = &swarm.kernel.store;
         let allocator = swarm.leader.allocator.as_ref();

@@ -4,16 +4,18 @@ use std::fmt;
 
 use serde::Serialize;
 
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::time::{MICROSECOND, MILLISECOND, SimTime, format_duration};
 use crate::base::units::Duration;
 use crate::node::mesh::published;
-use crate::node::traffic::Target;
+use crate::node::traffic::TrafficTarget;
 use crate::run::simulation::Simulation;
-use crate::state::context::{Record, What};
+use crate::state::context::{Record, RecordKind};
 use crate::state::message::{Message, traffic as message};
 use crate::state::model::{PortProtocol, TaskState};
-use crate::state::request_stats::{Cause, Counts, Ended, Histogram, INTERVAL_NS, Outcome};
+use crate::state::request_stats::{
+    Cause, Counts, Histogram, INTERVAL_NS, LoggedRequest, RequestResult,
+};
 use crate::swarm::Swarm;
 
 /// The results of the requests of a client.
@@ -28,7 +30,7 @@ pub struct TrafficView {
     pub latency: Latency,
     /// The reasons for failed requests, the most frequent first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub failures: Vec<Failure>,
+    pub failures: Vec<RequestFailure>,
     /// The number of requests that each task answered, in order of creation.
     pub tasks: Vec<Share>,
     /// The number of requests sent to each node, in order of joining.
@@ -38,13 +40,14 @@ pub struct TrafficView {
     pub seconds: Vec<Second>,
     /// The single requests of a client with `log: true`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub requests: Vec<Request>,
+    pub requests: Vec<RequestView>,
 }
 
 /// A reason for failed requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Failure {
+#[cfg_attr(feature = "schema", schemars(rename = "Failure"))]
+pub struct RequestFailure {
     /// The reason.
     pub cause: Cause,
     /// The number of requests that failed for this reason.
@@ -54,7 +57,7 @@ pub struct Failure {
     pub(super) is_updated: bool,
 }
 
-impl Failure {
+impl RequestFailure {
     /// What happened to the requests.
     pub fn message(self) -> Message {
         let say = match self.cause {
@@ -89,7 +92,7 @@ impl Failure {
     }
 }
 
-impl fmt::Display for Failure {
+impl fmt::Display for RequestFailure {
     /// `378 went to a task that ran but did not listen yet (a health check keeps a task out until it
     /// is ready)`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -104,13 +107,14 @@ impl fmt::Display for Failure {
 /// One request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Request {
+#[cfg_attr(feature = "schema", schemars(rename = "Request"))]
+pub struct RequestView {
     /// The time at which it was sent, in nanoseconds.
     pub sent_ns: u64,
     /// The time at which its client had the result, in nanoseconds.
     pub ended_ns: u64,
     /// The result.
-    pub outcome: Outcome,
+    pub outcome: RequestResult,
     /// The node it was sent to, if any.
     pub node: Option<String>,
     /// The task that answered it or should have (`web.1`).
@@ -145,15 +149,15 @@ pub struct Share {
     pub count: u64,
 }
 
-impl fmt::Display for Request {
+impl fmt::Display for RequestView {
     /// `12.34s ok in 11ms, through worker1, by web.2`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let outcome = match self.outcome {
-            Outcome::Ok => "ok",
-            Outcome::Refused => "refused",
-            Outcome::Reset => "reset",
-            Outcome::TimedOut => "timed out",
-            Outcome::Unresolved => "without an address",
+            RequestResult::Ok => "ok",
+            RequestResult::Refused => "refused",
+            RequestResult::Reset => "reset",
+            RequestResult::TimedOut => "timed out",
+            RequestResult::Unresolved => "without an address",
         };
         let took = rounded(self.ended_ns - self.sent_ns);
         write!(f, "{} {outcome} in {took}", SimTime(self.sent_ns))?;
@@ -226,8 +230,8 @@ pub fn sums(simulation: &Simulation) -> Vec<TrafficView> {
                 count,
             });
             let failures = sums.causes.iter();
-            let mut failures: Vec<Failure> = failures
-                .map(|(&cause, &count)| Failure {
+            let mut failures: Vec<RequestFailure> = failures
+                .map(|(&cause, &count)| RequestFailure {
                     cause,
                     count,
                     is_updated,
@@ -249,13 +253,13 @@ pub fn sums(simulation: &Simulation) -> Vec<TrafficView> {
 }
 
 /// Whether an update has replaced tasks of the service that a client sends requests to.
-pub(super) fn is_updated(swarm: &Swarm, target: &Target) -> bool {
+pub(super) fn is_updated(swarm: &Swarm, target: &TrafficTarget) -> bool {
     let store = &swarm.kernel.store;
     let service = match target {
-        Target::Port { port, .. } => published(store, (*port, PortProtocol::Tcp))
+        TrafficTarget::Port { port, .. } => published(store, (*port, PortProtocol::Tcp))
             .or_else(|| published(store, (*port, PortProtocol::Udp)))
             .and_then(|(id, _)| store.service(id)),
-        Target::Name { service, .. } => store.services().find(|own| own.name() == service),
+        TrafficTarget::Name { service, .. } => store.services().find(|own| own.name() == service),
     };
     service.is_some_and(|service| {
         let mut tasks = store.tasks_of_service(service.id);
@@ -265,7 +269,7 @@ pub(super) fn is_updated(swarm: &Swarm, target: &Target) -> bool {
 
 /// Like [`sums`], with seconds and single requests. The simulation must keep its records.
 pub fn of(simulation: &Simulation) -> Vec<TrafficView> {
-    let mut watch = Watch::default();
+    let mut watch = TrafficWatch::default();
     for record in simulation.records() {
         watch.see(record);
     }
@@ -280,15 +284,15 @@ pub fn json(simulation: &Simulation) -> String {
 
 /// Collects seconds and single requests from the records of a run.
 #[derive(Clone, Debug, Default)]
-pub struct Watch {
+pub struct TrafficWatch {
     seconds: Vec<(u32, Second)>,
-    requests: Vec<(u32, Ended)>,
+    requests: Vec<(u32, LoggedRequest)>,
 }
 
-impl Watch {
+impl TrafficWatch {
     /// Adds the next record.
     pub fn see(&mut self, record: &Record) {
-        if let What::Traffic(interval) = &record.what {
+        if let RecordKind::Traffic(interval) = &record.what {
             let second = Second {
                 from_ns: interval.from_ns.as_nanos(),
                 counts: interval.counts,
@@ -314,7 +318,7 @@ impl Watch {
             if let Some(view) = sums.get_mut(client as usize) {
                 let node = ended.node.and_then(|node| swarm.kernel.store.node(node));
                 let task = ended.task.map(|task| swarm.traffic.task_name(task));
-                view.requests.push(Request {
+                view.requests.push(RequestView {
                     sent_ns: ended.sent_ns.0,
                     ended_ns: ended.ended_ns.0,
                     outcome: ended.outcome,

@@ -17,7 +17,7 @@ use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
 use crate::state::model::{Node, PublishMode, Service, ServiceMode, Task, TaskState};
-use crate::state::network::Network;
+use crate::state::network::HostNetwork;
 use crate::state::store::Store;
 
 /// A swarm at a moment.
@@ -206,7 +206,7 @@ pub(super) fn surroundings(simulation: &Simulation, scenario: &Scenario) -> View
     }
 }
 
-pub(super) fn cuts(network: &Network) -> Vec<CutView> {
+pub(super) fn cuts(network: &HostNetwork) -> Vec<CutView> {
     let numbers = |side: &BTreeSet<NodeId>| side.iter().map(|node| node.0).collect();
     let cuts = network.partitions().map(|(_, partition)| CutView {
         from: numbers(&partition.from),
@@ -386,13 +386,14 @@ pub struct TaskView {
     /// The time at which its state was observed, in nanoseconds.
     pub since_ns: u64,
     /// Earlier tasks of its slot (of its node for a global service), the newest first.
-    pub before: Vec<Predecessor>,
+    pub before: Vec<PredecessorView>,
 }
 
 /// An earlier task of the same slot or node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Predecessor {
+#[cfg_attr(feature = "schema", schemars(rename = "Predecessor"))]
+pub struct PredecessorView {
     /// Its number.
     pub id: u32,
     /// Its node, if it had one.
@@ -417,9 +418,9 @@ pub fn task(simulation: &Simulation, id: TaskId) -> Option<TaskView> {
     let service = service.map_or("", |service| service.name());
     let others = task.service_id.into_iter();
     let others = others.flat_map(|id| store.tasks_of_slot(id, task.slot_key()));
-    let mut before: Vec<Predecessor> = others
+    let mut before: Vec<PredecessorView> = others
         .filter(|other| other.id < task.id)
-        .map(|other| Predecessor {
+        .map(|other| PredecessorView {
             id: other.id.0,
             node: node(other.node_id),
             state: other.status.state.to_string(),

@@ -11,7 +11,7 @@ use super::outcome::{Outcome, Update};
 use super::traffic::TrafficView;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{SECOND, format_briefly};
-use crate::docker::cli::print::Table;
+use crate::docker::cli::print::TextTable;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Options;
 use crate::state::context::Amendment;
@@ -74,7 +74,8 @@ const NOTHING: Amendment = Amendment {
 /// A run with changed settings.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Case {
+#[cfg_attr(feature = "schema", schemars(rename = "Case"))]
+pub struct WhatIfCase {
     /// The change.
     pub change: &'static str,
     /// The results of the requests of each client.
@@ -87,7 +88,7 @@ pub struct Case {
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(transparent)]
-pub struct Cases(pub Vec<Case>);
+pub struct Cases(pub Vec<WhatIfCase>);
 
 /// Runs a scenario once for each change.
 pub fn cases(scenario: &Scenario, options: Options) -> Result<Cases, Diagnostics> {
@@ -100,7 +101,7 @@ pub fn cases(scenario: &Scenario, options: Options) -> Result<Cases, Diagnostics
         let Outcome {
             traffic, updates, ..
         } = Outcome::play(scenario, options)?;
-        cases.push(Case {
+        cases.push(WhatIfCase {
             change,
             traffic,
             updates,
@@ -109,7 +110,7 @@ pub fn cases(scenario: &Scenario, options: Options) -> Result<Cases, Diagnostics
     Ok(Cases(cases))
 }
 
-impl Case {
+impl WhatIfCase {
     /// The cells of its table row: failed requests of each client, then the duration of each update that
     /// the first case has.
     fn cells(&self, first: &Self) -> Vec<String> {
@@ -139,7 +140,7 @@ impl fmt::Display for Cases {
         let services = first.updates.iter().map(|update| &update.service);
         let services = services.map(|service| format!("update of {service}"));
         let head = std::iter::once("failed requests of".to_owned());
-        let mut table = Table::new(head.chain(clients).chain(services));
+        let mut table = TextTable::new(head.chain(clients).chain(services));
         let base = first.cells(first);
         for (index, case) in self.0.iter().enumerate() {
             let mut cells = case.cells(first);

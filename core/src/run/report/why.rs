@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::life::{self, Life};
 use super::stalls::{self, Stall, StallKind};
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::nearest;
 use crate::base::time::SimTime;
 use crate::manager::scheduler::explain::{Explanation, text};

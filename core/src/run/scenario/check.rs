@@ -65,7 +65,7 @@ impl<'d> Checker<'d> {
 }
 
 /// The names that a scenario defines.
-pub(super) struct Names {
+pub(super) struct DefinedNames {
     nodes: BTreeSet<String>,
     /// The node on which commands run by default.
     pub(super) first_manager: String,
@@ -73,7 +73,7 @@ pub(super) struct Names {
     pub(super) clients: Vec<String>,
 }
 
-impl Names {
+impl DefinedNames {
     pub(super) fn new(nodes: &[NodeSetup]) -> Self {
         Self {
             nodes: nodes.iter().map(|node| node.name.clone()).collect(),

@@ -13,13 +13,13 @@ use crate::state::api;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Existing {
     /// Networks, in addition to those that docker creates itself.
-    pub networks: Vec<Placed<api::Network>>,
+    pub networks: Vec<Located<api::Network>>,
     /// Configs.
-    pub configs: Vec<Placed<api::ConfigSpec>>,
+    pub configs: Vec<Located<api::ConfigSpec>>,
     /// Secrets.
-    pub secrets: Vec<Placed<api::SecretSpec>>,
+    pub secrets: Vec<Located<api::SecretSpec>>,
     /// Services. They refer to networks, configs and secrets by name.
-    pub services: Vec<Placed<api::ServiceSpec>>,
+    pub services: Vec<Located<api::ServiceSpec>>,
     /// The tasks of the services. Without them, the scheduler places all tasks at the start.
     pub tasks: Option<Vec<ExistingTask>>,
 }
@@ -34,7 +34,7 @@ impl Existing {
 
 /// An object with its position in the file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Placed<T> {
+pub struct Located<T> {
     /// The object.
     pub what: T,
     /// Its position.
@@ -71,7 +71,7 @@ pub(super) fn lower(
     existing
 }
 
-fn placed<T: Clone>(list: &[T], tree: Option<NodeRef<'_>>, key: &str) -> Vec<Placed<T>> {
+fn placed<T: Clone>(list: &[T], tree: Option<NodeRef<'_>>, key: &str) -> Vec<Located<T>> {
     let trees = tree.and_then(|tree| tree.get(key));
     let spans = trees
         .into_iter()
@@ -80,7 +80,7 @@ fn placed<T: Clone>(list: &[T], tree: Option<NodeRef<'_>>, key: &str) -> Vec<Pla
     let spans = spans.chain(std::iter::repeat(Span::default()));
     list.iter()
         .zip(spans)
-        .map(|(what, span)| Placed {
+        .map(|(what, span)| Located {
             what: what.clone(),
             span,
         })
@@ -100,6 +100,6 @@ pub(super) fn raise(existing: &Existing, file: &mut ClusterFile) {
     services.for_each(api::ServiceSpec::drop_defaults);
 }
 
-fn bare<T: Clone>(list: &[Placed<T>]) -> Vec<T> {
+fn bare<T: Clone>(list: &[Located<T>]) -> Vec<T> {
     list.iter().map(|one| one.what.clone()).collect()
 }

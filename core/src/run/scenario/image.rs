@@ -4,13 +4,13 @@ use crate::base::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::check::{Checker, Names};
+use super::check::{Checker, DefinedNames};
 use crate::base::diagnostic::Code;
 use crate::base::units::{Bytes, Duration, Probability};
 use crate::base::yaml::NodeRef;
 use crate::manager::control::is_image_reference;
 use crate::state::engine::{
-    ALL_OTHER_IMAGES, Behaviour, Health, Image, OnSigterm, Output, SERVICE_TIME, Serving,
+    ALL_OTHER_IMAGES, Behaviour, Health, Image, OnSigterm, OutputLine, SERVICE_TIME, Serving,
 };
 
 /// How the containers of an image behave.
@@ -49,7 +49,7 @@ pub(super) struct ImageFile {
     command: Option<String>,
     /// What the process prints.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    output: Vec<Output>,
+    output: Vec<OutputLine>,
     /// How long a process takes to handle a request; 10ms by default (an assumption, not a
     /// measurement).
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -268,7 +268,7 @@ pub(super) fn check_nodes(
     name: &str,
     file: &ImageFile,
     tree: NodeRef<'_>,
-    names: &Names,
+    names: &DefinedNames,
     checker: &mut Checker<'_>,
 ) {
     let Some(list) = tree.get("preloaded_on") else {

@@ -6,7 +6,7 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{self, Deserializer, MapAccess, Visitor};
 use serde::{Deserialize, Serialize, Serializer};
 
-use super::check::{Checker, Names};
+use super::check::{Checker, DefinedNames};
 use super::expect::{self, Expectation};
 use super::step;
 use super::time::Time;
@@ -246,7 +246,7 @@ pub struct Question {
 pub(super) fn lower(
     file: &LessonFile,
     tree: Option<NodeRef<'_>>,
-    names: &Names,
+    names: &DefinedNames,
     checker: &mut Checker<'_>,
 ) -> Lesson {
     let ask = file.ask.as_ref().map(|ask| {

@@ -34,7 +34,7 @@ use serde::{Deserialize, Serialize, Serializer};
 pub use action::{Action, FaultKind, FaultTarget};
 pub(crate) use action::{Operand, Verb};
 pub(crate) use cluster::default_address;
-pub use existing::{Existing, Placed};
+pub use existing::{Existing, Located};
 pub use expect::{
     Claim, Expectation, NodeClaim, OutputClaim, PageClaim, ServiceClaim, TaskClaim, TrafficClaim,
     When,
@@ -51,9 +51,9 @@ pub use timing::Timing;
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::base::time::SimTime;
-use crate::base::yaml::{Document, NodeRef};
+use crate::base::yaml::{NodeRef, YamlDocument};
 use crate::node::traffic::ClientSetup;
-use crate::shell::Client;
+use crate::shell::HostShells;
 use crate::state::context::Ties;
 use crate::state::engine::Image;
 use crate::state::model::{Availability, GenericResource, Labels, NodeRole, Platform, Plugin};
@@ -198,7 +198,7 @@ impl Scenario {
     /// Parses a scenario. Returns it with its warnings, or as many errors as can be found at once,
     /// sorted by position.
     pub fn parse(text: &str) -> Result<(Self, Diagnostics), Diagnostics> {
-        Self::read(Document::parse(text)?)
+        Self::read(YamlDocument::parse(text)?)
     }
 
     /// Like [`Self::parse`], with some values overridden. Errors about an override have no position
@@ -216,14 +216,14 @@ impl Scenario {
         settings: &[Setting],
         files: &BTreeMap<String, String>,
     ) -> Result<(Self, Diagnostics), Diagnostics> {
-        let mut document = Document::parse(text)?;
+        let mut document = YamlDocument::parse(text)?;
         for setting in settings {
             setting.put_into(&mut document, files)?;
         }
         Self::read(document)
     }
 
-    fn read(mut document: Document<'_>) -> Result<(Self, Diagnostics), Diagnostics> {
+    fn read(mut document: YamlDocument<'_>) -> Result<(Self, Diagnostics), Diagnostics> {
         let mut diagnostics = Diagnostics::new();
         let file: Option<ScenarioFile> = document.decode(&mut diagnostics);
         let scenario = file.map(|file| lower(&file, document.root(), &mut diagnostics));
@@ -241,8 +241,8 @@ impl Scenario {
     }
 
     /// The files and environment variables that commands start with.
-    pub fn client(&self) -> Client {
-        let mut client = Client::default();
+    pub fn client(&self) -> HostShells {
+        let mut client = HostShells::default();
         for (name, content) in &self.files {
             client.give(name, content.as_str());
         }
@@ -306,7 +306,7 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
         cluster::check(&nodes, cluster_span, &mut checker)
     } else {
         // With an incomplete cluster, valid names would be reported as unknown.
-        check::Names::new(&[])
+        check::DefinedNames::new(&[])
     };
     if file
         .cluster

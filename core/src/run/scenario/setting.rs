@@ -8,7 +8,7 @@ use std::str::FromStr;
 use super::Scenario;
 use crate::base::collections::{BTreeMap, BTreeSet};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, nearest, quoted_list};
-use crate::base::yaml::{Document, NodeRef, first_key};
+use crate::base::yaml::{NodeRef, YamlDocument, first_key};
 use crate::state::engine::ALL_OTHER_IMAGES;
 
 /// Top-level keys with a plain value.
@@ -53,7 +53,7 @@ impl Setting {
     /// Applies the override to the parsed YAML tree.
     pub(super) fn put_into(
         &self,
-        document: &mut Document<'_>,
+        document: &mut YamlDocument<'_>,
         files: &BTreeMap<String, String>,
     ) -> Result<(), Diagnostics> {
         let text = document.source().text();
@@ -105,7 +105,7 @@ impl Setting {
 }
 
 /// All variables that the document declares or uses anywhere, and those of the files beside it.
-fn variables(document: &Document<'_>, files: &BTreeMap<String, String>) -> BTreeSet<String> {
+fn variables(document: &YamlDocument<'_>, files: &BTreeMap<String, String>) -> BTreeSet<String> {
     let declared = document.root().get("environment");
     let declared = declared.into_iter().flat_map(NodeRef::entries);
     let declared = declared.filter_map(|(key, _)| key.text());
@@ -125,7 +125,7 @@ fn variables(document: &Document<'_>, files: &BTreeMap<String, String>) -> BTree
 }
 
 /// Rejects an image that the scenario does not use, since the override would have no effect.
-fn known_image(document: &Document<'_>, path: &str) -> Result<(), (String, String)> {
+fn known_image(document: &YamlDocument<'_>, path: &str) -> Result<(), (String, String)> {
     let images = document.root().get("images");
     let declared = images.into_iter().flat_map(NodeRef::entries);
     let mut declared = declared.filter_map(|(key, _)| key.text());

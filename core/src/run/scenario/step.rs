@@ -1,8 +1,8 @@
 //! Steps: commands and faults, with their times.
 
 use super::action::{Action, StepFile, Verb};
-use super::check::{Checker, Names};
-use crate::base::collections::Order as _;
+use super::check::{Checker, DefinedNames};
+use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::{Code, Span, quoted_list};
 use crate::base::time::SimTime;
 use crate::base::yaml::{NodeRef, ScalarPlace};
@@ -45,7 +45,7 @@ impl Step {
 pub(super) fn lower(
     files: &[StepFile],
     tree: Option<NodeRef<'_>>,
-    names: &Names,
+    names: &DefinedNames,
     checker: &mut Checker<'_>,
 ) -> Vec<Step> {
     let mut steps: Vec<Step> = Vec::with_capacity(files.len());
@@ -90,7 +90,7 @@ pub(super) fn lower(
 fn action(
     file: &StepFile,
     tree: NodeRef<'_>,
-    names: &Names,
+    names: &DefinedNames,
     checker: &mut Checker<'_>,
 ) -> Option<(Action, &'static str)> {
     let run = file.run.as_deref().map(|line| (RUN, None, line));

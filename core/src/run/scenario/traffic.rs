@@ -2,13 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::check::{Checker, Names};
+use super::check::{Checker, DefinedNames};
 use super::time::Time;
 use crate::base::diagnostic::Code;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::base::units::{Duration, Rate};
 use crate::base::yaml::NodeRef;
-use crate::node::traffic::{Arrivals, ClientSetup, Target};
+use crate::node::traffic::{Arrivals, ClientSetup, TrafficTarget};
 use crate::state::model::PortProtocol;
 use crate::state::network::ipv6;
 
@@ -93,7 +93,7 @@ pub(super) fn lower(
     files: &[ClientFile],
     tree: Option<NodeRef<'_>>,
     until: Option<SimTime>,
-    names: &Names,
+    names: &DefinedNames,
     checker: &mut Checker<'_>,
 ) -> Vec<ClientSetup> {
     let mut clients: Vec<ClientSetup> = Vec::new();
@@ -224,9 +224,9 @@ fn target_of(
     to: &str,
     file: &ClientFile,
     tree: NodeRef<'_>,
-    names: &Names,
+    names: &DefinedNames,
     checker: &mut Checker<'_>,
-) -> Option<Target> {
+) -> Option<TrafficTarget> {
     let refuse = |checker: &mut Checker<'_>, key: &str, why: &str| {
         let message = format!("`{key}` cannot be given: {why}");
         checker.error(Code::KeyConflict, tree.key_span(key), message);
@@ -254,7 +254,7 @@ fn target_of(
                 Some("a client with `on` uses the name of a service".to_owned());
             return None;
         }
-        return Some(Target::Name {
+        return Some(TrafficTarget::Name {
             service: service.to_owned(),
             on: on.clone(),
             remembers: file.remembers_name.unwrap_or(Duration(0)),
@@ -290,7 +290,7 @@ fn target_of(
         }
         nodes = vec![host.to_owned()];
     }
-    Some(Target::Port { port, nodes })
+    Some(TrafficTarget::Port { port, nodes })
 }
 
 /// Converts a client back to its file form, without defaults.
@@ -312,11 +312,11 @@ pub(super) fn raise(client: &ClientSetup, until: Option<SimTime>) -> ClientFile 
         ..ClientFile::default()
     };
     match &client.target {
-        Target::Port { port, nodes } => {
+        TrafficTarget::Port { port, nodes } => {
             file.to = Some(port.to_string());
             file.nodes.clone_from(nodes);
         }
-        Target::Name {
+        TrafficTarget::Name {
             service,
             on,
             remembers,

@@ -4,14 +4,14 @@ use super::membership::answer_at_once;
 use super::stage::Stage;
 use crate::base::kernel::World as _;
 use crate::base::time::SECOND;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 
 /// Longer than any command waits for managers: the engine gives up after 20 s.
 const PATIENCE_NS: u64 = 30 * SECOND;
 
 impl Stage {
     /// What a command would print on a machine. None if there is no such machine.
-    pub(super) fn ask(&self, on: &str, line: &str) -> Option<Outcome> {
+    pub(super) fn ask(&self, on: &str, line: &str) -> Option<CommandOutput> {
         self.machines.find(on)?;
         let mut copy = self.clone();
         let process = copy.process_count();
@@ -27,7 +27,7 @@ impl Stage {
             }
         }
         let Some(terminal) = copy.terminals.remove(&process) else {
-            let silence = || Outcome::refused("the engine does not answer");
+            let silence = || CommandOutput::refused("the engine does not answer");
             return Some(copy.lines.answer().unwrap_or_else(silence));
         };
         copy.swarm.enter(plane);

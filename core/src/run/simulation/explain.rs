@@ -5,7 +5,7 @@ use super::expectations::newest_task;
 use crate::base::ids::{ID_LENGTH, TaskId};
 use crate::base::time::SimTime;
 use crate::manager::scheduler::explain::Explanation;
-use crate::state::context::What;
+use crate::state::context::RecordKind;
 use crate::state::model::TaskState;
 use crate::state::store::Change;
 
@@ -49,7 +49,7 @@ impl Simulation {
             .records()
             .iter()
             .find_map(|record| match &record.what {
-                What::Change(Change::Task(delta)) => delta
+                RecordKind::Change(Change::Task(delta)) => delta
                     .present()
                     .filter(|new| new.id == task && new.status.state == TaskState::Assigned)
                     .map(|_| record.at),

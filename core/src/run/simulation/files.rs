@@ -3,7 +3,7 @@
 use crate::base::collections::BTreeSet;
 use crate::docker::call::files_of;
 use crate::run::scenario::{Action, Scenario};
-use crate::shell::{Client, Line};
+use crate::shell::{HostShells, Line};
 
 /// Gives a scenario the files that its lines read, and those that these refer to. A file that `read` does
 /// not find stays missing: the command that reads it fails.
@@ -35,7 +35,7 @@ fn lines_of(scenario: &Scenario) -> Vec<Line> {
     lines.collect()
 }
 
-fn missing_of(lines: &[Line], client: &Client) -> impl Iterator<Item = String> {
+fn missing_of(lines: &[Line], client: &HostShells) -> impl Iterator<Item = String> {
     let names = lines.iter().flat_map(|line| files_of(line, client));
     names.filter(|name| client.read(name).is_err())
 }

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use crate::base::collections::BTreeMap;
 use crate::base::time::SimTime;
-use crate::docker::cli::{Failure, Outcome};
+use crate::docker::cli::{CommandOutput, Failure};
 use crate::run::scenario::Step;
 
 /// A command that failed unexpectedly, or that succeeded although its step has `fails: true`.
@@ -52,7 +52,7 @@ pub struct IdleFault {
 
 /// A command that is still running.
 #[derive(Clone, Debug)]
-struct Open {
+struct RunningLine {
     at: SimTime,
     on: String,
     command: String,
@@ -64,11 +64,11 @@ struct Open {
 /// The commands of a run that are still running or have failed, and faults that had no effect.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lines {
-    open: BTreeMap<u32, Open>,
+    open: BTreeMap<u32, RunningLine>,
     failed: Vec<Arc<FailedLine>>,
     idle_faults: Vec<IdleFault>,
     /// A command whose whole output is wanted, with that output.
-    asked: Option<(u32, Option<Outcome>)>,
+    asked: Option<(u32, Option<CommandOutput>)>,
 }
 
 impl Lines {
@@ -80,7 +80,7 @@ impl Lines {
         (on, command): (&str, &str),
         step: Option<&Step>,
     ) {
-        let open = Open {
+        let open = RunningLine {
             at,
             on: on.to_owned(),
             command: command.to_owned(),
@@ -108,12 +108,17 @@ impl Lines {
     }
 
     /// The kept output, once the command has ended.
-    pub(super) fn answer(&mut self) -> Option<Outcome> {
+    pub(super) fn answer(&mut self) -> Option<CommandOutput> {
         self.asked.take().and_then(|(_, answer)| answer)
     }
 
     /// Ends a command. `missing_files` are the files that it tried to read and that do not exist.
-    pub(super) fn end(&mut self, process: u32, outcome: &Outcome, missing_files: Vec<String>) {
+    pub(super) fn end(
+        &mut self,
+        process: u32,
+        outcome: &CommandOutput,
+        missing_files: Vec<String>,
+    ) {
         if let Some((_, answer)) = self.asked.as_mut().filter(|(asked, _)| *asked == process) {
             *answer = Some(outcome.clone());
         }
@@ -175,7 +180,7 @@ impl Lines {
     }
 }
 
-impl Open {
+impl RunningLine {
     fn failed(self, exit_code: Option<u8>, failure: Option<Failure>, error: String) -> FailedLine {
         let (line, column) = self.place.unzip();
         FailedLine {

@@ -18,7 +18,7 @@ use crate::run::scenario::NodeSetup;
 pub(super) struct Machines {
     setups: Arc<[NodeSetup]>,
     by_name: Arc<BTreeMap<String, usize>>,
-    states: Vec<State>,
+    states: Vec<MachineState>,
 }
 
 /// A machine, by index.
@@ -27,15 +27,15 @@ pub(super) struct Machine(usize);
 
 /// The changing state of a machine.
 #[derive(Clone, Copy, Debug, Default)]
-struct State {
-    place: Place,
+struct MachineState {
+    place: SwarmMembership,
     /// The most recent node of this machine.
     last_node: Option<NodeId>,
 }
 
 /// The swarm membership of a machine, as its engine sees it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Place {
+pub(super) enum SwarmMembership {
     /// Not part of a swarm.
     #[default]
     Outside,
@@ -55,8 +55,8 @@ impl Machines {
         let mut nodes = nodes.into_iter();
         let states = setups.iter().map(|setup| {
             let node = setup.joined.then(|| nodes.next()).flatten();
-            State {
-                place: node.map_or(Place::Outside, Place::Member),
+            MachineState {
+                place: node.map_or(SwarmMembership::Outside, SwarmMembership::Member),
                 last_node: node,
             }
         });
@@ -86,15 +86,15 @@ impl Machines {
     }
 
     /// The membership of a machine.
-    pub(super) fn place(&self, machine: Machine) -> Place {
+    pub(super) fn place(&self, machine: Machine) -> SwarmMembership {
         self.states[machine.0].place
     }
 
     /// The node of a machine, if it is part of the swarm.
     pub(super) fn node(&self, machine: Machine) -> Option<NodeId> {
         match self.place(machine) {
-            Place::Member(node) => Some(node),
-            Place::Outside | Place::Joining { .. } => None,
+            SwarmMembership::Member(node) => Some(node),
+            SwarmMembership::Outside | SwarmMembership::Joining { .. } => None,
         }
     }
 
@@ -124,16 +124,16 @@ impl Machines {
     pub(super) fn members(&self) -> impl Iterator<Item = NodeId> {
         let states = self.states.iter();
         states.filter_map(|state| match state.place {
-            Place::Member(node) => Some(node),
-            Place::Outside | Place::Joining { .. } => None,
+            SwarmMembership::Member(node) => Some(node),
+            SwarmMembership::Outside | SwarmMembership::Joining { .. } => None,
         })
     }
 
     /// Changes the membership of a machine.
-    pub(super) fn put(&mut self, machine: Machine, place: Place) {
+    pub(super) fn put(&mut self, machine: Machine, place: SwarmMembership) {
         let state = &mut self.states[machine.0];
         state.place = place;
-        if let Place::Member(node) = place {
+        if let SwarmMembership::Member(node) = place {
             state.last_node = Some(node);
         }
     }

@@ -8,22 +8,22 @@
 
 use std::sync::Arc;
 
-use super::machines::{Machine, Machines, Place};
+use super::machines::{Machine, Machines, SwarmMembership};
 use super::setup;
-use super::stage::{Ending, JoinEnd, Stage, Typed};
+use super::stage::{DeferredResult, JoinEnd, Launch, Stage};
 use super::unlock;
 use crate::base::ids::NodeId;
 use crate::base::time::{SECOND, SimTime};
 use crate::docker::call;
-use crate::docker::call::{Call, Engine};
-use crate::docker::cli::Outcome;
+use crate::docker::call::{EngineHandle, ParsedCall};
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::print;
 use crate::docker::cli::swarm::{SwarmCommand, SwarmInit, SwarmJoin, SwarmLeave};
 use crate::docker::daemon::{self, Execution, MANAGER_PORT, Wait};
 use crate::docker::http::{Request, Response};
-use crate::docker::server::Membership;
+use crate::docker::server::MembershipRequest;
 use crate::docker::wait_step::WaitStep;
-use crate::manager::control::{self, Code, ControlError, Refusal, Rotation};
+use crate::manager::control::{self, ControlError, GrpcCode, Refusal, Rotation};
 use crate::run::scenario::NodeSetup;
 use crate::state::ca;
 use crate::state::model::{
@@ -51,35 +51,37 @@ const LONGEST_SUBNET_BITS: u8 = 29;
 
 impl Stage {
     /// Runs a command or API request on a machine.
-    pub(super) fn run_at(&mut self, machine: Machine, call: &Call) -> Typed {
+    pub(super) fn run_at(&mut self, machine: Machine, call: &ParsedCall) -> Launch {
         let asked = match (call.membership(), call.request()) {
             (Some(SwarmCommand::Init(init)), _) => {
                 return self.init(machine, init, call, |spec| init.settings.apply(spec));
             }
-            (Some(SwarmCommand::Join(join)), _) => Ok(Membership::Join(Box::new(join.clone()))),
-            (Some(SwarmCommand::Leave(leave)), _) => Ok(Membership::Leave(*leave)),
+            (Some(SwarmCommand::Join(join)), _) => {
+                Ok(MembershipRequest::Join(Box::new(join.clone())))
+            }
+            (Some(SwarmCommand::Leave(leave)), _) => Ok(MembershipRequest::Leave(*leave)),
             (Some(_), _) => return self.unlock_line(machine, call.input().trim()).into(),
             (None, Some(request)) if let Some(asked) = request.membership() => asked,
             _ => {
                 let engine = engine(&self.machines, machine, self.swarm.kernel.now);
-                return Typed::Runs(call::run_at_engine(&mut self.swarm, &engine, call));
+                return Launch::Runs(call::run_at_engine(&mut self.swarm, &engine, call));
             }
         };
         let done = match asked {
             Err(refusal) => Err(refusal),
-            Ok(Membership::Init(init, settings)) => {
+            Ok(MembershipRequest::Init(init, settings)) => {
                 return self.init(machine, &init, call, |spec| settings.apply(spec));
             }
-            Ok(Membership::Join(join)) => return self.join_swarm(machine, &join, call),
-            Ok(Membership::Leave(leave)) => self.leave(machine, leave),
-            Ok(Membership::Unlock(key)) => self.unlock(machine, &key).map(|()| ""),
+            Ok(MembershipRequest::Join(join)) => return self.join_swarm(machine, &join, call),
+            Ok(MembershipRequest::Leave(leave)) => self.leave(machine, leave),
+            Ok(MembershipRequest::Unlock(key)) => self.unlock(machine, &key).map(|()| ""),
         };
-        Typed::Runs(ended(call, done))
+        Launch::Runs(ended(call, done))
     }
 
     /// Whether a call is handled by the engine itself rather than by the managers: it changes the
     /// swarm membership, or the node has been removed from the swarm.
-    pub(super) fn is_about_machines(&self, node: NodeId, call: &Call) -> bool {
+    pub(super) fn is_about_machines(&self, node: NodeId, call: &ParsedCall) -> bool {
         let is_request = |request: &Arc<Request>| request.membership().is_some();
         self.swarm.kernel.store.node(node).is_none()
             || call.membership().is_some()
@@ -125,12 +127,12 @@ impl Stage {
         &mut self,
         machine: Machine,
         command: &SwarmInit,
-        call: &Call,
+        call: &ParsedCall,
         change: impl FnOnce(&mut ClusterSpec),
-    ) -> Typed {
+    ) -> Launch {
         let begun = match self.begin_swarm(machine, command) {
             Ok(Begun::After(stop_ns)) => {
-                return Typed::EndsLater(Ending {
+                return Launch::EndsLater(DeferredResult {
                     at: self.swarm.kernel.now + stop_ns,
                     execution: ended(call, Err(unavailable(daemon::NO_MANAGER))),
                     then: Some(JoinEnd::Forces(machine, call.clone())),
@@ -139,7 +141,7 @@ impl Stage {
             Ok(Begun::As(node)) => self.set_first_settings(change).map(|()| node),
             Err(refusal) => Err(refusal),
         };
-        Typed::Runs(match (begun, call.request()) {
+        Launch::Runs(match (begun, call.request()) {
             (Ok(node), None) => self.initialized(machine, node).into(),
             (Ok(node), Some(_)) => {
                 call.answer(Response::json(200, &self.swarm.kernel.ids.text(node)))
@@ -150,7 +152,7 @@ impl Stage {
 
     /// Validates `docker swarm init` and starts the first manager.
     fn begin_swarm(&mut self, machine: Machine, command: &SwarmInit) -> Result<Begun, Refusal> {
-        if self.machines.place(machine) != Place::Outside && !command.force_new_cluster {
+        if self.machines.place(machine) != SwarmMembership::Outside && !command.force_new_cluster {
             return Err(unavailable(ALREADY));
         }
         let founding = founding(command)?;
@@ -163,7 +165,7 @@ impl Stage {
             ],
         )?;
         match self.machines.place(machine) {
-            Place::Outside => {
+            SwarmMembership::Outside => {
                 if self.swarm.kernel.store.node_count() > 0 {
                     self.swarm
                         .add_empty_plane(&self.machines.setup(machine).name);
@@ -176,7 +178,9 @@ impl Stage {
                 self.swarm.found_managers(&[node]);
                 Ok(Begun::As(node))
             }
-            Place::Member(node) if port.is_some_and(|port| port != self.listen_port(node)) => {
+            SwarmMembership::Member(node)
+                if port.is_some_and(|port| port != self.listen_port(node)) =>
+            {
                 Err(not_yet("another port for a new cluster"))
             }
             place => self.force_new_cluster(place),
@@ -210,7 +214,7 @@ impl Stage {
     }
 
     /// The output of `docker swarm init`.
-    fn initialized(&self, machine: Machine, node: NodeId) -> Outcome {
+    fn initialized(&self, machine: Machine, node: NodeId) -> CommandOutput {
         let address = &self.machines.setup(machine).address;
         let context = &self.swarm.kernel;
         let (seed, cluster) = (context.settings.seed, context.store.cluster());
@@ -221,7 +225,7 @@ impl Stage {
             &format!("{address}:{}", self.listen_port(node)),
         );
         let key = cluster.unlock_key.map(|key| ca::unlock_key(seed, key));
-        Outcome::printed(print::swarm_initialized(
+        CommandOutput::printed(print::swarm_initialized(
             &context.ids.text(node),
             &join,
             key.as_deref(),
@@ -230,11 +234,11 @@ impl Stage {
 
     /// `docker swarm init --force-new-cluster`: makes a machine's manager the only member, once it
     /// has stopped.
-    fn force_new_cluster(&mut self, place: Place) -> Result<Begun, Refusal> {
+    fn force_new_cluster(&mut self, place: SwarmMembership) -> Result<Begun, Refusal> {
         let raft = &self.swarm.kernel.raft;
         let known = match place {
-            Place::Member(node) => raft.member_on(node).map(|_| node),
-            Place::Outside | Place::Joining { .. } => None,
+            SwarmMembership::Member(node) => raft.member_on(node).map(|_| node),
+            SwarmMembership::Outside | SwarmMembership::Joining { .. } => None,
         };
         let known = known.filter(|&node| raft.awaited_key(node).is_none());
         let Some(node) = known else {
@@ -291,14 +295,14 @@ impl Stage {
         });
         let host = self.machines.host(machine);
         self.swarm.kernel.network.renumber(host, node);
-        self.machines.put(machine, Place::Member(node));
+        self.machines.put(machine, SwarmMembership::Member(node));
         node
     }
 
     /// `docker swarm join`.
-    fn join_swarm(&mut self, machine: Machine, command: &SwarmJoin, call: &Call) -> Typed {
-        let refused = |refusal| Typed::Runs(ended(call, Err(refusal)));
-        if self.machines.place(machine) != Place::Outside {
+    fn join_swarm(&mut self, machine: Machine, command: &SwarmJoin, call: &ParsedCall) -> Launch {
+        let refused = |refusal| Launch::Runs(ended(call, Err(refusal)));
+        if self.machines.place(machine) != SwarmMembership::Outside {
             return refused(unavailable(ALREADY));
         }
         let addresses = check_addresses(
@@ -320,7 +324,7 @@ impl Stage {
             "" => None,
             token => match ca::digest_of_token(token) {
                 Ok(digest) => Some(digest),
-                Err(message) => return refused(Refusal::new(Code::Unknown, message)),
+                Err(message) => return refused(Refusal::new(GrpcCode::Unknown, message)),
             },
         };
         let remote = match self.manager_at(machine, &command.remote) {
@@ -359,7 +363,7 @@ impl Stage {
                 let execution = ended(call, Ok(&joined));
                 let then = JoinEnd::Joins(machine, role, command.availability, port, call.clone());
                 match self.swarm.join_ns(self.machines.host(machine), remote) {
-                    0 => Typed::Runs(self.end_join(then).unwrap_or(execution)),
+                    0 => Launch::Runs(self.end_join(then).unwrap_or(execution)),
                     way_ns => self.end_later(machine, way_ns, execution, then),
                 }
             }
@@ -370,8 +374,11 @@ impl Stage {
     pub(super) fn end_join(&mut self, end: JoinEnd) -> Option<Execution> {
         let (JoinEnd::GivesUp(machine) | JoinEnd::Joins(machine, ..) | JoinEnd::Forces(machine, _)) =
             end;
-        if matches!(self.machines.place(machine), Place::Joining { .. }) {
-            self.machines.put(machine, Place::Outside);
+        if matches!(
+            self.machines.place(machine),
+            SwarmMembership::Joining { .. }
+        ) {
+            self.machines.put(machine, SwarmMembership::Outside);
         }
         match end {
             JoinEnd::GivesUp(_) => None,
@@ -379,8 +386,8 @@ impl Stage {
                 let node = self.machines.node(machine)?;
                 let has_stopped = self.swarm.kernel.raft.is_stopping(node);
                 match has_stopped.then(|| self.run_at(machine, &call))? {
-                    Typed::Runs(execution) => Some(execution),
-                    Typed::EndsLater(_) => None,
+                    Launch::Runs(execution) => Some(execution),
+                    Launch::EndsLater(_) => None,
                 }
             }
             JoinEnd::Joins(.., call) if !self.swarm.can_act() => {
@@ -400,11 +407,11 @@ impl Stage {
         delay_ns: u64,
         execution: Execution,
         then: JoinEnd,
-    ) -> Typed {
+    ) -> Launch {
         let at = self.swarm.kernel.now + delay_ns;
         self.machines
-            .put(machine, Place::Joining { gives_up_at: at });
-        Typed::EndsLater(Ending {
+            .put(machine, SwarmMembership::Joining { gives_up_at: at });
+        Launch::EndsLater(DeferredResult {
             at,
             execution,
             then: Some(then),
@@ -440,21 +447,22 @@ impl Stage {
     }
 
     /// The engine retries without success, and the command ends with the last error.
-    fn refused_later(&mut self, machine: Machine, call: &Call, message: String) -> Typed {
+    fn refused_later(&mut self, machine: Machine, call: &ParsedCall, message: String) -> Launch {
         self.end_later(
             machine,
             REFUSED_AFTER_NS,
-            ended(call, Err(Refusal::new(Code::Unknown, message))),
+            ended(call, Err(Refusal::new(GrpcCode::Unknown, message))),
             JoinEnd::GivesUp(machine),
         )
     }
 
     /// There is no answer. The command times out before the engine gives up.
-    fn no_answer(&mut self, machine: Machine, call: &Call) -> Typed {
+    fn no_answer(&mut self, machine: Machine, call: &ParsedCall) -> Launch {
         let now = self.swarm.kernel.now;
         let gives_up_at = now + NO_ANSWER_AFTER_NS;
-        self.machines.put(machine, Place::Joining { gives_up_at });
-        Typed::EndsLater(Ending {
+        self.machines
+            .put(machine, SwarmMembership::Joining { gives_up_at });
+        Launch::EndsLater(DeferredResult {
             at: now + JOIN_TIMEOUT_NS,
             execution: ended(call, Err(unavailable(TIMEOUT))),
             then: None,
@@ -465,12 +473,12 @@ impl Stage {
     fn leave(&mut self, machine: Machine, command: SwarmLeave) -> Result<&'static str, Refusal> {
         const LEFT: &str = "Node left the swarm.\n";
         let node = match self.machines.place(machine) {
-            Place::Outside => return Err(unavailable(NOT_PART)),
-            Place::Joining { .. } => {
-                self.machines.put(machine, Place::Outside);
+            SwarmMembership::Outside => return Err(unavailable(NOT_PART)),
+            SwarmMembership::Joining { .. } => {
+                self.machines.put(machine, SwarmMembership::Outside);
                 return Ok(LEFT);
             }
-            Place::Member(node) => node,
+            SwarmMembership::Member(node) => node,
         };
         // What counts is whether a manager is running, which is not yet so on a freshly promoted
         // node.
@@ -495,7 +503,7 @@ impl Stage {
 
     /// Removes a machine from the swarm.
     pub(super) fn give_up_place(&mut self, machine: Machine) {
-        self.machines.put(machine, Place::Outside);
+        self.machines.put(machine, SwarmMembership::Outside);
         // Without any manager left, the swarm is gone.
         let managers = self
             .machines
@@ -509,7 +517,7 @@ impl Stage {
 }
 
 /// The final output of a waiting command if nothing else happened meanwhile.
-pub(super) fn answer_at_once(swarm: &mut Swarm, mut wait: Wait, outcome: &mut Outcome) {
+pub(super) fn answer_at_once(swarm: &mut Swarm, mut wait: Wait, outcome: &mut CommandOutput) {
     loop {
         match wait.poll(swarm) {
             WaitStep::At(Some(at)) if at > swarm.kernel.now => swarm.kernel.now = at,
@@ -523,15 +531,15 @@ pub(super) fn answer_at_once(swarm: &mut Swarm, mut wait: Wait, outcome: &mut Ou
 }
 
 /// The state of a machine's engine, as the docker client sees it.
-fn engine(machines: &Machines, machine: Machine, now: SimTime) -> Engine {
+fn engine(machines: &Machines, machine: Machine, now: SimTime) -> EngineHandle {
     let setup = machines.setup(machine);
     let description = setup::description(setup);
     match machines.place(machine) {
-        Place::Member(node) => Engine::member(node, description, &setup.address),
-        Place::Outside => Engine::outside(description),
-        Place::Joining { gives_up_at } => {
+        SwarmMembership::Member(node) => EngineHandle::member(node, description, &setup.address),
+        SwarmMembership::Outside => EngineHandle::outside(description),
+        SwarmMembership::Joining { gives_up_at } => {
             let error = (now >= gives_up_at).then(|| "context deadline exceeded".to_owned());
-            Engine::joining(description, &setup.address, error)
+            EngineHandle::joining(description, &setup.address, error)
         }
     }
 }
@@ -596,13 +604,13 @@ fn not_yet(what: &str) -> Refusal {
 
 /// The error of an engine that is in the wrong state for a request.
 fn unavailable(message: impl Into<String>) -> Refusal {
-    Refusal::new(Code::Unavailable, message)
+    Refusal::new(GrpcCode::Unavailable, message)
 }
 
 /// The result of a command or request, in the form that its caller expects.
-fn ended(call: &Call, done: Result<&str, Refusal>) -> Execution {
+fn ended(call: &ParsedCall, done: Result<&str, Refusal>) -> Execution {
     match (call.request(), done) {
-        (None, Ok(printed)) => Outcome::printed(printed).into(),
+        (None, Ok(printed)) => CommandOutput::printed(printed).into(),
         (None, Err(refusal)) => refusal.into(),
         (Some(_), Ok(_)) => call.answer(Response::plain(200, "")),
         (Some(_), Err(refusal)) => call.answer(refusal),

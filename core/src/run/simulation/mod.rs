@@ -31,7 +31,7 @@ use crate::state::context::Amendment;
 use crate::state::context::{Choices, Record, Ties};
 use crate::swarm::Swarm;
 
-pub use expectations::{Judgement, Outcome as ExpectationOutcome};
+pub use expectations::{ExpectationOutcome, Judgement};
 pub use explain::Subject;
 pub use files::{bring_files, missing_files};
 pub use lines::{FailedLine, IdleFault};
@@ -111,7 +111,7 @@ impl Simulation {
         let stage = setup::stage(scenario, prepared, options, choices)?;
         let until = options.until.or(scenario.until);
         let history = if options.forget_past {
-            History::straight(stage)
+            History::without_snapshots(stage)
         } else {
             History::new(stage)
         };

@@ -3,7 +3,7 @@
 use std::sync::{Arc, OnceLock};
 
 use super::setup;
-use crate::docker::call::Call;
+use crate::docker::call::ParsedCall;
 use crate::run::scenario::{Action, Scenario, Step};
 use crate::shell::{self, Line};
 use crate::state::model::Node;
@@ -32,7 +32,7 @@ pub(super) struct StagedStep {
     pub(super) step: Step,
     pub(super) line: Option<Line>,
     /// The first program that any run of this step called.
-    first_call: OnceLock<Call>,
+    first_call: OnceLock<ParsedCall>,
 }
 
 impl From<Step> for StagedStep {
@@ -50,14 +50,14 @@ impl From<Step> for StagedStep {
 }
 
 impl StagedStep {
-    /// As [`Call::of`]. Forks and other seeds reuse the parsed command if it expands to the same words.
-    pub(super) fn call(&self, program: shell::Call) -> Call {
-        if let Some(Call::Docker(command, known)) = self.first_call.get()
+    /// As [`ParsedCall::of`]. Forks and other seeds reuse the parsed command if it expands to the same words.
+    pub(super) fn call(&self, program: shell::Call) -> ParsedCall {
+        if let Some(ParsedCall::Docker(command, known)) = self.first_call.get()
             && (known.program, &known.words) == (program.program, &program.words)
         {
-            return Call::Docker(Arc::clone(command), Arc::new(program));
+            return ParsedCall::Docker(Arc::clone(command), Arc::new(program));
         }
-        let call = Call::of(program);
+        let call = ParsedCall::of(program);
         self.first_call.get_or_init(|| call.clone());
         call
     }

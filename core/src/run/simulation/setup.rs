@@ -6,14 +6,14 @@ use super::existing;
 use super::machines::Machines;
 use super::prepared::{Prepared, StagedStep};
 use super::{Options, Stage};
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics};
 use crate::base::ids::NodeId;
 use crate::base::units::Duration;
 use crate::run::scenario::{ExistingTask, NodeSetup, Scenario};
 use crate::shell::Line;
 use crate::state::context::{Choices, Components, Settings};
-use crate::state::engine::Timing;
+use crate::state::engine::EngineTiming;
 use crate::state::model::{
     Annotations, Engine, Meta, Network, NetworkSpec, Node, NodeCsiInfo, NodeDescription, NodeRole,
     NodeSpec, NodeState, NodeStatus, OVERLAY, PREDEFINED_LABEL, Plugin, Resources,
@@ -81,7 +81,7 @@ pub(super) fn stage(
     };
     let mut swarm = Swarm::new(settings);
     if let Some(latency) = scenario.timing.network_latency {
-        swarm.kernel.network = crate::state::network::Network::new(latency.0);
+        swarm.kernel.network = crate::state::network::HostNetwork::new(latency.0);
     }
     swarm.kernel.client = scenario.client();
     for setup in &scenario.nodes {
@@ -261,11 +261,11 @@ pub(super) fn node(setup: &NodeSetup) -> Node {
     }
 }
 
-fn timing(scenario: &Scenario) -> Timing {
-    let default = Timing::default();
+fn timing(scenario: &Scenario) -> EngineTiming {
+    let default = EngineTiming::default();
     let set = &scenario.timing;
     let or = |set: Option<Duration>, default_ns| set.map_or(default_ns, |set| set.0);
-    Timing {
+    EngineTiming {
         container_create_ns: or(set.container_create, default.container_create_ns),
         container_start_ns: or(set.container_start, default.container_start_ns),
         container_stop_ns: or(set.container_stop, default.container_stop_ns),

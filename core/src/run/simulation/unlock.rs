@@ -1,10 +1,10 @@
 //! `docker swarm unlock`: reads the key from standard input (docker/cli
 //! `cli/command/swarm/unlock.go`, moby `daemon/cluster/swarm.go` UnlockSwarm).
 
-use super::machines::{Machine, Place};
+use super::machines::{Machine, SwarmMembership};
 use super::stage::Stage;
-use crate::docker::cli::Outcome;
-use crate::manager::control::{Code, Refusal};
+use crate::docker::cli::CommandOutput;
+use crate::manager::control::{GrpcCode, Refusal};
 use crate::state::ca;
 
 /// The error of `docker swarm leave` on a locked engine.
@@ -15,19 +15,19 @@ const KEY_LENGTH: usize = 52;
 
 impl Stage {
     /// `docker swarm unlock`. The client checks the state of the engine first.
-    pub(super) fn unlock_line(&mut self, machine: Machine, key: &str) -> Outcome {
-        if self.machines.place(machine) == Place::Outside {
-            return Outcome::refused("Error: This node is not part of a swarm");
+    pub(super) fn unlock_line(&mut self, machine: Machine, key: &str) -> CommandOutput {
+        if self.machines.place(machine) == SwarmMembership::Outside {
+            return CommandOutput::refused("Error: This node is not part of a swarm");
         }
         match self.unlock(machine, key) {
-            Ok(()) => Outcome::default(),
-            Err(refusal) if refusal.code == Code::AlreadyExists => {
-                Outcome::refused(format!("Error: {}", refusal.message))
+            Ok(()) => CommandOutput::default(),
+            Err(refusal) if refusal.code == GrpcCode::AlreadyExists => {
+                CommandOutput::refused(format!("Error: {}", refusal.message))
             }
             Err(refusal) => {
                 let hint = "the key is read from standard input: echo KEY | docker swarm unlock";
                 let hint = key.is_empty().then(|| hint.to_owned());
-                Outcome::from(refusal).with_hint(hint)
+                CommandOutput::from(refusal).with_hint(hint)
             }
         }
     }
@@ -35,24 +35,24 @@ impl Stage {
     /// Unlocks the manager of a machine.
     pub(super) fn unlock(&mut self, machine: Machine, key: &str) -> Result<(), Refusal> {
         let node = match self.machines.place(machine) {
-            Place::Outside => {
+            SwarmMembership::Outside => {
                 let message = "This node is not part of a swarm";
-                return Err(Refusal::new(Code::Unavailable, message));
+                return Err(Refusal::new(GrpcCode::Unavailable, message));
             }
-            Place::Joining { .. } => None,
-            Place::Member(node) => Some(node),
+            SwarmMembership::Joining { .. } => None,
+            SwarmMembership::Member(node) => Some(node),
         };
         let context = &self.swarm.kernel;
         let awaited = node.and_then(|node| Some((node, context.raft.awaited_key(node)?)));
         let Some((node, awaited)) = awaited else {
-            return Err(Refusal::new(Code::AlreadyExists, "swarm is not locked"));
+            return Err(Refusal::new(GrpcCode::AlreadyExists, "swarm is not locked"));
         };
         if !key.starts_with("SWMKEY-1-") || key.len() != KEY_LENGTH {
             return Err(Refusal::invalid("invalid key string"));
         }
         if key != ca::unlock_key(context.settings.seed, awaited) {
             let message = "swarm could not be unlocked: invalid key provided";
-            return Err(Refusal::new(Code::Unauthenticated, message));
+            return Err(Refusal::new(GrpcCode::Unauthenticated, message));
         }
         self.swarm.unlock(node);
         Ok(())

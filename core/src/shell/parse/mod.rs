@@ -9,7 +9,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::syntax::{
-    Command, CommandKind, Item, Joint, Part, PartKind, Redirection, Script, Target, Word,
+    Command, CommandKind, Item, ListOperator, Part, PartKind, Redirection, Script, Target, Word,
 };
 
 /// The maximum nesting of commands, quotes and substitutions.
@@ -34,10 +34,10 @@ impl fmt::Display for SyntaxError {
 
 impl std::error::Error for SyntaxError {}
 
-type Parsed<T> = Result<T, SyntaxError>;
+type ParseResult<T> = Result<T, SyntaxError>;
 
 /// The error for a text that ends inside a construct, which began at `at`.
-fn incomplete<T>(message: impl Into<String>, at: usize) -> Parsed<T> {
+fn incomplete<T>(message: impl Into<String>, at: usize) -> ParseResult<T> {
     Err(SyntaxError {
         message: message.into(),
         at,
@@ -46,7 +46,7 @@ fn incomplete<T>(message: impl Into<String>, at: usize) -> Parsed<T> {
 }
 
 /// Parses a whole text.
-pub fn parse(text: &str) -> Parsed<Script> {
+pub fn parse(text: &str) -> ParseResult<Script> {
     let mut parser = Parser::new(text);
     let script = parser.list(&[])?;
     match parser.peek() {
@@ -56,7 +56,7 @@ pub fn parse(text: &str) -> Parsed<Script> {
 }
 
 /// Parses the commands that begin on the first line, and returns the length of their text.
-pub(super) fn parse_line(text: &str) -> Parsed<(Script, usize)> {
+pub(super) fn parse_line(text: &str) -> ParseResult<(Script, usize)> {
     let mut parser = Parser {
         is_line: true,
         ..Parser::new(text)
@@ -124,7 +124,7 @@ impl<'t> Parser<'t> {
         Some(letter)
     }
 
-    fn error<T>(&self, message: impl Into<String>) -> Parsed<T> {
+    fn error<T>(&self, message: impl Into<String>) -> ParseResult<T> {
         Err(SyntaxError {
             message: message.into(),
             at: self.at,
@@ -198,7 +198,7 @@ impl<'t> Parser<'t> {
         is_next
     }
 
-    fn expect(&mut self, word: &str) -> Parsed<()> {
+    fn expect(&mut self, word: &str) -> ParseResult<()> {
         self.gaps();
         if self.keyword(word) {
             Ok(())
@@ -209,17 +209,17 @@ impl<'t> Parser<'t> {
 
     /// Parses commands up to one of the given reserved words, which is not consumed, or up to `)`, `;;` or
     /// the end of the text.
-    fn list(&mut self, ends: &[&str]) -> Parsed<Script> {
+    fn list(&mut self, ends: &[&str]) -> ParseResult<Script> {
         let is_line = std::mem::take(&mut self.is_line);
         self.depth += 1;
         if self.depth > DEPTH_MAX {
             return self.error("syntax error: nested too deeply");
         }
         let mut items: Vec<Item> = Vec::new();
-        let mut joint = Joint::Then;
+        let mut joint = ListOperator::Then;
         loop {
             // The command after `&&` or `||` may be on the next line.
-            if is_line && joint == Joint::Then {
+            if is_line && joint == ListOperator::Then {
                 self.blanks();
                 if self.peek() == Some(b'\n') {
                     break;
@@ -231,7 +231,7 @@ impl<'t> Parser<'t> {
                 || self.rest().starts_with(";;")
                 || ends.contains(&self.reserved());
             if is_over {
-                if joint != Joint::Then {
+                if joint != ListOperator::Then {
                     return Err(self.unexpected());
                 }
                 break;
@@ -239,9 +239,9 @@ impl<'t> Parser<'t> {
             let mut item = self.pipeline(joint)?;
             self.blanks();
             joint = if self.eat("&&") {
-                Joint::IfWell
+                ListOperator::And
             } else if self.eat("||") {
-                Joint::IfNot
+                ListOperator::Or
             } else {
                 if !self.rest().starts_with(";;") && !self.eat(";") {
                     item.is_background = self.eat("&");
@@ -250,7 +250,7 @@ impl<'t> Parser<'t> {
                         return Err(self.unexpected());
                     }
                 }
-                Joint::Then
+                ListOperator::Then
             };
             items.push(item);
         }
@@ -258,7 +258,7 @@ impl<'t> Parser<'t> {
         Ok(Script { items })
     }
 
-    fn pipeline(&mut self, joint: Joint) -> Parsed<Item> {
+    fn pipeline(&mut self, joint: ListOperator) -> ParseResult<Item> {
         let start = self.at;
         let mut is_negated = false;
         while self.keyword("!") {
@@ -291,7 +291,7 @@ impl<'t> Parser<'t> {
         }
     }
 
-    fn command(&mut self) -> Parsed<Command> {
+    fn command(&mut self) -> ParseResult<Command> {
         let word = self.reserved();
         let kind = match word {
             "{" => {
@@ -338,7 +338,7 @@ impl<'t> Parser<'t> {
     }
 
     /// Parses a list of at least one command.
-    fn body(&mut self, ends: &[&str]) -> Parsed<Arc<Script>> {
+    fn body(&mut self, ends: &[&str]) -> ParseResult<Arc<Script>> {
         let script = self.list(ends)?;
         if script.items.is_empty() {
             return Err(self.unexpected());
@@ -346,14 +346,14 @@ impl<'t> Parser<'t> {
         Ok(Arc::new(script))
     }
 
-    fn rounds(&mut self) -> Parsed<Arc<Script>> {
+    fn rounds(&mut self) -> ParseResult<Arc<Script>> {
         self.expect("do")?;
         let body = self.body(&["done"])?;
         self.expect("done")?;
         Ok(body)
     }
 
-    fn branches(&mut self) -> Parsed<CommandKind> {
+    fn branches(&mut self) -> ParseResult<CommandKind> {
         let mut branches = Vec::new();
         self.keyword("if");
         loop {
@@ -371,7 +371,7 @@ impl<'t> Parser<'t> {
         }
     }
 
-    fn for_loop(&mut self) -> Parsed<CommandKind> {
+    fn for_loop(&mut self) -> ParseResult<CommandKind> {
         self.keyword("for");
         self.blanks();
         let name = self.reserved();
@@ -405,7 +405,7 @@ impl<'t> Parser<'t> {
         })
     }
 
-    fn case(&mut self) -> Parsed<CommandKind> {
+    fn case(&mut self) -> ParseResult<CommandKind> {
         self.keyword("case");
         self.blanks();
         let word = self.word()?;
@@ -434,7 +434,7 @@ impl<'t> Parser<'t> {
         }
     }
 
-    fn simple(&mut self) -> Parsed<Command> {
+    fn simple(&mut self) -> ParseResult<Command> {
         let (mut assignments, mut words) = (Vec::new(), Vec::new());
         let mut redirections = Vec::new();
         loop {
@@ -464,7 +464,7 @@ impl<'t> Parser<'t> {
     }
 
     /// Consumes a redirection, if there is one.
-    fn redirection(&mut self, redirections: &mut Vec<Redirection>) -> Parsed<bool> {
+    fn redirection(&mut self, redirections: &mut Vec<Redirection>) -> ParseResult<bool> {
         let rest = self.rest();
         let digits = rest.bytes().take_while(u8::is_ascii_digit).count();
         if rest.starts_with("&>") {
@@ -531,7 +531,7 @@ impl<'t> Parser<'t> {
     }
 
     /// Parses the word after an operator.
-    fn operand(&mut self) -> Parsed<Word> {
+    fn operand(&mut self) -> ParseResult<Word> {
         self.blanks();
         if self.peek().is_none_or(is_operator) {
             return match self.peek() {

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use super::{DEPTH_MAX, Parsed, Parser, SyntaxError, incomplete, is_name_byte, is_operator};
+use super::{DEPTH_MAX, ParseResult, Parser, SyntaxError, incomplete, is_name_byte, is_operator};
 use crate::shell::syntax::{Operation, Part, PartKind, Word};
 
 /// The end of a word or of a part of it.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum End {
+enum WordEnd {
     /// At a blank or an operator.
     Blank,
     /// At the closing quote.
@@ -20,7 +20,7 @@ enum End {
 
 impl<'t> Parser<'t> {
     /// Parses the here-document whose operator has been consumed. Its text begins on the next line.
-    pub(super) fn document(&mut self) -> Parsed<Word> {
+    pub(super) fn document(&mut self) -> ParseResult<Word> {
         let strips_tabs = self.eat("-");
         let (start, delimiter) = (self.at, self.operand()?);
         let end = delimiter.literal().unwrap_or_default();
@@ -59,25 +59,27 @@ impl<'t> Parser<'t> {
     }
 
     /// Parses a separate text in which only `$`, `` ` `` and `\` are special.
-    fn inner(&self, text: &str) -> Parsed<Word> {
+    fn inner(&self, text: &str) -> ParseResult<Word> {
         let mut word = Word::default();
         let mut parser = Parser {
             depth: self.depth + 1,
             ..Parser::new(text)
         };
-        parser.parts(&mut word, End::Text, true).map_err(|error| {
-            // Offsets in the inner text are not valid in the outer one.
-            SyntaxError {
-                at: self.at,
-                ..error
-            }
-        })?;
+        parser
+            .parts(&mut word, WordEnd::Text, true)
+            .map_err(|error| {
+                // Offsets in the inner text are not valid in the outer one.
+                SyntaxError {
+                    at: self.at,
+                    ..error
+                }
+            })?;
         Ok(word)
     }
 
-    pub(super) fn word(&mut self) -> Parsed<Word> {
+    pub(super) fn word(&mut self) -> ParseResult<Word> {
         let mut word = Word::default();
-        self.parts(&mut word, End::Blank, false)?;
+        self.parts(&mut word, WordEnd::Blank, false)?;
         if word.parts.is_empty() {
             return Err(self.unexpected());
         }
@@ -85,7 +87,7 @@ impl<'t> Parser<'t> {
     }
 
     /// Parses the parts of a word up to its end. A closing quote or brace is consumed.
-    fn parts(&mut self, word: &mut Word, end: End, is_quoted: bool) -> Parsed<()> {
+    fn parts(&mut self, word: &mut Word, end: WordEnd, is_quoted: bool) -> ParseResult<()> {
         let start = self.at;
         self.depth += 1;
         if self.depth > DEPTH_MAX {
@@ -94,19 +96,21 @@ impl<'t> Parser<'t> {
         loop {
             let Some(byte) = self.peek() else {
                 match end {
-                    End::Blank | End::Text => break,
-                    End::Quote => {
+                    WordEnd::Blank | WordEnd::Text => break,
+                    WordEnd::Quote => {
                         let message = "unterminated quote: the \" has no second one";
                         return incomplete(message, start - 1);
                     }
-                    End::Brace => return incomplete("`${` without its `}`", start),
+                    WordEnd::Brace => return incomplete("`${` without its `}`", start),
                 }
             };
             match (end, byte) {
-                (End::Blank, byte) if is_operator(byte) || matches!(byte, b' ' | b'\t' | b'\r') => {
+                (WordEnd::Blank, byte)
+                    if is_operator(byte) || matches!(byte, b' ' | b'\t' | b'\r') =>
+                {
                     break;
                 }
-                (End::Quote, b'"') | (End::Brace, b'}') => {
+                (WordEnd::Quote, b'"') | (WordEnd::Brace, b'}') => {
                     self.at += 1;
                     break;
                 }
@@ -128,11 +132,11 @@ impl<'t> Parser<'t> {
                     word.push_text(&inside[..length], true);
                     self.at += length + 2;
                 }
-                b'"' if end != End::Text => {
+                b'"' if end != WordEnd::Text => {
                     self.at += 1;
                     // `""` is a word, too.
                     word.push_text("", true);
-                    self.parts(word, End::Quote, true)?;
+                    self.parts(word, WordEnd::Quote, true)?;
                 }
                 _ => {
                     let start = self.at;
@@ -151,7 +155,7 @@ impl<'t> Parser<'t> {
     }
 
     /// Parses a backslash and the character that it escapes.
-    fn escaped(&mut self, word: &mut Word, end: End, is_quoted: bool) {
+    fn escaped(&mut self, word: &mut Word, end: WordEnd, is_quoted: bool) {
         self.at += 1;
         if self.eat("\n") || self.eat("\r\n") {
             return;
@@ -160,8 +164,8 @@ impl<'t> Parser<'t> {
             // At the end of the text, a backslash is literal.
             None => false,
             Some(b'$' | b'`' | b'\\') => true,
-            Some(b'"') => end != End::Text,
-            Some(b'}') => end == End::Brace || !is_quoted,
+            Some(b'"') => end != WordEnd::Text,
+            Some(b'}') => end == WordEnd::Brace || !is_quoted,
             Some(_) => !is_quoted,
         };
         if !is_special {
@@ -174,7 +178,7 @@ impl<'t> Parser<'t> {
     }
 
     /// Parses the expansion after a `$`.
-    fn dollar(&mut self, word: &mut Word, is_quoted: bool) -> Parsed<()> {
+    fn dollar(&mut self, word: &mut Word, is_quoted: bool) -> ParseResult<()> {
         let kind = if let Some(length) = length_of_arithmetic(self.rest()) {
             let inside = &self.rest()["((".len()..length - "))".len()];
             let inside = self.inner(inside)?;
@@ -212,7 +216,7 @@ impl<'t> Parser<'t> {
         &rest[..length]
     }
 
-    fn braces(&mut self, is_quoted: bool) -> Parsed<PartKind> {
+    fn braces(&mut self, is_quoted: bool) -> ParseResult<PartKind> {
         let start = self.at;
         let is_length = self.rest().starts_with('#') && !self.rest().starts_with("#}");
         self.at += usize::from(is_length);
@@ -248,12 +252,12 @@ impl<'t> Parser<'t> {
         // Quotes in a pattern are special even within double quotes.
         let is_pattern = matches!(operation, Operation::CutStart(_) | Operation::CutEnd(_));
         let mut operand = Word::default();
-        self.parts(&mut operand, End::Brace, is_quoted && !is_pattern)?;
+        self.parts(&mut operand, WordEnd::Brace, is_quoted && !is_pattern)?;
         Ok(PartKind::Variable(name, Some((operation, operand))))
     }
 
     /// `` `...` ``: backslashes are resolved once before the commands are parsed.
-    fn backquoted(&mut self, word: &mut Word, is_quoted: bool) -> Parsed<()> {
+    fn backquoted(&mut self, word: &mut Word, is_quoted: bool) -> ParseResult<()> {
         let start = self.at;
         self.at += 1;
         let mut text = String::new();

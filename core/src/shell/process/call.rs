@@ -4,18 +4,18 @@ use std::sync::Arc;
 
 use super::super::files::{Files, absolute};
 use super::super::parse::parse;
-use super::super::programs::{self, Io, Kind, Next};
+use super::super::programs::{self, Io, ProgramKind, ShellEffect};
 use super::super::syntax::Script;
-use super::{Call, Frame, Process, Step};
+use super::{Call, Frame, Process, ProcessStep};
 
 impl Process {
     /// Runs a program, in the shell or outside.
-    pub(super) fn call(&mut self, words: Vec<String>, files: &mut Files) -> Option<Step> {
+    pub(super) fn call(&mut self, words: Vec<String>, files: &mut Files) -> Option<ProcessStep> {
         let name = words.first()?;
         let program = programs::find(name);
         let input = self.streams.input;
         let run = match program.map(|program| &program.kind) {
-            Some(Kind::Inside(run)) => run,
+            Some(ProgramKind::Inside(run)) => run,
             other => {
                 // A file that is called by its path is a script.
                 if other.is_none()
@@ -27,14 +27,14 @@ impl Process {
                     return None;
                 }
                 let program = match other {
-                    Some(Kind::Outside(program)) => Some(*program),
+                    Some(ProgramKind::Outside(program)) => Some(*program),
                     _ => None,
                 };
                 if self.interrupted.is_some() {
                     return None;
                 }
                 let input = input.and_then(|input| self.inputs.get(input));
-                return Some(Step::Run(Call {
+                return Some(ProcessStep::Run(Call {
                     program,
                     input: input.map(|(text, from)| text[*from..].into()),
                     words,
@@ -71,25 +71,25 @@ impl Process {
         self.is_mistaken = is_mistaken;
         self.was_mistaken |= is_mistaken;
         match next.filter(|_| self.interrupted.is_none())? {
-            Next::Sleep(ns) => return Some(Step::Sleep(ns)),
-            Next::Wait => {
+            ShellEffect::Sleep(ns) => return Some(ProcessStep::Sleep(ns)),
+            ShellEffect::Wait => {
                 let ns = self.background_ns.saturating_sub(self.now_ns);
-                return (ns > 0).then_some(Step::Sleep(Some(ns)));
+                return (ns > 0).then_some(ProcessStep::Sleep(Some(ns)));
             }
-            Next::Exit => self.exit(),
-            Next::Leave(loops, goes_on) => self.leave(loops, goes_on),
-            Next::Script(text, arguments) => self.script(&text, arguments, files),
-            Next::Evaluate(text) => match parse(&text) {
+            ShellEffect::Exit => self.exit(),
+            ShellEffect::Leave(loops, goes_on) => self.leave(loops, goes_on),
+            ShellEffect::Script(text, arguments) => self.script(&text, arguments, files),
+            ShellEffect::Evaluate(text) => match parse(&text) {
                 Ok(script) => self.frames.push(Frame::List(Arc::new(script), 0)),
                 Err(error) => self.fail(files, &error.message, 2),
             },
-            Next::Replace(words) => self.frames.extend([Frame::Exit, Frame::Words(words)]),
-            Next::Words(words) => self.frames.push(Frame::Words(words)),
-            Next::Each(mut calls) => {
+            ShellEffect::Replace(words) => self.frames.extend([Frame::Exit, Frame::Words(words)]),
+            ShellEffect::Words(words) => self.frames.push(Frame::Words(words)),
+            ShellEffect::Each(mut calls) => {
                 calls.reverse();
                 self.frames.push(Frame::Each(calls, 0));
             }
-            Next::Watch(text, every_ns) => match parse(&text) {
+            ShellEffect::Watch(text, every_ns) => match parse(&text) {
                 Ok(script) => self.watch(Arc::new(script), every_ns, "".into()),
                 Err(error) => self.fail(files, &error.message, 2),
             },
@@ -138,11 +138,11 @@ impl Process {
     }
 
     /// Ends it with an error that its caller has found.
-    pub fn abort(&mut self, why: &str) -> Step {
+    pub fn abort(&mut self, why: &str) -> ProcessStep {
         self.frames.clear();
         self.printed.push((true, format!("sh: {why}\n")));
         self.shell.status = 1;
-        Step::Ended
+        ProcessStep::Ended
     }
 
     /// `break` and `continue`

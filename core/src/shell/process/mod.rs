@@ -15,7 +15,7 @@ use super::expand::{Expander, Stop};
 use super::files::{Files, absolute};
 use super::programs::{self, Outside};
 use super::state::{Shell, Variable};
-use super::syntax::{Command, CommandKind, Item, Joint, Redirection, Script, Target};
+use super::syntax::{Command, CommandKind, Item, ListOperator, Redirection, Script, Target};
 use expanded::Expanded;
 
 /// The maximum number of steps at one moment of simulated time.
@@ -29,7 +29,7 @@ const NOTED_FILES_MAX: usize = 100;
 
 /// What a script needs next.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Step {
+pub enum ProcessStep {
     /// Run a program outside of the shell, and pass its result to [`Process::resume`].
     Run(Call),
     /// Sleep for this many nanoseconds, or forever.
@@ -62,7 +62,7 @@ pub type Printed = Vec<(bool, String)>;
 pub struct Process {
     shell: Shell,
     frames: Vec<Frame>,
-    streams: Streams,
+    streams: StandardStreams,
     /// Inputs, and how many bytes of each have been read.
     inputs: Vec<(Arc<str>, usize)>,
     /// Output that goes to a pipe or a substitution.
@@ -90,7 +90,7 @@ pub struct Process {
 
 /// The targets of the three standard streams.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Streams {
+struct StandardStreams {
     input: Option<usize>,
     out: Sink,
     error: Sink,
@@ -140,7 +140,7 @@ enum Frame {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Restore {
-    streams: Streams,
+    streams: StandardStreams,
     inputs: usize,
     /// The state of the parent shell of a subshell.
     shell: Option<Shell>,
@@ -166,7 +166,7 @@ impl Process {
         Self {
             shell,
             frames: vec![frame],
-            streams: Streams {
+            streams: StandardStreams {
                 input: None,
                 out: Sink::Out,
                 error: Sink::Error,
@@ -303,7 +303,7 @@ impl Process {
     }
 
     /// Runs until it needs its caller.
-    pub fn next(&mut self, files: &mut Files, now_ns: u64) -> Step {
+    pub fn next(&mut self, files: &mut Files, now_ns: u64) -> ProcessStep {
         if self.now_ns != now_ns {
             (self.now_ns, self.steps, self.printed_bytes) = (now_ns, 0, 0);
         }
@@ -326,10 +326,10 @@ impl Process {
             self.fail(files, why, 1);
         }
         self.shell.status = self.interrupted.unwrap_or(self.shell.status);
-        Step::Ended
+        ProcessStep::Ended
     }
 
-    fn step(&mut self, frame: Frame, files: &mut Files) -> Option<Step> {
+    fn step(&mut self, frame: Frame, files: &mut Files) -> Option<ProcessStep> {
         let is_well = self.shell.status == 0;
         match frame {
             Frame::List(script, at) => self.item(&script, at, files),
@@ -340,7 +340,7 @@ impl Process {
                     Frame::Not | Frame::If(..) | Frame::While(_, true, _) => true,
                     Frame::List(script, at) => {
                         let next = script.items.get(*at);
-                        next.is_some_and(|item| item.joint != Joint::Then)
+                        next.is_some_and(|item| item.joint != ListOperator::Then)
                     }
                     _ => false,
                 };
@@ -395,7 +395,7 @@ impl Process {
                     self.print(files, false, &text);
                 }
                 self.watch(script, every_ns, text);
-                return Some(Step::Watch(every_ns));
+                return Some(ProcessStep::Watch(every_ns));
             }
             Frame::Exit => self.exit(),
         }
@@ -411,8 +411,8 @@ impl Process {
         }
         let is_well = self.shell.status == 0;
         match item.joint {
-            Joint::IfWell if !is_well => return,
-            Joint::IfNot if is_well => return,
+            ListOperator::And if !is_well => return,
+            ListOperator::Or if is_well => return,
             _ => {}
         }
         if item.is_background {
@@ -497,7 +497,7 @@ impl Process {
         command: Arc<Command>,
         results: Vec<Arc<str>>,
         files: &mut Files,
-    ) -> Option<Step> {
+    ) -> Option<ProcessStep> {
         let mut expander = Expander::new(&self.shell, files, &results);
         let expanded = Expanded::of(&command, &mut expander);
         let shell = expander.shell;

@@ -138,7 +138,7 @@ fn set(text: &str) -> Vec<char> {
 }
 
 /// The pattern that selects lines in an awk program.
-enum Rows {
+enum AwkPattern {
     All,
     /// A condition on the line number, such as `NR>1`: an operator and a number.
     Number(String, usize),
@@ -161,8 +161,8 @@ pub(super) fn awk(io: &mut Io<'_>) -> u8 {
     let (text, code) = io.read_joined(files);
     for (index, line) in text.lines().enumerate() {
         let is_chosen = match &rows {
-            Rows::All => true,
-            Rows::Number(operator, number) => match operator.as_str() {
+            AwkPattern::All => true,
+            AwkPattern::Number(operator, number) => match operator.as_str() {
                 ">" => index + 1 > *number,
                 ">=" => index + 1 >= *number,
                 "<" => index + 1 < *number,
@@ -170,7 +170,7 @@ pub(super) fn awk(io: &mut Io<'_>) -> u8 {
                 "!=" => index + 1 != *number,
                 _ => index + 1 == *number,
             },
-            Rows::Matching(regex, wanted) => regex.is_match(line) == *wanted,
+            AwkPattern::Matching(regex, wanted) => regex.is_match(line) == *wanted,
         };
         if !is_chosen {
             continue;
@@ -201,25 +201,25 @@ pub(super) fn awk(io: &mut Io<'_>) -> u8 {
     code
 }
 
-fn awk_program(text: &str) -> Option<(Rows, Vec<String>)> {
+fn awk_program(text: &str) -> Option<(AwkPattern, Vec<String>)> {
     let (rows, action) = match text.split_once('{') {
         Some((rows, action)) => (rows.trim(), action.trim().strip_suffix('}')?.trim()),
         None => (text.trim(), "print"),
     };
     let rows = if rows.is_empty() {
-        Rows::All
+        AwkPattern::All
     } else if let Some(rest) = rows.strip_prefix("NR") {
         let rest = rest.trim();
         let digits = rest.find(|letter: char| letter.is_ascii_digit())?;
         let (operator, number) = rest.split_at(digits);
-        Rows::Number(operator.trim().to_owned(), number.parse().ok()?)
+        AwkPattern::Number(operator.trim().to_owned(), number.parse().ok()?)
     } else {
         let wanted = !rows.starts_with('!');
         let pattern = rows
             .trim_start_matches('!')
             .strip_prefix('/')?
             .strip_suffix('/')?;
-        Rows::Matching(Regex::parse(pattern, true, false).ok()?, wanted)
+        AwkPattern::Matching(Regex::parse(pattern, true, false).ok()?, wanted)
     };
     let mut rest = action.strip_prefix("print")?.trim_end_matches(';').trim();
     let mut items = Vec::new();

@@ -27,10 +27,10 @@ pub struct Program {
     pub usage: &'static str,
     /// What it does.
     pub about: &'static str,
-    pub(super) kind: Kind,
+    pub(super) kind: ProgramKind,
 }
 
-pub(super) enum Kind {
+pub(super) enum ProgramKind {
     /// A program that needs only files and the shell. Returns its exit code.
     Inside(fn(&mut Io<'_>) -> u8),
     /// A program that runs outside of the shell.
@@ -65,11 +65,11 @@ pub(super) struct Io<'p> {
     pub(super) is_mistaken: bool,
     pub(super) read_files: &'p mut Option<Vec<String>>,
     /// What the shell does after it.
-    pub(super) next: Option<Next>,
+    pub(super) next: Option<ShellEffect>,
 }
 
 /// What the shell does after a program that is a part of it.
-pub(super) enum Next {
+pub(super) enum ShellEffect {
     /// Sleep for this many nanoseconds, or forever.
     Sleep(Option<u64>),
     /// `wait`
@@ -102,7 +102,7 @@ const fn inside(
         name,
         usage,
         about,
-        kind: Kind::Inside(run),
+        kind: ProgramKind::Inside(run),
     }
 }
 
@@ -116,7 +116,7 @@ const fn outside(
         name,
         usage,
         about,
-        kind: Kind::Outside(program),
+        kind: ProgramKind::Outside(program),
     }
 }
 
@@ -410,12 +410,12 @@ pub(super) fn seconds_ns(text: &str) -> Option<u64> {
 
 /// Parsed options with their values, and the operands.
 #[derive(Default)]
-pub(super) struct Options {
+pub(super) struct ParsedOptions {
     set: Vec<(char, String)>,
     pub(super) operands: Vec<String>,
 }
 
-impl Options {
+impl ParsedOptions {
     pub(super) fn has(&self, letter: char) -> bool {
         self.set.iter().any(|(own, _)| *own == letter)
     }
@@ -434,8 +434,8 @@ impl Options {
 impl Io<'_> {
     /// Parses options as getopt does: `letters` lists the known ones, and a colon after a letter means that
     /// it takes a value. Unknown options are errors.
-    pub(super) fn options(&mut self, letters: &str) -> Result<Options, u8> {
-        let mut options = Options::default();
+    pub(super) fn options(&mut self, letters: &str) -> Result<ParsedOptions, u8> {
+        let mut options = ParsedOptions::default();
         let mut arguments = self.arguments.iter();
         while let Some(argument) = arguments.next() {
             if argument == "--" {

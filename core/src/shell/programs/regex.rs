@@ -16,12 +16,12 @@ const WORK_MAX: usize = 1 << 26;
 /// A compiled pattern.
 #[derive(Clone, Debug)]
 pub(super) struct Regex {
-    steps: Vec<Step>,
+    steps: Vec<Instruction>,
     ignores_case: bool,
 }
 
 #[derive(Clone, Debug)]
-enum Step {
+enum Instruction {
     Letter(char),
     Any,
     Class(Vec<char>),
@@ -45,24 +45,26 @@ enum Left {
 }
 
 /// The byte ranges of the whole match and of its groups.
-pub(super) type Found = Vec<Option<(usize, usize)>>;
+pub(super) type Captures = Vec<Option<(usize, usize)>>;
 
 impl Regex {
     /// Compiles a pattern, in the extended or the basic syntax.
     pub(super) fn parse(text: &str, is_extended: bool, ignores_case: bool) -> Result<Self, String> {
-        let mut reader = Reader {
+        let mut reader = RegexParser {
             letters: text.chars().collect(),
             at: 0,
             is_extended,
             groups: 1,
             depth: 0,
-            steps: vec![Step::Save(0)],
+            steps: vec![Instruction::Save(0)],
         };
         reader.alternatives()?;
         if reader.at < reader.letters.len() {
             return Err("Unmatched ) or \\)".to_owned());
         }
-        reader.steps.extend([Step::Save(1), Step::Done]);
+        reader
+            .steps
+            .extend([Instruction::Save(1), Instruction::Done]);
         Ok(Self {
             steps: reader.steps,
             ignores_case,
@@ -74,7 +76,7 @@ impl Regex {
     }
 
     /// The first match from a byte on.
-    pub(super) fn find(&self, text: &str, from: usize) -> Option<Found> {
+    pub(super) fn find(&self, text: &str, from: usize) -> Option<Captures> {
         let mut letters: Vec<(usize, char)> = text.char_indices().collect();
         letters.push((text.len(), '\0'));
         let first = letters.iter().position(|(at, _)| *at >= from)?;
@@ -86,7 +88,7 @@ impl Regex {
         (first..letters.len()).find_map(|start| self.run(&letters, start, &mut seen))
     }
 
-    fn run(&self, letters: &[(usize, char)], start: usize, seen: &mut [bool]) -> Option<Found> {
+    fn run(&self, letters: &[(usize, char)], start: usize, seen: &mut [bool]) -> Option<Captures> {
         let fold = |letter: char| {
             if self.ignores_case {
                 letter.to_lowercase().next().unwrap_or(letter)
@@ -116,16 +118,16 @@ impl Regex {
                 }
                 let letter = letters[at].1;
                 let is_met = match &self.steps[step] {
-                    Step::Letter(own) => at < end && fold(*own) == fold(letter),
-                    Step::Any => at < end,
-                    Step::Class(own) => {
+                    Instruction::Letter(own) => at < end && fold(*own) == fold(letter),
+                    Instruction::Any => at < end,
+                    Instruction::Class(own) => {
                         let is_in = |letter| class(own, letter).is_some_and(|(_, is_in)| is_in);
                         at < end && (is_in(letter) || (self.ignores_case && is_in(fold(letter))))
                     }
-                    Step::Start => at == 0,
-                    Step::End => at == end,
-                    Step::Edge => is_of_word(at) != (at > 0 && is_of_word(at - 1)),
-                    Step::Save(place) => {
+                    Instruction::Start => at == 0,
+                    Instruction::End => at == end,
+                    Instruction::Edge => is_of_word(at) != (at > 0 && is_of_word(at - 1)),
+                    Instruction::Save(place) => {
                         if saved.len() <= *place {
                             saved.resize(place + 1, None);
                         }
@@ -133,16 +135,16 @@ impl Regex {
                         saved[*place] = Some(letters[at].0);
                         true
                     }
-                    Step::Split(first, second) => {
+                    Instruction::Split(first, second) => {
                         left.push(Left::Try(*second, at));
                         step = *first;
                         continue;
                     }
-                    Step::Jump(to) => {
+                    Instruction::Jump(to) => {
                         step = *to;
                         continue;
                     }
-                    Step::Done => {
+                    Instruction::Done => {
                         let pairs = saved.chunks(2);
                         let pairs = pairs.map(|pair| Some(((*pair.first()?)?, (*pair.get(1)?)?)));
                         return Some(pairs.collect());
@@ -153,7 +155,7 @@ impl Regex {
                 }
                 if matches!(
                     self.steps[step],
-                    Step::Letter(_) | Step::Any | Step::Class(_)
+                    Instruction::Letter(_) | Instruction::Any | Instruction::Class(_)
                 ) {
                     at += 1;
                 }
@@ -164,16 +166,16 @@ impl Regex {
     }
 }
 
-struct Reader {
+struct RegexParser {
     letters: Vec<char>,
     at: usize,
     is_extended: bool,
     groups: usize,
     depth: u32,
-    steps: Vec<Step>,
+    steps: Vec<Instruction>,
 }
 
-impl Reader {
+impl RegexParser {
     /// Consumes an operator. In the basic syntax, it is written with a backslash.
     fn eat(&mut self, operator: char) -> bool {
         let rest = &self.letters[self.at.min(self.letters.len())..];
@@ -205,13 +207,13 @@ impl Reader {
             if !self.eat('|') {
                 break;
             }
-            self.insert(from, Step::Split(from + 1, self.steps.len() + 2));
+            self.insert(from, Instruction::Split(from + 1, self.steps.len() + 2));
             ends.push(self.steps.len());
-            self.steps.push(Step::Jump(0));
+            self.steps.push(Instruction::Jump(0));
         }
         let end = self.steps.len();
         for at in ends {
-            self.steps[at] = Step::Jump(end);
+            self.steps[at] = Instruction::Jump(end);
         }
         self.depth -= 1;
         Ok(())
@@ -233,12 +235,12 @@ impl Reader {
         if self.eat('(') {
             let group = self.groups;
             self.groups += 1;
-            self.steps.push(Step::Save(group * 2));
+            self.steps.push(Instruction::Save(group * 2));
             self.alternatives()?;
             if !self.eat(')') {
                 return Err("Unmatched ( or \\(".to_owned());
             }
-            self.steps.push(Step::Save(group * 2 + 1));
+            self.steps.push(Instruction::Save(group * 2 + 1));
             return Ok(());
         }
         let letter = self.letters[self.at];
@@ -246,34 +248,34 @@ impl Reader {
         let next = self.letters.get(self.at).copied();
         let ends = next.is_none() || self.sees(')') || self.sees('|');
         let step = match letter {
-            '.' => Step::Any,
-            '^' if self.is_extended || is_first => Step::Start,
-            '$' if self.is_extended || ends => Step::End,
+            '.' => Instruction::Any,
+            '^' if self.is_extended || is_first => Instruction::Start,
+            '$' if self.is_extended || ends => Instruction::End,
             '[' => {
                 let rest = &self.letters[self.at - 1..];
                 let (length, _) = class(rest, 'x').ok_or("Unmatched [")?;
                 let own = rest[..length].to_vec();
                 self.at += length - 1;
-                Step::Class(own)
+                Instruction::Class(own)
             }
             '\\' => {
                 let escaped = next.ok_or("Trailing backslash")?;
                 self.at += 1;
-                let named = |name: &str| Step::Class(name.chars().collect());
+                let named = |name: &str| Instruction::Class(name.chars().collect());
                 match escaped {
-                    'b' | '<' | '>' => Step::Edge,
+                    'b' | '<' | '>' => Instruction::Edge,
                     'w' => named("[_[:alnum:]]"),
                     'W' => named("[^_[:alnum:]]"),
                     's' => named("[[:space:]]"),
                     'S' => named("[^[:space:]]"),
                     'd' => named("[0-9]"),
-                    'n' => Step::Letter('\n'),
-                    't' => Step::Letter('\t'),
+                    'n' => Instruction::Letter('\n'),
+                    't' => Instruction::Letter('\t'),
                     '1'..='9' => return Err("back-references are not simulated".to_owned()),
-                    other => Step::Letter(other),
+                    other => Instruction::Letter(other),
                 }
             }
-            letter => Step::Letter(letter),
+            letter => Instruction::Letter(letter),
         };
         self.steps.push(step);
         Ok(())
@@ -285,12 +287,12 @@ impl Reader {
             let end = self.steps.len();
             if self.letters.get(self.at) == Some(&'*') {
                 self.at += 1;
-                self.insert(from, Step::Split(from + 1, end + 2));
-                self.steps.push(Step::Jump(from));
+                self.insert(from, Instruction::Split(from + 1, end + 2));
+                self.steps.push(Instruction::Jump(from));
             } else if self.eat('+') {
-                self.steps.push(Step::Split(from, end + 1));
+                self.steps.push(Instruction::Split(from, end + 1));
             } else if self.eat('?') {
-                self.insert(from, Step::Split(from + 1, end + 1));
+                self.insert(from, Instruction::Split(from + 1, end + 1));
             } else if self.eat('{') {
                 self.bounds(from)?;
             } else {
@@ -323,20 +325,20 @@ impl Reader {
             let is_optional = number >= least;
             if is_optional {
                 let behind = start + unit.len() + 1 + usize::from(most.is_none());
-                self.steps.push(Step::Split(start + 1, behind));
+                self.steps.push(Instruction::Split(start + 1, behind));
             }
             let moved = self.steps.len();
             self.steps
                 .extend(unit.iter().map(|step| shifted(step, from, moved)));
             if is_optional && most.is_none() {
-                self.steps.push(Step::Jump(start));
+                self.steps.push(Instruction::Jump(start));
             }
         }
         Ok(())
     }
 
     /// Inserts a step, and adjusts the jump targets of the steps after it.
-    fn insert(&mut self, at: usize, step: Step) {
+    fn insert(&mut self, at: usize, step: Instruction) {
         let behind = self.steps.split_off(at);
         self.steps.push(step);
         self.steps
@@ -345,7 +347,7 @@ impl Reader {
 }
 
 /// A copy of a step for a program that moved: targets from `from` on now begin at `to`.
-fn shifted(step: &Step, from: usize, to: usize) -> Step {
+fn shifted(step: &Instruction, from: usize, to: usize) -> Instruction {
     let moved = |place: usize| {
         if place >= from {
             place - from + to
@@ -354,8 +356,8 @@ fn shifted(step: &Step, from: usize, to: usize) -> Step {
         }
     };
     match step {
-        Step::Split(first, second) => Step::Split(moved(*first), moved(*second)),
-        Step::Jump(place) => Step::Jump(moved(*place)),
+        Instruction::Split(first, second) => Instruction::Split(moved(*first), moved(*second)),
+        Instruction::Jump(place) => Instruction::Jump(moved(*place)),
         step => step.clone(),
     }
 }

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use super::regex::Regex;
-use super::{Io, Options};
+use super::{Io, ParsedOptions};
 
 pub(super) fn grep(io: &mut Io<'_>) -> u8 {
     let mut options = match io.options("ivcnlqoswxEFhHre:m:A:B:C:") {
@@ -55,12 +55,12 @@ pub(super) fn grep(io: &mut Io<'_>) -> u8 {
     }
 }
 
-fn number(options: &Options, letter: char) -> Option<usize> {
+fn number(options: &ParsedOptions, letter: char) -> Option<usize> {
     options.value(letter)?.parse().ok()
 }
 
 /// Compiles the patterns according to the options. Without `-e`, the first operand is the pattern.
-fn patterns(options: &mut Options) -> Result<Vec<Regex>, String> {
+fn patterns(options: &mut ParsedOptions) -> Result<Vec<Regex>, String> {
     let mut patterns: Vec<String> = options.values('e').map(str::to_owned).collect();
     if patterns.is_empty() {
         if options.operands.is_empty() {
@@ -112,7 +112,13 @@ fn print_matches(out: &mut String, regexes: &[Regex], line: &str, name: &str) {
 }
 
 /// The matching lines with the context of `-A`, `-B` and `-C`.
-fn print_lines(out: &mut String, options: &Options, lines: &[&str], chosen: &[usize], name: &str) {
+fn print_lines(
+    out: &mut String,
+    options: &ParsedOptions,
+    lines: &[&str],
+    chosen: &[usize],
+    name: &str,
+) {
     let around = number(options, 'C').unwrap_or(0);
     let before = number(options, 'B').unwrap_or(around);
     let after = number(options, 'A').unwrap_or(around);

@@ -8,22 +8,22 @@ use std::fmt::Write as _;
 use super::Io;
 use super::regex::Regex;
 
-struct Command {
-    from: Option<Place>,
-    to: Option<Place>,
+struct SedCommand {
+    from: Option<SedAddress>,
+    to: Option<SedAddress>,
     is_negated: bool,
-    action: Action,
+    action: SedAction,
     /// Whether the current line is inside its range.
     is_inside: bool,
 }
 
-enum Place {
+enum SedAddress {
     Line(usize),
     Last,
     Match(Regex),
 }
 
-enum Action {
+enum SedAction {
     Substitute {
         regex: Regex,
         text: String,
@@ -81,7 +81,7 @@ pub(super) fn sed(io: &mut Io<'_>) -> u8 {
     code
 }
 
-fn edit(text: &str, commands: &mut [Command], prints: bool) -> String {
+fn edit(text: &str, commands: &mut [SedCommand], prints: bool) -> String {
     let lines: Vec<&str> = text.lines().collect();
     let mut out = String::new();
     for (index, line) in lines.iter().enumerate() {
@@ -93,7 +93,7 @@ fn edit(text: &str, commands: &mut [Command], prints: bool) -> String {
                 continue;
             }
             match &command.action {
-                Action::Substitute {
+                SedAction::Substitute {
                     regex,
                     text,
                     number,
@@ -107,25 +107,25 @@ fn edit(text: &str, commands: &mut [Command], prints: bool) -> String {
                         }
                     }
                 }
-                Action::Letters(from, to) => {
+                SedAction::Letters(from, to) => {
                     let new = line.chars().map(|letter| {
                         let at = from.iter().position(|own| *own == letter);
                         at.and_then(|at| to.get(at)).copied().unwrap_or(letter)
                     });
                     line = new.collect();
                 }
-                Action::Print => {
+                SedAction::Print => {
                     let _ = writeln!(out, "{line}");
                 }
-                Action::Number => {
+                SedAction::Number => {
                     let _ = writeln!(out, "{}", index + 1);
                 }
-                Action::Delete => is_deleted = true,
-                Action::Quit => ends = true,
-                Action::Text('i', text) => {
+                SedAction::Delete => is_deleted = true,
+                SedAction::Quit => ends = true,
+                SedAction::Text('i', text) => {
                     let _ = writeln!(out, "{text}");
                 }
-                Action::Text(letter, text) => {
+                SedAction::Text(letter, text) => {
                     let _ = writeln!(behind, "{text}");
                     is_deleted |= *letter == 'c';
                 }
@@ -212,12 +212,12 @@ fn replaced(
     has_changed.then_some(new)
 }
 
-impl Command {
+impl SedCommand {
     fn applies(&mut self, number: usize, is_last: bool, line: &str) -> bool {
-        let is_at = |place: &Place| match place {
-            Place::Line(own) => *own == number,
-            Place::Last => is_last,
-            Place::Match(regex) => regex.is_match(line),
+        let is_at = |place: &SedAddress| match place {
+            SedAddress::Line(own) => *own == number,
+            SedAddress::Last => is_last,
+            SedAddress::Match(regex) => regex.is_match(line),
         };
         let Some(from) = &self.from else { return true };
         let Some(to) = &self.to else {
@@ -228,13 +228,13 @@ impl Command {
             return true;
         }
         let begins = is_at(from);
-        let is_over = matches!(to, Place::Line(to) if *to <= number);
+        let is_over = matches!(to, SedAddress::Line(to) if *to <= number);
         self.is_inside = begins && !is_over;
         begins
     }
 }
 
-fn read(script: &str, is_extended: bool) -> Result<Vec<Command>, String> {
+fn read(script: &str, is_extended: bool) -> Result<Vec<SedCommand>, String> {
     let mut commands = Vec::new();
     let mut rest = script;
     loop {
@@ -254,10 +254,10 @@ fn read(script: &str, is_extended: bool) -> Result<Vec<Command>, String> {
         let letter = rest.chars().next().ok_or("missing command")?;
         rest = &rest[letter.len_utf8()..];
         let action = match letter {
-            'p' => Action::Print,
-            'd' => Action::Delete,
-            'q' => Action::Quit,
-            '=' => Action::Number,
+            'p' => SedAction::Print,
+            'd' => SedAction::Delete,
+            'q' => SedAction::Quit,
+            '=' => SedAction::Number,
             'a' | 'i' | 'c' => {
                 let (text, after) = rest.split_once('\n').unwrap_or((rest, ""));
                 let (text, after) = match text.trim_start().strip_prefix('\\') {
@@ -267,7 +267,7 @@ fn read(script: &str, is_extended: bool) -> Result<Vec<Command>, String> {
                     None => (text.trim_start(), after),
                 };
                 rest = after;
-                Action::Text(letter, text.to_owned())
+                SedAction::Text(letter, text.to_owned())
             }
             's' | 'y' => {
                 let separator = rest.chars().next().ok_or("unterminated `s' command")?;
@@ -275,7 +275,7 @@ fn read(script: &str, is_extended: bool) -> Result<Vec<Command>, String> {
                 let pattern = until(&mut rest, separator).ok_or("unterminated `s' command")?;
                 let text = until(&mut rest, separator).ok_or("unterminated `s' command")?;
                 if letter == 'y' {
-                    Action::Letters(pattern.chars().collect(), text.chars().collect())
+                    SedAction::Letters(pattern.chars().collect(), text.chars().collect())
                 } else {
                     let end = rest.find(|it: char| !it.is_ascii_alphanumeric());
                     let (flags, after) = rest.split_at(end.unwrap_or(rest.len()));
@@ -284,7 +284,7 @@ fn read(script: &str, is_extended: bool) -> Result<Vec<Command>, String> {
                         return Err(format!("unknown option to `s': {other}"));
                     }
                     let digits: String = flags.chars().filter(char::is_ascii_digit).collect();
-                    Action::Substitute {
+                    SedAction::Substitute {
                         regex: Regex::parse(&pattern, is_extended, flags.contains(['i', 'I']))?,
                         text,
                         number: digits.parse().unwrap_or(1),
@@ -299,7 +299,7 @@ fn read(script: &str, is_extended: bool) -> Result<Vec<Command>, String> {
                 ));
             }
         };
-        commands.push(Command {
+        commands.push(SedCommand {
             from,
             to,
             is_negated,
@@ -315,15 +315,15 @@ fn read(script: &str, is_extended: bool) -> Result<Vec<Command>, String> {
     }
 }
 
-fn place(rest: &mut &str, is_extended: bool) -> Result<Option<Place>, String> {
+fn place(rest: &mut &str, is_extended: bool) -> Result<Option<SedAddress>, String> {
     if let Some(after) = rest.strip_prefix('$') {
         *rest = after;
-        return Ok(Some(Place::Last));
+        return Ok(Some(SedAddress::Last));
     }
     if let Some(after) = rest.strip_prefix('/') {
         *rest = after;
         let pattern = until(rest, '/').ok_or("unterminated address regex")?;
-        return Ok(Some(Place::Match(Regex::parse(
+        return Ok(Some(SedAddress::Match(Regex::parse(
             &pattern,
             is_extended,
             false,
@@ -332,7 +332,7 @@ fn place(rest: &mut &str, is_extended: bool) -> Result<Option<Place>, String> {
     let end = rest.find(|letter: char| !letter.is_ascii_digit());
     let (digits, after) = rest.split_at(end.unwrap_or(rest.len()));
     *rest = after;
-    Ok(digits.parse().ok().map(Place::Line))
+    Ok(digits.parse().ok().map(SedAddress::Line))
 }
 
 /// Takes the text before a separator. A backslash escapes the separator.

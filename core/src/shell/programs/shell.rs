@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{Io, Next, find, seconds_ns};
+use super::{Io, ShellEffect, find, seconds_ns};
 use crate::base::escape::CLEAR_SCREEN;
 use crate::shell::parse::is_name;
 
@@ -46,7 +46,7 @@ pub(super) fn sleep(io: &mut Io<'_>) -> u8 {
     if let [time] = io.arguments
         && matches!(time.as_str(), "infinity" | "inf")
     {
-        io.next = Some(Next::Sleep(None));
+        io.next = Some(ShellEffect::Sleep(None));
         return 0;
     }
     let mut sum_ns = 0_u64;
@@ -59,12 +59,12 @@ pub(super) fn sleep(io: &mut Io<'_>) -> u8 {
     if io.arguments.is_empty() {
         return io.complain("missing operand");
     }
-    io.next = (sum_ns > 0).then_some(Next::Sleep(Some(sum_ns)));
+    io.next = (sum_ns > 0).then_some(ShellEffect::Sleep(Some(sum_ns)));
     0
 }
 
 pub(super) fn wait(io: &mut Io<'_>) -> u8 {
-    io.next = Some(Next::Wait);
+    io.next = Some(ShellEffect::Wait);
     0
 }
 
@@ -83,7 +83,7 @@ pub(super) fn trap(io: &mut Io<'_>) -> u8 {
 pub(super) fn exit(io: &mut Io<'_>) -> u8 {
     let status = io.shell.status;
     let code = io.arguments.first().map(|code| code.parse::<i64>());
-    io.next = Some(Next::Exit);
+    io.next = Some(ShellEffect::Exit);
     match code {
         None => status,
         Some(Ok(code)) => u8::try_from(code.rem_euclid(256)).unwrap_or(2),
@@ -96,7 +96,7 @@ pub(super) fn leave(io: &mut Io<'_>) -> u8 {
     let Ok(loops) = loops else {
         return io.complain("a number is needed");
     };
-    io.next = Some(Next::Leave(loops, io.name == "continue"));
+    io.next = Some(ShellEffect::Leave(loops, io.name == "continue"));
     0
 }
 
@@ -204,7 +204,7 @@ pub(super) fn env(io: &mut Io<'_>) -> u8 {
         // The shell sets variables for a single program.
         let script = "for w; do shift; case $w in *=*) export \"$w\";; *) break;; esac; done; exec \"$w\" \"$@\"";
         let arguments = [&["env".to_owned()], io.arguments].concat();
-        io.next = Some(Next::Script(script.to_owned(), arguments));
+        io.next = Some(ShellEffect::Script(script.to_owned(), arguments));
         return 0;
     }
     for (name, value) in io.shell.environment() {
@@ -223,7 +223,7 @@ pub(super) fn sh(io: &mut Io<'_>) -> u8 {
                 [] => vec![io.name.to_owned()],
                 rest => rest.to_vec(),
             };
-            io.next = Some(Next::Script(script.clone(), arguments));
+            io.next = Some(ShellEffect::Script(script.clone(), arguments));
             0
         }
         [option, ..] if option.starts_with('-') => {
@@ -232,7 +232,7 @@ pub(super) fn sh(io: &mut Io<'_>) -> u8 {
         }
         [name, ..] => match io.read_file(name) {
             Some(text) => {
-                io.next = Some(Next::Script(
+                io.next = Some(ShellEffect::Script(
                     text.as_ref().to_owned(),
                     io.arguments.to_vec(),
                 ));
@@ -242,35 +242,35 @@ pub(super) fn sh(io: &mut Io<'_>) -> u8 {
         },
         [] => {
             let text = io.read_input();
-            io.next = Some(Next::Script(text, vec![io.name.to_owned()]));
+            io.next = Some(ShellEffect::Script(text, vec![io.name.to_owned()]));
             0
         }
     }
 }
 
 pub(super) fn eval(io: &mut Io<'_>) -> u8 {
-    io.next = Some(Next::Evaluate(io.arguments.join(" ")));
+    io.next = Some(ShellEffect::Evaluate(io.arguments.join(" ")));
     0
 }
 
 pub(super) fn source(io: &mut Io<'_>) -> u8 {
     let Some(text) = io.arguments.first().and_then(|name| io.read_file(name)) else {
-        io.next = Some(Next::Exit);
+        io.next = Some(ShellEffect::Exit);
         return 2;
     };
-    io.next = Some(Next::Evaluate(text.as_ref().to_owned()));
+    io.next = Some(ShellEffect::Evaluate(text.as_ref().to_owned()));
     0
 }
 
 pub(super) fn exec(io: &mut Io<'_>) -> u8 {
     if !io.arguments.is_empty() {
-        io.next = Some(Next::Replace(io.arguments.to_vec()));
+        io.next = Some(ShellEffect::Replace(io.arguments.to_vec()));
     }
     0
 }
 
 pub(super) fn sudo(io: &mut Io<'_>) -> u8 {
-    io.next = Some(Next::Words(io.arguments.to_vec()));
+    io.next = Some(ShellEffect::Words(io.arguments.to_vec()));
     0
 }
 
@@ -281,7 +281,7 @@ pub(super) fn command(io: &mut Io<'_>) -> u8 {
             which(io)
         }
         words => {
-            io.next = Some(Next::Words(words.to_vec()));
+            io.next = Some(ShellEffect::Words(words.to_vec()));
             0
         }
     }
@@ -391,7 +391,7 @@ pub(super) fn xargs(io: &mut Io<'_>) -> u8 {
         let calls = chunks.map(|words| [&program, words].concat());
         calls.collect()
     };
-    io.next = Some(Next::Each(calls));
+    io.next = Some(ShellEffect::Each(calls));
     0
 }
 
@@ -425,7 +425,10 @@ pub(super) fn watch(io: &mut Io<'_>) -> u8 {
         return io.refuse("usage: watch [-n SEC] COMMAND...");
     }
     // The minimum interval of the real program.
-    io.next = Some(Next::Watch(rest.join(" "), every_ns.max(100_000_000)));
+    io.next = Some(ShellEffect::Watch(
+        rest.join(" "),
+        every_ns.max(100_000_000),
+    ));
     0
 }
 

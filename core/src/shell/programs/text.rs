@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use super::Io;
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 
 pub(super) fn cat(io: &mut Io<'_>) -> u8 {
     let options = match io.options("nu") {
@@ -35,7 +35,7 @@ pub(super) fn tail(io: &mut Io<'_>) -> u8 {
     // `tail -f` waits forever: nothing else in a container writes files.
     if matches!(io.arguments, [option, name] if matches!(option.as_str(), "-f" | "-F") && name == "/dev/null")
     {
-        io.next = Some(super::Next::Sleep(None));
+        io.next = Some(super::ShellEffect::Sleep(None));
         return 0;
     }
     part(io, |text, count, is_bytes, from_start| {

@@ -21,7 +21,7 @@ use crate::state::store::{Change, Delta, Store};
 /// The decisions of a recorded swarm.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Choices {
-    tasks: BTreeMap<Place, Vec<Arc<TaskChoice>>>,
+    tasks: BTreeMap<RecordedSlot, Vec<Arc<TaskChoice>>>,
     /// When nodes were marked DOWN, by hostname, in order of time.
     downs: BTreeMap<String, Vec<SimTime>>,
     /// When nodes became READY by starting a session, by hostname, in order of time.
@@ -33,7 +33,7 @@ pub struct Choices {
 }
 
 /// A place in a service: the service name, and a slot number or hostname.
-pub type Place = (String, String);
+pub type RecordedSlot = (String, String);
 
 /// The recorded decisions about one task.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -49,7 +49,7 @@ pub struct TaskChoice {
     /// How long it took to start the process.
     pub start_ns: Option<u64>,
     /// The engine's error, if it failed to create or start the container.
-    pub failure: Option<Failure>,
+    pub failure: Option<StartFailure>,
     /// The result of its health check, if it had one.
     pub health: Option<Health>,
     /// If the process exited by itself: after how long, and its exit code.
@@ -60,7 +60,7 @@ pub struct TaskChoice {
 
 /// A failure to create or start a container.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Failure {
+pub struct StartFailure {
     /// Whether starting failed; otherwise creating did.
     pub is_start: bool,
     /// How long it took until the failure.
@@ -73,7 +73,7 @@ pub struct Failure {
 
 impl Choices {
     /// Adds the next task of a place.
-    pub fn push(&mut self, place: Place, choice: TaskChoice) {
+    pub fn push(&mut self, place: RecordedSlot, choice: TaskChoice) {
         self.tasks.entry(place).or_default().push(Arc::new(choice));
     }
 
@@ -100,14 +100,14 @@ impl Choices {
 
 /// Maps the tasks of a run to those of a recording.
 #[derive(Clone, Debug)]
-pub struct Followed {
+pub struct Replay {
     choices: Arc<Choices>,
     /// The number of tasks that each place has had so far.
-    counts: BTreeMap<Place, usize>,
+    counts: BTreeMap<RecordedSlot, usize>,
     by_task: BTreeMap<TaskId, Arc<TaskChoice>>,
 }
 
-impl Followed {
+impl Replay {
     /// The state at the start of a run.
     pub(super) fn new(choices: Arc<Choices>) -> Self {
         Self {
@@ -198,7 +198,7 @@ impl Followed {
 }
 
 /// The place of a task.
-fn place_of(store: &Store, task: &Task) -> Option<Place> {
+fn place_of(store: &Store, task: &Task) -> Option<RecordedSlot> {
     let service = store.service(task.service_id?)?;
     let place = match task.slot_key() {
         SlotKey::Slot(slot) => slot.to_string(),

@@ -4,7 +4,7 @@
 //! in an idle swarm the queue is empty.
 
 use crate::base::ids::{NodeId, ServiceId, TaskId, VolumeId};
-use crate::state::engine::{Assignments, Report};
+use crate::state::engine::{Assignments, StatusReport};
 use crate::state::raft::RaftEvent;
 
 /// An event in the queue.
@@ -64,7 +64,7 @@ pub enum Event {
         /// The agent's node.
         node: NodeId,
         /// The reports.
-        reports: Vec<Report>,
+        reports: Vec<StatusReport>,
     },
     /// An agent's operation on a task is done.
     AgentStep {

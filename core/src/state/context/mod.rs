@@ -11,10 +11,10 @@ mod record;
 mod settings;
 
 pub use changed::Changed;
-pub use choices::{Choices, Failure, Followed, Place, TaskChoice};
+pub use choices::{Choices, RecordedSlot, Replay, StartFailure, TaskChoice};
 pub use event::Event;
 pub use recent::RecentChanges;
-pub use record::{RaftStep, Record, Trace, What};
+pub use record::{RaftStep, Record, RecordKind, Trace};
 pub use settings::{Amendment, Components, Settings, Ties};
 
 use crate::base::collections::BTreeMap;
@@ -24,10 +24,10 @@ use crate::base::ids::{IdTexts, NodeId, TaskId};
 use crate::base::kernel::{EventQueue, Timer};
 use crate::base::rng::Stream;
 use crate::base::time::{SECOND, SimTime};
-use crate::shell::Client;
+use crate::shell::HostShells;
 use crate::state::engine::{HostPorts, Hosts, Images, LocalVolumes};
 use crate::state::model::NodeDescription;
-use crate::state::network::Network;
+use crate::state::network::HostNetwork;
 use crate::state::raft::{Elections, Group, Snapshots, Surroundings};
 use crate::state::store::{Commit, Store};
 
@@ -52,7 +52,7 @@ pub struct Context {
     /// Generates the ID texts of objects.
     pub ids: IdTexts,
     /// The network between the hosts.
-    pub network: Network,
+    pub network: HostNetwork,
     /// The Raft group of the managers.
     pub raft: Group,
     /// Nodes whose certificate has expired, with the time. They cannot rejoin.
@@ -70,11 +70,11 @@ pub struct Context {
     /// What has changed since waiting commands were last woken.
     pub changed: Changed,
     /// Files and environment variables of the simulated terminals.
-    pub client: Client,
+    pub client: HostShells,
     /// Whether the standard output of the current command goes nowhere.
     pub(crate) discards_output: bool,
     /// Decisions taken from a recording, if the run follows one.
-    pub followed: Option<Followed>,
+    pub followed: Option<Replay>,
 }
 
 /// One random stream per purpose.
@@ -106,7 +106,7 @@ impl Context {
                 raft: Stream::new(settings.seed, "raft"),
             },
             ids: IdTexts::new(settings.seed),
-            network: Network::default(),
+            network: HostNetwork::default(),
             raft: Group::default(),
             expired: BTreeMap::new(),
             volumes: LocalVolumes::new(),
@@ -115,9 +115,9 @@ impl Context {
             ports: HostPorts::default(),
             recent: RecentChanges::default(),
             changed: Changed::default(),
-            client: Client::default(),
+            client: HostShells::default(),
             discards_output: false,
-            followed: settings.choices.clone().map(Followed::new),
+            followed: settings.choices.clone().map(Replay::new),
             settings: Arc::new(settings),
         }
     }

@@ -15,13 +15,13 @@ use crate::state::store::{Change, Commit, Delta};
 pub(super) const FORMAT_VERSION: u8 = 2;
 
 /// The trace of a swarm.
-pub type Trace = kernel::Trace<What>;
+pub type Trace = kernel::Trace<RecordKind>;
 /// A record of a trace.
-pub type Record = kernel::Record<What>;
+pub type Record = kernel::Record<RecordKind>;
 
 /// What a record is about.
 #[derive(Clone, Debug)]
-pub enum What {
+pub enum RecordKind {
     /// An object in the store changed.
     Change(Change),
     /// A command was run.
@@ -104,20 +104,20 @@ impl super::Context {
     pub(crate) fn note_other_commit(&mut self, swarm: u32, commit: &Commit) {
         for change in commit.changes.iter().cloned() {
             self.trace
-                .record(commit.at, What::OtherSwarm { swarm, change });
+                .record(commit.at, RecordKind::OtherSwarm { swarm, change });
         }
         self.recent.note(commit);
         self.changed.note(commit);
     }
 }
 
-impl From<Change> for What {
+impl From<Change> for RecordKind {
     fn from(change: Change) -> Self {
         Self::Change(change)
     }
 }
 
-impl Encode for What {
+impl Encode for RecordKind {
     fn encode(&self, encoder: &mut Encoder<'_>) {
         match self {
             Self::Change(change) => change.encode(encoder),

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Choices;
 use crate::base::collections::{BTreeMap, BTreeSet};
-use crate::state::engine::{Image, Timing};
+use crate::state::engine::{EngineTiming, Image};
 
 /// Everything that determines a run, except the scenario's steps.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,7 +18,7 @@ pub struct Settings {
     /// The enabled components.
     pub components: Components,
     /// The durations of simulated operations.
-    pub timing: Timing,
+    pub timing: EngineTiming,
     /// The behaviour of images, by familiar name ([`crate::state::registry::familiar`]).
     pub images: BTreeMap<String, Image>,
     /// Decisions taken from a recording.
@@ -39,7 +39,7 @@ impl Default for Settings {
             seed: 1,
             ties: Ties::default(),
             components: Components::ALL,
-            timing: Timing::default(),
+            timing: EngineTiming::default(),
             images: BTreeMap::new(),
             choices: None,
             amendment: Amendment::default(),

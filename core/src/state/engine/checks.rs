@@ -11,7 +11,9 @@
 use super::signal::signal_number;
 use crate::base::collections::BTreeSet;
 use crate::shell::absolute;
-use crate::state::model::{Driver, Mount, MountType, NetworkAttachment, NodeDescription, TaskSpec};
+use crate::state::model::{
+    DriverConfig, Mount, MountType, NetworkAttachment, NodeDescription, TaskSpec,
+};
 
 const MEMORY_BYTES_MIN: i64 = 6 << 20;
 const NANO_PER_CPU: u64 = 1_000_000_000;
@@ -230,8 +232,8 @@ fn limits(spec: &TaskSpec, machine: &NodeDescription) -> Result<(), String> {
     }
 }
 
-fn log_options(driver: &Driver) -> Result<(), String> {
-    let Driver { name, options } = driver;
+fn log_options(driver: &DriverConfig) -> Result<(), String> {
+    let DriverConfig { name, options } = driver;
     match options.get("mode").map_or("", String::as_str) {
         _ if name == "none" => {}
         "" | "blocking" if options.contains_key("max-buffer-size") => {

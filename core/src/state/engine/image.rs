@@ -33,7 +33,7 @@ pub struct Image {
     /// The command shown by `docker ps`, unless the service sets one.
     pub command: Option<String>,
     /// What the process prints.
-    pub output: Vec<Output>,
+    pub output: Vec<OutputLine>,
     /// How the process answers requests.
     pub serving: Serving,
     /// Whether every node has the image from the start.
@@ -102,7 +102,8 @@ pub enum OnSigterm {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-pub struct Output {
+#[cfg_attr(feature = "schema", schemars(rename = "Output"))]
+pub struct OutputLine {
     /// The text of the line.
     pub line: String,
     /// When it is first printed, after the start of the process; at once by default.

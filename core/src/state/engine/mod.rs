@@ -14,13 +14,13 @@ mod timing;
 
 pub use checks::{check_create, check_networks, check_start, check_task};
 pub use host::{Hosts, LocalEndpoint, LocalNetwork, is_predefined_network};
-pub use image::{Behaviour, Health, Image, OnSigterm, Output, SERVICE_TIME, Serving};
+pub use image::{Behaviour, Health, Image, OnSigterm, OutputLine, SERVICE_TIME, Serving};
 pub use image_store::{
     ALL_OTHER_IMAGES, Content, ImageStore, Images, LocalImage, image_id, split_name,
 };
 pub use ports::{BoundPort, HostPorts, endpoint_error};
-pub use session::{Assignments, Report};
-pub use timing::{STORAGE_PLUGIN_NS, Timing};
+pub use session::{Assignments, StatusReport};
+pub use timing::{EngineTiming, STORAGE_PLUGIN_NS};
 
 use crate::base::collections::BTreeMap;
 use crate::state::model::LocalVolume;

@@ -33,10 +33,10 @@ impl From<PortConfig> for BoundPort {
 
 /// The ports of all machines that are not held by tasks, by hostname.
 #[derive(Clone, Debug, Default)]
-pub struct HostPorts(BTreeMap<String, Machine>);
+pub struct HostPorts(BTreeMap<String, MachinePorts>);
 
 #[derive(Clone, Debug, Default)]
-struct Machine {
+struct MachinePorts {
     /// Ports with their standalone container; none for those that the scenario takes.
     held: Vec<(Option<TaskId>, BoundPort)>,
     /// The ephemeral port that was bound last.
@@ -64,7 +64,7 @@ impl HostPorts {
         wanted: &[BoundPort],
         busy: &[BoundPort],
     ) -> Result<Vec<BoundPort>, String> {
-        let unused = Machine::default();
+        let unused = MachinePorts::default();
         let machine = self.0.get(host).unwrap_or(&unused);
         let mut taken: BTreeMap<(PortProtocol, u32), Vec<Option<IpAddr>>> = BTreeMap::new();
         for BoundPort { port, address } in machine.held.iter().map(|(_, it)| it).chain(busy) {

@@ -18,7 +18,7 @@ pub struct Assignments {
 
 /// A status report for a task.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Report {
+pub struct StatusReport {
     /// The agent's node.
     pub node: NodeId,
     /// The task.

@@ -21,7 +21,7 @@ pub const STORAGE_PLUGIN_NS: u64 = 500 * MILLISECOND;
 /// Durations of engine operations, in nanoseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Timing {
+pub struct EngineTiming {
     /// Creating a container from a local image: from PREPARING to READY.
     pub container_create_ns: u64,
     /// Starting a container: from STARTING until its process runs.
@@ -36,7 +36,7 @@ pub struct Timing {
     pub node_boot_ns: u64,
 }
 
-impl Default for Timing {
+impl Default for EngineTiming {
     fn default() -> Self {
         Self {
             container_create_ns: 450 * MILLISECOND,

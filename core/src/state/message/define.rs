@@ -2,7 +2,7 @@
 
 /// The declaration of a message, as translators need it.
 #[derive(Clone, Copy, Debug)]
-pub struct Entry {
+pub struct CatalogueEntry {
     /// The stable code.
     pub code: &'static str,
     /// The purpose of the message.
@@ -38,7 +38,7 @@ macro_rules! messages {
         )*
 
         /// The messages of this file.
-        pub(super) const CATALOG: &[$crate::state::message::Entry] = &[$($crate::state::message::Entry {
+        pub(super) const CATALOG: &[$crate::state::message::CatalogueEntry] = &[$($crate::state::message::CatalogueEntry {
             code: concat!($part, ".", stringify!($code)),
             about: concat!($($about),+),
             english: $english,

@@ -31,7 +31,7 @@ use std::fmt;
 use serde::ser::{Serialize, SerializeMap, SerializeStruct, Serializer};
 
 pub use argument::{AnyOf, Argument, CommandLine, Parameter, UpdateKind};
-pub use define::Entry;
+pub use define::CatalogueEntry;
 use define::messages;
 pub use read::Shape;
 pub use wording::{any_of, listed};
@@ -150,7 +150,7 @@ pub fn joined(
 }
 
 /// All messages.
-pub fn catalog() -> impl Iterator<Item = &'static Entry> {
+pub fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
     let parts = [
         check::CATALOG,
         cluster::CATALOG,

@@ -43,14 +43,14 @@ impl Shape {
 }
 
 #[derive(Deserialize)]
-struct Stored {
+struct StoredMessage {
     code: String,
     args: Map<String, Value>,
 }
 
 impl<'de> Deserialize<'de> for Message {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let Stored { code, args } = Stored::deserialize(deserializer)?;
+        let StoredMessage { code, args } = StoredMessage::deserialize(deserializer)?;
         let entry = catalog().find(|entry| entry.code == code);
         let entry = entry.ok_or_else(|| D::Error::custom(format!("unknown message `{code}`")))?;
         let parameters = entry.wording.names.iter().zip(entry.shapes);

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Annotations, Cidr, Driver, Labels, Meta};
+use super::{Annotations, Cidr, DriverConfig, Labels, Meta};
 use crate::base::ids::{ConfigId, SecretId};
 use crate::base::time::SimTime;
 
@@ -181,7 +181,7 @@ pub struct ClusterSpec {
     #[serde(skip_serializing_if = "is_default")]
     pub encryption_config: EncryptionConfig,
     /// The default log driver for tasks.
-    pub task_log_driver: Option<Arc<Driver>>,
+    pub task_log_driver: Option<Arc<DriverConfig>>,
 }
 
 impl Default for ClusterSpec {

@@ -37,7 +37,7 @@ pub use runtime::{
     SelinuxContext, Ulimit,
 };
 pub use service::{
-    ContainerSpec, Driver, Endpoint, EndpointMode, EndpointSpec, FailureAction, HealthConfig,
+    ContainerSpec, DriverConfig, Endpoint, EndpointMode, EndpointSpec, FailureAction, HealthConfig,
     JobStatus, Mount, MountOptions, MountType, Placement, PortConfig, PortProtocol, PublishMode,
     PullOptions, ResourceAmounts, ResourceRequirements, RestartCondition, RestartPolicy, Service,
     ServiceMode, ServiceSpec, TaskSpec, UpdateConfig, UpdateOrder, UpdateState, UpdateStatus,

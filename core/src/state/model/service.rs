@@ -151,7 +151,7 @@ pub struct TaskSpec {
     /// Constraints on its node.
     pub placement: Placement,
     /// The log driver.
-    pub log_driver: Option<Arc<Driver>>,
+    pub log_driver: Option<Arc<DriverConfig>>,
     /// The networks to attach to.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub networks: Vec<NetworkAttachmentConfig>,
@@ -390,7 +390,7 @@ pub struct Placement {
 /// A driver and its options.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-pub struct Driver {
+pub struct DriverConfig {
     /// Its name.
     pub name: String,
     /// Its options.

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Driver, Endpoint, GenericResource, Meta, NetworkAttachment, Node, PortConfig, PublishMode,
-    Service, TaskSpec, Text, Version, VolumeAttachment,
+    DriverConfig, Endpoint, GenericResource, Meta, NetworkAttachment, Node, PortConfig,
+    PublishMode, Service, TaskSpec, Text, Version, VolumeAttachment,
 };
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
@@ -43,7 +43,7 @@ pub struct Task {
     /// Its published ports.
     pub endpoint: Option<Arc<Endpoint>>,
     /// The log driver.
-    pub log_driver: Option<Arc<Driver>>,
+    pub log_driver: Option<Arc<DriverConfig>>,
     /// The generic resources assigned to it.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub assigned_generic_resources: Vec<GenericResource>,

@@ -2,7 +2,7 @@
 //!
 //! All hosts can reach each other unless a fault says otherwise, so only exceptions are stored:
 //! links with a different latency, and partitions. Swarm traffic uses connections, which need both
-//! directions ([`Network::connects`]): a one-way partition is enough to separate two nodes.
+//! directions ([`HostNetwork::connects`]): a one-way partition is enough to separate two nodes.
 //!
 //! Not modelled: bandwidth, and packet loss.
 
@@ -57,7 +57,7 @@ impl Partition {
 
 /// The network between hosts.
 #[derive(Clone, Debug)]
-pub struct Network {
+pub struct HostNetwork {
     latency_ns: u64,
     /// Links with a different latency.
     slow: DiGraphMap<NodeId, u64, BuildHasherDefault<DefaultHasher>>,
@@ -70,13 +70,13 @@ pub struct Network {
     changes: u64,
 }
 
-impl Default for Network {
+impl Default for HostNetwork {
     fn default() -> Self {
         Self::new(LATENCY_NS)
     }
 }
 
-impl Network {
+impl HostNetwork {
     /// A network in which all links have this latency.
     pub fn new(latency_ns: u64) -> Self {
         Self {
@@ -262,7 +262,7 @@ mod tests {
 
     #[test]
     fn a_partition_has_sides_and_heals() {
-        let mut network = Network::default();
+        let mut network = HostNetwork::default();
         network.partition(
             "rack",
             Partition {
@@ -283,7 +283,7 @@ mod tests {
 
     #[test]
     fn a_one_way_partition_separates_two_hosts() {
-        let mut network = Network::default();
+        let mut network = HostNetwork::default();
         network.partition(
             "one way",
             Partition {
@@ -299,7 +299,7 @@ mod tests {
 
     #[test]
     fn a_slow_link_is_slow_in_both_directions_until_it_is_not() {
-        let mut network = Network::default();
+        let mut network = HostNetwork::default();
         network.slow_down(A, B, Some(7));
         assert_eq!(network.round_trip_ns(B, A), 14);
         assert_eq!(network.latency_ns(A, C), LATENCY_NS);

@@ -8,7 +8,7 @@
 use crate::base::collections::{FlatMap, FlatSet};
 
 use super::log::{Entry, Log, Payload};
-use super::message::{Envelope, Message};
+use super::message::{Envelope, RaftMessage};
 use super::{Index, MemberId, Snapshots, Term};
 
 /// Maximum number of entries per message.
@@ -142,7 +142,7 @@ impl Member {
         self.role == Role::Leader && self.log.term_at(self.commit) == Some(self.term)
     }
 
-    fn send(&mut self, to: MemberId, message: Message) {
+    fn send(&mut self, to: MemberId, message: RaftMessage) {
         self.outbox.push(Envelope {
             from: self.id,
             to,
@@ -231,7 +231,7 @@ impl Member {
         for other in self.others() {
             self.send(
                 other,
-                Message::VoteRequest {
+                RaftMessage::VoteRequest {
                     last_index,
                     last_term,
                     is_transfer,
@@ -346,7 +346,7 @@ impl Member {
         };
         self.transferee = Some(other);
         if progress.match_index == self.log.last_index() {
-            self.send(other, Message::TimeoutNow);
+            self.send(other, RaftMessage::TimeoutNow);
         } else {
             self.send_entries(other);
         }
@@ -359,7 +359,7 @@ impl Member {
             return;
         };
         let commit = progress.match_index.min(self.commit);
-        self.send(to, Message::Heartbeat { commit });
+        self.send(to, RaftMessage::Heartbeat { commit });
     }
 
     fn send_entries(&mut self, to: MemberId) {
@@ -376,7 +376,7 @@ impl Member {
                 }
                 self.send(
                     to,
-                    Message::Append {
+                    RaftMessage::Append {
                         prev_index,
                         prev_term,
                         entries,
@@ -393,7 +393,7 @@ impl Member {
                 let voters = self.voters.iter().copied().collect();
                 self.send(
                     to,
-                    Message::Snapshot {
+                    RaftMessage::Snapshot {
                         index,
                         term,
                         voters,
@@ -491,38 +491,43 @@ impl Member {
         } = envelope;
         if term > self.term {
             match message {
-                Message::VoteRequest { is_transfer, .. } => {
+                RaftMessage::VoteRequest { is_transfer, .. } => {
                     if has_lease && !is_transfer {
                         return;
                     }
                     self.become_follower(term, None);
                 }
-                Message::Append { .. } | Message::Heartbeat { .. } | Message::Snapshot { .. } => {
+                RaftMessage::Append { .. }
+                | RaftMessage::Heartbeat { .. }
+                | RaftMessage::Snapshot { .. } => {
                     self.become_follower(term, Some(from));
                 }
                 _ => self.become_follower(term, None),
             }
         } else if term < self.term {
             // Lets a stale leader learn the current term.
-            if matches!(message, Message::Append { .. } | Message::Heartbeat { .. }) {
+            if matches!(
+                message,
+                RaftMessage::Append { .. } | RaftMessage::Heartbeat { .. }
+            ) {
                 let (index, hint) = (0, self.commit);
-                self.send(from, Message::Rejected { index, hint });
+                self.send(from, RaftMessage::Rejected { index, hint });
             }
             return;
         }
         match message {
-            Message::VoteRequest {
+            RaftMessage::VoteRequest {
                 last_index,
                 last_term,
                 ..
             } => self.decide_vote(from, last_index, last_term),
-            Message::Vote { is_granted } => {
+            RaftMessage::Vote { is_granted } => {
                 if self.role == Role::Candidate {
                     self.votes.entry(from).or_insert(is_granted);
                     self.count_votes();
                 }
             }
-            Message::Append {
+            RaftMessage::Append {
                 prev_index,
                 prev_term,
                 entries,
@@ -531,12 +536,12 @@ impl Member {
                 self.hear(from);
                 self.take_entries(from, (prev_index, prev_term), &entries, commit);
             }
-            Message::Heartbeat { commit } => {
+            RaftMessage::Heartbeat { commit } => {
                 self.hear(from);
                 self.apply(commit);
-                self.send(from, Message::HeartbeatAnswer);
+                self.send(from, RaftMessage::HeartbeatAnswer);
             }
-            Message::Snapshot {
+            RaftMessage::Snapshot {
                 index,
                 term,
                 voters,
@@ -549,12 +554,12 @@ impl Member {
                     self.voters = voters.into_iter().collect();
                 }
                 let index = self.commit;
-                self.send(from, Message::Appended { index });
+                self.send(from, RaftMessage::Appended { index });
             }
-            Message::TimeoutNow => self.campaign(true),
-            Message::Appended { index } => self.on_appended(from, index),
-            Message::Rejected { index, hint } => self.on_rejected(from, index, hint),
-            Message::HeartbeatAnswer => {
+            RaftMessage::TimeoutNow => self.campaign(true),
+            RaftMessage::Appended { index } => self.on_appended(from, index),
+            RaftMessage::Rejected { index, hint } => self.on_rejected(from, index, hint),
+            RaftMessage::HeartbeatAnswer => {
                 let behind = self.progress.get_mut(&from);
                 if let Some(progress) = behind {
                     progress.is_in_sync = progress.match_index == self.log.last_index();
@@ -572,7 +577,7 @@ impl Member {
         if is_granted {
             self.vote = Some(from);
         }
-        self.send(from, Message::Vote { is_granted });
+        self.send(from, RaftMessage::Vote { is_granted });
     }
 
     /// Accepts the sender as the leader of the current term.
@@ -594,13 +599,13 @@ impl Member {
         while prev_index < self.commit {
             let Some((entry, others)) = entries.split_first() else {
                 let index = self.commit;
-                return self.send(from, Message::Appended { index });
+                return self.send(from, RaftMessage::Appended { index });
             };
             (prev_index, prev_term, entries) = (prev_index + 1, entry.term, others);
         }
         if self.log.term_at(prev_index) != Some(prev_term) {
             let (index, hint) = (prev_index, self.hint(prev_index, prev_term));
-            return self.send(from, Message::Rejected { index, hint });
+            return self.send(from, RaftMessage::Rejected { index, hint });
         }
         let mut index = prev_index;
         for &entry in entries {
@@ -611,7 +616,7 @@ impl Member {
             }
         }
         self.apply(commit.min(index));
-        self.send(from, Message::Appended { index });
+        self.send(from, RaftMessage::Appended { index });
     }
 
     /// The last position before `index` where this log may match one whose entry there has `term`.
@@ -643,7 +648,7 @@ impl Member {
             self.send_entries(from);
         }
         if is_in_sync && self.transferee == Some(from) {
-            self.send(from, Message::TimeoutNow);
+            self.send(from, RaftMessage::TimeoutNow);
         }
     }
 

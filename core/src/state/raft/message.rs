@@ -13,12 +13,12 @@ pub struct Envelope {
     /// The sender's term.
     pub term: Term,
     /// The message.
-    pub message: Message,
+    pub message: RaftMessage,
 }
 
 /// A message.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Message {
+pub enum RaftMessage {
     /// A candidate asks for a vote.
     VoteRequest {
         /// The last entry of its log.

@@ -33,10 +33,10 @@ mod ticks;
 mod view;
 
 pub use elections::Elections;
-pub use group::{Group, News, Process, RaftEvent, Seat};
+pub use group::{Group, ProcessState, RaftEvent, RaftNews, Seat};
 pub use log::{Entry, Log, Payload};
 pub use member::{Member, Progress, Role};
-pub use message::{Envelope, Message};
+pub use message::{Envelope, RaftMessage};
 pub use surroundings::Surroundings;
 pub use ticks::{TICK_NS, Ticks};
 pub use view::{Reachability, Standing};

@@ -5,7 +5,7 @@ use super::{ELECTION_TICKS, RaftEvent, Snapshots};
 use crate::base::kernel::{EventQueue, Timer};
 use crate::base::rng::Stream;
 use crate::base::time::SimTime;
-use crate::state::network::Network;
+use crate::state::network::HostNetwork;
 
 /// What [`super::Group`] needs from a simulation whose events are of type `E`.
 pub struct Surroundings<'k, E> {
@@ -16,7 +16,7 @@ pub struct Surroundings<'k, E> {
     /// Its random stream.
     pub stream: &'k mut Stream,
     /// The network between the hosts.
-    pub network: &'k Network,
+    pub network: &'k HostNetwork,
     /// The snapshot settings.
     pub snapshots: Snapshots,
     /// The elections of a recording, if the run follows one.

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use super::group::Group;
-use super::{Index, LOST_QUORUM_TICKS, MemberId, Process, Role, Term};
+use super::{Index, LOST_QUORUM_TICKS, MemberId, ProcessState, Role, Term};
 use crate::base::ids::NodeId;
 use crate::base::time::{SECOND, SimTime};
 
@@ -131,18 +131,18 @@ impl Group {
             let member = &seat.member;
             let host_of = |id: MemberId| self.seat_of(id).map(|seat| seat.host);
             let role = match seat.process {
-                Process::Runs if member.role == Role::Candidate => {
+                ProcessState::Runs if member.role == Role::Candidate => {
                     let granted = member.votes.values().filter(|granted| **granted).count();
                     format!("candidate ({granted}/{})", member.voters.len())
                 }
-                Process::Runs => member.role.as_str().to_owned(),
-                Process::Frozen(_) => format!("{} (frozen)", member.role.as_str()),
-                Process::Gone if seat.is_locked() => "locked".to_owned(),
-                Process::Gone => "down".to_owned(),
+                ProcessState::Runs => member.role.as_str().to_owned(),
+                ProcessState::Frozen(_) => format!("{} (frozen)", member.role.as_str()),
+                ProcessState::Gone if seat.is_locked() => "locked".to_owned(),
+                ProcessState::Gone => "down".to_owned(),
             };
             let reached = member.voters.iter().filter(|&&other| {
                 other != id
-                    && seat.process == Process::Runs
+                    && seat.process == ProcessState::Runs
                     && self.seat_of(other).is_some()
                     && self.reachability(other, id, now) == Reachability::Reachable
             });

@@ -19,7 +19,8 @@ pub const INTERVAL_NS: u64 = SECOND;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-pub enum Outcome {
+#[cfg_attr(feature = "schema", schemars(rename = "Outcome"))]
+pub enum RequestResult {
     /// It was answered.
     Ok,
     /// The connection was refused.
@@ -64,13 +65,13 @@ impl Counts {
     }
 
     /// Counts a finished request.
-    pub fn count(&mut self, outcome: Outcome) {
+    pub fn count(&mut self, outcome: RequestResult) {
         match outcome {
-            Outcome::Ok => self.ok += 1,
-            Outcome::Refused => self.refused += 1,
-            Outcome::Reset => self.reset += 1,
-            Outcome::TimedOut => self.timed_out += 1,
-            Outcome::Unresolved => self.unresolved += 1,
+            RequestResult::Ok => self.ok += 1,
+            RequestResult::Refused => self.refused += 1,
+            RequestResult::Reset => self.reset += 1,
+            RequestResult::TimedOut => self.timed_out += 1,
+            RequestResult::Unresolved => self.unresolved += 1,
         }
     }
 
@@ -88,13 +89,13 @@ impl Counts {
 
 /// A finished request of a client with `log: true`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Ended {
+pub struct LoggedRequest {
     /// When it was sent.
     pub sent_ns: SimTime,
     /// When the client received the answer or gave up.
     pub ended_ns: SimTime,
     /// The result.
-    pub outcome: Outcome,
+    pub outcome: RequestResult,
     /// The node it was sent to, if any.
     pub node: Option<NodeId>,
     /// The task that answered it or should have.
@@ -123,7 +124,7 @@ pub struct Interval {
     pub causes: Vec<(Cause, u64)>,
     /// The single requests, for a client with `log: true`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub requests: Vec<Ended>,
+    pub requests: Vec<LoggedRequest>,
 }
 
 /// Total statistics of a client's requests.

@@ -14,14 +14,14 @@ use crate::state::model::{JobIteration, SlotKey, Task, TaskState};
 pub(super) struct JobTasks {
     /// Tasks that should run or have to be replaced.
     pub(super) open: BTreeSet<(SlotKey, TaskId)>,
-    done: BTreeMap<JobIteration, Done>,
+    done: BTreeMap<JobIteration, CompletedTasks>,
     /// Tasks that have failed, were replaced, and are kept.
     replaced: BTreeMap<JobIteration, BTreeSet<TaskId>>,
 }
 
 /// The completed tasks of one iteration.
 #[derive(Clone, Debug, Default)]
-pub struct Done {
+pub struct CompletedTasks {
     tasks: BTreeSet<(u64, TaskId)>,
     /// All slots below this one have a completed task.
     first_open: u64,
@@ -29,13 +29,13 @@ pub struct Done {
 
 /// The part of the index that a task belongs to.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Part {
+enum IndexPart {
     Open(SlotKey, TaskId),
     Done(JobIteration, u64, TaskId),
     Replaced(JobIteration, TaskId),
 }
 
-impl Part {
+impl IndexPart {
     fn of(task: &Task) -> Option<Self> {
         let iteration = task.job_iteration?;
         let state = task.status.state;
@@ -54,19 +54,19 @@ impl Part {
 impl JobTasks {
     /// Updates the index after a write.
     pub(super) fn write(&mut self, old: Option<&Arc<Task>>, new: Option<&Arc<Task>>) {
-        let part = |task: Option<&Arc<Task>>| task.and_then(|task| Part::of(task));
+        let part = |task: Option<&Arc<Task>>| task.and_then(|task| IndexPart::of(task));
         let (old, new) = (part(old), part(new));
         if old == new {
             return;
         }
         match old {
-            Some(Part::Open(slot, id)) => {
+            Some(IndexPart::Open(slot, id)) => {
                 self.open.remove(&(slot, id));
             }
-            Some(Part::Done(iteration, slot, id)) => {
+            Some(IndexPart::Done(iteration, slot, id)) => {
                 self.done.entry(iteration).or_default().remove(slot, id);
             }
-            Some(Part::Replaced(iteration, id)) => {
+            Some(IndexPart::Replaced(iteration, id)) => {
                 if let Some(replaced) = self.replaced.get_mut(&iteration) {
                     replaced.remove(&id);
                     if replaced.is_empty() {
@@ -77,20 +77,20 @@ impl JobTasks {
             None => {}
         }
         match new {
-            Some(Part::Open(slot, id)) => {
+            Some(IndexPart::Open(slot, id)) => {
                 self.open.insert((slot, id));
             }
-            Some(Part::Done(iteration, slot, id)) => {
+            Some(IndexPart::Done(iteration, slot, id)) => {
                 self.done.entry(iteration).or_default().insert(slot, id);
             }
-            Some(Part::Replaced(iteration, id)) => {
+            Some(IndexPart::Replaced(iteration, id)) => {
                 self.replaced.entry(iteration).or_default().insert(id);
             }
             None => {}
         }
     }
 
-    pub(super) fn done(&self, iteration: JobIteration) -> Option<&Done> {
+    pub(super) fn done(&self, iteration: JobIteration) -> Option<&CompletedTasks> {
         self.done.get(&iteration)
     }
 
@@ -107,7 +107,7 @@ impl JobTasks {
     }
 }
 
-impl Done {
+impl CompletedTasks {
     fn insert(&mut self, slot: u64, id: TaskId) {
         self.tasks.insert((slot, id));
         while self.has(self.first_open) {
@@ -145,7 +145,7 @@ mod tests {
 
     #[test]
     fn the_first_open_slot_follows_the_tasks() {
-        let mut done = Done::default();
+        let mut done = CompletedTasks::default();
         for (slot, task) in [(1, 1), (0, 2), (3, 3), (0, 4)] {
             done.insert(slot, TaskId(task));
         }

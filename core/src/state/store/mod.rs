@@ -19,30 +19,30 @@ mod transaction;
 use std::sync::Arc;
 
 pub use change::{Change, Commit, Delta};
-pub use job_tasks::Done;
-pub use transaction::{Batch, CHANGES_PER_TRANSACTION_MAX, Transaction};
+pub use job_tasks::CompletedTasks;
+pub use transaction::{CHANGES_PER_TRANSACTION_MAX, Transaction, WriteBatch};
 
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _, SortedList, VecDeque};
+use crate::base::collections::{BTreeMap, BTreeSet, SortedList, StableSort as _, VecDeque};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
 use crate::state::model::{
     Cluster, Config, JobIteration, Network, Node, Secret, Service, SlotKey, Task, Version, Volume,
 };
 use job_tasks::JobTasks;
-use table::Table;
+use table::ObjectTable;
 
 /// The replicated state of the swarm.
 #[derive(Clone, Debug, Default)]
 pub struct Store {
     version: Version,
     cluster: Arc<Cluster>,
-    nodes: Table<Node>,
-    services: Table<Service>,
-    tasks: Table<Task>,
-    networks: Table<Network>,
-    secrets: Table<Secret>,
-    configs: Table<Config>,
-    volumes: Table<Volume>,
+    nodes: ObjectTable<Node>,
+    services: ObjectTable<Service>,
+    tasks: ObjectTable<Task>,
+    networks: ObjectTable<Network>,
+    secrets: ObjectTable<Secret>,
+    configs: ObjectTable<Config>,
+    volumes: ObjectTable<Volume>,
     services_by_name: BTreeMap<String, ServiceId>,
     /// The same names in lower case.
     service_names: BTreeSet<String>,
@@ -203,7 +203,11 @@ impl Store {
     }
 
     /// The completed tasks of one iteration of a job, if there are any.
-    pub fn done_tasks_of_job(&self, id: ServiceId, iteration: JobIteration) -> Option<&Done> {
+    pub fn done_tasks_of_job(
+        &self,
+        id: ServiceId,
+        iteration: JobIteration,
+    ) -> Option<&CompletedTasks> {
         self.job_tasks(id)?.done(iteration)
     }
 
@@ -269,8 +273,8 @@ impl Store {
     }
 
     /// Starts a batch: many small writes grouped into transactions of limited size.
-    pub fn batch(&mut self, now: SimTime) -> Batch<'_> {
-        Batch::new(self, now)
+    pub fn batch(&mut self, now: SimTime) -> WriteBatch<'_> {
+        WriteBatch::new(self, now)
     }
 
     /// Skips the IDs and stamps that another store has used, so that they are unique among both.

@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 /// Objects by number. Numbers are never reused, so a deleted object leaves an empty row.
 #[derive(Clone, Debug)]
-pub(super) struct Table<T> {
+pub(super) struct ObjectTable<T> {
     rows: Vec<Option<Arc<T>>>,
     live: usize,
 }
 
-impl<T> Default for Table<T> {
+impl<T> Default for ObjectTable<T> {
     fn default() -> Self {
         Self {
             rows: Vec::new(),
@@ -18,7 +18,7 @@ impl<T> Default for Table<T> {
     }
 }
 
-impl<T> Table<T> {
+impl<T> ObjectTable<T> {
     /// The number of the next new object.
     pub(super) fn next_index(&self) -> usize {
         self.rows.len()

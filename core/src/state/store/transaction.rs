@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::Store;
 use super::change::{Change, Commit, Delta};
-use super::table::Table;
+use super::table::ObjectTable;
 use crate::base::ids::{ConfigId, NetworkId, NodeId, SecretId, ServiceId, TaskId, VolumeId};
 use crate::base::time::SimTime;
 use crate::state::model::{
@@ -29,7 +29,7 @@ pub struct Transaction<'s> {
 }
 
 /// Writes an object to its table and returns the change.
-fn write<T>(table: &mut Table<T>, index: usize, object: Option<Arc<T>>) -> Option<Delta<T>> {
+fn write<T>(table: &mut ObjectTable<T>, index: usize, object: Option<Arc<T>>) -> Option<Delta<T>> {
     let old = table.set(index, object.clone());
     match (old, object) {
         (None, Some(new)) => Some(Delta::Created(new)),
@@ -248,7 +248,7 @@ impl<'s> Transaction<'s> {
     }
 }
 
-fn undo<T>(table: &mut Table<T>, index: usize, delta: &Delta<T>) {
+fn undo<T>(table: &mut ObjectTable<T>, index: usize, delta: &Delta<T>) {
     table.set(index, delta.before().cloned());
     if delta.before().is_none() {
         table.forget_last(index);
@@ -350,11 +350,11 @@ fn row<T: Default>(index: &mut Vec<T>, place: usize) -> &mut T {
 /// [`CHANGES_PER_TRANSACTION_MAX`] changes; then it is committed and the next one starts.
 #[derive(Debug)]
 #[must_use = "a batch has to be committed"]
-pub struct Batch<'s> {
+pub struct WriteBatch<'s> {
     transaction: Transaction<'s>,
 }
 
-impl<'s> Batch<'s> {
+impl<'s> WriteBatch<'s> {
     pub(super) fn new(store: &'s mut Store, now: SimTime) -> Self {
         Self {
             transaction: Transaction::begin(store, now),

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::{Goal, GoalState, judge};
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::run::scenario::{Action, Expectation, Scenario, Step};
 
 /// The result of a learner in a lesson.

@@ -49,7 +49,7 @@ impl fmt::Display for Error {
 
 /// How far a learner is.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Verdict {
+pub enum LessonVerdict {
     /// Every goal will be reached.
     Solved,
     /// A goal is not reached yet.
@@ -86,7 +86,7 @@ pub enum GoalState {
     Lost,
 }
 
-impl Verdict {
+impl LessonVerdict {
     /// Whether the lesson is solved.
     pub fn is_solved(&self) -> bool {
         *self == Self::Solved
@@ -100,7 +100,7 @@ pub fn begin(scenario: Scenario) -> Result<Console, Error> {
     };
     let begins = lesson.begins;
     let mut console = Console::new(scenario).map_err(Error::Scenario)?;
-    console.present_mut().go_to_moment(begins);
+    console.state_mut().go_to_moment(begins);
     // The learner reads about events from here on.
     let _ = console.type_line("events");
     Ok(console)
@@ -117,13 +117,13 @@ pub fn type_lines(console: &mut Console, text: &str) {
 }
 
 /// Plays a copy of a session to the end of its lesson and judges it.
-pub fn verdict(console: &Console, language: &str) -> Verdict {
+pub fn verdict(console: &Console, language: &str) -> LessonVerdict {
     let goals = goals(console, language);
     let first = |state: GoalState| goals.iter().find(|goal| goal.state == state).cloned();
     match (first(GoalState::Lost), first(GoalState::Open)) {
-        (Some(goal), _) => Verdict::Lost(goal),
-        (None, Some(goal)) => Verdict::Open(goal),
-        (None, None) => Verdict::Solved,
+        (Some(goal), _) => LessonVerdict::Lost(goal),
+        (None, Some(goal)) => LessonVerdict::Open(goal),
+        (None, None) => LessonVerdict::Solved,
     }
 }
 

@@ -1,7 +1,7 @@
 //! Proves that a lesson can be solved, and only by solving it.
 
-use super::{Error, Verdict, begin, type_lines, verdict};
-use crate::base::collections::Order as _;
+use super::{Error, LessonVerdict, begin, type_lines, verdict};
+use crate::base::collections::StableSort as _;
 use crate::run::report::outcome::Outcome;
 use crate::run::scenario::{Lesson, Question, Scenario, Translated};
 use crate::run::simulation::{ExpectationOutcome, Options};
@@ -49,7 +49,7 @@ pub fn prove(scenario: &Scenario, seed_count: u64) -> Result<Vec<String>, Error>
         let also = also.map(|(index, lines)| (format!("`also` {}", index + 1), lines));
         let solutions = [("`solution`".to_owned(), &lesson.solution)];
         for (name, lines) in solutions.into_iter().chain(also) {
-            if let Verdict::Open(goal) | Verdict::Lost(goal) = play(lines) {
+            if let LessonVerdict::Open(goal) | LessonVerdict::Lost(goal) = play(lines) {
                 let fault = format!(
                     "{name} does not reach goal {}: {}",
                     goal.index + 1,

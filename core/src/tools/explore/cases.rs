@@ -1,9 +1,9 @@
 //! Chooses the cases of a check: single faults, or a sample of them, and random combinations.
 
 use super::check::{Case, Search};
-use super::fault::{Fault, Mishap, Target};
+use super::fault::{Mishap, Target, TimedFault};
 use super::undisturbed;
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
 use crate::base::rng::Stream;
 use crate::run::scenario::{Action, Scenario};
 
@@ -15,7 +15,7 @@ pub(super) fn singles(
     scenario: &Scenario,
     run: &undisturbed::Undisturbed,
     search: &Search,
-) -> Vec<Fault> {
+) -> Vec<TimedFault> {
     let mut faults = Vec::new();
     let kinds = |target: Target| {
         let kinds = search.kinds.iter().copied();
@@ -43,7 +43,7 @@ pub(super) fn singles(
         let of_tasks =
             tasks.flat_map(|name| kinds(Target::Task).map(move |kind| (kind, name, moment.at)));
         let all = of_nodes.chain(of_zones).chain(of_tasks);
-        faults.extend(all.map(|(kind, subject, until_ns)| Fault {
+        faults.extend(all.map(|(kind, subject, until_ns)| TimedFault {
             at_ns: moment.at,
             until_ns,
             mishap: Mishap {
@@ -77,7 +77,7 @@ fn zones(scenario: &Scenario) -> Vec<(String, Vec<&str>)> {
 
 /// The runs without faults, then every single fault with every seed, or a random sample if there are too
 /// many, then random combinations.
-pub(super) fn cases(singles: &[Fault], seeds: &[u64], search: &Search) -> Vec<Case> {
+pub(super) fn cases(singles: &[TimedFault], seeds: &[u64], search: &Search) -> Vec<Case> {
     let mut lots = Stream::new(seeds.first().copied().unwrap_or_default(), "explore");
     let case = |seed, faults| Case { seed, faults };
     let mut cases: Vec<Case> = seeds.iter().map(|&seed| case(seed, Vec::new())).collect();
@@ -88,7 +88,7 @@ pub(super) fn cases(singles: &[Fault], seeds: &[u64], search: &Search) -> Vec<Ca
     let alone = singles
         .iter()
         .flat_map(|fault| seeds.iter().map(move |&seed| (seed, fault)));
-    let mut alone: Vec<(u64, &Fault)> = alone.collect();
+    let mut alone: Vec<(u64, &TimedFault)> = alone.collect();
     let is_sampled = alone.len() > left;
     if is_sampled {
         lots.shuffle(&mut alone);
@@ -132,7 +132,7 @@ pub(super) fn cases(singles: &[Fault], seeds: &[u64], search: &Search) -> Vec<Ca
 
 /// Orders seeds with faults so that each fault comes once before any comes again. Zones are few and
 /// matter most, so they come first.
-fn different_first(cases: Vec<(u64, &Fault)>) -> Vec<(u64, &Fault)> {
+fn different_first(cases: Vec<(u64, &TimedFault)>) -> Vec<(u64, &TimedFault)> {
     let mut counts: BTreeMap<&Mishap, usize> = BTreeMap::new();
     let mut rounds = Vec::new();
     for (seed, fault) in cases {
@@ -147,11 +147,11 @@ fn different_first(cases: Vec<(u64, &Fault)>) -> Vec<(u64, &Fault)> {
 
 /// Faults of different nodes and tasks that overlap in time. `by_subject` has indexes of `singles`.
 fn together(
-    singles: &[Fault],
+    singles: &[TimedFault],
     by_subject: &BTreeMap<&str, Vec<usize>>,
     count: usize,
     lots: &mut Stream,
-) -> Option<Vec<Fault>> {
+) -> Option<Vec<TimedFault>> {
     let first = singles.get(pick(lots, singles.len()))?;
     let start = singles.partition_point(|other| other.at_ns < first.at_ns);
     let overlapping = start..singles.partition_point(|other| other.at_ns <= first.until_ns);

@@ -7,14 +7,14 @@
 use serde::Serialize;
 
 use super::cases::{cases, singles};
-use super::fault::{Fault, Kind};
+use super::fault::{Kind, TimedFault};
 use super::findings::Findings;
 use super::requirement::{Cost, Judged, Requirement, requirements};
 use super::undisturbed;
-use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
-use crate::run::report::problems::{Problem, Severity};
+use crate::run::report::problems::{Problem, ProblemSeverity};
 use crate::run::scenario::{Scenario, Step};
 use crate::run::simulation::{Options, Simulation};
 use crate::state::context::Ties;
@@ -63,7 +63,7 @@ pub struct Case {
     /// The seed.
     pub seed: u64,
     /// The faults in order of time.
-    pub faults: Vec<Fault>,
+    pub faults: Vec<TimedFault>,
 }
 
 /// A prepared search. Its cases are independent and can run in parallel.
@@ -83,7 +83,7 @@ pub struct Check {
 
 /// The requirements that a run violates, by number, with the effect. For a run with several faults, only
 /// violations that need all of them count.
-pub type Verdict = Vec<(usize, Cost)>;
+pub type Violations = Vec<(usize, Cost)>;
 
 /// Runs a whole search, one case after the other.
 pub fn check(
@@ -92,8 +92,8 @@ pub fn check(
     search: &Search,
 ) -> Result<Findings, Diagnostics> {
     let check = Check::new(scenario, options, search)?;
-    let mut player = Player::default();
-    let mut verdicts = vec![Verdict::new(); check.cases.len()];
+    let mut player = CheckPlayer::default();
+    let mut verdicts = vec![Violations::new(); check.cases.len()];
     for number in check.play_order() {
         verdicts[number] = player.play(&check, &check.cases[number]);
     }
@@ -154,7 +154,7 @@ impl Check {
     pub fn failing_problems(&self) -> impl Iterator<Item = &Problem> {
         self.problems.iter().filter(|problem| {
             let is_step = matches!(problem, Problem::Line(_) | Problem::Fault(_));
-            !is_step || problem.severity() == Severity::Error
+            !is_step || problem.severity() == ProblemSeverity::Error
         })
     }
 
@@ -175,7 +175,7 @@ impl Check {
         }
     }
 
-    /// The numbers of the cases in the order that is fastest for a [`Player`].
+    /// The numbers of the cases in the order that is fastest for a [`CheckPlayer`].
     pub fn play_order(&self) -> Vec<usize> {
         let mut order: Vec<usize> = (0..self.cases.len()).collect();
         order.order_by_key(|&number| {
@@ -185,18 +185,18 @@ impl Check {
         order
     }
 
-    /// Runs a case. A [`Player`] is faster for many.
-    pub fn play(&self, case: &Case) -> Verdict {
-        Player::default().play(self, case)
+    /// Runs a case. A [`CheckPlayer`] is faster for many.
+    pub fn play(&self, case: &Case) -> Violations {
+        CheckPlayer::default().play(self, case)
     }
 
     /// The findings from the verdicts on all cases, in their order.
-    pub fn findings(self, verdicts: Vec<Verdict>) -> Findings {
+    pub fn findings(self, verdicts: Vec<Violations>) -> Findings {
         Findings::new(self, verdicts)
     }
 
     /// The findings from the cases that have a verdict. The others count as missing.
-    pub fn findings_of_played(mut self, verdicts: Vec<Option<Verdict>>) -> Findings {
+    pub fn findings_of_played(mut self, verdicts: Vec<Option<Violations>>) -> Findings {
         let total = self.cases.len();
         let cases = std::mem::take(&mut self.cases).into_iter().zip(verdicts);
         let played = cases.filter_map(|(case, verdict)| Some((case, verdict?)));
@@ -213,7 +213,7 @@ impl Check {
         let mut scenario = self.scenario.clone();
         scenario.seed = case.seed;
         scenario.ties = self.options.ties.unwrap_or(scenario.ties);
-        let steps = case.faults.iter().flat_map(Fault::steps);
+        let steps = case.faults.iter().flat_map(TimedFault::steps);
         scenario.steps.extend(steps);
         scenario.steps.order_by_key(|step| step.at);
         scenario.until = self.until(case);
@@ -273,23 +273,23 @@ impl Check {
 /// Up to its first fault a case equals the run without faults, so it continues from a copy of that. The
 /// next case is fast if it has the same seed and its first fault is not earlier.
 #[derive(Clone, Debug, Default)]
-pub struct Player {
-    undisturbed: Option<Undisturbed>,
+pub struct CheckPlayer {
+    undisturbed: Option<BranchPoint>,
     /// The requirements that parts of combinations violate. Many combinations share a part.
     parts: BTreeMap<Case, Vec<usize>>,
 }
 
 /// The run without faults, just before a moment.
 #[derive(Clone, Debug)]
-struct Undisturbed {
+struct BranchPoint {
     seed: u64,
     before: SimTime,
     run: Box<Simulation>,
 }
 
-impl Player {
+impl CheckPlayer {
     /// Runs a case. All cases have to be of the same check.
-    pub fn play(&mut self, check: &Check, case: &Case) -> Verdict {
+    pub fn play(&mut self, check: &Check, case: &Case) -> Violations {
         self.advance(check, case);
         let mut broken = self.broken(check, case);
         if case.faults.len() > 1 {
@@ -324,7 +324,7 @@ impl Player {
         let mut run =
             known.map_or_else(|| Box::new(check.undisturbed(case.seed)), |known| known.run);
         run.run_up_to(first);
-        self.undisturbed = Some(Undisturbed {
+        self.undisturbed = Some(BranchPoint {
             seed: case.seed,
             before: first,
             run,
@@ -333,12 +333,12 @@ impl Player {
 
     /// The requirements that a case violates. Its first fault must not be earlier than the present moment
     /// of the run without faults.
-    fn broken(&self, check: &Check, case: &Case) -> Verdict {
+    fn broken(&self, check: &Check, case: &Case) -> Violations {
         let Some(undisturbed) = &self.undisturbed else {
-            return Verdict::new();
+            return Violations::new();
         };
         let mut run = undisturbed.run.fork();
-        let mut steps: Vec<Step> = case.faults.iter().flat_map(Fault::steps).collect();
+        let mut steps: Vec<Step> = case.faults.iter().flat_map(TimedFault::steps).collect();
         steps.order_by_key(|step| step.at);
         run.add_steps(steps, check.until(case));
         run.run_to_end();
@@ -358,7 +358,7 @@ fn problems(run: &undisturbed::Undisturbed, only_expected: bool) -> Vec<Problem>
         Problem::Line(_) | Problem::Fault(_) => true,
         Problem::Expectation(_) => false,
         Problem::Short(_) | Problem::Loop(_) => {
-            !only_expected && problem.severity() > Severity::Expected
+            !only_expected && problem.severity() > ProblemSeverity::Expected
         }
     });
     problems.cloned().collect()

@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::batch::{Batch, Header, Input, Invalid, from_line, to_line};
-use super::check::{Case, Check, Player, Search, Verdict};
+use super::batch::{Batch, BatchInput, Header, Invalid, from_line, to_line};
+use super::check::{Case, Check, CheckPlayer, Search, Violations};
 use super::findings::Findings;
 use super::requirement::{Cost, Requirement};
 use crate::base::diagnostic::Diagnostics;
@@ -20,23 +20,23 @@ pub struct CheckBatch {
 }
 
 #[derive(Serialize)]
-struct Record<'c> {
+struct CheckRecord<'c> {
     #[serde(flatten)]
     header: Header,
     #[serde(flatten)]
     case: &'c Case,
-    broken: Vec<Violation<&'c Requirement, &'c Message>>,
+    broken: Vec<StoredViolation<&'c Requirement, &'c Message>>,
 }
 
 /// The part of a record that the batch does not know already.
 #[derive(Deserialize)]
-struct Stored {
-    broken: Vec<Violation<serde::de::IgnoredAny, Message>>,
+struct StoredCheckRun {
+    broken: Vec<StoredViolation<serde::de::IgnoredAny, Message>>,
 }
 
 /// A violated requirement: written from references, read as values.
 #[derive(Serialize, Deserialize)]
-struct Violation<R, M> {
+struct StoredViolation<R, M> {
     /// The index in [`Findings::promises`].
     index: usize,
     promise: R,
@@ -47,7 +47,11 @@ struct Violation<R, M> {
 
 impl CheckBatch {
     /// Lists the runs. `scenario` is the parsed `input`.
-    pub fn new(input: &Input, scenario: &Scenario, search: &Search) -> Result<Self, Diagnostics> {
+    pub fn new(
+        input: &BatchInput,
+        scenario: &Scenario,
+        search: &Search,
+    ) -> Result<Self, Diagnostics> {
         let check = Check::new(scenario, input.options, search)?;
         Ok(Self {
             id: input.id(&serde_json::json!({ "check": search })),
@@ -62,7 +66,7 @@ impl CheckBatch {
     }
 
     /// The findings from the verdicts on the first runs. They do not hold unless these are all runs.
-    pub fn findings(&self, verdicts: Vec<Verdict>) -> Findings {
+    pub fn findings(&self, verdicts: Vec<Violations>) -> Findings {
         let mut by_case = vec![None; self.order.len()];
         for (&case, verdict) in self.order.iter().zip(verdicts) {
             by_case[case] = Some(verdict);
@@ -72,8 +76,8 @@ impl CheckBatch {
 }
 
 impl Batch for CheckBatch {
-    type Player = Player;
-    type Summary = Verdict;
+    type Player = CheckPlayer;
+    type Summary = Violations;
 
     fn id(&self) -> &str {
         &self.id
@@ -85,21 +89,21 @@ impl Batch for CheckBatch {
 
     fn play(
         &self,
-        player: &mut Player,
+        player: &mut CheckPlayer,
         number: usize,
         records: Option<&mut String>,
-    ) -> Result<Verdict, Invalid> {
+    ) -> Result<Violations, Invalid> {
         let case = &self.check.cases[self.order[number]];
         let verdict = player.play(&self.check, case);
         if let Some(records) = records {
-            let broken = verdict.iter().map(|(index, cost)| Violation {
+            let broken = verdict.iter().map(|(index, cost)| StoredViolation {
                 index: *index,
                 promise: &self.check.promises[*index].promise,
                 size: cost.size,
                 message: &cost.message,
                 remedy: cost.remedy.as_ref(),
             });
-            records.push_str(&to_line(&Record {
+            records.push_str(&to_line(&CheckRecord {
                 header: Header::of(self, number),
                 case,
                 broken: broken.collect(),
@@ -108,8 +112,8 @@ impl Batch for CheckBatch {
         Ok(verdict)
     }
 
-    fn read(&self, record: &str) -> Result<Verdict, String> {
-        let Stored { broken } = from_line(record)?;
+    fn read(&self, record: &str) -> Result<Violations, String> {
+        let StoredCheckRun { broken } = from_line(record)?;
         let broken = broken.into_iter().map(|one| {
             if one.index >= self.check.promises.len() {
                 return Err(format!("there is no requirement {}", one.index));

@@ -6,10 +6,12 @@ use super::check::Case as Run;
 use super::fault::{Kind, Mishap, Target};
 use super::findings::{Finding, Findings, Way};
 use super::requirement::{Cost, Requirement};
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
 use crate::base::time::{briefly, format_duration};
-use crate::run::report::document::{Case, Document, Item, Part, Place, Verdict};
-use crate::run::report::problems::Severity;
+use crate::run::report::document::{
+    Document, DocumentPart, FileLocation, ListItem, Rating, TestCase,
+};
+use crate::run::report::problems::ProblemSeverity;
 use crate::state::message::listed;
 
 /// How much a document shows.
@@ -41,7 +43,7 @@ impl Extent {
 
 /// What fails. The processes of all tasks are one cause: a restart is the same on every node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Cause<'f> {
+enum FailingPart<'f> {
     Nothing,
     Node(&'f str),
     Zone(&'f str),
@@ -49,7 +51,7 @@ enum Cause<'f> {
     Several(&'f [Mishap]),
 }
 
-impl<'f> Cause<'f> {
+impl<'f> FailingPart<'f> {
     fn of(mishaps: &'f [Mishap]) -> Self {
         match mishaps {
             [] => Self::Nothing,
@@ -77,7 +79,7 @@ impl<'f> Cause<'f> {
 }
 
 /// What one cause does to one requirement.
-struct Effect<'f> {
+struct FaultEffect<'f> {
     promise: &'f Requirement,
     /// The worst case.
     cost: &'f Cost,
@@ -85,7 +87,7 @@ struct Effect<'f> {
     kinds: BTreeSet<Kind>,
 }
 
-impl<'f> Effect<'f> {
+impl<'f> FaultEffect<'f> {
     fn add(&mut self, way: &'f Way) {
         self.kinds.extend(way.mishaps.iter().map(|one| one.kind));
         if way.cost.size > self.cost.size {
@@ -122,15 +124,15 @@ fn heading(promise: &Requirement) -> String {
 }
 
 /// A cause with its effects, the worst first.
-struct Group<'f> {
-    cause: Cause<'f>,
-    effects: Vec<Effect<'f>>,
+struct EffectGroup<'f> {
+    cause: FailingPart<'f>,
+    effects: Vec<FaultEffect<'f>>,
 }
 
-impl Group<'_> {
+impl EffectGroup<'_> {
     /// The greater, the worse: what does not end by itself counts first, then how long the rest lasts.
     fn harm(&self) -> (bool, usize, u64, usize) {
-        let is_lasting = |effect: &&Effect<'_>| match effect.promise {
+        let is_lasting = |effect: &&FaultEffect<'_>| match effect.promise {
             Requirement::Recovers { .. } | Requirement::Updated { .. } => true,
             Requirement::Expected { .. } => effect.cost.size == 0,
             _ => false,
@@ -141,7 +143,7 @@ impl Group<'_> {
             .iter()
             .filter(|effect| !matches!(effect.promise, Requirement::Answered { .. }));
         let sum_ns = durations.map(|effect| effect.cost.size).sum();
-        let is_calm = self.cause == Cause::Nothing;
+        let is_calm = self.cause == FailingPart::Nothing;
         (is_calm, lasting, sum_ns, self.effects.len())
     }
 
@@ -160,10 +162,10 @@ impl Group<'_> {
                 .effects
                 .iter()
                 .filter(|effect| heading(effect.promise) == kind);
-            let texts: Vec<String> = alike.clone().map(Effect::text).collect();
+            let texts: Vec<String> = alike.clone().map(FaultEffect::text).collect();
             let kinds: BTreeSet<Kind> = alike.flat_map(|effect| &effect.kinds).copied().collect();
             let mut line = format!("{kind}: {}", listed(&texts));
-            if matches!(self.cause, Cause::Node(_)) {
+            if matches!(self.cause, FailingPart::Node(_)) {
                 let kinds: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
                 let _ = write!(line, " [{}]", kinds.join(", "));
             }
@@ -174,8 +176,8 @@ impl Group<'_> {
 }
 
 /// The violations by cause, the worst first.
-fn groups(findings: &Findings) -> Vec<Group<'_>> {
-    let mut groups: BTreeMap<Cause<'_>, BTreeMap<usize, Effect<'_>>> = BTreeMap::new();
+fn groups(findings: &Findings) -> Vec<EffectGroup<'_>> {
+    let mut groups: BTreeMap<FailingPart<'_>, BTreeMap<usize, FaultEffect<'_>>> = BTreeMap::new();
     for (number, finding) in findings.promises.iter().enumerate() {
         // What is violated without any failure is not the fault of one.
         let calm = finding.ways.iter().find(|way| way.mishaps.is_empty());
@@ -184,8 +186,8 @@ fn groups(findings: &Findings) -> Vec<Group<'_>> {
             None => &finding.ways[..],
         };
         for way in ways {
-            let effects = groups.entry(Cause::of(&way.mishaps)).or_default();
-            let effect = effects.entry(number).or_insert_with(|| Effect {
+            let effects = groups.entry(FailingPart::of(&way.mishaps)).or_default();
+            let effect = effects.entry(number).or_insert_with(|| FaultEffect {
                 promise: &finding.promise,
                 cost: &way.cost,
                 worst: &way.worst,
@@ -195,11 +197,11 @@ fn groups(findings: &Findings) -> Vec<Group<'_>> {
         }
     }
     let groups = groups.into_iter().map(|(cause, effects)| {
-        let mut effects: Vec<Effect<'_>> = effects.into_values().collect();
+        let mut effects: Vec<FaultEffect<'_>> = effects.into_values().collect();
         effects.order_by(|a, b| b.cost.size.cmp(&a.cost.size));
-        Group { cause, effects }
+        EffectGroup { cause, effects }
     });
-    let mut groups: Vec<Group<'_>> = groups.collect();
+    let mut groups: Vec<EffectGroup<'_>> = groups.collect();
     groups.order_by(|a, b| b.harm().cmp(&a.harm()));
     groups
 }
@@ -210,17 +212,17 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
     let mut parts = Vec::new();
     let problems = findings.problems.iter().map(|problem| {
         let verdict = match problem.severity() {
-            Severity::Error => Verdict::Bad,
-            Severity::Warning | Severity::Expected => Verdict::Warning,
+            ProblemSeverity::Error => Rating::Bad,
+            ProblemSeverity::Warning | ProblemSeverity::Expected => Rating::Warning,
         };
         let remedy = problem.remedy().map(|remedy| format!("→ {remedy}"));
         let details = problem.why().map(|why| why.trim_end().to_owned());
         let details = details.into_iter().chain(remedy);
-        Item::judged(verdict, problem.to_string()).with(details.filter(|_| extent.has_details))
+        ListItem::judged(verdict, problem.to_string()).with(details.filter(|_| extent.has_details))
     });
-    let problems: Vec<Item> = problems.collect();
+    let problems: Vec<ListItem> = problems.collect();
     if !problems.is_empty() {
-        parts.push(Part::List(problems));
+        parts.push(DocumentPart::List(problems));
     }
     let shown = groups.iter().take(extent.failure_count_max);
     let items = shown.map(|group| {
@@ -229,26 +231,26 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
         } else {
             Vec::new()
         };
-        Item::judged(Verdict::Bad, group.cause.text()).with(details)
+        ListItem::judged(Rating::Bad, group.cause.text()).with(details)
     });
-    let mut items: Vec<Item> = items.collect();
+    let mut items: Vec<ListItem> = items.collect();
     if groups.len() > items.len() {
         let left = groups.len() - items.len();
         let plural = if left == 1 { "" } else { "s" };
         let text = format!("and {left} more failure{plural} with less effect");
-        items.push(Item::new(text));
+        items.push(ListItem::new(text));
     }
     if !items.is_empty() {
-        parts.push(Part::List(items));
+        parts.push(DocumentPart::List(items));
     }
     let broken = || findings.promises.iter().filter(|one| !one.ways.is_empty());
     if extent.has_details {
-        let remedies: Vec<Item> = remedies(broken());
+        let remedies: Vec<ListItem> = remedies(broken());
         if !remedies.is_empty() {
-            parts.push(Part::Heading("What helps".to_owned()));
-            parts.push(Part::List(remedies));
+            parts.push(DocumentPart::Heading("What helps".to_owned()));
+            parts.push(DocumentPart::List(remedies));
         }
-        parts.push(Part::Paragraph(findings.tried().to_string()));
+        parts.push(DocumentPart::Paragraph(findings.tried().to_string()));
     }
     let (bad, all) = (broken().count(), findings.promises.len());
     Document {
@@ -266,9 +268,9 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
             _ => format!("{bad} of {all} requirements do not hold in every run"),
         },
         verdict: if findings.hold() {
-            Verdict::Good
+            Rating::Good
         } else {
-            Verdict::Bad
+            Rating::Bad
         },
         parts,
         cases: findings
@@ -281,7 +283,7 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
 }
 
 /// What helps, each remedy once, with the kind of violation that it is for.
-fn remedies<'f>(broken: impl Iterator<Item = &'f Finding>) -> Vec<Item> {
+fn remedies<'f>(broken: impl Iterator<Item = &'f Finding>) -> Vec<ListItem> {
     let mut texts: Vec<String> = Vec::new();
     for finding in broken {
         if let Some(remedy) = finding.remedy() {
@@ -294,26 +296,26 @@ fn remedies<'f>(broken: impl Iterator<Item = &'f Finding>) -> Vec<Item> {
             }
         }
     }
-    texts.into_iter().map(Item::new).collect()
+    texts.into_iter().map(ListItem::new).collect()
 }
 
 /// A requirement as a case of a test report.
-fn case(finding: &Finding, file: &str) -> Case {
+fn case(finding: &Finding, file: &str) -> TestCase {
     let rows = finding.rows();
     let rows = rows.iter().map(|row| {
         let (what, cost, when) = (&row.what, &row.cost, &row.when);
         format!("{what}: {cost} ({when})")
     });
-    Case {
+    TestCase {
         name: finding.promise.to_string(),
         verdict: if finding.ways.is_empty() {
-            Verdict::Good
+            Rating::Good
         } else {
-            Verdict::Bad
+            Rating::Bad
         },
         text: rows.collect::<Vec<_>>().join("\n"),
         place: match finding.promise {
-            Requirement::Expected { line, .. } => Some(Place {
+            Requirement::Expected { line, .. } => Some(FileLocation {
                 file: file.to_owned(),
                 line: Some(line),
             }),
@@ -323,10 +325,10 @@ fn case(finding: &Finding, file: &str) -> Case {
 }
 
 /// The case that keeps the test report of an interrupted search from passing.
-fn interrupted(missing: usize) -> Case {
-    Case {
+fn interrupted(missing: usize) -> TestCase {
+    TestCase {
         name: "the search is complete".to_owned(),
-        verdict: Verdict::Bad,
+        verdict: Rating::Bad,
         text: format!("interrupted with {missing} runs left"),
         place: None,
     }

@@ -15,7 +15,8 @@ use crate::state::message::{AnyOf, Message};
 /// A fault that lasts for a while.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Fault {
+#[cfg_attr(feature = "schema", schemars(rename = "Fault"))]
+pub struct TimedFault {
     /// When it is injected.
     pub at_ns: SimTime,
     /// When it is reverted.
@@ -35,7 +36,7 @@ pub struct Mishap {
     pub subject: String,
 }
 
-impl Fault {
+impl TimedFault {
     /// The steps of a scenario that inject the fault and revert it.
     pub fn steps(&self) -> impl Iterator<Item = Step> {
         let Mishap { kind, subject } = &self.mishap;

@@ -4,11 +4,11 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::check::{Case, Check, Verdict};
+use super::check::{Case, Check, Violations};
 use super::document::{Extent, document};
 use super::fault::{Kind, Mishap};
 use super::requirement::{Cost, Requirement};
-use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::units::Duration;
 use crate::run::report::document::text;
 use crate::run::report::problems::Problem;
@@ -72,7 +72,7 @@ pub struct Way {
 }
 
 impl Findings {
-    pub(super) fn new(check: Check, verdicts: Vec<Verdict>) -> Self {
+    pub(super) fn new(check: Check, verdicts: Vec<Violations>) -> Self {
         let mut broken: Vec<BTreeMap<Vec<&Mishap>, Broken>> = Vec::new();
         broken.resize_with(check.promises.len(), BTreeMap::new);
         for (case, verdict) in check.cases.iter().zip(verdicts) {
@@ -196,7 +196,8 @@ impl fmt::Display for Findings {
 /// Ways to violate a requirement that differ only in the node or the task, in words.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Row {
+#[cfg_attr(feature = "schema", schemars(rename = "Row"))]
+pub struct FindingRow {
     /// What fails: `worker1 or worker2 loses its power`.
     pub what: String,
     /// The number of runs that violated the requirement.
@@ -233,7 +234,7 @@ impl Finding {
     }
 
     /// The faults that violate the requirement, the worst first.
-    pub fn rows(&self) -> Vec<Row> {
+    pub fn rows(&self) -> Vec<FindingRow> {
         let mut groups: Vec<Vec<usize>> = Vec::new();
         for (number, way) in self.ways.iter().enumerate() {
             let is_alike = |group: &&mut Vec<usize>| {
@@ -253,7 +254,7 @@ impl Finding {
                 cost: ways[0].cost.message.clone(),
                 when: when(&ways[0].worst, ways.len() == 1),
             };
-            Row {
+            FindingRow {
                 what: messages.what.to_string(),
                 broken: ways.iter().map(|way| way.broken).sum(),
                 of: ways.iter().map(|way| way.of).sum(),

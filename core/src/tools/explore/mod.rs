@@ -4,15 +4,15 @@
 //! ([`Outcome`](crate::run::report::outcome::Outcome)). Each run depends on its scenario only, so callers can
 //! run them in parallel; the core has no threads.
 
-pub mod batch;
+pub(crate) mod batch;
 mod cases;
-pub mod check;
+pub(crate) mod check;
 pub mod check_batch;
-pub mod compare;
+pub(crate) mod compare;
 pub mod document;
-pub mod fault;
-pub mod findings;
+pub(crate) mod fault;
+pub(crate) mod findings;
 pub mod requirement;
 pub mod summary;
-pub mod sweep;
+pub(crate) mod sweep;
 mod undisturbed;

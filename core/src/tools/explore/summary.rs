@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::findings::{Findings, Row};
+use super::findings::{FindingRow, Findings};
 use crate::run::report::problems::Problem;
 use crate::state::message::Message;
 
@@ -31,7 +31,7 @@ pub struct PromiseView {
     /// `promise` as data.
     pub message: Message,
     /// The faults that violate it; empty if none does.
-    pub rows: Vec<Row>,
+    pub rows: Vec<FindingRow>,
     /// What helps, if known.
     pub way_out: Option<String>,
     /// `way_out` as data.

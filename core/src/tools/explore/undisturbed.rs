@@ -7,7 +7,7 @@ use crate::run::report::availability::Availability;
 use crate::run::report::outcome::Outcome;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{Options, Simulation};
-use crate::state::context::What;
+use crate::state::context::RecordKind;
 use crate::state::model::TaskState;
 use crate::state::store::Change;
 
@@ -18,7 +18,7 @@ const REST_NS: u64 = 10 * SECOND;
 
 /// A moment at which a failure is injected.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Moment {
+pub(super) struct FaultMoment {
     pub(super) at: SimTime,
     /// The tasks that run then, by name.
     pub(super) running: Vec<String>,
@@ -27,7 +27,7 @@ pub(super) struct Moment {
 /// The run and its outcome.
 pub(super) struct Undisturbed {
     pub(super) outcome: Outcome,
-    pub(super) moments: Vec<Moment>,
+    pub(super) moments: Vec<FaultMoment>,
 }
 
 impl Undisturbed {
@@ -40,7 +40,7 @@ impl Undisturbed {
     ) -> Result<Self, Diagnostics> {
         let mut changes: Vec<SimTime> = Vec::new();
         let outcome = Outcome::play_and_see(scenario, options, |record| {
-            if let What::Change(Change::Task(_)) = record.what {
+            if let RecordKind::Change(Change::Task(_)) = record.what {
                 let at = SimTime(record.at.as_nanos().next_multiple_of(GRID_NS));
                 if changes.last() != Some(&at) {
                     changes.push(at);
@@ -65,7 +65,7 @@ impl Undisturbed {
             let running = store
                 .tasks()
                 .filter(|task| task.status.state == TaskState::Running && task.is_wanted());
-            Moment {
+            FaultMoment {
                 at,
                 running: running.map(|task| store.task_name(task)).collect(),
             }

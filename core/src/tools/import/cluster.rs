@@ -4,14 +4,14 @@ use crate::base::collections::BTreeSet;
 
 use serde::Deserialize;
 
-use super::node::{Info, Inspected};
-use super::read::{Found, Kind, Part, Reader};
+use super::node::{Inspected, InspectedInfo};
+use super::read::{InputPart, InspectReader, InspectedKind, InspectedObject};
 use super::service::{self, Ids};
 use super::task;
 use crate::base::diagnostic::Span;
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
-use crate::run::scenario::{Action, Existing, NodeSetup, Placed, Scenario, Step};
+use crate::run::scenario::{Action, Existing, Located, NodeSetup, Scenario, Step};
 use crate::state::api;
 use crate::state::model::OVERLAY;
 
@@ -37,35 +37,38 @@ const NETWORK_PASSED: &[&str] = &[
 ];
 
 /// Builds the scenario. `None` if there is no node.
-pub(super) fn assemble(found: &[Found], reader: &mut Reader<'_>) -> Option<Scenario> {
+pub(super) fn assemble(
+    found: &[InspectedObject],
+    reader: &mut InspectReader<'_>,
+) -> Option<Scenario> {
     let mut scenario = Scenario {
         title: Some("An imported cluster".to_owned()),
         seed: 1,
         ..Scenario::default()
     };
-    let of = |kind: Kind| -> Vec<Part> {
+    let of = |kind: InspectedKind| -> Vec<InputPart> {
         let all = found.iter().filter(|one| one.kind == kind);
         all.map(|one| one.part.clone()).collect()
     };
     let mut ids = Ids::default();
-    nodes(&mut scenario, reader, &of(Kind::Node), &mut ids);
-    info(&mut scenario, reader, &of(Kind::Info));
+    nodes(&mut scenario, reader, &of(InspectedKind::Node), &mut ids);
+    info(&mut scenario, reader, &of(InspectedKind::Info));
     let existing = &mut scenario.existing;
-    for part in of(Kind::Network) {
+    for part in of(InspectedKind::Network) {
         network(existing, reader, &part, &mut ids);
     }
-    for part in of(Kind::Config) {
+    for part in of(InspectedKind::Config) {
         let spec = reader.member(&part, "Spec");
         let spec = spec.and_then(|spec| reader.decode(&spec, Some(&[])));
         existing.configs.extend(spec.map(placed));
     }
-    for part in of(Kind::Secret) {
+    for part in of(InspectedKind::Secret) {
         let spec = reader.member(&part, "Spec");
         let spec = spec.and_then(|spec| reader.decode(&spec, Some(&[])));
         existing.secrets.extend(spec.map(placed));
     }
     let known: BTreeSet<String> = ids.networks.values().cloned().collect();
-    for part in of(Kind::Service) {
+    for part in of(InspectedKind::Service) {
         let spec = service::read(reader, &part, &mut ids);
         existing.services.extend(spec.map(placed));
     }
@@ -79,16 +82,16 @@ pub(super) fn assemble(found: &[Found], reader: &mut Reader<'_>) -> Option<Scena
         }));
     }
     references(existing);
-    for part in of(Kind::Volume) {
+    for part in of(InspectedKind::Volume) {
         reader.leave_out(
             &part,
             "volumes are left out: those that services mount are made when a task needs them",
         );
     }
-    task::read(existing, reader, &of(Kind::Task), &ids);
+    task::read(existing, reader, &of(InspectedKind::Task), &ids);
     if existing.has_guessed_placement() {
         task::order_by_need(existing);
-        if let Some(service) = of(Kind::Service).first() {
+        if let Some(service) = of(InspectedKind::Service).first() {
             reader.warn_of_guess(service);
         }
     }
@@ -101,15 +104,20 @@ pub(super) fn assemble(found: &[Found], reader: &mut Reader<'_>) -> Option<Scena
     Some(scenario)
 }
 
-fn placed<T>(what: T) -> Placed<T> {
-    Placed {
+fn placed<T>(what: T) -> Located<T> {
+    Located {
         what,
         span: Span::default(),
     }
 }
 
-fn nodes(scenario: &mut Scenario, reader: &mut Reader<'_>, parts: &[Part], ids: &mut Ids) {
-    let mut read: Vec<(&Part, Inspected)> = Vec::new();
+fn nodes(
+    scenario: &mut Scenario,
+    reader: &mut InspectReader<'_>,
+    parts: &[InputPart],
+    ids: &mut Ids,
+) {
+    let mut read: Vec<(&InputPart, Inspected)> = Vec::new();
     for part in parts {
         if let Some(node) = reader.decode::<Inspected>(part, None)
             && read.iter().all(|(_, other)| other.id != node.id)
@@ -155,9 +163,9 @@ fn nodes(scenario: &mut Scenario, reader: &mut Reader<'_>, parts: &[Part], ids: 
     }
 }
 
-fn info(scenario: &mut Scenario, reader: &mut Reader<'_>, parts: &[Part]) {
+fn info(scenario: &mut Scenario, reader: &mut InspectReader<'_>, parts: &[InputPart]) {
     for part in parts {
-        let Some(info) = reader.decode::<Info>(part, None) else {
+        let Some(info) = reader.decode::<InspectedInfo>(part, None) else {
             continue;
         };
         if let Some(cluster) = &info.swarm.cluster {
@@ -181,15 +189,20 @@ fn info(scenario: &mut Scenario, reader: &mut Reader<'_>, parts: &[Part]) {
 /// The fields that show whether a network belongs to the swarm.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-struct Head {
+struct NetworkHead {
     id: String,
     scope: String,
     ingress: bool,
     name: String,
 }
 
-fn network(existing: &mut Existing, reader: &mut Reader<'_>, part: &Part, ids: &mut Ids) {
-    let Some(head) = reader.decode::<Head>(part, None) else {
+fn network(
+    existing: &mut Existing,
+    reader: &mut InspectReader<'_>,
+    part: &InputPart,
+    ids: &mut Ids,
+) {
+    let Some(head) = reader.decode::<NetworkHead>(part, None) else {
         return;
     };
     let is_predefined = ["bridge", "host", "none", "docker_gwbridge"].contains(&head.name.as_str());

@@ -18,14 +18,14 @@ mod task;
 #[cfg(test)]
 mod tests;
 
-pub use summary::Summary;
+pub use summary::ImportSummary;
 
 use crate::base::diagnostic::Diagnostics;
 use crate::run::scenario::Scenario;
 
 /// The output of a docker command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Input<'a> {
+pub struct InspectOutput<'a> {
     /// One or more JSON values.
     pub text: &'a str,
 }
@@ -41,8 +41,8 @@ pub struct Imported {
 
 /// Imports a cluster. With `redact`, names, addresses and values are replaced, equal ones by the same
 /// replacement.
-pub fn import(inputs: &[Input<'_>], redact: bool) -> Imported {
-    let mut reader = read::Reader::new(inputs);
+pub fn import(inputs: &[InspectOutput<'_>], redact: bool) -> Imported {
+    let mut reader = read::InspectReader::new(inputs);
     let found = reader.read();
     let mut scenario = cluster::assemble(&found, &mut reader);
     let diagnostics = reader.finish();

@@ -16,8 +16,8 @@ pub(super) struct Inspected {
     pub(super) id: String,
     spec: Spec,
     description: Description,
-    status: Status,
-    manager_status: Option<ManagerStatus>,
+    status: InspectedNodeStatus,
+    manager_status: Option<InspectedManagerStatus>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -33,8 +33,8 @@ struct Spec {
 struct Description {
     hostname: String,
     platform: PlatformRead,
-    resources: Resources,
-    engine: Engine,
+    resources: InspectedResources,
+    engine: InspectedEngine,
     #[serde(rename = "CSIInfo")]
     storage: Vec<Storage>,
 }
@@ -56,24 +56,24 @@ struct PlatformRead {
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-struct Resources {
+struct InspectedResources {
     #[serde(rename = "NanoCPUs")]
     nano_cpus: i64,
     memory_bytes: i64,
     #[serde(rename = "GenericResources")]
-    generic: Vec<Generic>,
+    generic: Vec<InspectedGeneric>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-struct Generic {
-    discrete_resource_spec: Option<Amount>,
+struct InspectedGeneric {
+    discrete_resource_spec: Option<InspectedAmount>,
     named_resource_spec: Option<Name>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-struct Amount {
+struct InspectedAmount {
     kind: String,
     value: i64,
 }
@@ -87,7 +87,7 @@ struct Name {
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-struct Engine {
+struct InspectedEngine {
     labels: Labels,
     plugins: Vec<PluginRead>,
 }
@@ -102,14 +102,14 @@ struct PluginRead {
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-struct Status {
+struct InspectedNodeStatus {
     state: NodeState,
     addr: String,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-struct ManagerStatus {
+struct InspectedManagerStatus {
     leader: bool,
     addr: String,
 }
@@ -207,7 +207,7 @@ impl Inspected {
 /// The fields of `docker info` that the import uses.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-pub(super) struct Info {
+pub(super) struct InspectedInfo {
     name: String,
     #[serde(rename = "NCPU")]
     cpus: i64,
@@ -216,12 +216,12 @@ pub(super) struct Info {
     #[serde(rename = "OSType")]
     os: String,
     labels: Vec<String>,
-    pub(super) swarm: Swarm,
+    pub(super) swarm: InspectedSwarm,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-pub(super) struct Swarm {
+pub(super) struct InspectedSwarm {
     node_addr: String,
     control_available: bool,
     pub(super) cluster: Option<ClusterRead>,
@@ -230,29 +230,29 @@ pub(super) struct Swarm {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
 pub(super) struct ClusterRead {
-    pub(super) spec: ClusterSpec,
+    pub(super) spec: InspectedClusterSpec,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-pub(super) struct ClusterSpec {
-    pub(super) orchestration: Orchestration,
-    pub(super) dispatcher: Dispatcher,
+pub(super) struct InspectedClusterSpec {
+    pub(super) orchestration: InspectedOrchestration,
+    pub(super) dispatcher: InspectedDispatcher,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-pub(super) struct Orchestration {
+pub(super) struct InspectedOrchestration {
     pub(super) task_history_retention_limit: Option<i64>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-pub(super) struct Dispatcher {
+pub(super) struct InspectedDispatcher {
     pub(super) heartbeat_period: Option<u64>,
 }
 
-impl Info {
+impl InspectedInfo {
     /// The node that `docker info` ran on, for inputs without its `docker node inspect`.
     pub(super) fn setup(&self) -> NodeSetup {
         let labels = self.labels.iter();

@@ -10,14 +10,14 @@ use std::ops::Range;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::Value;
 
-use super::Input;
+use super::InspectOutput;
 use crate::base::collections::BTreeMap;
-use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Source};
-use crate::base::yaml::{Document, UnknownKey};
+use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, SourceText};
+use crate::base::yaml::{UnknownKey, YamlDocument};
 
 /// The kind of an object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(super) enum InspectedKind {
     Node,
     Service,
     Network,
@@ -30,7 +30,7 @@ pub(super) enum Kind {
 
 /// A part of an input.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Part {
+pub(super) struct InputPart {
     /// The index of the input.
     pub(super) input: usize,
     /// The byte range in the input.
@@ -39,14 +39,14 @@ pub(super) struct Part {
 
 /// An object of a known kind.
 #[derive(Clone, Debug)]
-pub(super) struct Found {
-    pub(super) kind: Kind,
-    pub(super) part: Part,
+pub(super) struct InspectedObject {
+    pub(super) kind: InspectedKind,
+    pub(super) part: InputPart,
 }
 
 /// The inputs and their diagnostics.
-pub(super) struct Reader<'a> {
-    sources: Vec<Source<'a>>,
+pub(super) struct InspectReader<'a> {
+    sources: Vec<SourceText<'a>>,
     diagnostics: Vec<Diagnostics>,
     /// What was left out, by input and message: the first place, and the number of further places.
     left_out: BTreeMap<(usize, String), (Range<usize>, u32)>,
@@ -55,21 +55,24 @@ pub(super) struct Reader<'a> {
 const EXPECTED: &str = "give the JSON of docker node, service, network, config or secret inspect, \
                         or of docker info --format '{{json .}}'";
 
-impl<'a> Reader<'a> {
-    pub(super) fn new(inputs: &[Input<'a>]) -> Self {
+impl<'a> InspectReader<'a> {
+    pub(super) fn new(inputs: &[InspectOutput<'a>]) -> Self {
         Self {
-            sources: inputs.iter().map(|input| Source::new(input.text)).collect(),
+            sources: inputs
+                .iter()
+                .map(|input| SourceText::new(input.text))
+                .collect(),
             diagnostics: vec![Diagnostics::new(); inputs.len()],
             left_out: BTreeMap::new(),
         }
     }
 
     /// The objects of all inputs.
-    pub(super) fn read(&mut self) -> Vec<Found> {
+    pub(super) fn read(&mut self) -> Vec<InspectedObject> {
         let mut found = Vec::new();
         for input in 0..self.sources.len() {
             for range in self.values(input) {
-                let part = Part { input, range };
+                let part = InputPart { input, range };
                 let elements = match self.text(&part).as_bytes().first() {
                     Some(b'[') => members(self.text(&part)),
                     _ => vec![(None, 0..part.range.len())],
@@ -77,7 +80,7 @@ impl<'a> Reader<'a> {
                 for (_, range) in elements {
                     let part = within(&part, &range);
                     match kind(self.text(&part)) {
-                        Some(kind) => found.push(Found { kind, part }),
+                        Some(kind) => found.push(InspectedObject { kind, part }),
                         None => self.refuse(&part, "this is nothing that can be imported"),
                     }
                 }
@@ -85,7 +88,7 @@ impl<'a> Reader<'a> {
         }
         // A file may be empty or `[]`: a cluster without configs has none to inspect.
         if found.is_empty() && self.diagnostics.iter().all(|own| own.is_empty()) {
-            let part = Part {
+            let part = InputPart {
                 input: 0,
                 range: 0..0,
             };
@@ -98,7 +101,7 @@ impl<'a> Reader<'a> {
     /// skipped with a warning. Stops at a syntax error and reports it.
     fn values(&mut self, input: usize) -> Vec<Range<usize>> {
         let text = self.sources[input].text();
-        let part = |range| Part { input, range };
+        let part = |range| InputPart { input, range };
         let (mut values, mut at) = (Vec::new(), 0);
         let mut skipped: Option<Range<usize>> = None;
         loop {
@@ -147,7 +150,7 @@ impl<'a> Reader<'a> {
     }
 
     /// The text of a part.
-    pub(super) fn text(&self, part: &Part) -> &'a str {
+    pub(super) fn text(&self, part: &InputPart) -> &'a str {
         self.sources[part.input]
             .text()
             .get(part.range.clone())
@@ -155,7 +158,7 @@ impl<'a> Reader<'a> {
     }
 
     /// The value of a key of an object.
-    pub(super) fn member(&self, part: &Part, key: &str) -> Option<Part> {
+    pub(super) fn member(&self, part: &InputPart, key: &str) -> Option<InputPart> {
         let members = members(self.text(part));
         let found = members
             .into_iter()
@@ -164,14 +167,14 @@ impl<'a> Reader<'a> {
     }
 
     /// Reports a part that cannot be imported.
-    pub(super) fn refuse(&mut self, part: &Part, message: &str) {
+    pub(super) fn refuse(&mut self, part: &InputPart, message: &str) {
         let span = self.sources[part.input].span(head(part));
         self.diagnostics[part.input]
             .push(Diagnostic::new(Code::NotInspected, span, message).help(EXPECTED));
     }
 
     /// Reports that something is left out. Equal messages are reported once, with their number.
-    pub(super) fn leave_out(&mut self, part: &Part, message: impl Into<String>) {
+    pub(super) fn leave_out(&mut self, part: &InputPart, message: impl Into<String>) {
         let key = (part.input, message.into());
         match self.left_out.get_mut(&key) {
             Some((_, more)) => *more += 1,
@@ -182,7 +185,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Reports that no input says where the tasks of the services run.
-    pub(super) fn warn_of_guess(&mut self, service: &Part) {
+    pub(super) fn warn_of_guess(&mut self, service: &InputPart) {
         let span = self.sources[service.input].span(head(service));
         let message = "no file has the tasks of the services: where they run is a guess";
         self.diagnostics[service.input]
@@ -195,7 +198,7 @@ impl<'a> Reader<'a> {
     /// in `passed`; without `passed`, none are reported.
     pub(super) fn decode<T: DeserializeOwned>(
         &mut self,
-        part: &Part,
+        part: &InputPart,
         passed: Option<&[&str]>,
     ) -> Option<T> {
         let text = self.text(part);
@@ -206,7 +209,7 @@ impl<'a> Reader<'a> {
         }
         let mut diagnostics = Diagnostics::new();
         let escapes = Escapes::of(text);
-        let (value, unknown) = match Document::parse(&escapes.text) {
+        let (value, unknown) = match YamlDocument::parse(&escapes.text) {
             Ok(mut document) => document.decode_known(&mut diagnostics),
             Err(problems) => {
                 diagnostics = problems;
@@ -328,7 +331,7 @@ impl<'a> Escapes<'a> {
 }
 
 /// The range that a diagnostic shows: of a long part, only the first byte.
-fn head(part: &Part) -> Range<usize> {
+fn head(part: &InputPart) -> Range<usize> {
     if part.range.len() > 60 {
         part.range.start..part.range.start + 1
     } else {
@@ -336,8 +339,8 @@ fn head(part: &Part) -> Range<usize> {
     }
 }
 
-fn within(part: &Part, range: &Range<usize>) -> Part {
-    Part {
+fn within(part: &InputPart, range: &Range<usize>) -> InputPart {
+    InputPart {
         input: part.input,
         range: part.range.start + range.start..part.range.start + range.end,
     }
@@ -417,7 +420,7 @@ fn members(text: &str) -> Vec<(Option<String>, Range<usize>)> {
 }
 
 /// Detects the kind of an object by its keys.
-fn kind(text: &str) -> Option<Kind> {
+fn kind(text: &str) -> Option<InspectedKind> {
     if !text.starts_with('{') {
         return None;
     }
@@ -433,21 +436,21 @@ fn kind(text: &str) -> Option<Kind> {
         names.any(|name| name == Some(key))
     };
     if has("DesiredState") && has("NodeID") || has("ServiceID") {
-        Some(Kind::Task)
+        Some(InspectedKind::Task)
     } else if has("Description") && spec.is_some() {
-        Some(Kind::Node)
+        Some(InspectedKind::Node)
     } else if spec_has("TaskTemplate") {
-        Some(Kind::Service)
+        Some(InspectedKind::Service)
     } else if has("IPAM") && has("Driver") {
-        Some(Kind::Network)
+        Some(InspectedKind::Network)
     } else if has("Swarm") && has("NCPU") {
-        Some(Kind::Info)
+        Some(InspectedKind::Info)
     } else if has("Mountpoint") || has("ClusterVolume") {
-        Some(Kind::Volume)
+        Some(InspectedKind::Volume)
     } else if spec_has("Data") {
-        Some(Kind::Config)
+        Some(InspectedKind::Config)
     } else if spec_has("Name") && has("CreatedAt") {
-        Some(Kind::Secret)
+        Some(InspectedKind::Secret)
     } else {
         None
     }

@@ -2,7 +2,7 @@
 
 use crate::base::collections::{BTreeMap, BTreeSet};
 
-use super::read::{Part, Reader};
+use super::read::{InputPart, InspectReader};
 use crate::base::time::SECOND;
 use crate::state::api::{RestartPolicy, ServiceSpec, UpdateConfig};
 use crate::state::constraint::{Constraint, Operator};
@@ -22,7 +22,11 @@ pub(super) struct Ids {
 const STOP_GRACE_PERIOD_NS: u64 = 10 * SECOND;
 
 /// Reads a service. Services that do not run containers are left out.
-pub(super) fn read(reader: &mut Reader<'_>, part: &Part, ids: &mut Ids) -> Option<ServiceSpec> {
+pub(super) fn read(
+    reader: &mut InspectReader<'_>,
+    part: &InputPart,
+    ids: &mut Ids,
+) -> Option<ServiceSpec> {
     let id = reader.member(part, "ID");
     let id = id.and_then(|id| serde_json::from_str(reader.text(&id)).ok());
     let id: String = id.unwrap_or_default();

@@ -9,7 +9,7 @@ use crate::state::model::NodeRole;
 
 /// What an imported cluster consists of.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Summary {
+pub struct ImportSummary {
     /// The number of managers.
     pub managers: usize,
     /// The number of workers.
@@ -25,7 +25,7 @@ pub struct Summary {
     pub passwords: Vec<String>,
 }
 
-impl Summary {
+impl ImportSummary {
     /// Summarizes a scenario.
     pub fn of(scenario: &Scenario) -> Self {
         let services = || scenario.existing.services.iter().map(|placed| &placed.what);
@@ -49,7 +49,7 @@ impl Summary {
     }
 }
 
-impl fmt::Display for Summary {
+impl fmt::Display for ImportSummary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let count = |count: usize, what: &str| {
             let plural = if count == 1 { "" } else { "s" };

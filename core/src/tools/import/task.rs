@@ -2,9 +2,9 @@
 
 use serde::Deserialize;
 
-use super::read::{Part, Reader};
+use super::read::{InputPart, InspectReader};
 use super::service::Ids;
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
 use crate::run::scenario::{Existing, ExistingTask};
 use crate::state::model::{ServiceMode, TaskState};
 
@@ -20,14 +20,14 @@ struct TaskRead {
     #[serde(rename = "NodeID")]
     node: String,
     slot: u64,
-    status: Status,
+    status: InspectedTaskStatus,
     desired_state: Option<TaskState>,
     job_iteration: Iteration,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-struct Status {
+struct InspectedTaskStatus {
     state: TaskState,
 }
 
@@ -48,7 +48,12 @@ impl TaskRead {
 
 /// Reads the tasks that run, and those of jobs that are complete. Of several tasks in a slot, as
 /// during a start-first update, the running and then the newest one counts.
-pub(super) fn read(existing: &mut Existing, reader: &mut Reader<'_>, parts: &[Part], ids: &Ids) {
+pub(super) fn read(
+    existing: &mut Existing,
+    reader: &mut InspectReader<'_>,
+    parts: &[InputPart],
+    ids: &Ids,
+) {
     if parts.is_empty() {
         return;
     }
@@ -66,7 +71,7 @@ pub(super) fn read(existing: &mut Existing, reader: &mut Reader<'_>, parts: &[Pa
         *iteration = task.job_iteration.index.max(*iteration);
         read.push((part, task));
     }
-    let mut kept: BTreeMap<(&str, u64, &str), (&Part, &TaskRead)> = BTreeMap::new();
+    let mut kept: BTreeMap<(&str, u64, &str), (&InputPart, &TaskRead)> = BTreeMap::new();
     for (part, task) in &read {
         let Some(known) = ids.services.get(&task.service) else {
             if task.is_live() {

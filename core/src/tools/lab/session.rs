@@ -4,7 +4,7 @@ use std::fmt;
 use std::time::Duration;
 
 use super::{Error, Fault, ReadFile};
-use crate::base::collections::{BTreeSet, Order as _};
+use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::base::diagnostic::nearest;
 use crate::base::ids::TaskId;
 use crate::base::time::SimTime;
@@ -12,7 +12,7 @@ use crate::docker::cli::print::natural;
 use crate::run::console::Console;
 use crate::run::report::picture;
 use crate::run::report::problems::{self, Problem};
-use crate::run::report::timeline::{self, Line};
+use crate::run::report::timeline::{self, TimelineEntry};
 use crate::run::report::why::{self, Why};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{FailedLine, Simulation};
@@ -82,7 +82,7 @@ impl Session {
         }
         let typed_at_ns = self.now_ns();
         let failed_count = self.simulation().failed_lines().len();
-        let typed = self.console.present_mut().enter(node, line.into());
+        let typed = self.console.state_mut().enter(node, line.into());
         let failed = self.simulation().failed_lines()[failed_count..].iter();
         let mut failed = failed.filter(|one| one.command == line && one.on == node);
         match failed.next() {
@@ -110,7 +110,7 @@ impl Session {
     /// Advances the simulated time.
     pub fn advance(&mut self, duration: Duration) {
         let moment = SimTime(self.now_ns().saturating_add(nanoseconds(duration)));
-        self.console.present_mut().go_to_moment(moment);
+        self.console.state_mut().go_to_moment(moment);
     }
 
     /// Advances the time until every service has all its tasks. The error lists those that do not converge.
@@ -118,7 +118,7 @@ impl Session {
         // Steps that are due now, as at the start, may create the services to wait for.
         let now = SimTime(self.now_ns());
         self.simulation_mut().run_until(now);
-        if self.console.present_mut().converge() {
+        if self.console.state_mut().converge() {
             return Ok(());
         }
         let problems = problems::of(self.simulation(), &[]).into_iter();
@@ -136,7 +136,7 @@ impl Session {
             self.check_task(task)?;
         }
         let idle_count = self.simulation().idle_faults().len();
-        self.console.present_mut().act(fault.0);
+        self.console.state_mut().act(fault.0);
         match self.simulation().idle_faults().get(idle_count) {
             Some(idle) => Err(Error::Fault(idle.why.clone())),
             None => Ok(()),
@@ -197,7 +197,7 @@ impl Session {
     }
 
     /// The events so far, as `swarmlab run` prints them.
-    pub fn timeline(&self) -> Vec<Line> {
+    pub fn timeline(&self) -> Vec<TimelineEntry> {
         let simulation = self.simulation();
         let store = &simulation.swarm().kernel.store;
         timeline::lines(simulation.records(), store, self.script())
@@ -219,7 +219,7 @@ impl Session {
     }
 
     pub(super) fn simulation_mut(&mut self) -> &mut Simulation {
-        &mut self.console.present_mut().simulation
+        &mut self.console.state_mut().simulation
     }
 
     /// The scenario that is simulated.

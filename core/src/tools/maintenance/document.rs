@@ -1,24 +1,26 @@
 //! A maintenance as a document.
 
 use super::play::command;
-use super::{Maintenance, Turn};
-use crate::base::collections::{BTreeMap, Order as _};
+use super::{Maintenance, NodeMaintenance};
+use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::time::{SECOND, SimTime, format_duration};
-use crate::run::report::document::{Case, Chart, Document, Item, Part, Table, Verdict};
+use crate::run::report::document::{
+    Chart, Document, DocumentPart, ListItem, Rating, Table, TestCase,
+};
 use crate::shell::quoted;
 use crate::state::message::listed;
 use crate::state::model::Availability;
-use crate::tools::plan::Short;
+use crate::tools::plan::Shortfall;
 
 /// The document of a maintenance. `others` are the orders that were tried as well.
 pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     let count = maintenance.nodes.len();
     let plural = if count == 1 { "" } else { "s" };
-    let mut parts = vec![Part::Table(turns(maintenance))];
-    let mut section = |heading: &str, items: Vec<Item>| {
+    let mut parts = vec![DocumentPart::Table(turns(maintenance))];
+    let mut section = |heading: &str, items: Vec<ListItem>| {
         if !items.is_empty() {
-            parts.push(Part::Heading(heading.to_owned()));
-            parts.push(Part::List(items));
+            parts.push(DocumentPart::Heading(heading.to_owned()));
+            parts.push(DocumentPart::List(items));
         }
     };
     section("Needs attention", trouble(maintenance));
@@ -28,22 +30,22 @@ pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     let until = SimTime(maintenance.began_at.as_nanos() + maintenance.duration_ns);
     let chart = Chart::of(&maintenance.services, maintenance.began_at, until);
     if !chart.lines.is_empty() {
-        parts.push(Part::Heading("Running tasks over time".to_owned()));
-        parts.push(Part::Chart(chart));
+        parts.push(DocumentPart::Heading("Running tasks over time".to_owned()));
+        parts.push(DocumentPart::Chart(chart));
     }
     if !others.is_empty() {
-        parts.push(Part::Heading("Orders compared".to_owned()));
-        parts.push(Part::Table(orders(maintenance, others)));
+        parts.push(DocumentPart::Heading("Orders compared".to_owned()));
+        parts.push(DocumentPart::Table(orders(maintenance, others)));
     }
-    parts.push(Part::Heading("Commands".to_owned()));
-    parts.push(Part::Commands(commands(maintenance)));
+    parts.push(DocumentPart::Heading("Commands".to_owned()));
+    parts.push(DocumentPart::Commands(commands(maintenance)));
     Document {
         title: format!("Maintenance of {count} node{plural}, one after the other"),
         headline: headline(maintenance),
         verdict: if maintenance.succeeds() {
-            Verdict::Good
+            Rating::Good
         } else {
-            Verdict::Bad
+            Rating::Bad
         },
         parts,
         cases: maintenance.nodes.iter().map(case).collect(),
@@ -83,7 +85,7 @@ fn turns(maintenance: &Maintenance) -> Table {
 }
 
 /// What an operator has to prevent before the maintenance.
-fn trouble(maintenance: &Maintenance) -> Vec<Item> {
+fn trouble(maintenance: &Maintenance) -> Vec<ListItem> {
     let mut items = Vec::new();
     for turn in &maintenance.nodes {
         let node = &turn.node;
@@ -93,37 +95,37 @@ fn trouble(maintenance: &Maintenance) -> Vec<Item> {
                  changed, and no task is replaced",
                 managers.reachable, managers.quorum
             );
-            items.push(Item::judged(Verdict::Bad, text));
+            items.push(ListItem::judged(Rating::Bad, text));
         }
         for refusal in &turn.refusals {
-            items.push(Item::judged(Verdict::Bad, refusal.clone()));
+            items.push(ListItem::judged(Rating::Bad, refusal.clone()));
         }
         if !turn.is_back {
             let text = format!("{node} does not become ready again");
-            items.push(Item::judged(Verdict::Bad, text));
+            items.push(ListItem::judged(Rating::Bad, text));
         }
         for volume in &turn.left_behind {
-            items.push(Item::judged(Verdict::Bad, volume.to_string()));
+            items.push(ListItem::judged(Rating::Bad, volume.to_string()));
         }
     }
     items
 }
 
 /// Services that lack tasks when everything is done.
-fn lasting(maintenance: &Maintenance) -> Vec<Item> {
-    let item = |one: &Short| {
+fn lasting(maintenance: &Maintenance) -> Vec<ListItem> {
+    let item = |one: &Shortfall| {
         let text = format!("{}: {} of {} run", one.service, one.running, one.wanted);
         let why = Some(&one.why).filter(|why| !why.is_empty()).cloned();
         let way_out = Some(&one.way_out).filter(|way_out| !way_out.is_empty());
         let details = why.into_iter().chain(way_out.map(|it| format!("→ {it}")));
-        Item::judged(Verdict::Bad, text).with(details)
+        ListItem::judged(Rating::Bad, text).with(details)
     };
     maintenance.short.iter().map(item).collect()
 }
 
 /// Services without a running task, with the nodes that are away meanwhile.
-fn unserved(maintenance: &Maintenance) -> Vec<Item> {
-    let mut services: BTreeMap<&str, Vec<(&Turn, u64)>> = BTreeMap::default();
+fn unserved(maintenance: &Maintenance) -> Vec<ListItem> {
+    let mut services: BTreeMap<&str, Vec<(&NodeMaintenance, u64)>> = BTreeMap::default();
     for turn in &maintenance.nodes {
         for one in turn.interruptions.iter().filter(|one| one.running == 0) {
             services
@@ -132,13 +134,13 @@ fn unserved(maintenance: &Maintenance) -> Vec<Item> {
                 .push((turn, one.short_ns));
         }
     }
-    let longest_ns = |turns: &[(&Turn, u64)]| {
+    let longest_ns = |turns: &[(&NodeMaintenance, u64)]| {
         let times = turns.iter().map(|(_, short_ns)| *short_ns);
         times.max().unwrap_or(0)
     };
     let mut services: Vec<_> = services.into_iter().collect();
     services.order_by_key(|(_, turns)| std::cmp::Reverse(longest_ns(turns)));
-    let item = |(service, turns): (&str, Vec<(&Turn, u64)>)| {
+    let item = |(service, turns): (&str, Vec<(&NodeMaintenance, u64)>)| {
         let nodes: Vec<&str> = turns.iter().map(|(turn, _)| turn.node.as_str()).collect();
         let times = match turns.len() {
             1 => String::new(),
@@ -152,13 +154,13 @@ fn unserved(maintenance: &Maintenance) -> Vec<Item> {
         let waits = turns.iter().flat_map(|(turn, _)| &turn.unplaced);
         let mut waits = waits.filter(|one| one.service() == service);
         let why = waits.next().map(|one| one.why.clone());
-        Item::judged(Verdict::Bad, text).with(why)
+        ListItem::judged(Rating::Bad, text).with(why)
     };
     services.into_iter().map(item).collect()
 }
 
 /// Services with fewer tasks than before that keep at least one.
-fn short(maintenance: &Maintenance) -> Vec<Item> {
+fn short(maintenance: &Maintenance) -> Vec<ListItem> {
     let mut services: BTreeMap<&str, (u64, u64, u64)> = BTreeMap::default();
     for turn in &maintenance.nodes {
         for one in turn.interruptions.iter().filter(|one| one.running > 0) {
@@ -172,7 +174,7 @@ fn short(maintenance: &Maintenance) -> Vec<Item> {
         }
     }
     let item = |(service, (running, of, short_ns)): (&str, (u64, u64, u64))| {
-        Item::new(format!(
+        ListItem::new(format!(
             "{service}: {running} of {of} at the fewest, {} in all",
             rounded(short_ns)
         ))
@@ -274,7 +276,7 @@ fn headline(maintenance: &Maintenance) -> String {
     }
 }
 
-fn case(turn: &Turn) -> Case {
+fn case(turn: &NodeMaintenance) -> TestCase {
     let mut lines = Vec::new();
     if turn.loses_quorum() {
         lines.push("the managers lose their quorum".to_owned());
@@ -291,12 +293,12 @@ fn case(turn: &Turn) -> Case {
     if turn.failed_requests > 0 {
         lines.push(format!("{} requests fail", turn.failed_requests));
     }
-    Case {
+    TestCase {
         name: turn.node.clone(),
         verdict: if turn.succeeds() {
-            Verdict::Good
+            Rating::Good
         } else {
-            Verdict::Bad
+            Rating::Bad
         },
         text: lines.join("\n"),
         place: None,

@@ -20,14 +20,14 @@ pub use order::{Order, OrderBy, best};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::base::units::{Duration, Rate};
-use crate::node::traffic::{Arrivals, ClientSetup, Target};
-use crate::run::report::availability::{self, Watch};
+use crate::node::traffic::{Arrivals, ClientSetup, TrafficTarget};
+use crate::run::report::availability::{self, AvailabilityWatch};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{End, Options, Simulation};
-use crate::state::context::What;
+use crate::state::context::RecordKind;
 use crate::state::message::Message;
 use crate::state::model::{Availability, NodeRole, PublishMode};
-use crate::tools::plan::{Interruption, Short, Unplaced};
+use crate::tools::plan::{Interruption, Shortfall, Unplaced};
 
 /// The version of this format.
 pub const SCHEMA_VERSION: u32 = 1;
@@ -38,7 +38,7 @@ const REQUEST_COUNT: u64 = 1_000_000;
 
 /// The maintenance to rehearse.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Question {
+pub struct MaintenanceOptions {
     /// How long a node is away, in nanoseconds.
     pub reboot_ns: u64,
     /// The order of the nodes.
@@ -82,13 +82,13 @@ pub struct Maintenance {
     /// How long everything takes, in nanoseconds.
     pub duration_ns: u64,
     /// The nodes in their order.
-    pub nodes: Vec<Turn>,
+    pub nodes: Vec<NodeMaintenance>,
     /// The number of requests that clients sent; 0 if no service publishes a port.
     pub requests: u64,
     /// The number of requests that failed.
     pub failed_requests: u64,
     /// Services that lack tasks when everything is done, and did not before.
-    pub short: Vec<Short>,
+    pub short: Vec<Shortfall>,
     /// The running tasks of each service over time.
     pub services: Vec<availability::Availability>,
     #[serde(skip)]
@@ -98,7 +98,8 @@ pub struct Maintenance {
 /// The maintenance of one node.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Turn {
+#[cfg_attr(feature = "schema", schemars(rename = "Turn"))]
+pub struct NodeMaintenance {
     /// The node.
     pub node: String,
     /// Its role.
@@ -139,7 +140,7 @@ pub struct Managers {
     pub quorum: usize,
 }
 
-impl Turn {
+impl NodeMaintenance {
     /// Whether the managers that are left cannot change anything.
     pub fn loses_quorum(&self) -> bool {
         self.managers
@@ -161,7 +162,7 @@ impl Maintenance {
     /// Whether every service keeps a running task and its data, and recovers, no request fails and the managers keep
     /// their quorum.
     pub fn succeeds(&self) -> bool {
-        self.short.is_empty() && self.nodes.iter().all(Turn::succeeds)
+        self.short.is_empty() && self.nodes.iter().all(NodeMaintenance::succeeds)
     }
 }
 
@@ -170,7 +171,7 @@ impl Maintenance {
 pub struct Rehearsal {
     simulation: Simulation,
     /// The availability of the services so far.
-    watch: Watch,
+    watch: AvailabilityWatch,
     reboot_ns: u64,
     orders: Vec<(OrderBy, Vec<String>)>,
     /// Whether something in the cluster never comes to rest, such as a service that crashes.
@@ -179,7 +180,11 @@ pub struct Rehearsal {
 
 impl Rehearsal {
     /// Runs the steps of a scenario and waits until the cluster has settled.
-    pub fn new(scenario: &Scenario, options: Options, question: &Question) -> Result<Self, Error> {
+    pub fn new(
+        scenario: &Scenario,
+        options: Options,
+        question: &MaintenanceOptions,
+    ) -> Result<Self, Error> {
         let mut scenario = scenario.clone();
         scenario.expectations.clear();
         scenario.until = None;
@@ -204,7 +209,7 @@ impl Rehearsal {
         };
         let mut simulation = Simulation::new(&scenario, options).map_err(Error::Scenario)?;
         simulation.run_until(began_at);
-        let mut watch = Watch::default();
+        let mut watch = AvailabilityWatch::default();
         for record in simulation.take_records() {
             watch.see(&record);
         }
@@ -251,7 +256,7 @@ fn send_requests(scenario: &mut Scenario, settled: &Simulation, duration_ns: u64
         .into_iter()
         .map(|(service, port)| ClientSetup {
             name: format!("{service}:{port}"),
-            target: Target::Port {
+            target: TrafficTarget::Port {
                 port,
                 nodes: Vec::new(),
             },

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::{Error, Maintenance};
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::state::model::{Node, NodeRole, NodeState, TaskState};
 use crate::swarm::Swarm;
 

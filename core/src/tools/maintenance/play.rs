@@ -1,9 +1,11 @@
 //! Plays a maintenance, one node after the other.
 
-use super::{Maintenance, Managers, OrderBy, Rehearsal, SCHEMA_VERSION, Turn, What};
+use super::{
+    Maintenance, Managers, NodeMaintenance, OrderBy, RecordKind, Rehearsal, SCHEMA_VERSION,
+};
 use crate::base::ids::NodeId;
 use crate::base::time::{MINUTE, SECOND, SimTime};
-use crate::run::report::availability::Watch;
+use crate::run::report::availability::AvailabilityWatch;
 use crate::run::report::traffic;
 use crate::run::scenario::Action;
 use crate::run::simulation::Simulation;
@@ -22,7 +24,7 @@ const SHUTDOWN_NS: u64 = SECOND;
 impl Rehearsal {
     /// Maintains the nodes in this order.
     pub fn play(&self, order_by: OrderBy, nodes: &[String]) -> Maintenance {
-        let mut run = Run {
+        let mut run = MaintenanceRun {
             simulation: self.simulation.fork(),
             of_turn: self.watch.clone(),
             of_all: self.watch.clone(),
@@ -37,7 +39,7 @@ impl Rehearsal {
         };
         let began_at = run.now();
         let nodes = nodes.iter().filter_map(|node| run.maintain(node, began_at));
-        let nodes: Vec<Turn> = nodes.collect();
+        let nodes: Vec<NodeMaintenance> = nodes.collect();
         let (requests, failed_requests) = run.requests();
         let mut short = plan::short(run.simulation.swarm(), None);
         let short_before = plan::short(self.simulation.swarm(), None);
@@ -62,12 +64,12 @@ impl Rehearsal {
 }
 
 /// A maintenance in progress.
-struct Run {
+struct MaintenanceRun {
     simulation: Simulation,
     /// The availability of services since the turn began.
-    of_turn: Watch,
+    of_turn: AvailabilityWatch,
     /// The same since the maintenance began.
-    of_all: Watch,
+    of_all: AvailabilityWatch,
     left_behind: Vec<Message>,
     reboot_ns: u64,
     patience_ns: u64,
@@ -75,9 +77,9 @@ struct Run {
     waited_before: Vec<Unplaced>,
 }
 
-impl Run {
+impl MaintenanceRun {
     /// Maintains a node. `None` if it is no longer in the swarm.
-    fn maintain(&mut self, name: &str, began_at: SimTime) -> Option<Turn> {
+    fn maintain(&mut self, name: &str, began_at: SimTime) -> Option<NodeMaintenance> {
         let node = self.node(|node| node.hostname() == name)?;
         let (id, role, availability) = (node.id, node.role, node.spec.availability);
         let from = self.now();
@@ -115,7 +117,7 @@ impl Run {
         let services = self.of_turn.services(now).into_iter();
         let interruptions = services.filter_map(Interruption::of).collect();
         let refusals = self.simulation.failed_lines()[failed_lines..].iter();
-        Some(Turn {
+        Some(NodeMaintenance {
             node: name.to_owned(),
             role,
             availability,
@@ -209,7 +211,7 @@ impl Run {
         for record in self.simulation.take_records() {
             self.of_turn.see(&record);
             self.of_all.see(&record);
-            if let What::Fault { what, .. } = record.what
+            if let RecordKind::Fault { what, .. } = record.what
                 && plan::is_left_behind(&what)
             {
                 self.left_behind.push(what);

@@ -1,9 +1,9 @@
 //! Labels and names of nodes that stack files ask for.
 
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
 use crate::docker::compose::{self, Purpose};
 use crate::run::scenario::{NodeSetup, Scenario};
-use crate::shell::Client;
+use crate::shell::HostShells;
 use crate::state::constraint::{Constraint, Operator};
 use crate::state::model::NodeRole;
 
@@ -12,7 +12,7 @@ use crate::state::model::NodeRole;
 ///
 /// If constraints ask for several values of a label, the nodes get them in turn; otherwise all nodes get
 /// the value. Workers come first.
-pub fn assume_nodes(scenario: &mut Scenario, client: &Client, files: &[String]) -> Vec<String> {
+pub fn assume_nodes(scenario: &mut Scenario, client: &HostShells, files: &[String]) -> Vec<String> {
     let Ok(config) = compose::load(client, files, Purpose::Deploy) else {
         return Vec::new();
     };

@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::belongs;
-use crate::base::collections::{BTreeMap, Order as _};
+use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::manager::control::DataObject;
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::state::api::ServiceSpec;
@@ -18,7 +18,8 @@ use crate::state::store::Store;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub enum Action {
+#[cfg_attr(feature = "schema", schemars(rename = "Action"))]
+pub enum ChangeKind {
     /// The object is created.
     Create,
     /// The object is changed.
@@ -32,9 +33,10 @@ pub enum Action {
 /// An object and what the deployment does to it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Change {
+#[cfg_attr(feature = "schema", schemars(rename = "Change"))]
+pub struct ObjectChange {
     /// What happens to the object.
-    pub action: Action,
+    pub action: ChangeKind,
     /// `network`, `secret`, `config` or `service`.
     pub kind: &'static str,
     /// Its name in the swarm.
@@ -62,7 +64,7 @@ pub struct Field {
 }
 
 /// Compares the state before the deployment with the present one.
-pub(super) fn between(before: &Store, context: &Context, stack: &str) -> Vec<Change> {
+pub(super) fn between(before: &Store, context: &Context, stack: &str) -> Vec<ObjectChange> {
     let after = &context.store;
     let mut changes = Vec::new();
     let names = |store: &Store| -> BTreeMap<String, bool> {
@@ -91,8 +93,8 @@ fn labels<T: DataObject>(
         .collect()
 }
 
-fn simple(action: Action, kind: &'static str, name: &str) -> Change {
-    Change {
+fn simple(action: ChangeKind, kind: &'static str, name: &str) -> ObjectChange {
+    ObjectChange {
         action,
         kind,
         name: name.to_owned(),
@@ -104,7 +106,7 @@ fn simple(action: Action, kind: &'static str, name: &str) -> Change {
 
 /// Compares objects of which only the labels can change.
 fn sets<T: PartialEq>(
-    changes: &mut Vec<Change>,
+    changes: &mut Vec<ObjectChange>,
     kind: &'static str,
     before: &BTreeMap<String, T>,
     after: &BTreeMap<String, T>,
@@ -114,16 +116,16 @@ fn sets<T: PartialEq>(
     names.dedup();
     for name in names {
         let action = match (before.get(name), after.get(name)) {
-            (None, _) => Action::Create,
-            (_, None) => Action::Remove,
-            (Some(old), Some(new)) if old != new => Action::Change,
-            _ => Action::Keep,
+            (None, _) => ChangeKind::Create,
+            (_, None) => ChangeKind::Remove,
+            (Some(old), Some(new)) if old != new => ChangeKind::Change,
+            _ => ChangeKind::Keep,
         };
         changes.push(simple(action, kind, name));
     }
 }
 
-fn services(changes: &mut Vec<Change>, before: &Store, context: &Context, stack: &str) {
+fn services(changes: &mut Vec<ObjectChange>, before: &Store, context: &Context, stack: &str) {
     let of = |store: &Store| -> BTreeMap<String, Arc<Service>> {
         let own = store.services();
         let own = own.filter(|service| belongs(&service.spec.annotations.labels, stack));
@@ -136,10 +138,10 @@ fn services(changes: &mut Vec<Change>, before: &Store, context: &Context, stack:
     names.dedup();
     for name in names {
         changes.push(match (old.get(name), new.get(name)) {
-            (None, _) => simple(Action::Create, "service", name),
-            (Some(old), None) => Change {
+            (None, _) => simple(ChangeKind::Create, "service", name),
+            (Some(old), None) => ObjectChange {
                 present_tasks: wanted_tasks(before, old),
-                ..simple(Action::Remove, "service", name)
+                ..simple(ChangeKind::Remove, "service", name)
             },
             (Some(old), Some(new)) => compare(before, context, old, new),
         });
@@ -153,7 +155,7 @@ fn wanted_tasks(store: &Store, service: &Service) -> u64 {
         .count() as u64
 }
 
-fn compare(before: &Store, context: &Context, old: &Service, new: &Service) -> Change {
+fn compare(before: &Store, context: &Context, old: &Service, new: &Service) -> ObjectChange {
     let json = |service: &Service| {
         let mut object = ServiceSpec::of(&service.spec, &context.ids, false);
         // Digests are of interest only where a tag has moved.
@@ -181,11 +183,11 @@ fn compare(before: &Store, context: &Context, old: &Service, new: &Service) -> C
         field.replaces_tasks = replaced_tasks > 0 && replaces_tasks(&field.path);
     }
     let action = if fields.is_empty() {
-        Action::Keep
+        ChangeKind::Keep
     } else {
-        Action::Change
+        ChangeKind::Change
     };
-    Change {
+    ObjectChange {
         replaced_tasks,
         present_tasks: wanted_tasks(before, old),
         fields,

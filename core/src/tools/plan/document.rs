@@ -1,11 +1,13 @@
 //! A plan as a document: changes, timeline, problems, risks.
 
-use super::{Action, Change, Plan, Risk, RiskKind, Unplaced, WATCH_NS, values};
+use super::{ChangeKind, DeploymentPlan, ObjectChange, Risk, RiskKind, Unplaced, WATCH_NS, values};
 use crate::base::time::{MILLISECOND, format_duration};
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
 use crate::docker::compose::LABEL_IMAGE;
-use crate::run::report::document::{Case, Document, Item, Part, Place, Table, Verdict, text};
+use crate::run::report::document::{
+    Document, DocumentPart, FileLocation, ListItem, Rating, Table, TestCase, text,
+};
 use crate::state::message::listed as enumerated;
 
 /// The maximum number of rows of the timeline.
@@ -18,25 +20,25 @@ const NAMES_TOLD: usize = 6;
 const WIDTH: usize = 100;
 
 /// Renders a plan as text.
-pub fn render(plan: &Plan) -> String {
+pub fn render(plan: &DeploymentPlan) -> String {
     text(&document(plan), WIDTH)
 }
 
 /// The document of a plan.
-pub fn document(plan: &Plan) -> Document {
+pub fn document(plan: &DeploymentPlan) -> Document {
     let mut parts = Vec::new();
-    let changes: Vec<Item> = plan.changes.iter().filter_map(change).collect();
+    let changes: Vec<ListItem> = plan.changes.iter().filter_map(change).collect();
     if !changes.is_empty() {
-        parts.push(Part::List(changes));
+        parts.push(DocumentPart::List(changes));
     }
-    let mut section = |heading: &str, items: Vec<Item>| {
+    let mut section = |heading: &str, items: Vec<ListItem>| {
         if !items.is_empty() {
-            parts.push(Part::Heading(heading.to_owned()));
-            parts.push(Part::List(items));
+            parts.push(DocumentPart::Heading(heading.to_owned()));
+            parts.push(DocumentPart::List(items));
         }
     };
     let warnings = plan.warnings.iter();
-    section("Docker warns", warnings.map(Item::new).collect());
+    section("Docker warns", warnings.map(ListItem::new).collect());
     if let Some(refusal) = &plan.refusal {
         let heading = if plan.has_changes() {
             "Docker refuses, after the changes above"
@@ -44,7 +46,7 @@ pub fn document(plan: &Plan) -> Document {
             "Docker refuses"
         };
         let lines = refusal.lines().map(str::trim);
-        section(heading, lines.map(Item::new).collect());
+        section(heading, lines.map(ListItem::new).collect());
     } else {
         section("Cannot be placed", unplaced(plan));
         section("Lack tasks", short(plan));
@@ -53,19 +55,19 @@ pub fn document(plan: &Plan) -> Document {
             plan.risks.iter().partition(|risk| risk.is_new);
         section("Risks", risks(&new));
         section("Existing risks", risks(&known));
-        parts.push(Part::Picture {
+        parts.push(DocumentPart::Picture {
             svg: plan.picture.clone(),
             caption: "The cluster after the deployment".to_owned(),
         });
         if !plan.timeline.is_empty() {
-            parts.push(Part::Heading("What happens".to_owned()));
-            parts.push(Part::Table(timeline(plan)));
+            parts.push(DocumentPart::Heading("What happens".to_owned()));
+            parts.push(DocumentPart::Table(timeline(plan)));
         }
-        parts.extend(worst_loss(plan).map(Part::Paragraph));
+        parts.extend(worst_loss(plan).map(DocumentPart::Paragraph));
     }
     if plan.guessed_placement {
         let text = "Where the tasks of the cluster run is a guess: import them as well.";
-        parts.push(Part::Paragraph(text.to_owned()));
+        parts.push(DocumentPart::Paragraph(text.to_owned()));
     }
     if !plan.undescribed_images.is_empty() && !plan.timeline.is_empty() {
         let text = format!(
@@ -73,12 +75,12 @@ pub fn document(plan: &Plan) -> Document {
              `--start-time` change that.",
             listed(&borrowed(&plan.undescribed_images))
         );
-        parts.push(Part::Paragraph(text));
+        parts.push(DocumentPart::Paragraph(text));
     }
     if !plan.assumed.is_empty() {
         let assumed = plan.assumed.join(", ");
         let text = format!("Assumed to exist, as the files say: {assumed}.");
-        parts.push(Part::Paragraph(text));
+        parts.push(DocumentPart::Paragraph(text));
     }
     Document {
         title: title(plan),
@@ -89,18 +91,18 @@ pub fn document(plan: &Plan) -> Document {
     }
 }
 
-fn verdict(plan: &Plan) -> Verdict {
+fn verdict(plan: &DeploymentPlan) -> Rating {
     let is_interrupted = plan.interruptions.iter().any(|one| one.running == 0);
     let loses_data = plan
         .risks
         .iter()
         .any(|risk| risk.kind == RiskKind::DataLeftBehind);
     if !plan.succeeds() {
-        Verdict::Bad
+        Rating::Bad
     } else if is_interrupted || loses_data {
-        Verdict::Warning
+        Rating::Warning
     } else {
-        Verdict::Good
+        Rating::Good
     }
 }
 
@@ -117,8 +119,8 @@ fn duration(duration_ns: u64) -> String {
     format_duration(duration_ns / MILLISECOND * MILLISECOND)
 }
 
-fn title(plan: &Plan) -> String {
-    let count = |action: Action| {
+fn title(plan: &DeploymentPlan) -> String {
+    let count = |action: ChangeKind| {
         let changes = plan.changes.iter();
         changes.filter(|change| change.action == action).count()
     };
@@ -127,14 +129,14 @@ fn title(plan: &Plan) -> String {
     } else if plan.has_changes() {
         format!(
             "{} to create, {} to change, {} to remove",
-            count(Action::Create),
-            count(Action::Change),
-            count(Action::Remove)
+            count(ChangeKind::Create),
+            count(ChangeKind::Change),
+            count(ChangeKind::Remove)
         )
     } else {
         "nothing to change".to_owned()
     };
-    let kept = match count(Action::Keep) {
+    let kept = match count(ChangeKind::Keep) {
         0 => String::new(),
         1 => "; 1 stays as it is".to_owned(),
         kept => format!("; {kept} stay as they are"),
@@ -142,22 +144,24 @@ fn title(plan: &Plan) -> String {
     format!("Stack {}: {changes}{kept}", plan.stack)
 }
 
-fn change(change: &Change) -> Option<Item> {
+fn change(change: &ObjectChange) -> Option<ListItem> {
     let sign = match change.action {
-        Action::Create => '+',
-        Action::Change => '~',
-        Action::Remove => '-',
-        Action::Keep => return None,
+        ChangeKind::Create => '+',
+        ChangeKind::Change => '~',
+        ChangeKind::Remove => '-',
+        ChangeKind::Keep => return None,
     };
     let (kind, name) = (change.kind, &change.name);
     let (replaced, present) = (change.replaced_tasks, change.present_tasks);
     let tasks = match change.action {
-        Action::Change if kind == "service" && replaced == 0 => " (no task is replaced)".to_owned(),
-        Action::Change if kind == "service" => {
+        ChangeKind::Change if kind == "service" && replaced == 0 => {
+            " (no task is replaced)".to_owned()
+        }
+        ChangeKind::Change if kind == "service" => {
             format!(" ({replaced} of {present} tasks are replaced)")
         }
-        Action::Remove if present == 1 => " (with 1 task)".to_owned(),
-        Action::Remove if present > 0 => format!(" (with {present} tasks)"),
+        ChangeKind::Remove if present == 1 => " (with 1 task)".to_owned(),
+        ChangeKind::Remove if present > 0 => format!(" (with {present} tasks)"),
         _ => String::new(),
     };
     // This label names the image as written in the file, which the field of the image shows as well.
@@ -165,10 +169,10 @@ fn change(change: &Change) -> Option<Item> {
     let fields = fields.filter(|field| !field.path.ends_with(LABEL_IMAGE));
     let fields =
         fields.map(|field| format!("{}: {}", values::name(&field.path), values::change(field)));
-    Some(Item::new(format!("{sign} {kind} {name}{tasks}")).with(fields))
+    Some(ListItem::new(format!("{sign} {kind} {name}{tasks}")).with(fields))
 }
 
-fn timeline(plan: &Plan) -> Table {
+fn timeline(plan: &DeploymentPlan) -> Table {
     let mut table = Table::new(&["#after", "event"]);
     let mut last = None;
     for moment in plan.timeline.iter().take(EVENTS_TOLD) {
@@ -189,21 +193,21 @@ fn timeline(plan: &Plan) -> Table {
     table
 }
 
-fn interruptions(plan: &Plan) -> Vec<Item> {
+fn interruptions(plan: &DeploymentPlan) -> Vec<ListItem> {
     let item = |one: &super::Interruption| {
         let (service, running, of) = (&one.service, one.running, one.of);
         let short = duration(one.short_ns);
         let text = format!("{service}: {running} of {of} at the fewest, {short} in all");
         match running {
-            0 => Item::judged(Verdict::Warning, text),
-            _ => Item::new(text),
+            0 => ListItem::judged(Rating::Warning, text),
+            _ => ListItem::new(text),
         }
     };
     plan.interruptions.iter().map(item).collect()
 }
 
 /// Tasks of a service that wait for the same reason share an item.
-fn unplaced(plan: &Plan) -> Vec<Item> {
+fn unplaced(plan: &DeploymentPlan) -> Vec<ListItem> {
     let is_alike = |a: &Unplaced, b: &Unplaced| {
         let reason = |one: &Unplaced| (one.why.clone(), one.waits_already, one.may_fit);
         a.service() == b.service() && reason(a) == reason(b)
@@ -212,15 +216,15 @@ fn unplaced(plan: &Plan) -> Vec<Item> {
         let names: Vec<&str> = group.iter().map(|one| one.task.as_str()).collect();
         let first = &group[0];
         let (verdict, already) = match first {
-            Unplaced { may_fit: true, .. } => (Verdict::Warning, " (where others run is a guess)"),
+            Unplaced { may_fit: true, .. } => (Rating::Warning, " (where others run is a guess)"),
             Unplaced {
                 waits_already: true,
                 ..
-            } => (Verdict::Bad, " (as before)"),
-            _ => (Verdict::Bad, ""),
+            } => (Rating::Bad, " (as before)"),
+            _ => (Rating::Bad, ""),
         };
         let remedies = first.remedies.iter().take(REMEDIES_TOLD);
-        Item::judged(
+        ListItem::judged(
             verdict,
             format!("{}: {}{already}", listed(&names), first.why),
         )
@@ -229,16 +233,16 @@ fn unplaced(plan: &Plan) -> Vec<Item> {
     plan.unplaced.chunk_by(is_alike).map(item).collect()
 }
 
-fn short(plan: &Plan) -> Vec<Item> {
-    let item = |one: &super::Short| {
+fn short(plan: &DeploymentPlan) -> Vec<ListItem> {
+    let item = |one: &super::Shortfall| {
         let why = match one.why.as_str() {
             "" => String::new(),
             why => format!(": {why}"),
         };
         let (service, running, wanted) = (&one.service, one.running, one.wanted);
         let way_out = Some(&one.way_out).filter(|way_out| !way_out.is_empty());
-        Item::judged(
-            Verdict::Bad,
+        ListItem::judged(
+            Rating::Bad,
             format!("{service}: {running} of {wanted} run{why}"),
         )
         .with(way_out.map(|way_out| format!("→ {way_out}")))
@@ -279,7 +283,7 @@ const fn heading(kind: RiskKind) -> &'static str {
 }
 
 /// An item for each kind of risk.
-fn risks(risks: &[&Risk]) -> Vec<Item> {
+fn risks(risks: &[&Risk]) -> Vec<ListItem> {
     let item = |group: &[&Risk]| {
         let kind = group[0].kind;
         let details = group.iter().filter(|risk| !risk.detail.is_empty());
@@ -298,14 +302,14 @@ fn risks(risks: &[&Risk]) -> Vec<Item> {
         } else {
             format!(": {}", listed(&plain))
         };
-        let item = Item::new(format!("{}{names}", heading(kind)));
+        let item = ListItem::new(format!("{}{names}", heading(kind)));
         if is_common { item } else { item.with(details) }
     };
     risks.chunk_by(|a, b| a.kind == b.kind).map(item).collect()
 }
 
 /// The node whose loss leaves the least free resources, if anything reserves resources.
-fn worst_loss(plan: &Plan) -> Option<String> {
+fn worst_loss(plan: &DeploymentPlan) -> Option<String> {
     let losses = plan.losses.iter().filter(|_| plan.reserves);
     let loss = losses.min_by_key(|loss| (loss.memory_left_bytes, loss.cpu_left_nano))?;
     let cores = Cpus(loss.cpu_left_nano.max(0)).to_string();
@@ -317,7 +321,7 @@ fn worst_loss(plan: &Plan) -> Option<String> {
 }
 
 /// Whether the deployment succeeds, and what it does that the files do not say.
-fn headline(plan: &Plan) -> String {
+fn headline(plan: &DeploymentPlan) -> String {
     if let Some(refusal) = &plan.refusal {
         let first = refusal.lines().next().unwrap_or_default();
         return format!("Docker refuses the stack: {}", first.trim());
@@ -372,17 +376,17 @@ fn headline(plan: &Plan) -> String {
 }
 
 /// A case for each service of the stack, and one for the stack if docker refuses it.
-fn cases(plan: &Plan) -> Vec<Case> {
+fn cases(plan: &DeploymentPlan) -> Vec<TestCase> {
     let place = |line| {
-        plan.files.first().map(|file| Place {
+        plan.files.first().map(|file| FileLocation {
             file: file.clone(),
             line,
         })
     };
     if let Some(refusal) = &plan.refusal {
-        return vec![Case {
+        return vec![TestCase {
             name: plan.stack.clone(),
-            verdict: Verdict::Bad,
+            verdict: Rating::Bad,
             text: refusal.clone(),
             place: plan.refused_at.clone().or_else(|| place(None)),
         }];
@@ -391,7 +395,7 @@ fn cases(plan: &Plan) -> Vec<Case> {
         .changes
         .iter()
         .filter(|change| change.kind == "service");
-    let case = |service: &Change| {
+    let case = |service: &ObjectChange| {
         let name = &service.name;
         let unplaced = plan.unplaced.iter().filter(|one| one.service() == name);
         let unplaced = unplaced.filter(|one| !one.may_fit);
@@ -405,11 +409,11 @@ fn cases(plan: &Plan) -> Vec<Case> {
         });
         let urgent: Vec<String> = urgent.map(|risk| risk.text.clone()).collect();
         let (verdict, lines) = match (failures.is_empty(), urgent.is_empty()) {
-            (false, _) => (Verdict::Bad, failures),
-            (true, false) => (Verdict::Warning, urgent),
-            (true, true) => (Verdict::Good, Vec::new()),
+            (false, _) => (Rating::Bad, failures),
+            (true, false) => (Rating::Warning, urgent),
+            (true, true) => (Rating::Good, Vec::new()),
         };
-        Case {
+        TestCase {
             name: name.clone(),
             verdict,
             text: lines.join("\n"),

@@ -1,8 +1,8 @@
 //! External objects of stack files: networks, secrets, configs.
 
 use crate::docker::compose::{self, Purpose};
-use crate::run::scenario::{Placed, Scenario};
-use crate::shell::Client;
+use crate::run::scenario::{Located, Scenario};
+use crate::shell::HostShells;
 use crate::state::api;
 use crate::state::model::OVERLAY;
 
@@ -11,7 +11,7 @@ use crate::state::model::OVERLAY;
 /// stack creates before.
 pub fn assume_external(
     scenario: &mut Scenario,
-    client: &Client,
+    client: &HostShells,
     files: &[String],
     created: &[String],
 ) -> Vec<String> {
@@ -57,8 +57,8 @@ pub fn assume_external(
     assumed
 }
 
-fn placed<T>(what: T) -> Placed<T> {
-    Placed {
+fn placed<T>(what: T) -> Located<T> {
+    Located {
         what,
         span: crate::base::diagnostic::Span::default(),
     }

@@ -1,6 +1,6 @@
 //! Tasks that fail during a deployment.
 
-use super::{Short, belongs, counts};
+use super::{Shortfall, belongs, counts};
 use crate::base::time::SimTime;
 use crate::state::message::{Message, joined, placement, service};
 use crate::state::model::{Service, TaskState, UpdateState};
@@ -17,11 +17,11 @@ pub(super) fn last_error(store: &Store, service: &Service) -> Option<Message> {
 
 /// Adds the services that were rolled back. They have all their tasks, but none of the new version.
 pub(super) fn with_rollbacks(
-    mut short: Vec<Short>,
+    mut short: Vec<Shortfall>,
     store: &Store,
     stack: &str,
     begun_at: SimTime,
-) -> Vec<Short> {
+) -> Vec<Shortfall> {
     for own in store
         .services()
         .filter(|it| belongs(&it.spec.annotations.labels, stack))
@@ -37,7 +37,7 @@ pub(super) fn with_rollbacks(
                 .into_iter()
                 .chain([service::deployment_rolled_back()]);
             let message = joined(reasons, placement::reasons);
-            short.push(Short {
+            short.push(Shortfall {
                 service: own.name().to_owned(),
                 running: 0,
                 wanted: counts(store, own).1,

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::{Unplaced, belongs, unplaced};
 use crate::base::time::MINUTE;
-use crate::run::report::rooms::Room;
+use crate::run::report::rooms::NodeCapacity;
 use crate::run::scenario::Action;
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
@@ -101,7 +101,7 @@ fn left(store: &Store) -> (i64, i64) {
         node.spec.availability == Availability::Active && node.status.state == NodeState::Ready
     };
     let nodes = store.nodes().filter(takes_tasks);
-    let rooms = nodes.map(|node| Room::of(store, node));
+    let rooms = nodes.map(|node| NodeCapacity::of(store, node));
     rooms.fold((0, 0), |(cpu_nano, memory_bytes), room| {
         (
             cpu_nano.saturating_add(room.cpu_free_nano()),

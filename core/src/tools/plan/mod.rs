@@ -1,7 +1,7 @@
 //! The dry run: what would `docker stack deploy` do to this cluster?
 //!
 //! Docker has no such command. The plan deploys to a fork of the simulation and compares it with the
-//! state before: created, changed and removed objects ([`changes`](Change)), the timeline until the
+//! state before: created, changed and removed objects ([`changes`](ObjectChange)), the timeline until the
 //! swarm settles, services that are short of tasks meanwhile, tasks that fit on no node and why, and
 //! risks (`risks`, with the loss of each node, `losses`). The simulation itself does not change.
 //!
@@ -21,7 +21,7 @@ mod values;
 use serde::Serialize;
 
 pub use assume_nodes::assume_nodes;
-pub use changes::{Action, Change, Field};
+pub use changes::{ChangeKind, Field, ObjectChange};
 pub use document::{document, render};
 pub use external::assume_external;
 pub use losses::Loss;
@@ -30,21 +30,21 @@ pub use rehearsal::rehearsal;
 pub(crate) use risks::possible_nodes;
 pub use risks::{Risk, RiskKind};
 
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::time::{MINUTE, SimTime};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose::{self, Purpose};
 use crate::manager::scheduler::explain::remedy::Remedy;
-use crate::run::report::availability::{Availability, Watch};
-use crate::run::report::document::Place;
+use crate::run::report::availability::{Availability, AvailabilityWatch};
+use crate::run::report::document::FileLocation;
 use crate::run::report::picture;
 use crate::run::report::stalls::{self, StallKind};
-use crate::run::report::timeline::{self, Line};
+use crate::run::report::timeline::{self, TimelineEntry};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
-use crate::shell::Client;
+use crate::shell::HostShells;
 use crate::shell::quoted;
-use crate::state::context::{Context, Record, What};
+use crate::state::context::{Context, Record, RecordKind};
 use crate::state::message::{Message, joined, placement, risk as message};
 use crate::state::model::{Service, ServiceMode, Task, TaskState};
 use crate::state::registry::image_of;
@@ -59,7 +59,7 @@ pub const SCHEMA_VERSION: u32 = 1;
 
 /// The deployment to plan.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Question {
+pub struct Deployment {
     /// The name of the stack.
     pub stack: String,
     /// The stack files, with the paths that the client uses.
@@ -70,9 +70,9 @@ pub struct Question {
     pub assumed: Vec<String>,
 }
 
-impl Question {
+impl Deployment {
     /// The networks that the stack creates.
-    pub(crate) fn networks(&self, client: &Client) -> Vec<String> {
+    pub(crate) fn networks(&self, client: &HostShells) -> Vec<String> {
         let config = compose::load(client, &self.files, Purpose::Deploy).ok();
         let own = config.map(|config| compose::networks(&self.stack, &config).own);
         let own = own.into_iter().flatten();
@@ -96,7 +96,8 @@ impl Question {
 /// The effects of a deployment.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Plan {
+#[cfg_attr(feature = "schema", schemars(rename = "Plan"))]
+pub struct DeploymentPlan {
     /// The version of this format.
     pub schema_version: u32,
     /// The name of the stack.
@@ -109,11 +110,11 @@ pub struct Plan {
     pub refusal: Option<String>,
     /// The place in a stack file that docker refuses.
     #[serde(skip)]
-    refused_at: Option<Place>,
+    refused_at: Option<FileLocation>,
     /// The warnings of docker.
     pub warnings: Vec<String>,
     /// Objects that are created, changed and removed, in docker's order.
-    pub changes: Vec<Change>,
+    pub changes: Vec<ObjectChange>,
     /// Images of the stack that the scenario does not describe: they are pulled at once, and their processes
     /// start within a second.
     pub undescribed_images: Vec<String>,
@@ -125,13 +126,13 @@ pub struct Plan {
     /// simulated.
     pub settled_after_ns: Option<u64>,
     /// The events until the swarm settles.
-    pub timeline: Vec<Moment>,
+    pub timeline: Vec<PlanEvent>,
     /// Services that have fewer tasks than before during the deployment.
     pub interruptions: Vec<Interruption>,
     /// Tasks that fit on no node.
     pub unplaced: Vec<Unplaced>,
     /// Services that are short of tasks at the end, though their tasks have nodes.
-    pub short: Vec<Short>,
+    pub short: Vec<Shortfall>,
     /// Whether the scheduler had to guess where the tasks of the cluster run, because the scenario does
     /// not say it.
     pub guessed_placement: bool,
@@ -151,7 +152,8 @@ pub struct Plan {
 /// An entry of the timeline.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Moment {
+#[cfg_attr(feature = "schema", schemars(rename = "Moment"))]
+pub struct PlanEvent {
     /// The time since the deployment, in nanoseconds.
     pub after_ns: u64,
     /// The event in words.
@@ -193,7 +195,8 @@ pub struct Interruption {
 /// A service that is short of tasks at the end.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Short {
+#[cfg_attr(feature = "schema", schemars(rename = "Short"))]
+pub struct Shortfall {
     /// The service.
     pub service: String,
     /// The number of running tasks.
@@ -231,7 +234,7 @@ impl Interruption {
     }
 }
 
-impl Plan {
+impl DeploymentPlan {
     /// Removes a folder from the paths of the stack files, which are then relative to it.
     pub fn relative_to(&mut self, folder: &str) {
         let folder = format!("{folder}/");
@@ -246,7 +249,7 @@ impl Plan {
     pub fn has_changes(&self) -> bool {
         self.changes
             .iter()
-            .any(|change| change.action != Action::Keep)
+            .any(|change| change.action != ChangeKind::Keep)
     }
 
     /// Whether docker accepts the deployment and the services get all their tasks.
@@ -259,11 +262,11 @@ impl Plan {
 /// The JSON Schema (draft 2020-12) of a plan as data.
 #[cfg(feature = "schema")]
 pub fn json_schema() -> serde_json::Value {
-    crate::run::report::schema::of::<Plan>("swarmlab plan")
+    crate::run::report::schema::of::<DeploymentPlan>("swarmlab plan")
 }
 
 /// Plans a deployment from the present state of a simulation.
-pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Question) -> Plan {
+pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Deployment) -> DeploymentPlan {
     let stack = &question.stack;
     let mut fork = simulation.fork();
     let begun_at = fork.moment().time;
@@ -328,11 +331,11 @@ pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Question) -
     let is_told = |record: &Record| {
         !matches!(
             record.what,
-            What::Command { .. } | What::Output { .. } | What::Exit { .. }
+            RecordKind::Command { .. } | RecordKind::Output { .. } | RecordKind::Exit { .. }
         )
     };
     let lines = timeline::lines_since(fork.records(), first, is_told, store, scenario);
-    Plan {
+    DeploymentPlan {
         schema_version: SCHEMA_VERSION,
         stack: stack.clone(),
         files: question.files.clone(),
@@ -344,7 +347,7 @@ pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Question) -
             Vec::new()
         },
         reruns: names(&runs_again),
-        refused_at: config.as_ref().err().map(|error| Place {
+        refused_at: config.as_ref().err().map(|error| FileLocation {
             file: error.file.clone(),
             line: error.span.map(|span| span.line),
         }),
@@ -387,7 +390,7 @@ fn undescribed_images(context: &Context, stack: &str) -> Vec<String> {
 /// Volumes that a moved task finds empty, because the data is on the previous node.
 fn left_behind(records: &[Record]) -> Vec<Risk> {
     let faults = records.iter().filter_map(|record| match &record.what {
-        What::Fault { what, .. } if is_left_behind(what) => Some(what),
+        RecordKind::Fault { what, .. } if is_left_behind(what) => Some(what),
         _ => None,
     });
     let risk = |what: &Message| {
@@ -409,7 +412,7 @@ pub(crate) fn is_left_behind(fault: &Message) -> bool {
 /// The services that are short of tasks after a record.
 fn interruptions(simulation: &Simulation, first: usize) -> Vec<Interruption> {
     let (past, present) = simulation.records().split_at(first);
-    let mut watch = Watch::without_series();
+    let mut watch = AvailabilityWatch::without_series();
     for record in past {
         watch.see(record);
     }
@@ -456,12 +459,12 @@ fn said(records: &[Record], told: &str) -> (Option<String>, Vec<String>) {
     let (mut errors, mut code) = (String::new(), 0);
     for record in records {
         match &record.what {
-            What::Output {
+            RecordKind::Output {
                 is_error: true,
                 text,
                 ..
             } => errors += text,
-            What::Exit { code: ended, .. } => code = *ended,
+            RecordKind::Exit { code: ended, .. } => code = *ended,
             _ => {}
         }
     }
@@ -490,10 +493,10 @@ fn run(simulation: &mut Simulation) -> Option<SimTime> {
     }
 }
 
-fn moments(lines: &[Line], begun_at: SimTime) -> Vec<Moment> {
+fn moments(lines: &[TimelineEntry], begun_at: SimTime) -> Vec<PlanEvent> {
     lines
         .iter()
-        .map(|line| Moment {
+        .map(|line| PlanEvent {
             after_ns: line.at.since(begun_at),
             text: line.text.clone(),
         })
@@ -527,7 +530,7 @@ pub(crate) fn unplaced(swarm: &Swarm, stack: Option<&str>) -> Vec<Unplaced> {
 
 /// Services with fewer tasks than they want, each with what it waits for. If it waits for nothing, its
 /// tasks fail repeatedly or are slow to start.
-pub(crate) fn short(swarm: &Swarm, stack: Option<&str>) -> Vec<Short> {
+pub(crate) fn short(swarm: &Swarm, stack: Option<&str>) -> Vec<Shortfall> {
     let mut found = Vec::new();
     for service in swarm.kernel.store.services() {
         if stack.is_some_and(|stack| !belongs(&service.spec.annotations.labels, stack)) {
@@ -539,7 +542,7 @@ pub(crate) fn short(swarm: &Swarm, stack: Option<&str>) -> Vec<Short> {
                 let text = message.as_ref().map(ToString::to_string);
                 text.unwrap_or_default()
             };
-            Short {
+            Shortfall {
                 service: service.name().to_owned(),
                 running,
                 wanted,

@@ -1,6 +1,6 @@
 //! The deployment as a scenario, for `check`, `sweep` and `compare`.
 
-use super::Question;
+use super::Deployment;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::scenario::{Action, Scenario, Step};
 
@@ -11,7 +11,7 @@ const ASIDE: &str = "new/";
 /// get paths relative to it. Only variables that the scenario mentions are kept.
 pub fn rehearsal(
     cluster: &Scenario,
-    question: &Question,
+    question: &Deployment,
     rested_at: SimTime,
     directory: &str,
 ) -> Scenario {
@@ -36,7 +36,7 @@ pub fn rehearsal(
     scenario.files = files
         .map(|(name, text)| (called(name), text.clone()))
         .collect();
-    let question = Question {
+    let question = Deployment {
         files: question.files.iter().map(called).collect(),
         ..question.clone()
     };

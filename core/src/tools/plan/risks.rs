@@ -4,12 +4,12 @@ use serde::Serialize;
 
 use super::belongs;
 use super::losses::{Loss, Majority};
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::time::format_duration;
 use crate::base::units::Duration;
 use crate::docker::compose::{self, ServiceConfig, StackConfig};
 use crate::run::report::pitfalls;
-use crate::run::report::rooms::Room;
+use crate::run::report::rooms::NodeCapacity;
 use crate::state::constraint::{self, NodeProperties};
 use crate::state::context::Context;
 use crate::state::message::{Message, risk as message};
@@ -374,7 +374,7 @@ fn start_first(risks: &mut Vec<Risk>, context: &Context, service: &Service, poss
     let nodes = context.store.nodes();
     let mut rooms = nodes
         .filter(|node| possible.iter().any(|name| name == node.hostname()))
-        .map(|node| Room::of(&context.store, node));
+        .map(|node| NodeCapacity::of(&context.store, node));
     let has_room = rooms.any(|room| {
         room.cpu_free_nano() >= reserved.cpu_nano
             && room.memory_free_bytes() >= reserved.memory_bytes

@@ -1,17 +1,17 @@
 //! Clusters of any number of workers.
 
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
 use crate::run::scenario::{NodeSetup, Scenario, default_address};
-use crate::shell::Client;
+use crate::shell::HostShells;
 use crate::state::model::{Labels, NodeRole};
-use crate::tools::plan::{Question, assume_external, assume_nodes};
+use crate::tools::plan::{Deployment, assume_external, assume_nodes};
 
 /// A cluster whose number of workers can change.
 #[derive(Clone, Debug)]
-pub struct Cluster {
+pub struct ResizableCluster {
     scenario: Scenario,
     /// The stack files and their environment, if labels and external objects are assumed to exist.
-    assumes: Option<Client>,
+    assumes: Option<HostShells>,
     /// The label of the zones, which a new cluster has three of.
     zone: Option<String>,
 }
@@ -19,7 +19,7 @@ pub struct Cluster {
 /// The zones of a new cluster.
 const ZONES: [&str; 3] = ["a", "b", "c"];
 
-impl Cluster {
+impl ResizableCluster {
     /// A cluster that exists. Workers are removed from the end, or added with the properties of the
     /// present ones.
     pub fn existing(scenario: Scenario) -> Self {
@@ -32,7 +32,7 @@ impl Cluster {
 
     /// A new cluster: a scenario with its managers and one worker. What the stack files ask for is
     /// assumed to exist. With `zone`, the nodes are in three zones, which have this label.
-    pub fn new(scenario: Scenario, client: Client, zone: Option<String>) -> Self {
+    pub fn new(scenario: Scenario, client: HostShells, zone: Option<String>) -> Self {
         Self {
             scenario,
             assumes: Some(client),
@@ -70,7 +70,7 @@ impl Cluster {
     }
 
     /// The cluster with this many workers.
-    pub(super) fn with_workers(&self, count: usize, stacks: &[Question]) -> Grown {
+    pub(super) fn with_workers(&self, count: usize, stacks: &[Deployment]) -> Grown {
         let mut scenario = self.scenario.clone();
         let workers: Vec<NodeSetup> = self.workers().cloned().collect();
         scenario.nodes.retain(|node| node.role == NodeRole::Manager);

@@ -4,8 +4,8 @@ use super::trial::QUORUM;
 use super::{Obstacle, Sizing};
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
-use crate::run::report::document::{Case, Document, Item, Part, Table, Verdict};
-use crate::run::report::rooms::Room;
+use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, Table, TestCase};
+use crate::run::report::rooms::NodeCapacity;
 use crate::state::message::listed;
 
 /// At most this many obstacles are listed.
@@ -13,27 +13,29 @@ const OBSTACLES_SHOWN: usize = 10;
 
 /// The document of a size.
 pub fn document(sizing: &Sizing) -> Document {
-    let mut parts = vec![Part::Table(rooms(&sizing.nodes))];
-    let mut section = |heading: &str, verdict: Verdict, obstacles: &[Obstacle]| {
+    let mut parts = vec![DocumentPart::Table(rooms(&sizing.nodes))];
+    let mut section = |heading: &str, verdict: Rating, obstacles: &[Obstacle]| {
         if !obstacles.is_empty() {
-            parts.push(Part::Heading(heading.to_owned()));
+            parts.push(DocumentPart::Heading(heading.to_owned()));
             let items = obstacles.iter().take(OBSTACLES_SHOWN);
-            let mut items: Vec<Item> = items.map(|one| item(verdict, one)).collect();
+            let mut items: Vec<ListItem> = items.map(|one| item(verdict, one)).collect();
             let more = obstacles.len() - items.len();
             if more > 0 {
-                items.push(Item::new(format!("and {more} more; --format json has all")));
+                items.push(ListItem::new(format!(
+                    "and {more} more; --format json has all"
+                )));
             }
-            parts.push(Part::List(items));
+            parts.push(DocumentPart::List(items));
         }
     };
     let limit = match sizing.workers {
         Some(_) => "What fails with one worker less",
         None => "What fails, however many workers there are",
     };
-    section(limit, Verdict::Warning, &sizing.limit);
+    section(limit, Rating::Warning, &sizing.limit);
     section(
         "No number of workers helps",
-        Verdict::Bad,
+        Rating::Bad,
         &sizing.unavoidable,
     );
     if !sizing.assumed.is_empty() {
@@ -41,7 +43,7 @@ pub fn document(sizing: &Sizing) -> Document {
             "Assumed to exist, as the files say: {}.",
             sizing.assumed.join(", ")
         );
-        parts.push(Part::Paragraph(text));
+        parts.push(DocumentPart::Paragraph(text));
     }
     Document {
         title: match &sizing.lose {
@@ -53,17 +55,17 @@ pub fn document(sizing: &Sizing) -> Document {
         },
         headline: headline(sizing),
         verdict: match (sizing.succeeds(), sizing.unavoidable.is_empty()) {
-            (false, _) => Verdict::Bad,
-            (true, false) => Verdict::Warning,
-            (true, true) => Verdict::Good,
+            (false, _) => Rating::Bad,
+            (true, false) => Rating::Warning,
+            (true, true) => Rating::Good,
         },
         parts,
-        cases: vec![Case {
+        cases: vec![TestCase {
             name: "size".to_owned(),
             verdict: if sizing.succeeds() {
-                Verdict::Good
+                Rating::Good
             } else {
-                Verdict::Bad
+                Rating::Bad
             },
             text: headline(sizing),
             place: None,
@@ -118,7 +120,7 @@ fn headline(sizing: &Sizing) -> String {
     }
 }
 
-fn item(verdict: Verdict, obstacle: &Obstacle) -> Item {
+fn item(verdict: Rating, obstacle: &Obstacle) -> ListItem {
     let Obstacle {
         lost,
         subject,
@@ -135,10 +137,10 @@ fn item(verdict: Verdict, obstacle: &Obstacle) -> Item {
         format!("{when}{subject} finds no place: {why}")
     };
     let remedy = remedy.as_ref().map(|remedy| format!("→ {remedy}"));
-    Item::judged(verdict, text).with(remedy)
+    ListItem::judged(verdict, text).with(remedy)
 }
 
-fn rooms(nodes: &[Room]) -> Table {
+fn rooms(nodes: &[NodeCapacity]) -> Table {
     let mut table = Table::new(&[
         "node",
         "#tasks",
@@ -149,7 +151,7 @@ fn rooms(nodes: &[Room]) -> Table {
     ]);
     let bytes = |amount: i64| binary_size(amount.max(0).unsigned_abs());
     // Neighbours with the same numbers share a row.
-    let is_alike = |a: &Room, b: &Room| {
+    let is_alike = |a: &NodeCapacity, b: &NodeCapacity| {
         let (mut a, b) = (a.clone(), b.clone());
         a.node.clone_from(&b.node);
         a == b

@@ -12,13 +12,13 @@ mod trial;
 
 use serde::Serialize;
 
-pub use cluster::Cluster;
+pub use cluster::ResizableCluster;
 pub use document::document;
 
 use crate::base::diagnostic::Diagnostics;
-use crate::run::report::rooms::Room;
+use crate::run::report::rooms::NodeCapacity;
 use crate::tools::plan;
-use trial::{Bound, Trial};
+use trial::{Bound, SizeTrial};
 
 /// The version of this format.
 pub const SCHEMA_VERSION: u32 = 1;
@@ -88,7 +88,7 @@ pub struct Sizing {
     /// What fails at any size.
     pub unavoidable: Vec<Obstacle>,
     /// The nodes with what is reserved on them.
-    pub nodes: Vec<Room>,
+    pub nodes: Vec<NodeCapacity>,
 }
 
 /// A task that fits on no node, or a quorum that is lost.
@@ -120,16 +120,20 @@ impl Sizing {
 }
 
 /// Finds the smallest number of workers.
-pub fn size(cluster: &Cluster, stacks: &[plan::Question], lose: &Lose) -> Result<Sizing, Error> {
+pub fn size(
+    cluster: &ResizableCluster,
+    stacks: &[plan::Deployment],
+    lose: &Lose,
+) -> Result<Sizing, Error> {
     let present = cluster.present_workers();
     let bound = Bound::find(cluster, stacks)?;
     let mut cluster = cluster.clone();
     cluster.sort_workers(&bound.nodes);
-    let attempt = |workers| Trial::play(&cluster, workers, stacks, lose, &bound);
+    let attempt = |workers| SizeTrial::play(&cluster, workers, stacks, lose, &bound);
     // Grow until it is enough, then halve the gap between too few and enough.
     let mut most = present.unwrap_or(1).max(1);
     let mut enough = attempt(most)?;
-    let mut too_few: Option<(usize, Trial)> = None;
+    let mut too_few: Option<(usize, SizeTrial)> = None;
     let most_allowed = present.unwrap_or(0) + ADDED_MAX;
     while !enough.holds() && most < most_allowed {
         let next = (most * 2).min(most_allowed);

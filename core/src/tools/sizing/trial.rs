@@ -1,14 +1,14 @@
 //! Tries a cluster of one size.
 
-use super::cluster::{Cluster, Grown};
+use super::cluster::{Grown, ResizableCluster};
 use super::{Error, Lose, Obstacle};
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
 use crate::base::time::{MINUTE, SECOND, SimTime};
-use crate::run::report::rooms::Room;
+use crate::run::report::rooms::NodeCapacity;
 use crate::run::scenario::{Action, Step};
 use crate::run::simulation::{Options, Simulation};
 use crate::state::model::{Node, NodeRole, NodeState};
-use crate::tools::plan::{self, Majority, Question, Unplaced};
+use crate::tools::plan::{self, Deployment, Majority, Unplaced};
 
 /// How long after a failure tasks are looked for: a node is marked DOWN after 15 s, then its tasks are
 /// replaced.
@@ -17,24 +17,24 @@ const LOSS_WATCH_NS: u64 = 3 * MINUTE;
 const OBSTACLE_COUNT_MAX: usize = 5;
 
 /// The result for one size.
-pub(super) struct Trial {
+pub(super) struct SizeTrial {
     pub(super) assumed: Vec<String>,
     pub(super) obstacles: Vec<Obstacle>,
     /// Obstacles that more nodes would not remove.
     pub(super) unavoidable: Vec<Obstacle>,
-    pub(super) nodes: Vec<Room>,
+    pub(super) nodes: Vec<NodeCapacity>,
 }
 
-impl Trial {
+impl SizeTrial {
     pub(super) fn holds(&self) -> bool {
         self.obstacles.is_empty()
     }
 
     /// Deploys the stacks to a cluster with this many workers, and lets each node or zone fail.
     pub(super) fn play(
-        cluster: &Cluster,
+        cluster: &ResizableCluster,
         workers: usize,
-        stacks: &[Question],
+        stacks: &[Deployment],
         lose: &Lose,
         bound: &Bound,
     ) -> Result<Self, Error> {
@@ -140,7 +140,7 @@ pub(super) struct Bound {
 
 impl Bound {
     /// Looks which services none of many added workers could take.
-    pub(super) fn find(cluster: &Cluster, stacks: &[Question]) -> Result<Self, Error> {
+    pub(super) fn find(cluster: &ResizableCluster, stacks: &[Deployment]) -> Result<Self, Error> {
         let workers = cluster.present_workers().unwrap_or(0).max(WORKERS_TRIED) * 2;
         let (simulation, grown) = deployed(cluster, workers, stacks)?;
         let context = &simulation.swarm().kernel;
@@ -168,9 +168,9 @@ pub(super) const QUORUM: &str = "quorum";
 
 /// The cluster with the stacks, once it has settled.
 fn deployed(
-    cluster: &Cluster,
+    cluster: &ResizableCluster,
     workers: usize,
-    stacks: &[Question],
+    stacks: &[Deployment],
 ) -> Result<(Simulation, Grown), Error> {
     let grown = cluster.with_workers(workers, stacks);
     let mut scenario = grown.scenario.clone();
@@ -242,7 +242,10 @@ fn groups(simulation: &Simulation, lose: &Lose) -> Result<Vec<(String, Vec<Strin
     }
 }
 
-fn rooms(simulation: &Simulation) -> Vec<Room> {
+fn rooms(simulation: &Simulation) -> Vec<NodeCapacity> {
     let store = &simulation.swarm().kernel.store;
-    store.nodes().map(|node| Room::of(store, node)).collect()
+    store
+        .nodes()
+        .map(|node| NodeCapacity::of(store, node))
+        .collect()
 }

@@ -7,8 +7,8 @@
 
 use std::sync::Arc;
 
-use super::plan::{Plan, Step};
-use super::scene::{Group, Scene};
+use super::plan::{Plan, PlanStep};
+use super::scene::{Scene, TaskGroup};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::kernel::World as _;
 use crate::base::time::{HOUR, MILLISECOND};
@@ -61,43 +61,43 @@ impl Driver {
     }
 
     /// Applies a step.
-    pub fn apply(&mut self, step: &Step) {
+    pub fn apply(&mut self, step: &PlanStep) {
         match step {
-            Step::Create(spec) => {
+            PlanStep::Create(spec) => {
                 let service = self.create_service(spec);
                 self.reconcile(service);
             }
-            &Step::Scale { service, replicas } => self.scale(service, replicas),
-            Step::Update {
+            &PlanStep::Scale { service, replicas } => self.scale(service, replicas),
+            PlanStep::Update {
                 service,
                 image,
                 config,
             } => self.update(*service, image, *config),
-            &Step::Rollback { service } => self.roll_back(service),
-            &Step::Remove { service } => self.remove(service),
-            &Step::SetAvailability { node, availability } => {
+            &PlanStep::Rollback { service } => self.roll_back(service),
+            &PlanStep::Remove { service } => self.remove(service),
+            &PlanStep::SetAvailability { node, availability } => {
                 self.update_node(node, |node| node.spec.availability = availability);
             }
-            &Step::SetState { node, state } => {
+            &PlanStep::SetState { node, state } => {
                 self.update_node(node, |node| node.status.state = state);
             }
-            Step::SetLabel { node, key, value } => self.update_node(*node, |node| {
+            PlanStep::SetLabel { node, key, value } => self.update_node(*node, |node| {
                 let labels = &mut node.spec.annotations.labels;
                 match value {
                     Some(value) => labels.insert(key.clone(), value.clone()),
                     None => labels.remove(key),
                 };
             }),
-            Step::Join(node) => {
+            PlanStep::Join(node) => {
                 self.write(|tx| tx.create_node(node.clone()));
             }
-            &Step::Leave { node } => {
+            &PlanStep::Leave { node } => {
                 if let Some(id) = self.node(node) {
                     self.write(|tx| tx.delete_node(id));
                 }
             }
-            &Step::Fail { task } => self.fail(task),
-            &Step::Wait { duration_ms } => {
+            &PlanStep::Fail { task } => self.fail(task),
+            &PlanStep::Wait { duration_ms } => {
                 let until = self.swarm.now() + duration_ms * MILLISECOND;
                 self.swarm.run_until(until);
                 self.play_agents();
@@ -150,7 +150,7 @@ impl Driver {
     }
 
     /// Adds the waiting tasks of a scene, and the failures before them.
-    fn add_waiting(&mut self, service: ServiceId, group: &Group) {
+    fn add_waiting(&mut self, service: ServiceId, group: &TaskGroup) {
         let now = self.swarm.now();
         for &(node, count) in &group.failures {
             let node = self.node(node);

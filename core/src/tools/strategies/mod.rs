@@ -50,6 +50,6 @@ mod service;
 
 pub use driver::{Driver, run};
 pub use node::{cluster, node};
-pub use plan::{Plan, Step, operations, plan, plan_with};
-pub use scene::{Group, Scene, StandingTask, scene, scene_with};
+pub use plan::{Plan, PlanStep, operations, plan, plan_with};
+pub use scene::{Scene, StandingTask, TaskGroup, scene, scene_with};
 pub use service::{demanding_service, service};

@@ -26,14 +26,14 @@ pub struct Plan {
     /// The initial nodes.
     pub nodes: Vec<Node>,
     /// The steps, in order.
-    pub steps: Vec<Step>,
+    pub steps: Vec<PlanStep>,
 }
 
 /// A step of a plan. Nodes, services and tasks are given as an index into those that currently
 /// exist, oldest first, wrapping around at the end; if there are none, the step does nothing. So a
 /// plan stays valid if any part of it is removed.
 #[derive(Clone, PartialEq, Eq)]
-pub enum Step {
+pub enum PlanStep {
     /// Creates a service.
     Create(ServiceSpec),
     /// Scales a service.
@@ -122,19 +122,19 @@ pub fn plan_with(
 pub fn operations() -> impl Strategy<Value = Plan> {
     let steps = vec(step(service::any_mode()), 0..=8);
     let update = (which(), select(&IMAGES[..]), service::update_config());
-    let update = update.prop_map(|(service, (image, _), config)| Step::Update {
+    let update = update.prop_map(|(service, (image, _), config)| PlanStep::Update {
         service,
         image: image.to_owned(),
         config,
     });
-    let drain = which().prop_map(|node| Step::SetAvailability {
+    let drain = which().prop_map(|node| PlanStep::SetAvailability {
         node,
         availability: Availability::Drain,
     });
-    let wait = (0..=20_000_u64).prop_map(|duration_ms| Step::Wait { duration_ms });
+    let wait = (0..=20_000_u64).prop_map(|duration_ms| PlanStep::Wait { duration_ms });
     let operation = prop_oneof![
         4 => update,
-        1 => which().prop_map(|service| Step::Rollback { service }),
+        1 => which().prop_map(|service| PlanStep::Rollback { service }),
         2 => drain,
         4 => wait,
     ];
@@ -142,7 +142,7 @@ pub fn operations() -> impl Strategy<Value = Plan> {
         prop_oneof![3 => operation, 1 => step(service::any_mode())],
         1..=12,
     );
-    let first = vec(service::any_mode().prop_map(Step::Create), 1..=3);
+    let first = vec(service::any_mode().prop_map(PlanStep::Create), 1..=3);
     (cluster(1..=6), first, steps, operations).prop_map(|(nodes, first, steps, operations)| Plan {
         nodes,
         steps: [first, steps, operations].concat(),
@@ -153,27 +153,27 @@ fn which() -> std::ops::Range<usize> {
     0..12
 }
 
-fn step(service: impl Strategy<Value = ServiceSpec> + 'static) -> impl Strategy<Value = Step> {
+fn step(service: impl Strategy<Value = ServiceSpec> + 'static) -> impl Strategy<Value = PlanStep> {
     let scale =
-        (which(), 0..=8_u64).prop_map(|(service, replicas)| Step::Scale { service, replicas });
+        (which(), 0..=8_u64).prop_map(|(service, replicas)| PlanStep::Scale { service, replicas });
     let set_availability = (which(), availability())
-        .prop_map(|(node, availability)| Step::SetAvailability { node, availability });
-    let set_state = (which(), state()).prop_map(|(node, state)| Step::SetState { node, state });
+        .prop_map(|(node, availability)| PlanStep::SetAvailability { node, availability });
+    let set_state = (which(), state()).prop_map(|(node, state)| PlanStep::SetState { node, state });
     let set_label =
-        (which(), label()).prop_map(|(node, (key, value))| Step::SetLabel { node, key, value });
+        (which(), label()).prop_map(|(node, (key, value))| PlanStep::SetLabel { node, key, value });
     // Short pauses fall within debounce and batch intervals, long ones let everything finish.
     let duration_ms = prop_oneof![0..=60_u64, 60..=1_500_u64, 1_500..=90_000_u64];
     prop_oneof![
-        6 => duration_ms.prop_map(|duration_ms| Step::Wait { duration_ms }),
-        5 => service.prop_map(Step::Create),
+        6 => duration_ms.prop_map(|duration_ms| PlanStep::Wait { duration_ms }),
+        5 => service.prop_map(PlanStep::Create),
         4 => scale,
-        1 => which().prop_map(|service| Step::Remove { service }),
+        1 => which().prop_map(|service| PlanStep::Remove { service }),
         2 => set_availability,
         2 => set_state,
         1 => set_label,
-        1 => node().prop_map(Step::Join),
-        1 => which().prop_map(|node| Step::Leave { node }),
-        3 => (0..40_usize).prop_map(|task| Step::Fail { task }),
+        1 => node().prop_map(PlanStep::Join),
+        1 => which().prop_map(|node| PlanStep::Leave { node }),
+        3 => (0..40_usize).prop_map(|task| PlanStep::Fail { task }),
     ]
 }
 
@@ -190,7 +190,7 @@ impl fmt::Debug for Plan {
     }
 }
 
-impl fmt::Debug for Step {
+impl fmt::Debug for PlanStep {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Create(spec) => write!(f, "create service: {}", describe::service(spec)),

@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use super::command;
-use super::plan::{IMAGES, Plan, Step};
-use crate::base::collections::Order as _;
+use super::plan::{IMAGES, Plan, PlanStep};
+use crate::base::collections::StableSort as _;
 use crate::run::scenario::{Action, NodeSetup, Scenario, default_address};
 use crate::shell::quoted;
 use crate::state::model::{
@@ -48,7 +48,7 @@ impl Plan {
     /// });
     /// ```
     pub fn play(&self) -> Session {
-        let mut player = Player {
+        let mut player = PlanPlayer {
             session: Lab::new(self.cluster())
                 .start()
                 .expect("a scenario without steps"),
@@ -73,7 +73,7 @@ impl Plan {
 
     fn joining(&self) -> impl Iterator<Item = &Node> {
         self.steps.iter().filter_map(|step| match step {
-            Step::Join(node) => Some(node),
+            PlanStep::Join(node) => Some(node),
             _ => None,
         })
     }
@@ -145,27 +145,27 @@ fn kind(resource: &GenericResource) -> &str {
     kind
 }
 
-struct Player {
+struct PlanPlayer {
     session: Session,
     created: usize,
     joined: usize,
     joining: Vec<String>,
 }
 
-impl Player {
-    fn apply(&mut self, step: &Step) {
+impl PlanPlayer {
+    fn apply(&mut self, step: &PlanStep) {
         match step {
-            Step::Create(spec) => {
+            PlanStep::Create(spec) => {
                 let name = format!("service{}", self.created);
                 self.created += 1;
                 self.docker(&command::create(&name, spec));
             }
-            &Step::Scale { service, replicas } => {
+            &PlanStep::Scale { service, replicas } => {
                 if let Some((name, ServiceMode::Replicated { .. })) = self.service(service) {
                     self.docker(&format!("docker service scale --detach {name}={replicas}"));
                 }
             }
-            Step::Update {
+            PlanStep::Update {
                 service,
                 image,
                 config,
@@ -181,24 +181,24 @@ impl Player {
                     ));
                 }
             }
-            &Step::Rollback { service } => {
+            &PlanStep::Rollback { service } => {
                 if let Some((name, _)) = self.service(service) {
                     self.docker(&format!("docker service rollback --detach {name}"));
                 }
             }
-            &Step::Remove { service } => {
+            &PlanStep::Remove { service } => {
                 if let Some((name, _)) = self.service(service) {
                     self.docker(&format!("docker service rm {name}"));
                 }
             }
-            &Step::SetAvailability { node, availability } => {
+            &PlanStep::SetAvailability { node, availability } => {
                 if let Some((name, _)) = self.node(node) {
                     self.docker(&format!(
                         "docker node update --availability {availability} {name}"
                     ));
                 }
             }
-            &Step::SetState { node, state } => {
+            &PlanStep::SetState { node, state } => {
                 if let Some((name, NodeRole::Worker)) = self.node(node) {
                     self.inject(match state {
                         NodeState::Ready => Fault::recover(&name),
@@ -206,7 +206,7 @@ impl Player {
                     });
                 }
             }
-            Step::SetLabel { node, key, value } => {
+            PlanStep::SetLabel { node, key, value } => {
                 if let Some((name, _)) = self.node(*node) {
                     let flag = match value {
                         Some(value) => format!("--label-add {}", quoted(&format!("{key}={value}"))),
@@ -215,17 +215,17 @@ impl Player {
                     self.docker(&format!("docker node update {flag} {name}"));
                 }
             }
-            Step::Join(_) => {
+            PlanStep::Join(_) => {
                 let name = self.joining[self.joined].clone();
                 self.joined += 1;
                 self.inject(Fault::from(Action::Join { node: name }));
             }
-            &Step::Leave { node } => {
+            &PlanStep::Leave { node } => {
                 if let Some((name, NodeRole::Worker)) = self.node(node) {
                     self.docker(&format!("docker node rm --force {name}"));
                 }
             }
-            &Step::Fail { task } => {
+            &PlanStep::Fail { task } => {
                 let store = &self.session.simulation().swarm().kernel.store;
                 let running = store.tasks();
                 let running = running.filter(|task| task.status.state == TaskState::Running);
@@ -234,7 +234,7 @@ impl Player {
                     self.inject(Fault::kill(&names[place]));
                 }
             }
-            &Step::Wait { duration_ms } => {
+            &PlanStep::Wait { duration_ms } => {
                 self.session.advance(Duration::from_millis(duration_ms));
             }
         }

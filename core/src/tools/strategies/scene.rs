@@ -17,12 +17,12 @@ pub struct Scene {
     /// The nodes.
     pub nodes: Vec<Node>,
     /// The tasks of each service.
-    pub groups: Vec<Group>,
+    pub groups: Vec<TaskGroup>,
 }
 
 /// The tasks of one service.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Group {
+pub struct TaskGroup {
     /// The service. Its replica count is ignored.
     pub spec: ServiceSpec,
     /// Whether its tasks have a spec version; those without are placed one by one.
@@ -37,7 +37,7 @@ pub struct Group {
     pub failures: Vec<(usize, u32)>,
 }
 
-/// A task that was placed earlier. Nodes are given as in [`super::Step`].
+/// A task that was placed earlier. Nodes are given as in [`super::PlanStep`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StandingTask {
     /// Its node.
@@ -61,7 +61,7 @@ pub fn scene_with(
     (nodes, vec(group(service), 1..=4)).prop_map(|(nodes, groups)| Scene { nodes, groups })
 }
 
-fn group(service: impl Strategy<Value = ServiceSpec>) -> impl Strategy<Value = Group> {
+fn group(service: impl Strategy<Value = ServiceSpec>) -> impl Strategy<Value = TaskGroup> {
     let node = || 0..12_usize;
     let parts = (
         service,
@@ -72,7 +72,7 @@ fn group(service: impl Strategy<Value = ServiceSpec>) -> impl Strategy<Value = G
         prop_oneof![3 => Just(Vec::new()), 1 => vec((node(), 3..=7_u32), 1..=3)],
     );
     parts.prop_map(
-        |(spec, has_version, standing, waiting, preassigned, failures)| Group {
+        |(spec, has_version, standing, waiting, preassigned, failures)| TaskGroup {
             spec,
             has_version,
             standing,
@@ -123,7 +123,7 @@ impl fmt::Debug for Scene {
     }
 }
 
-impl fmt::Debug for Group {
+impl fmt::Debug for TaskGroup {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let version = if self.has_version {
             ""

@@ -8,7 +8,7 @@ use proptest::sample::{select, subsequence};
 use super::node::{CPU_STEP_NANO, MEMORY_STEP_BYTES, platform};
 use crate::base::time::SECOND;
 use crate::state::model::{
-    ContainerSpec, Driver, EndpointSpec, FailureAction, GenericRequest, Mount, MountType,
+    ContainerSpec, DriverConfig, EndpointSpec, FailureAction, GenericRequest, Mount, MountType,
     Placement, Platform, PortConfig, PortProtocol, PublishMode, ResourceAmounts,
     ResourceRequirements, RestartCondition, RestartPolicy, ServiceMode, ServiceSpec, TaskSpec,
     UpdateConfig, UpdateOrder,
@@ -195,7 +195,7 @@ fn reservations(odds: f64) -> impl Strategy<Value = ResourceAmounts> {
 }
 
 /// A container that needs a volume driver, or a log driver.
-fn plugin_user() -> impl Strategy<Value = (ContainerSpec, Option<Arc<Driver>>)> {
+fn plugin_user() -> impl Strategy<Value = (ContainerSpec, Option<Arc<DriverConfig>>)> {
     let volume = select(vec!["nfs", "rexray", "local", "ghost"]).prop_map(|driver| {
         let mount = Mount {
             kind: MountType::Volume,
@@ -210,9 +210,9 @@ fn plugin_user() -> impl Strategy<Value = (ContainerSpec, Option<Arc<Driver>>)> 
         (container, None)
     });
     let log = select(vec!["splunk", "json-file", "none", "ghost"]).prop_map(|name| {
-        let driver = Driver {
+        let driver = DriverConfig {
             name: name.to_owned(),
-            ..Driver::default()
+            ..DriverConfig::default()
         };
         (ContainerSpec::default(), Some(Arc::new(driver)))
     });

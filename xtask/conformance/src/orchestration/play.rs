@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use swarmlab_core::context::{Components, Settings, What, World as _};
+use swarmlab_core::context::{Components, RecordKind, Settings};
 use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::kernel::World as _;
 use swarmlab_core::model::{
     Availability, NodeDescription, NodeSpec, NodeState, RestartPolicy, ServiceMode, Task,
     TaskState, UpdateConfig, Version,
@@ -199,7 +200,7 @@ impl<'v> Play<'v> {
         let now = self.swarm.kernel.now;
         for record in self.swarm.kernel.trace.take_records() {
             match record.what {
-                What::Change(Change::Task(delta)) => {
+                RecordKind::Change(Change::Task(delta)) => {
                     match &delta {
                         Delta::Created(task) => {
                             self.seen.created.push(Arc::clone(task));
@@ -216,7 +217,7 @@ impl<'v> Play<'v> {
                         self.consider(&Arc::clone(task));
                     }
                 }
-                What::Change(Change::Service(delta)) => {
+                RecordKind::Change(Change::Service(delta)) => {
                     if let Some(status) = &delta.object().update_status {
                         let state = status.state.as_str().to_ascii_uppercase();
                         if self.seen.states.last() != Some(&state) {

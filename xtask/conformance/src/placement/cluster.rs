@@ -7,7 +7,7 @@ use swarmlab_core::constraint::Constraint;
 use swarmlab_core::context::{Settings, Ties};
 use swarmlab_core::ids::{IdTexts, NodeId, ServiceId, TaskId};
 use swarmlab_core::model::{
-    self, Annotations, ContainerSpec, Driver, Engine, GenericRequest, GenericResource, Mount,
+    self, Annotations, ContainerSpec, DriverConfig, Engine, GenericRequest, GenericResource, Mount,
     MountType, NodeDescription, NodeSpec, Placement, Platform, Plugin, PortConfig, PortProtocol,
     PublishMode, ResourceAmounts, ResourceRequirements, Resources, TaskSpec, TaskState, Version,
 };
@@ -425,9 +425,9 @@ fn mould(
         },
         log_driver: spec.log_driver.as_ref().map(|name| {
             let name = name.clone();
-            Arc::new(Driver {
+            Arc::new(DriverConfig {
                 name,
-                ..Driver::default()
+                ..DriverConfig::default()
             })
         }),
         ..TaskSpec::default()

@@ -13,7 +13,7 @@ use swarmlab_core::model::{Task, TaskState};
 use swarmlab_core::scheduler::Scheduler;
 use swarmlab_core::scheduler::filters::{FilterKind, Pipeline};
 use swarmlab_core::scheduler::generic;
-use swarmlab_core::scheduler::view::{NodeInfo, View};
+use swarmlab_core::scheduler::view::{NodeInfo, SchedulerView};
 
 use super::cluster::Cluster;
 use super::summary::{branch_value, effective_levels};
@@ -101,7 +101,7 @@ pub(super) fn waiting<'k>(context: &'k Context, scheduler: &Scheduler) -> Vec<Wa
     groups.into_values().collect()
 }
 
-fn key(context: &Context, view: &View, info: &NodeInfo, groups: &[Waiting<'_>]) -> Key {
+fn key(context: &Context, view: &SchedulerView, info: &NodeInfo, groups: &[Waiting<'_>]) -> Key {
     let mut numbers = vec![i64::from(info.active_tasks)];
     let mut texts = Vec::new();
     for group in groups {
@@ -153,7 +153,7 @@ fn reserved(task: &Task) -> impl Iterator<Item = (&str, i64)> {
 }
 
 /// The number of tasks like this one that fit on a node which passes the filters.
-pub(super) fn room(view: &View, info: &NodeInfo, task: &Task) -> i64 {
+pub(super) fn room(view: &SchedulerView, info: &NodeInfo, task: &Task) -> i64 {
     let mut room = i64::MAX;
     let mut limit = |available: i64, needed: i64| {
         if needed > 0 {

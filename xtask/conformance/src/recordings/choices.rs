@@ -7,8 +7,8 @@
 
 use std::collections::BTreeMap;
 
-use swarmlab_core::agent::Health;
-use swarmlab_core::context::{Choices, Failure, TaskChoice};
+use swarmlab_core::context::{Choices, StartFailure, TaskChoice};
+use swarmlab_core::engine::Health;
 use swarmlab_core::model::TaskState;
 use swarmlab_core::time::SimTime;
 use swarmlab_core::units::Duration;
@@ -206,7 +206,7 @@ impl Context {
                 } else {
                     begun_at
                 };
-                Some(Failure {
+                Some(StartFailure {
                     is_start,
                     after_ns: between(from, Some(change.t - GATHERING_S))?,
                     err: is_of_the_image(&change.err).then(|| change.err.clone()),

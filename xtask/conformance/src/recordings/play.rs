@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use swarmlab_core::context::{Choices, What};
+use swarmlab_core::context::{Choices, RecordKind};
 use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
 use swarmlab_core::model::{
     Availability, Node, NodeRole, NodeState, Platform, Service, ServiceMode, Task, UpdateState,
@@ -340,13 +340,18 @@ impl Played {
 pub(super) fn answer_of(simulation: &Simulation, process: u32) -> Answer {
     let mut reader = Reader::default();
     let records = simulation.records().iter().rev();
-    let is_other = |what: &What| match what {
-        What::Command { process: of, .. } => *of == process,
+    let is_other = |what: &RecordKind| match what {
+        RecordKind::Command { process: of, .. } => *of == process,
         _ => false,
     };
     let mut printed: Vec<_> = records
         .take_while(|record| !is_other(&record.what))
-        .filter(|record| matches!(record.what, What::Output { .. } | What::Exit { .. }))
+        .filter(|record| {
+            matches!(
+                record.what,
+                RecordKind::Output { .. } | RecordKind::Exit { .. }
+            )
+        })
         .collect();
     printed.reverse();
     for record in printed {
@@ -374,9 +379,9 @@ fn seconds(at: SimTime) -> f64 {
 }
 
 impl Reader {
-    fn take(&mut self, at: SimTime, what: &What) {
+    fn take(&mut self, at: SimTime, what: &RecordKind) {
         match what {
-            What::Output {
+            RecordKind::Output {
                 process,
                 is_error,
                 text,
@@ -388,12 +393,12 @@ impl Reader {
                     answer.stdout.push_str(text);
                 }
             }
-            What::Exit { process, code } => {
+            RecordKind::Exit { process, code } => {
                 self.answers.entry(*process).or_default().exit_code = Some(*code);
             }
-            What::Change(Change::Task(delta)) => self.task(at, delta),
-            What::Change(Change::Service(delta)) => self.service(at, delta),
-            What::Change(Change::Node(delta)) => self.node(at, delta),
+            RecordKind::Change(Change::Task(delta)) => self.task(at, delta),
+            RecordKind::Change(Change::Service(delta)) => self.service(at, delta),
+            RecordKind::Change(Change::Node(delta)) => self.node(at, delta),
             _ => {}
         }
     }

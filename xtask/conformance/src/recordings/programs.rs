@@ -93,8 +93,8 @@ pub fn ends(image: &str) -> bool {
 }
 
 /// The images of the recordings, as a scenario declares them.
-pub fn images() -> BTreeMap<String, swarmlab_core::agent::Image> {
-    use swarmlab_core::agent::{Behaviour, Image};
+pub fn images() -> BTreeMap<String, swarmlab_core::engine::Image> {
+    use swarmlab_core::engine::{Behaviour, Image};
     use swarmlab_core::time::SECOND;
     use swarmlab_core::units::Duration;
     let exits = |code, seconds: u64| Image {

@@ -1,6 +1,6 @@
 //! `docker inspect` (docker/cli `cli/command/system/inspect.go`).
 
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::print::InspectFormat;
 
@@ -56,33 +56,33 @@ impl ObjectType {
 
 impl Inspect {
     /// `docker container inspect` finds only containers.
-    pub(super) fn read(matches: &Matches, containers_only: bool) -> Result<Self, Outcome> {
+    pub(super) fn read(matches: &Matches, containers_only: bool) -> Result<Self, CommandOutput> {
         const WORDS: &str = "\"config\", \"container\", \"image\", \"network\", \"node\", \
                              \"plugin\", \"secret\", \"service\", \"task\", \"volume\"";
         let kind = match matches.text_or_empty("type").as_str() {
             _ if containers_only => Some(ObjectType::Container),
             "" if matches.changed("type") => {
-                return Err(Outcome::refused(format!(
+                return Err(CommandOutput::refused(format!(
                     "type is empty: must be one of {WORDS}"
                 )));
             }
             "" => None,
             word @ ("config" | "plugin" | "secret") => {
-                return Err(Outcome::not_simulated(format!(
+                return Err(CommandOutput::not_simulated(format!(
                     "docker inspect --type {word} is not simulated yet"
                 )));
             }
             word => match ObjectType::ALL.iter().find(|kind| kind.as_str() == word) {
                 Some(kind) => Some(*kind),
                 None => {
-                    return Err(Outcome::refused(format!(
+                    return Err(CommandOutput::refused(format!(
                         "unknown type: {word:?}: must be one of {WORDS}"
                     )));
                 }
             },
         };
         if matches.flag("size") {
-            return Err(Outcome::not_simulated(
+            return Err(CommandOutput::not_simulated(
                 "docker inspect --size is not simulated yet",
             ));
         }

@@ -10,7 +10,7 @@ pub use inspect::{Inspect, ObjectType};
 pub use ps::ContainerPs;
 pub use run::{ContainerCreate, Pull, with_help};
 
-use super::Outcome;
+use super::CommandOutput;
 use super::flags::Matches;
 use super::print::Format;
 use crate::state::api::{EndpointSettings, HostConfig};
@@ -73,7 +73,7 @@ impl ContainerCommand {
         name: &str,
         matches: &Matches,
         is_in_group: bool,
-    ) -> Option<Result<Self, Outcome>> {
+    ) -> Option<Result<Self, CommandOutput>> {
         let (all, first) = (|| matches.args.clone(), || matches.args[0].clone());
         let stop = || ContainerStop {
             containers: all(),
@@ -129,10 +129,10 @@ impl ContainerCommand {
         })
     }
 
-    fn read_start(matches: &Matches) -> Result<Self, Outcome> {
+    fn read_start(matches: &Matches) -> Result<Self, CommandOutput> {
         let stdin = matches.flag("interactive");
         match matches.args.as_slice() {
-            _ if matches.changed("checkpoint") => Err(Outcome::not_simulated(
+            _ if matches.changed("checkpoint") => Err(CommandOutput::not_simulated(
                 "docker start --checkpoint is not simulated",
             )),
             all if !stdin && !matches.flag("attach") => Ok(Self::Start(all.to_vec())),
@@ -140,20 +140,20 @@ impl ContainerCommand {
                 container: container.clone(),
                 stdin,
             }),
-            _ => Err(Outcome::refused(
+            _ => Err(CommandOutput::refused(
                 "you cannot start and attach multiple containers at once",
             )),
         }
     }
 
-    fn read_update(matches: &Matches) -> Result<Self, Outcome> {
+    fn read_update(matches: &Matches) -> Result<Self, CommandOutput> {
         if matches.is_empty() {
-            return Err(Outcome::refused(
+            return Err(CommandOutput::refused(
                 "you must provide one or more flags when using this command",
             ));
         }
         run::refuse_unsupported("update", matches)?;
-        let change = run::host_config(matches).map_err(Outcome::refused)?;
+        let change = run::host_config(matches).map_err(CommandOutput::refused)?;
         Ok(Self::Update(matches.args.clone(), Box::new(change)))
     }
 
@@ -216,9 +216,9 @@ pub struct ContainerRm {
 }
 
 impl ContainerRm {
-    fn read(matches: &Matches) -> Result<Self, Outcome> {
+    fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         if matches.flag("link") {
-            return Err(Outcome::not_simulated(
+            return Err(CommandOutput::not_simulated(
                 "docker rm --link is not simulated yet",
             ));
         }

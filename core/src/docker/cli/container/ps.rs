@@ -1,9 +1,9 @@
 //! `docker ps` (docker/cli `cli/command/container/list.go`).
 
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::print::Format;
-use crate::docker::cli::values::Filter;
+use crate::docker::cli::values::ListFilter;
 
 /// A list of containers.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -11,7 +11,7 @@ pub struct ContainerPs {
     /// Include containers that do not run.
     pub all: bool,
     /// The filters; several with the same key are alternatives.
-    pub filters: Vec<Filter>,
+    pub filters: Vec<ListFilter>,
     /// The output format.
     pub format: Format,
     /// `--last`: this many of the newest containers, in any state.
@@ -23,9 +23,9 @@ pub struct ContainerPs {
 }
 
 impl ContainerPs {
-    pub(super) fn read(matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         if matches.flag("size") {
-            return Err(Outcome::not_simulated(
+            return Err(CommandOutput::not_simulated(
                 "docker ps --size is not simulated yet",
             ));
         }

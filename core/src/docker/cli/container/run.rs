@@ -1,9 +1,9 @@
 //! `docker run` and `docker create` (docker/cli `cli/command/container/{opts,run,create}.go`).
 
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::service::{health, key_values};
-use crate::docker::cli::values::{Value, port_spec};
+use crate::docker::cli::values::{FlagValue, port_spec};
 use crate::state::api::{
     self, ContainerConfig, ContainerRestart, ContainerSettings, EndpointIpam, EndpointSettings,
     HostConfig, INERT_SETTINGS, LogConfig, Nothing, PortBinding, port_key,
@@ -59,34 +59,34 @@ pub struct ContainerCreate {
 }
 
 impl ContainerCreate {
-    pub(super) fn read(command: &str, matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(command: &str, matches: &Matches) -> Result<Self, CommandOutput> {
         refuse_unsupported(command, matches)?;
         if matches.flag("detach") && matches.changed("attach") {
-            return Err(Outcome::refused(
+            return Err(CommandOutput::refused(
                 "conflicting options: cannot specify both --attach and --detach",
             ));
         }
         Self::parse(matches).map_err(|error| with_help(command, error))
     }
 
-    fn parse(matches: &Matches) -> Result<Self, Outcome> {
+    fn parse(matches: &Matches) -> Result<Self, CommandOutput> {
         let pull = match matches.text_or_empty("pull").as_str() {
             "" | "missing" => Pull::Missing,
             "always" => Pull::Always,
             "never" => Pull::Never,
             word => {
-                return Err(Outcome::refused(format!(
+                return Err(CommandOutput::refused(format!(
                     "invalid pull option: '{word}': must be one of \"always\", \"missing\" or \"never\""
                 )));
             }
         };
         let mut settings = ContainerSettings {
             config: config(matches)?,
-            host: host_config(matches).map_err(Outcome::refused)?,
+            host: host_config(matches).map_err(CommandOutput::refused)?,
             networks: api::Networks::new(),
         };
-        ports(matches, &mut settings).map_err(Outcome::refused)?;
-        networks(matches, &mut settings).map_err(Outcome::refused)?;
+        ports(matches, &mut settings).map_err(CommandOutput::refused)?;
+        networks(matches, &mut settings).map_err(CommandOutput::refused)?;
         Ok(Self {
             name: matches.text_or_empty("name"),
             settings,
@@ -99,9 +99,9 @@ impl ContainerCreate {
     }
 }
 
-pub(super) fn refuse_unsupported(command: &str, matches: &Matches) -> Result<(), Outcome> {
+pub(super) fn refuse_unsupported(command: &str, matches: &Matches) -> Result<(), CommandOutput> {
     match matches.names().find(|name| NOT_SIMULATED.contains(name)) {
-        Some(flag) => Err(Outcome::not_simulated(format!(
+        Some(flag) => Err(CommandOutput::not_simulated(format!(
             "docker {command} --{flag} is not simulated"
         ))),
         None => Ok(()),
@@ -109,7 +109,7 @@ pub(super) fn refuse_unsupported(command: &str, matches: &Matches) -> Result<(),
 }
 
 /// An error in the form that `docker run` gives it.
-pub fn with_help(command: &str, error: Outcome) -> Outcome {
+pub fn with_help(command: &str, error: CommandOutput) -> CommandOutput {
     let mut error = error.after("docker: ").with_exit_code(125);
     error.push(
         true,
@@ -118,7 +118,7 @@ pub fn with_help(command: &str, error: Outcome) -> Outcome {
     error
 }
 
-fn config(matches: &Matches) -> Result<ContainerConfig, Outcome> {
+fn config(matches: &Matches) -> Result<ContainerConfig, CommandOutput> {
     let mut check = None;
     health(matches, &mut check)?;
     let (streams, is_attached) = (matches.texts("attach"), !matches.flag("detach"));
@@ -199,17 +199,17 @@ pub(super) fn host_config(matches: &Matches) -> Result<HostConfig, String> {
     }
     for value in matches.all("mount").chain(matches.all("ulimit")) {
         match value {
-            Value::Mount(mount) => host.mounts.push((&mount.clone()?).into()),
-            Value::Ulimit(limit) => host.ulimits.push(api::Limit::of_ulimit(limit)),
+            FlagValue::Mount(mount) => host.mounts.push((&mount.clone()?).into()),
+            FlagValue::Ulimit(limit) => host.ulimits.push(api::Limit::of_ulimit(limit)),
             _ => {}
         }
     }
     for &(key, flag, default) in INERT_SETTINGS {
         let value = match matches.last(flag) {
-            Some(&Value::Bool(value)) => value.into(),
-            Some(&Value::Int(value)) => value.into(),
-            Some(Value::Text(_)) if default == "null" => matches.texts(flag).into(),
-            Some(Value::Text(text)) => text.as_str().into(),
+            Some(&FlagValue::Bool(value)) => value.into(),
+            Some(&FlagValue::Int(value)) => value.into(),
+            Some(FlagValue::Text(_)) if default == "null" => matches.texts(flag).into(),
+            Some(FlagValue::Text(text)) => text.as_str().into(),
             _ => continue,
         };
         host.inert.insert(key.to_owned(), value);
@@ -270,7 +270,7 @@ fn networks(matches: &Matches, settings: &mut ContainerSettings) -> Result<(), S
     // `--ip` and similar flags apply to the first network.
     let mut first = Some(endpoint(matches, "network-alias"));
     for value in matches.all("network").chain(matches.all("net")) {
-        let Value::Network(network, ipam) = value else {
+        let FlagValue::Network(network, ipam) = value else {
             continue;
         };
         let name = &network.target;

@@ -5,7 +5,7 @@
 
 use std::net::Ipv4Addr;
 
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::service::key_values;
 use crate::state::model::{Annotations, Cidr, IpamConfig, NetworkSpec};
@@ -21,11 +21,11 @@ pub struct NetworkCreate {
 }
 
 impl NetworkCreate {
-    pub(super) fn read(matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         let mut subnets = matches.texts("subnet").into_iter();
         let flag = matches.flag("ipv6").then(|| "--ipv6".to_owned());
         if let Some(what) = flag.or_else(|| subnets.find(|it| ipv6::is_address(it))) {
-            return Err(Outcome::not_simulated(ipv6::refusal(&what)));
+            return Err(CommandOutput::not_simulated(ipv6::refusal(&what)));
         }
         let not_yet = [
             ("ipv4=false", matches.bool("ipv4") == Some(false)),
@@ -41,7 +41,7 @@ impl NetworkCreate {
             ),
         ];
         if let Some((name, _)) = not_yet.iter().find(|(_, is_asked_for)| *is_asked_for) {
-            return Err(Outcome::not_simulated(format!(
+            return Err(CommandOutput::not_simulated(format!(
                 "--{name} is not simulated yet"
             )));
         }
@@ -50,7 +50,7 @@ impl NetworkCreate {
             &matches.texts("ip-range"),
             &matches.texts("gateway"),
         )
-        .map_err(Outcome::refused)?;
+        .map_err(CommandOutput::refused)?;
         let annotations = Annotations {
             name: matches.args[0].clone(),
             labels: key_values(&matches.texts("label")),

@@ -10,10 +10,10 @@ mod tests;
 
 pub use create::{NetworkCreate, check_ranges};
 
-use super::Outcome;
+use super::CommandOutput;
 use super::flags::Matches;
 use super::print::{Format, InspectFormat};
-use super::values::Filter;
+use super::values::ListFilter;
 
 /// A command of `docker network`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,7 +40,7 @@ pub struct NetworkInspect {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NetworkLs {
     /// The filters; several with the same key are alternatives.
-    pub filters: Vec<Filter>,
+    pub filters: Vec<ListFilter>,
     /// The output format.
     pub format: Format,
     /// Print only IDs.
@@ -60,7 +60,7 @@ pub struct NetworkRm {
 
 impl NetworkCommand {
     /// Parses the flags of a command; `None` for a command that is not simulated.
-    pub(super) fn read(name: &str, matches: &Matches) -> Result<Option<Self>, Outcome> {
+    pub(super) fn read(name: &str, matches: &Matches) -> Result<Option<Self>, CommandOutput> {
         Ok(Some(match name {
             "create" => Self::Create(NetworkCreate::read(matches)?),
             "inspect" => Self::Inspect(NetworkInspect {

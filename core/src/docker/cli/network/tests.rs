@@ -1,12 +1,12 @@
 //! Parsing of `docker network` commands.
 
 use super::NetworkCommand;
-use crate::docker::cli::{Command, parse_line};
+use crate::docker::cli::{DockerCommand, parse_line};
 use crate::state::model::{IpamConfig, NetworkSpec};
 
 fn spec(line: &str) -> NetworkSpec {
     match parse_line(line) {
-        Ok(Command::Network(NetworkCommand::Create(create))) => create.spec,
+        Ok(DockerCommand::Network(NetworkCommand::Create(create))) => create.spec,
         other => panic!("{line}: {other:?}"),
     }
 }

@@ -1,6 +1,6 @@
 //! `docker node inspect` (docker/cli `cli/command/node/inspect.go`).
 
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::print::InspectFormat;
 
@@ -14,7 +14,7 @@ pub struct NodeInspect {
 }
 
 impl NodeInspect {
-    pub(super) fn read(matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         Ok(Self {
             nodes: matches.args.clone(),
             format: InspectFormat::read_with_pretty(matches)?,

@@ -16,7 +16,7 @@ pub use rm::NodeRm;
 pub use role::NodeRoleChange;
 pub use update::NodeUpdate;
 
-use super::Outcome;
+use super::CommandOutput;
 use super::flags::Matches;
 use crate::state::model::NodeRole;
 
@@ -35,7 +35,7 @@ pub enum NodeCommand {
 
 impl NodeCommand {
     /// Parses the flags of a command.
-    pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, CommandOutput> {
         Ok(match name {
             "demote" => Self::Demote(NodeRoleChange::read(NodeRole::Worker, matches)),
             "inspect" => Self::Inspect(NodeInspect::read(matches)?),

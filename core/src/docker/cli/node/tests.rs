@@ -1,17 +1,17 @@
 //! Parsing of `docker node` commands, and the node specs after `docker node update`.
 
 use super::NodeCommand;
-use crate::docker::cli::{Command, Outcome, parse_line};
+use crate::docker::cli::{CommandOutput, DockerCommand, parse_line};
 use crate::state::model::{Availability, NodeRole, NodeSpec};
 
 fn node(line: &str) -> NodeCommand {
     match parse_line(line) {
-        Ok(Command::Node(command)) => command,
+        Ok(DockerCommand::Node(command)) => command,
         other => panic!("{line}: {other:?}"),
     }
 }
 
-fn update(line: &str, current: &NodeSpec) -> Result<NodeSpec, Outcome> {
+fn update(line: &str, current: &NodeSpec) -> Result<NodeSpec, CommandOutput> {
     match node(line) {
         NodeCommand::Update(update) => update.apply(current),
         other => panic!("{line}: {other:?}"),

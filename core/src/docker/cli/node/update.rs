@@ -1,6 +1,6 @@
 //! `docker node update` (docker/cli `cli/command/node/update.go`).
 
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::state::model::{Availability, NodeRole, NodeSpec};
 
@@ -32,7 +32,7 @@ impl NodeUpdate {
 
     /// The spec after the change. The client validates the labels, the engine the role and the
     /// availability.
-    pub fn apply(&self, current: &NodeSpec) -> Result<NodeSpec, Outcome> {
+    pub fn apply(&self, current: &NodeSpec) -> Result<NodeSpec, CommandOutput> {
         let mut spec = current.clone();
         let labels = &mut spec.annotations.labels;
         for label in &self.label_add {
@@ -41,18 +41,19 @@ impl NodeUpdate {
         }
         for key in &self.label_rm {
             if labels.remove(key).is_none() {
-                return Err(Outcome::refused(format!(
+                return Err(CommandOutput::refused(format!(
                     "key {key} doesn't exist in node's labels"
                 )));
             }
         }
         if let Some(word) = &self.role {
-            spec.desired_role = NodeRole::parse(&word.to_lowercase())
-                .ok_or_else(|| Outcome::refused_by_daemon(format!("invalid Role: {word:?}")))?;
+            spec.desired_role = NodeRole::parse(&word.to_lowercase()).ok_or_else(|| {
+                CommandOutput::refused_by_daemon(format!("invalid Role: {word:?}"))
+            })?;
         }
         if let Some(word) = &self.availability {
             spec.availability = Availability::parse(&word.to_lowercase()).ok_or_else(|| {
-                Outcome::refused_by_daemon(format!("invalid Availability: {word:?}"))
+                CommandOutput::refused_by_daemon(format!("invalid Availability: {word:?}"))
             })?;
         }
         Ok(spec)

@@ -7,10 +7,10 @@ use std::fmt::Write;
 use serde_json::Value;
 
 use super::fields::{ellipsis, label_list};
-use super::format::{Fields, Format, Row, list};
+use super::format::{Format, Row, RowFields, list};
 use super::{familiar_image, short_id};
 use crate::base::time::human_age;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::state::api::{PortSummary, port_key};
 use crate::state::model::Labels;
 
@@ -69,7 +69,7 @@ impl Row for ContainerRow {
         "Names",
     ];
 
-    fn fields(&self) -> Fields {
+    fn fields(&self) -> RowFields {
         /// Longer commands are truncated.
         const COMMAND_WIDTH: usize = 20;
         let (id, image, command) = if self.no_trunc {
@@ -81,7 +81,7 @@ impl Row for ContainerRow {
                 ellipsis(&self.command, COMMAND_WIDTH),
             )
         };
-        Fields::from([
+        RowFields::from([
             ("ID", Value::from(id)),
             ("Image", Value::from(image)),
             ("Command", Value::from(quoted(&command))),
@@ -105,7 +105,7 @@ pub fn container_ls(
     rows: &[ContainerRow],
     format: &Format,
     quiet: bool,
-) -> Result<String, Outcome> {
+) -> Result<String, CommandOutput> {
     list(rows, format, quiet)
 }
 

@@ -6,11 +6,11 @@ use std::fmt::Write as _;
 use serde_json::Value;
 
 use super::fields::label_list;
-use super::format::{Fields, Format, Row, list};
+use super::format::{Format, Row, RowFields, list};
 use super::natural;
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::time::{SimTime, human_age};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::state::model::{Annotations, Labels, Meta};
 
 /// A config or a secret in a list.
@@ -29,9 +29,9 @@ pub struct DataRow {
 }
 
 impl DataRow {
-    fn all_fields(&self) -> Fields {
+    fn all_fields(&self) -> RowFields {
         let ago = |age_ns| Value::from(format!("{} ago", human_age(age_ns)));
-        Fields::from([
+        RowFields::from([
             ("ID", Value::from(self.id.as_str())),
             ("Name", Value::from(self.name.as_str())),
             ("CreatedAt", ago(self.created_ago_ns)),
@@ -55,7 +55,7 @@ impl Row for ConfigRow {
     ];
     const COLUMNS: &'static [&'static str] = &["ID", "Name", "CreatedAt", "UpdatedAt"];
 
-    fn fields(&self) -> Fields {
+    fn fields(&self) -> RowFields {
         self.0.all_fields()
     }
 }
@@ -72,7 +72,7 @@ impl Row for SecretRow {
     ];
     const COLUMNS: &'static [&'static str] = &["ID", "Name", "Driver", "CreatedAt", "UpdatedAt"];
 
-    fn fields(&self) -> Fields {
+    fn fields(&self) -> RowFields {
         let mut fields = self.0.all_fields();
         fields.push(("Driver", Value::from("")));
         fields
@@ -80,13 +80,21 @@ impl Row for SecretRow {
 }
 
 /// Prints configs in the natural order of their names.
-pub fn config_ls(rows: Vec<DataRow>, format: &Format, quiet: bool) -> Result<String, Outcome> {
+pub fn config_ls(
+    rows: Vec<DataRow>,
+    format: &Format,
+    quiet: bool,
+) -> Result<String, CommandOutput> {
     let rows: Vec<_> = sorted(rows).into_iter().map(ConfigRow).collect();
     list(&rows, format, quiet)
 }
 
 /// Prints secrets in the natural order of their names.
-pub fn secret_ls(rows: Vec<DataRow>, format: &Format, quiet: bool) -> Result<String, Outcome> {
+pub fn secret_ls(
+    rows: Vec<DataRow>,
+    format: &Format,
+    quiet: bool,
+) -> Result<String, CommandOutput> {
     let rows: Vec<_> = sorted(rows).into_iter().map(SecretRow).collect();
     list(&rows, format, quiet)
 }

@@ -8,13 +8,13 @@ use serde_json::json;
 
 use crate::base::go_template::Template;
 use crate::base::time::{EPOCH_UNIX_SECONDS, SECOND, SimTime};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::state::api::{Actor, EventMessage};
 use crate::state::model::Labels;
 
 /// An event of an engine or of the swarm.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Event {
+pub struct EngineEvent {
     /// When it happened.
     pub at: SimTime,
     /// The kind of object: `service`, `node`, `container`, ...
@@ -27,7 +27,7 @@ pub struct Event {
     pub attributes: Labels,
 }
 
-impl Event {
+impl EngineEvent {
     /// `swarm` or `local`: whether the event comes from the swarm or only from this engine.
     pub fn scope(&self) -> &'static str {
         if self.kind == CONTAINER {
@@ -54,13 +54,13 @@ pub enum EventFormat {
 
 impl EventFormat {
     /// Parses `--format`. The client tests a template before it requests events.
-    pub fn read(text: &str) -> Result<Self, Outcome> {
+    pub fn read(text: &str) -> Result<Self, CommandOutput> {
         let text = match text {
             "" => return Ok(Self::Text),
             "json" => return Ok(Self::Json),
             text => text,
         };
-        let nothing = Event {
+        let nothing = EngineEvent {
             at: SimTime::ZERO,
             kind: "",
             action: String::new(),
@@ -73,13 +73,13 @@ impl EventFormat {
         });
         read.map(Self::Template).map_err(|error| {
             let error = error.trim_start_matches("template parsing error: ");
-            Outcome::refused(format!("Error parsing format: {error}")).with_exit_code(64)
+            CommandOutput::refused(format!("Error parsing format: {error}")).with_exit_code(64)
         })
     }
 }
 
 /// The line of an event.
-pub fn event_line(event: &Event, format: &EventFormat) -> String {
+pub fn event_line(event: &EngineEvent, format: &EventFormat) -> String {
     let mut text = match format {
         EventFormat::Json => super::json(&message(event)),
         // `read` has tried the template.
@@ -100,7 +100,7 @@ pub fn event_line(event: &Event, format: &EventFormat) -> String {
     text
 }
 
-fn fill(template: &Template, event: &Event) -> Result<String, String> {
+fn fill(template: &Template, event: &EngineEvent) -> Result<String, String> {
     let message = message(event);
     let fields = json!({
         "Status": message.status, "ID": message.id, "From": message.from, "Type": message.kind,
@@ -112,7 +112,7 @@ fn fill(template: &Template, event: &Event) -> Result<String, String> {
 }
 
 /// An event as the Engine API sends it.
-fn message(event: &Event) -> EventMessage {
+fn message(event: &EngineEvent) -> EventMessage {
     let unix_s = EPOCH_UNIX_SECONDS + event.at.0 / SECOND;
     let image = event.attributes.get("image").map_or("", String::as_str);
     // The fields `status` and `id` exist only for containers, for compatibility.

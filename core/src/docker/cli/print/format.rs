@@ -4,9 +4,9 @@ use std::fmt::Write;
 
 use serde_json::{Map, Value};
 
-use super::Table;
+use super::TextTable;
 use crate::base::go_template::{TEMPLATE_ERROR, Template};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 
 /// The exit code of some commands for a template that cannot be parsed.
@@ -27,9 +27,9 @@ pub enum Format {
 
 impl Format {
     /// Parses `--format` of a list.
-    pub fn of_list(matches: &Matches) -> Result<Self, Outcome> {
+    pub fn of_list(matches: &Matches) -> Result<Self, CommandOutput> {
         let text = matches.text_or_empty("format");
-        let template = |text: &str| Template::parse(text).map_err(Outcome::refused);
+        let template = |text: &str| Template::parse(text).map_err(CommandOutput::refused);
         Ok(match text.as_str() {
             "" | "table" => Self::Table,
             "json" => Self::Json,
@@ -56,12 +56,12 @@ pub enum InspectFormat {
 
 impl InspectFormat {
     /// Parses `--format`.
-    pub fn read(matches: &Matches) -> Result<Self, Outcome> {
+    pub fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         Self::read_with_pretty(matches).map_err(|error| error.with_exit_code(BAD_TEMPLATE))
     }
 
     /// The same for commands that have `--pretty`, where an invalid template is an ordinary error.
-    pub fn read_with_pretty(matches: &Matches) -> Result<Self, Outcome> {
+    pub fn read_with_pretty(matches: &Matches) -> Result<Self, CommandOutput> {
         if matches.flag("pretty") {
             return Ok(Self::Pretty);
         }
@@ -69,13 +69,13 @@ impl InspectFormat {
             "" => Self::Json,
             "pretty" => Self::Pretty,
             "json" => Self::JsonLine,
-            text => Self::Template(Template::parse(text).map_err(Outcome::refused)?),
+            text => Self::Template(Template::parse(text).map_err(CommandOutput::refused)?),
         })
     }
 }
 
 /// The fields of a row with their names.
-pub(super) type Fields = Vec<(&'static str, Value)>;
+pub(super) type RowFields = Vec<(&'static str, Value)>;
 
 /// A row of a list.
 pub trait Row {
@@ -89,20 +89,20 @@ pub trait Row {
     const COLUMNS: &'static [&'static str];
 
     /// All fields by name.
-    fn fields(&self) -> Fields;
+    fn fields(&self) -> RowFields;
 
     /// The fields as the default table shows them.
-    fn cells(&self) -> Fields {
+    fn cells(&self) -> RowFields {
         self.fields()
     }
 }
 
 /// Prints a list. With `quiet`, the default table becomes a list of IDs.
-pub fn list<R: Row>(rows: &[R], format: &Format, quiet: bool) -> Result<String, Outcome> {
+pub fn list<R: Row>(rows: &[R], format: &Format, quiet: bool) -> Result<String, CommandOutput> {
     let fill = |template: &Template, value: &Value| {
-        template
-            .execute(value, R::TYPE_NAME)
-            .map_err(|why| Outcome::refused(why.replacen(TEMPLATE_ERROR, R::TEMPLATE_ERROR, 1)))
+        template.execute(value, R::TYPE_NAME).map_err(|why| {
+            CommandOutput::refused(why.replacen(TEMPLATE_ERROR, R::TEMPLATE_ERROR, 1))
+        })
     };
     let mut text = String::new();
     match format {
@@ -119,7 +119,7 @@ pub fn list<R: Row>(rows: &[R], format: &Format, quiet: bool) -> Result<String, 
                     .find(|(name, _)| name == field)
                     .map_or("", |(_, text)| *text)
             };
-            let mut table = Table::new(R::COLUMNS.iter().map(heading));
+            let mut table = TextTable::new(R::COLUMNS.iter().map(heading));
             for row in rows {
                 let mut cells = row.cells();
                 table.line(R::COLUMNS.iter().map(|field| take_cell(&mut cells, field)));
@@ -131,7 +131,7 @@ pub fn list<R: Row>(rows: &[R], format: &Format, quiet: bool) -> Result<String, 
                 .iter()
                 .map(|&(field, heading)| (field.to_owned(), Value::from(heading)))
                 .collect();
-            let mut table = Table::new(fill(template, &Value::Object(headings))?.split('\t'));
+            let mut table = TextTable::new(fill(template, &Value::Object(headings))?.split('\t'));
             for row in rows {
                 table.line(fill(template, &object(row))?.split('\t'));
             }
@@ -153,7 +153,7 @@ pub fn list<R: Row>(rows: &[R], format: &Format, quiet: bool) -> Result<String, 
 }
 
 /// Takes the text of a field; empty if there is no such field.
-fn take_cell(fields: &mut Fields, name: &str) -> String {
+fn take_cell(fields: &mut RowFields, name: &str) -> String {
     match fields.iter_mut().find(|(own, _)| *own == name) {
         Some((_, Value::String(text))) => std::mem::take(text),
         Some((_, value)) => value.to_string(),

@@ -1,11 +1,11 @@
 //! `docker images` (docker/cli `cli/command/formatter/image.go`).
 
 use super::fields::significant;
-use super::format::{Fields, Format, Row, list};
+use super::format::{Format, Row, RowFields, list};
 use super::short_id;
 use crate::base::go_template::Template;
 use crate::base::time::{SimTime, human_age};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::state::api::ImageSummary;
 
 const NONE: &str = "<none>";
@@ -25,7 +25,7 @@ pub struct ImageListOptions {
     pub digests: bool,
 }
 
-struct ImageRow(Fields);
+struct ImageRow(RowFields);
 
 impl Row for ImageRow {
     const TYPE_NAME: &'static str = "*formatter.imageContext";
@@ -44,7 +44,7 @@ impl Row for ImageRow {
     ];
     const COLUMNS: &'static [&'static str] = &["Repository", "Tag", "ID", "CreatedSince", "Size"];
 
-    fn fields(&self) -> Fields {
+    fn fields(&self) -> RowFields {
         self.0.clone()
     }
 }
@@ -61,7 +61,7 @@ pub fn image_ls(
     images: &[ImageSummary],
     options: &ImageListOptions,
     now: SimTime,
-) -> Result<String, Outcome> {
+) -> Result<String, CommandOutput> {
     let mut rows = Vec::new();
     for image in images {
         let digests = || {
@@ -95,7 +95,7 @@ pub fn image_ls(
             .replace('Z', " +0000 UTC");
         for (repository, tag) in names {
             let digest = digests().find(|(own, _)| options.digests && *own == repository);
-            rows.push(ImageRow(Fields::from([
+            rows.push(ImageRow(RowFields::from([
                 ("Containers", "N/A".into()),
                 ("CreatedAt", created.as_str().into()),
                 (
@@ -114,7 +114,7 @@ pub fn image_ls(
         }
     }
     if options.format == Format::Table && options.digests && !options.quiet {
-        let columns = Template::parse(WITH_DIGESTS).map_err(Outcome::refused)?;
+        let columns = Template::parse(WITH_DIGESTS).map_err(CommandOutput::refused)?;
         return list(&rows, &Format::TableOf(columns), false);
     }
     list(&rows, &options.format, options.quiet)

@@ -6,9 +6,9 @@
 use std::fmt::Write;
 
 use super::binary_size;
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::time::human_age;
-use crate::docker::cli::{CLIENT_VERSION, Outcome};
+use crate::docker::cli::{CLIENT_VERSION, CommandOutput};
 use crate::state::model::Founding;
 
 /// The data of `docker info`.
@@ -115,7 +115,7 @@ pub struct SwarmManagerInfo {
 }
 
 /// Prints `docker info`; warnings go to standard error.
-pub fn info(engine: &EngineInfo) -> Outcome {
+pub fn info(engine: &EngineInfo) -> CommandOutput {
     let mut text = format!(
         "Client:\n\
          \x20Version:    {CLIENT_VERSION}\n\
@@ -156,9 +156,9 @@ pub fn info(engine: &EngineInfo) -> Outcome {
         }
     }
     text += " Experimental: false\n\n";
-    Outcome {
+    CommandOutput {
         stderr: warnings(engine),
-        ..Outcome::printed(text)
+        ..CommandOutput::printed(text)
     }
 }
 

@@ -3,10 +3,13 @@
 use serde::Serialize;
 
 use super::InspectFormat;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 
 /// Prints objects. Not for `--pretty`, which differs for each kind of object.
-pub fn inspect<T: Serialize>(objects: &[T], format: &InspectFormat) -> Result<String, Outcome> {
+pub fn inspect<T: Serialize>(
+    objects: &[T],
+    format: &InspectFormat,
+) -> Result<String, CommandOutput> {
     inspect_as(objects, format, crate::base::go_template::fields::RAW)
 }
 
@@ -15,7 +18,7 @@ pub fn inspect_as<T: Serialize>(
     objects: &[T],
     format: &InspectFormat,
     type_name: &str,
-) -> Result<String, Outcome> {
+) -> Result<String, CommandOutput> {
     let objects: Vec<String> = objects.iter().map(json).collect();
     print(&objects, format, type_name)
 }
@@ -26,7 +29,11 @@ pub fn json<T: Serialize>(object: &T) -> String {
 }
 
 /// An object is serialised once, on one line; the other formats are made from that.
-fn print(objects: &[String], format: &InspectFormat, type_name: &str) -> Result<String, Outcome> {
+fn print(
+    objects: &[String],
+    format: &InspectFormat,
+    type_name: &str,
+) -> Result<String, CommandOutput> {
     let mut text = String::new();
     match format {
         InspectFormat::Json | InspectFormat::Pretty => {
@@ -43,7 +50,7 @@ fn print(objects: &[String], format: &InspectFormat, type_name: &str) -> Result<
             for object in objects {
                 text += &template
                     .execute_on(object, type_name)
-                    .map_err(Outcome::refused)?;
+                    .map_err(CommandOutput::refused)?;
                 text.push('\n');
             }
         }

@@ -3,11 +3,11 @@
 use serde_json::Value;
 
 use super::fields::label_list;
-use super::format::{Fields, Format, Row, list};
+use super::format::{Format, Row, RowFields, list};
 use super::{natural, short_id};
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::time::SimTime;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::state::model::Labels;
 
 /// A network in a list.
@@ -46,11 +46,11 @@ impl Row for NetworkRow {
     ];
     const COLUMNS: &'static [&'static str] = &["ID", "Name", "Driver", "Scope"];
 
-    fn fields(&self) -> Fields {
+    fn fields(&self) -> RowFields {
         // The format in which Go prints a time.
         let created_at = self.created_at.to_rfc3339().replace('T', " ");
         let created_at = format!("{} +0000 UTC", created_at.trim_end_matches('Z'));
-        Fields::from([
+        RowFields::from([
             ("ID", Value::from(self.id.as_str())),
             ("Name", Value::from(self.name.as_str())),
             ("Driver", Value::from(self.driver.as_str())),
@@ -70,7 +70,7 @@ pub fn network_ls(
     format: &Format,
     quiet: bool,
     no_trunc: bool,
-) -> Result<String, Outcome> {
+) -> Result<String, CommandOutput> {
     rows.order_by(|a, b| natural(&a.name, &b.name));
     if !no_trunc {
         for row in &mut rows {

@@ -2,11 +2,11 @@
 
 use serde_json::Value;
 
-use super::format::{Fields, Format, Row, list};
+use super::format::{Format, Row, RowFields, list};
 use super::natural;
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::go_template::capitalised;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::state::model::{Availability, NodeState};
 
 /// A node in a list.
@@ -74,8 +74,8 @@ impl Row for NodeRow {
         "EngineVersion",
     ];
 
-    fn fields(&self) -> Fields {
-        Fields::from([
+    fn fields(&self) -> RowFields {
+        RowFields::from([
             ("ID", Value::from(self.id.as_str())),
             ("Self", Value::from(self.is_self)),
             ("Hostname", Value::from(self.hostname.as_str())),
@@ -94,7 +94,7 @@ impl Row for NodeRow {
         ])
     }
 
-    fn cells(&self) -> Fields {
+    fn cells(&self) -> RowFields {
         let mut cells = self.fields();
         cells[0] = (
             "ID",
@@ -107,7 +107,11 @@ impl Row for NodeRow {
 }
 
 /// Prints nodes in the natural order of their hostnames.
-pub fn node_ls(mut rows: Vec<NodeRow>, format: &Format, quiet: bool) -> Result<String, Outcome> {
+pub fn node_ls(
+    mut rows: Vec<NodeRow>,
+    format: &Format,
+    quiet: bool,
+) -> Result<String, CommandOutput> {
     rows.order_by(|a, b| natural(&a.hostname, &b.hostname));
     list(&rows, format, quiet)
 }

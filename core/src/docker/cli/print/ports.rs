@@ -1,6 +1,6 @@
 //! Formats published ports.
 
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::state::model::{PortConfig, PortProtocol, PublishMode};
 
 /// The ports of a service in the routing mesh, with consecutive ones as a range
@@ -8,7 +8,7 @@ use crate::state::model::{PortConfig, PortProtocol, PublishMode};
 pub fn ingress_ports(ports: &[PortConfig]) -> String {
     let mut sorted: Vec<&PortConfig> = ports.iter().collect();
     sorted.order_by_key(|port| (port.protocol.as_str(), port.published_port));
-    let mut ranges: Vec<Range> = Vec::new();
+    let mut ranges: Vec<PortRange> = Vec::new();
     for port in sorted {
         if port.publish_mode != PublishMode::Ingress {
             continue;
@@ -19,7 +19,7 @@ pub fn ingress_ports(ports: &[PortConfig]) -> String {
             range.published.1 = port.published_port;
             range.target.1 = port.target_port;
         } else {
-            ranges.push(Range {
+            ranges.push(PortRange {
                 protocol: port.protocol,
                 published: (port.published_port, port.published_port),
                 target: (port.target_port, port.target_port),
@@ -29,7 +29,7 @@ pub fn ingress_ports(ports: &[PortConfig]) -> String {
     let texts: Vec<String> = ranges
         .iter()
         .filter(|range| range.published.0 > 0)
-        .map(Range::text)
+        .map(PortRange::text)
         .collect();
     texts.join(", ")
 }
@@ -49,13 +49,13 @@ pub fn host_ports(ports: &[PortConfig]) -> String {
     texts.join(",")
 }
 
-struct Range {
+struct PortRange {
     protocol: PortProtocol,
     published: (u32, u32),
     target: (u32, u32),
 }
 
-impl Range {
+impl PortRange {
     /// Whether the port continues the range.
     fn takes(&self, port: &PortConfig) -> bool {
         let is_range = self.target.0 != self.target.1;

@@ -8,7 +8,7 @@ use crate::state::model::TaskState;
 
 /// A message about one line.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Message {
+pub struct ProgressMessage {
     /// The line it belongs to: `overall progress`, `1/3`, `verify`.
     pub id: String,
     /// The message.
@@ -21,7 +21,7 @@ pub struct Message {
     pub is_plain: bool,
 }
 
-impl Message {
+impl ProgressMessage {
     fn new(id: &str, text: impl Into<String>) -> Self {
         Self {
             id: id.to_owned(),
@@ -206,12 +206,12 @@ impl Message {
 /// The lines of a wait, in the order in which they first appeared.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Screen {
-    messages: Vec<Message>,
+    messages: Vec<ProgressMessage>,
 }
 
 impl Screen {
     /// Adds a message, and returns the line to print if the output is not a terminal.
-    pub fn show(&mut self, message: Message) -> Option<String> {
+    pub fn show(&mut self, message: ProgressMessage) -> Option<String> {
         let line = message
             .bar
             .is_none()

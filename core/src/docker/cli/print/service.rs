@@ -2,10 +2,10 @@
 
 use serde_json::Value;
 
-use super::format::{Fields, Format, Row, list};
+use super::format::{Format, Row, RowFields, list};
 use super::{familiar_image, ingress_ports, natural, short_id};
-use crate::base::collections::Order as _;
-use crate::docker::cli::Outcome;
+use crate::base::collections::StableSort as _;
+use crate::docker::cli::CommandOutput;
 use crate::state::model::{PortConfig, ServiceMode};
 
 /// A service in a list.
@@ -69,8 +69,8 @@ impl Row for ServiceRow {
     ];
     const COLUMNS: &'static [&'static str] = &["ID", "Name", "Mode", "Replicas", "Image", "Ports"];
 
-    fn fields(&self) -> Fields {
-        Fields::from([
+    fn fields(&self) -> RowFields {
+        RowFields::from([
             ("ID", Value::from(short_id(&self.id))),
             ("Name", Value::from(self.name.as_str())),
             ("Mode", Value::from(self.mode.as_str())),
@@ -86,7 +86,7 @@ pub fn service_ls(
     mut rows: Vec<ServiceRow>,
     format: &Format,
     quiet: bool,
-) -> Result<String, Outcome> {
+) -> Result<String, CommandOutput> {
     rows.order_by(|a, b| natural(&a.name, &b.name));
     list(&rows, format, quiet)
 }

@@ -2,10 +2,10 @@
 
 use serde_json::Value;
 
-use super::format::{Fields, Format, Row, list};
+use super::format::{Format, Row, RowFields, list};
 use super::natural;
-use crate::base::collections::Order as _;
-use crate::docker::cli::Outcome;
+use crate::base::collections::StableSort as _;
+use crate::docker::cli::CommandOutput;
 
 /// A stack in a list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -22,8 +22,8 @@ impl Row for StackRow {
         &[("Name", "NAME"), ("Services", "SERVICES")];
     const COLUMNS: &'static [&'static str] = &["Name", "Services"];
 
-    fn fields(&self) -> Fields {
-        Fields::from([
+    fn fields(&self) -> RowFields {
+        RowFields::from([
             ("Name", Value::from(self.name.as_str())),
             ("Services", Value::from(self.service_count.to_string())),
         ])
@@ -31,7 +31,7 @@ impl Row for StackRow {
 }
 
 /// Prints stacks in the natural order of their names.
-pub fn stack_ls(mut rows: Vec<StackRow>, format: &Format) -> Result<String, Outcome> {
+pub fn stack_ls(mut rows: Vec<StackRow>, format: &Format) -> Result<String, CommandOutput> {
     rows.order_by(|a, b| natural(&a.name, &b.name));
     list(&rows, format, false)
 }

@@ -2,11 +2,11 @@
 
 /// A table: rows of cells.
 #[derive(Clone, Debug, Default)]
-pub struct Table {
+pub struct TextTable {
     lines: Vec<Vec<String>>,
 }
 
-impl Table {
+impl TextTable {
     /// A table with a header.
     pub fn new<T: Into<String>>(header: impl IntoIterator<Item = T>) -> Self {
         let mut table = Self::default();

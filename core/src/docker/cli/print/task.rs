@@ -3,12 +3,12 @@
 use serde_json::Value;
 
 use super::fields::ellipsis;
-use super::format::{Fields, Format, Row, list};
+use super::format::{Format, Row, RowFields, list};
 use super::{familiar_image, host_ports, natural, short_id};
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::go_template::capitalised;
 use crate::base::time::{SimTime, human_age};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::state::model::{PortConfig, TaskState};
 
@@ -52,7 +52,7 @@ pub struct TaskListOptions {
 
 impl TaskListOptions {
     /// Parses the flags that all task lists share.
-    pub fn read(matches: &Matches) -> Result<Self, Outcome> {
+    pub fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         Ok(Self {
             format: Format::of_list(matches)?,
             quiet: matches.flag("quiet"),
@@ -91,7 +91,7 @@ impl Row for Shown {
         "Ports",
     ];
 
-    fn fields(&self) -> Fields {
+    fn fields(&self) -> RowFields {
         /// Longer errors are truncated.
         const ERROR_WIDTH: usize = 30;
         let task = &self.task;
@@ -114,7 +114,7 @@ impl Row for Shown {
             capitalised(task.state.as_str()),
             human_age(task.age_ns).to_lowercase()
         );
-        Fields::from([
+        RowFields::from([
             ("ID", Value::from(id)),
             ("Name", Value::from(task.name.as_str())),
             ("Image", Value::from(image)),
@@ -131,7 +131,7 @@ impl Row for Shown {
 }
 
 /// Prints tasks by name, the newest of a name first and the older ones indented under it.
-pub fn task_ls(mut rows: Vec<TaskRow>, options: &TaskListOptions) -> Result<String, Outcome> {
+pub fn task_ls(mut rows: Vec<TaskRow>, options: &TaskListOptions) -> Result<String, CommandOutput> {
     // Rows are in creation order: of two with the same time, the later row is the newer task.
     rows.reverse();
     rows.order_by(|a, b| natural(&a.name, &b.name).then(b.created_at.cmp(&a.created_at)));

@@ -2,7 +2,7 @@
 //! `cli/command/formatter/disk_usage.go`).
 
 use super::fields::significant;
-use super::format::{Fields, Row};
+use super::format::{Row, RowFields};
 use super::{binary_size, short_id};
 use crate::state::api::Stats;
 
@@ -42,7 +42,7 @@ impl Row for StatsRow {
         "ID", "Name", "CPUPerc", "MemUsage", "MemPerc", "NetIO", "BlockIO", "PIDs",
     ];
 
-    fn fields(&self) -> Fields {
+    fn fields(&self) -> RowFields {
         let stats = &self.stats;
         let id = if self.no_trunc {
             &stats.id
@@ -54,7 +54,7 @@ impl Row for StatsRow {
             .checked_div(limit.into())
             .unwrap_or(0)
             .div_ceil(2);
-        Fields::from([
+        RowFields::from([
             ("Container", id.into()),
             ("ID", id.into()),
             ("Name", stats.name.as_str().into()),
@@ -95,7 +95,7 @@ impl Row for DiskRow {
     const COLUMNS: &'static [&'static str] =
         &["Type", "TotalCount", "Active", "Size", "Reclaimable"];
 
-    fn fields(&self) -> Fields {
+    fn fields(&self) -> RowFields {
         let unused = || self.objects.iter().filter(|(_, is_used)| !is_used);
         let add = |sum: u64, object: &(u64, bool)| sum.saturating_add(object.0);
         let (size, free) = (self.objects.iter().fold(0, add), unused().fold(0, add));
@@ -103,7 +103,7 @@ impl Row for DiskRow {
             .saturating_mul(100)
             .checked_div(size)
             .map(|share| format!(" ({share}%)"));
-        Fields::from([
+        RowFields::from([
             ("Type", self.kind.into()),
             ("TotalCount", self.objects.len().to_string().into()),
             (

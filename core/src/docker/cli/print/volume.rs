@@ -6,10 +6,10 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use super::fields::label_list;
-use super::format::{Fields, Format, Row, list};
+use super::format::{Format, Row, RowFields, list};
 use super::natural;
-use crate::base::collections::Order as _;
-use crate::docker::cli::Outcome;
+use crate::base::collections::StableSort as _;
+use crate::docker::cli::CommandOutput;
 use crate::state::api::mountpoint;
 use crate::state::model::{Labels, LocalVolume, Volume};
 
@@ -73,7 +73,7 @@ impl Row for AnyVolume {
     ];
     const COLUMNS: &'static [&'static str] = &["Driver", "Name"];
 
-    fn fields(&self) -> Fields {
+    fn fields(&self) -> RowFields {
         const UNKNOWN: &str = "N/A";
         let (place, scope, group, availability, state) = match self {
             Self::Local(row) => {
@@ -97,7 +97,7 @@ impl Row for AnyVolume {
                 )
             }
         };
-        Fields::from([
+        RowFields::from([
             ("Driver", Value::from(self.driver())),
             ("Name", Value::from(self.name())),
             ("Labels", Value::from(label_list(self.labels()))),
@@ -129,7 +129,7 @@ pub fn volume_ls(
     mut rows: Vec<AnyVolume>,
     format: &Format,
     quiet: bool,
-) -> Result<String, Outcome> {
+) -> Result<String, CommandOutput> {
     rows.order_by(|a, b| natural(a.name(), b.name()));
     if quiet && *format == Format::Table {
         let names: Vec<&str> = rows.iter().map(AnyVolume::name).collect();

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use super::spec;
-use crate::base::collections::Order as _;
-use crate::docker::cli::Outcome;
+use crate::base::collections::StableSort as _;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
-use crate::docker::cli::values::{Value, generic_resources, with_default_tag};
+use crate::docker::cli::values::{FlagValue, generic_resources, with_default_tag};
 use crate::state::model::{EndpointSpec, FileReference, ServiceMode, ServiceSpec};
 
 /// A service to create.
@@ -32,7 +32,7 @@ pub struct ServiceCreate {
 }
 
 impl ServiceCreate {
-    pub(super) fn read(matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         let mut spec = ServiceSpec {
             endpoint: Some(Arc::new(EndpointSpec::default())),
             ..ServiceSpec::default()
@@ -40,7 +40,7 @@ impl ServiceCreate {
         spec::check_health(matches)?;
         let mode = mode(matches)?;
         if mode.is_job() && changes_updates(matches) {
-            return Err(Outcome::refused(
+            return Err(CommandOutput::refused(
                 "update and rollback configuration is not supported for jobs",
             ));
         }
@@ -73,14 +73,14 @@ fn changes_updates(matches: &Matches) -> bool {
     matches.changed_family("update") || matches.changed_family("rollback")
 }
 
-fn mode(matches: &Matches) -> Result<ServiceMode, Outcome> {
+fn mode(matches: &Matches) -> Result<ServiceMode, CommandOutput> {
     const REPLICAS: &str = "replicas can only be used with replicated or replicated-job mode";
     const MAX_PER_NODE: &str =
         "replicas-max-per-node can only be used with replicated or replicated-job mode";
     const CONCURRENT: &str = "max-concurrent can only be used with replicated-job mode";
     let refuse_if = |wrong: bool, message: &str| {
         if wrong {
-            Err(Outcome::refused(message))
+            Err(CommandOutput::refused(message))
         } else {
             Ok(())
         }
@@ -116,13 +116,13 @@ fn mode(matches: &Matches) -> Result<ServiceMode, Outcome> {
             max_concurrent: concurrent.or(replicas).unwrap_or(1),
             total_completions: replicas.or(concurrent).unwrap_or(1),
         }),
-        _ => Err(Outcome::refused(format!(
+        _ => Err(CommandOutput::refused(format!(
             "Unknown mode: {word}, only replicated and global supported"
         ))),
     }
 }
 
-fn task(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), Outcome> {
+fn task(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), CommandOutput> {
     let task = Arc::make_mut(&mut spec.task);
     let container = &mut task.container;
     if let [image, args @ ..] = matches.args.as_slice() {
@@ -147,7 +147,7 @@ fn task(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), Outcome> {
     runtime.secrets = references(matches, "secret");
     runtime.configs = references(matches, "config");
     for value in matches.all("ulimit") {
-        if let Value::Ulimit(ulimit) = value {
+        if let FlagValue::Ulimit(ulimit) = value {
             runtime.ulimits.retain(|other| other.name != ulimit.name);
             runtime.ulimits.push(ulimit.clone());
         }
@@ -155,14 +155,14 @@ fn task(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), Outcome> {
     runtime.ulimits.order_by(|a, b| a.name.cmp(&b.name));
     task.placement.constraints = matches.texts("constraint");
     for value in matches.all("placement-pref") {
-        if let Value::Preference(descriptor) = value {
+        if let FlagValue::Preference(descriptor) = value {
             task.placement.preferences.push(descriptor.clone());
         }
     }
     for value in matches.all("network") {
-        if let Value::Network(network, _) = value {
+        if let FlagValue::Network(network, _) = value {
             if network.target.is_empty() {
-                return Err(Outcome::refused(
+                return Err(CommandOutput::refused(
                     "invalid network name or ID: value is empty",
                 ));
             }
@@ -171,14 +171,14 @@ fn task(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), Outcome> {
     }
     task.networks.order_by(|a, b| a.target.cmp(&b.target));
     task.resources.reservations.generic =
-        generic_resources(&matches.texts("generic-resource")).map_err(Outcome::refused)?;
+        generic_resources(&matches.texts("generic-resource")).map_err(CommandOutput::refused)?;
     Ok(())
 }
 
 fn endpoint(matches: &Matches, spec: &mut ServiceSpec) {
     let mut endpoint = spec.endpoint.as_deref().cloned().unwrap_or_default();
     for value in matches.all("publish") {
-        if let Value::Ports(ports) = value {
+        if let FlagValue::Ports(ports) = value {
             endpoint.ports.extend(ports);
         }
     }
@@ -190,7 +190,7 @@ pub(super) fn references(matches: &Matches, name: &str) -> Vec<FileReference> {
     matches
         .all(name)
         .filter_map(|value| match value {
-            Value::Reference(reference) => Some(reference.clone()),
+            FlagValue::Reference(reference) => Some(reference.clone()),
             _ => None,
         })
         .collect()

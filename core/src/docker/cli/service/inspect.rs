@@ -1,6 +1,6 @@
 //! `docker service inspect` (docker/cli `cli/command/service/inspect.go`).
 
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::print::InspectFormat;
 
@@ -14,9 +14,9 @@ pub struct ServiceInspect {
 }
 
 impl ServiceInspect {
-    pub(super) fn read(matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         if matches.flag("pretty") && !matches.text_or_empty("format").is_empty() {
-            return Err(Outcome::refused(
+            return Err(CommandOutput::refused(
                 "--format is incompatible with human friendly format",
             ));
         }

@@ -25,7 +25,7 @@ pub(super) use spec::health;
 pub(super) use spec::key_values;
 pub use update::ServiceUpdate;
 
-use super::Outcome;
+use super::CommandOutput;
 use super::flags::Matches;
 
 /// A command of `docker service`.
@@ -45,7 +45,7 @@ pub enum ServiceCommand {
 
 impl ServiceCommand {
     /// Parses the flags of a command.
-    pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, CommandOutput> {
         Ok(match name {
             "create" => Self::Create(Box::new(ServiceCreate::read(matches)?)),
             "inspect" => Self::Inspect(ServiceInspect::read(matches)?),

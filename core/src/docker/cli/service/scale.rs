@@ -1,6 +1,6 @@
 //! `docker service scale` (docker/cli `cli/command/service/scale.go`).
 
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::values::parse_uint;
 use crate::state::model::{ServiceMode, ServiceSpec};
@@ -16,7 +16,7 @@ pub struct ServiceScale {
 }
 
 impl ServiceScale {
-    pub(super) fn read(matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         let mut services = Vec::new();
         for specifier in &matches.args {
             let (service, number) = specifier
@@ -34,8 +34,8 @@ impl ServiceScale {
     }
 }
 
-fn invalid_specifier(specifier: &str) -> Outcome {
-    Outcome::refused(format!(
+fn invalid_specifier(specifier: &str) -> CommandOutput {
+    CommandOutput::refused(format!(
         "invalid scale specifier '{specifier}'.\n\
          See 'docker service scale --help'.\n\
          \n\

@@ -6,19 +6,19 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::{BTreeSet, Order as _};
-use crate::docker::cli::Outcome;
+use crate::base::collections::{BTreeSet, StableSort as _};
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
-use crate::docker::cli::values::{MountValue, Value};
+use crate::docker::cli::values::{FlagValue, MountValue};
 use crate::state::api::Signed;
 use crate::state::model::{
-    ContainerSpec, Driver, EndpointMode, FailureAction, HealthConfig, Labels, Mount,
+    ContainerSpec, DriverConfig, EndpointMode, FailureAction, HealthConfig, Labels, Mount,
     ResourceRequirements, RestartCondition, RestartPolicy, ServiceSpec, TaskSpec, UpdateConfig,
     UpdateOrder,
 };
 
 /// Writes every flag with one value into the spec.
-pub(super) fn apply(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), Outcome> {
+pub(super) fn apply(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), CommandOutput> {
     let mut task = (*spec.task).clone();
     container(matches, &mut task.container)?;
     resources(matches, &mut task.resources);
@@ -35,24 +35,27 @@ pub(super) fn apply(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), Out
     update_config(matches, "rollback", &mut spec.rollback)?;
     let is_negative = |it: &&Signed| matches.int(it.flag).is_some_and(i64::is_negative);
     match Signed::ALL.iter().find(is_negative) {
-        Some(value) if value.is_invalid() => Err(Outcome::refused_by_daemon(value.error())),
-        Some(value) => Err(Outcome::not_simulated(value.error())),
+        Some(value) if value.is_invalid() => Err(CommandOutput::refused_by_daemon(value.error())),
+        Some(value) => Err(CommandOutput::not_simulated(value.error())),
         None => Ok(()),
     }
 }
 
 /// Sets the endpoint mode. Only `create` converts the word to lower case before.
-pub(super) fn endpoint_mode(word: Option<String>, spec: &mut ServiceSpec) -> Result<(), Outcome> {
+pub(super) fn endpoint_mode(
+    word: Option<String>,
+    spec: &mut ServiceSpec,
+) -> Result<(), CommandOutput> {
     if let Some(word) = word {
         Arc::make_mut(spec.endpoint.get_or_insert_default()).mode =
             word_or_default(&word, EndpointMode::parse).ok_or_else(|| {
-                Outcome::refused_by_daemon(format!("invalid resolution mode: {word:?}"))
+                CommandOutput::refused_by_daemon(format!("invalid resolution mode: {word:?}"))
             })?;
     }
     Ok(())
 }
 
-fn container(matches: &Matches, container: &mut ContainerSpec) -> Result<(), Outcome> {
+fn container(matches: &Matches, container: &mut ContainerSpec) -> Result<(), CommandOutput> {
     let set = |name: &str, field: &mut String| {
         if let Some(text) = matches.text(name) {
             *field = text;
@@ -90,7 +93,7 @@ fn container(matches: &Matches, container: &mut ContainerSpec) -> Result<(), Out
 /// The words of the last use of a flag that takes a command line.
 pub(super) fn last_words(matches: &Matches, name: &str) -> Vec<String> {
     match matches.last(name) {
-        Some(Value::Texts(words)) => words.clone(),
+        Some(FlagValue::Texts(words)) => words.clone(),
         _ => Vec::new(),
     }
 }
@@ -105,10 +108,10 @@ const HEALTH_SETTINGS: [&str; 6] = [
 ];
 
 /// Refuses a health check that is both disabled and configured.
-pub(super) fn check_health(matches: &Matches) -> Result<(), Outcome> {
+pub(super) fn check_health(matches: &Matches) -> Result<(), CommandOutput> {
     let any_setting = HEALTH_SETTINGS.iter().any(|name| matches.changed(name));
     if any_setting && matches.flag("no-healthcheck") {
-        return Err(Outcome::refused(
+        return Err(CommandOutput::refused(
             "--no-healthcheck conflicts with --health-* options",
         ));
     }
@@ -118,7 +121,7 @@ pub(super) fn check_health(matches: &Matches) -> Result<(), Outcome> {
 pub(in crate::docker::cli) fn health(
     matches: &Matches,
     health: &mut Option<HealthConfig>,
-) -> Result<(), Outcome> {
+) -> Result<(), CommandOutput> {
     check_health(matches)?;
     if matches.flag("no-healthcheck") {
         *health = Some(HealthConfig {
@@ -220,7 +223,7 @@ fn resources(matches: &Matches, resources: &mut ResourceRequirements) {
 }
 
 /// One flag of the restart policy sets the whole policy, with defaults for the rest.
-fn restart(matches: &Matches, task: &mut TaskSpec) -> Result<(), Outcome> {
+fn restart(matches: &Matches, task: &mut TaskSpec) -> Result<(), CommandOutput> {
     let mut policy: RestartPolicy = task.restart.unwrap_or_default();
     let mut any = false;
     if let Some(word) = matches.text("restart-condition") {
@@ -230,7 +233,7 @@ fn restart(matches: &Matches, task: &mut TaskSpec) -> Result<(), Outcome> {
             RestartCondition::Any
         } else {
             RestartCondition::parse(&word).ok_or_else(|| {
-                Outcome::refused_by_daemon(format!("invalid RestartCondition: {word:?}"))
+                CommandOutput::refused_by_daemon(format!("invalid RestartCondition: {word:?}"))
             })?
         };
     }
@@ -257,7 +260,7 @@ fn update_config(
     matches: &Matches,
     family: &str,
     config: &mut Option<UpdateConfig>,
-) -> Result<(), Outcome> {
+) -> Result<(), CommandOutput> {
     if !matches.changed_family(family) {
         return Ok(());
     }
@@ -277,12 +280,12 @@ fn update_config(
     }
     if let Some(word) = matches.text(&name("failure-action")) {
         config.failure_action = word_or_default(&word, FailureAction::parse).ok_or_else(|| {
-            Outcome::refused_by_daemon(format!("unrecognized update failure action {word}"))
+            CommandOutput::refused_by_daemon(format!("unrecognized update failure action {word}"))
         })?;
     }
     if let Some(word) = matches.text(&name("order")) {
         config.order = word_or_default(&word, UpdateOrder::parse).ok_or_else(|| {
-            Outcome::refused_by_daemon(format!("unrecognized update order {word}"))
+            CommandOutput::refused_by_daemon(format!("unrecognized update order {word}"))
         })?;
     }
     Ok(())
@@ -298,7 +301,7 @@ fn word_or_default<T: Default>(word: &str, parse: impl Fn(&str) -> Option<T>) ->
 
 fn log_driver(matches: &Matches, task: &mut TaskSpec) {
     if let Some(name) = matches.text("log-driver").filter(|name| !name.is_empty()) {
-        task.log_driver = Some(Arc::new(Driver {
+        task.log_driver = Some(Arc::new(DriverConfig {
             name,
             options: key_values(&matches.texts("log-opt")),
         }));
@@ -315,14 +318,14 @@ pub(in crate::docker::cli) fn key_values(texts: &[String]) -> Labels {
 }
 
 /// The mounts of a flag; an unknown type is refused with the engine's message.
-pub(super) fn mounts(matches: &Matches, name: &str) -> Result<Vec<Mount>, Outcome> {
+pub(super) fn mounts(matches: &Matches, name: &str) -> Result<Vec<Mount>, CommandOutput> {
     matches
         .all(name)
         .filter_map(|value| match value {
-            Value::Mount(mount) => Some(mount),
+            FlagValue::Mount(mount) => Some(mount),
             _ => None,
         })
-        .map(|mount: &MountValue| mount.clone().map_err(Outcome::refused_by_daemon))
+        .map(|mount: &MountValue| mount.clone().map_err(CommandOutput::refused_by_daemon))
         .collect()
 }
 

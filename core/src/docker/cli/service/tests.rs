@@ -4,19 +4,19 @@ use expect_test::{Expect, expect};
 
 use super::{ServiceCommand, ServiceCreate, ServiceUpdate, scaled};
 use crate::docker::cli::tests::refusal;
-use crate::docker::cli::{Command, parse_line};
+use crate::docker::cli::{DockerCommand, parse_line};
 use crate::state::model::{ServiceMode, ServiceSpec};
 
 fn create(line: &str) -> ServiceCreate {
     match parse_line(line) {
-        Ok(Command::Service(ServiceCommand::Create(create))) => *create,
+        Ok(DockerCommand::Service(ServiceCommand::Create(create))) => *create,
         other => panic!("{line}: {other:?}"),
     }
 }
 
 fn update(line: &str) -> ServiceUpdate {
     match parse_line(line) {
-        Ok(Command::Service(ServiceCommand::Update(update))) => update,
+        Ok(DockerCommand::Service(ServiceCommand::Update(update))) => update,
         other => panic!("{line}: {other:?}"),
     }
 }
@@ -330,7 +330,7 @@ fn nothing_asked_nothing_changed() {
 
 #[test]
 fn scaling_keeps_wrong_numbers_for_the_end() {
-    let Ok(Command::Service(ServiceCommand::Scale(scale))) =
+    let Ok(DockerCommand::Service(ServiceCommand::Scale(scale))) =
         parse_line("docker service scale nope=3 api=x")
     else {
         panic!("not a command");

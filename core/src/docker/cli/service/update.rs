@@ -7,10 +7,10 @@ use std::sync::Arc;
 
 use super::create::references;
 use super::spec;
-use crate::base::collections::{BTreeMap, Order as _};
-use crate::docker::cli::Outcome;
+use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
-use crate::docker::cli::values::{Value, generic_resources, with_default_tag};
+use crate::docker::cli::values::{FlagValue, generic_resources, with_default_tag};
 use crate::state::model::{
     ContainerSpec, FileReference, Labels, Mount, PortConfig, ServiceMode, ServiceSpec, TaskSpec,
 };
@@ -58,30 +58,30 @@ impl ServiceUpdate {
 
     /// The error for `--rollback` with flags that conflict with it. The client reports it only after it has
     /// found the service.
-    pub fn rollback_conflict(&self) -> Option<Outcome> {
+    pub fn rollback_conflict(&self) -> Option<CommandOutput> {
         let alone = ["rollback", "detach", "quiet"];
         let conflict = self.rollback && self.flags.names().any(|name| !alone.contains(&name));
-        conflict.then(|| Outcome::refused("other flags may not be combined with --rollback"))
+        conflict.then(|| CommandOutput::refused("other flags may not be combined with --rollback"))
     }
 
     /// The same change with other names of networks, since a spec may refer to them by id.
     pub fn with_networks(
         mut self,
-        mut rename: impl FnMut(&str) -> Result<String, Outcome>,
-    ) -> Result<Self, Outcome> {
+        mut rename: impl FnMut(&str) -> Result<String, CommandOutput>,
+    ) -> Result<Self, CommandOutput> {
         self.flags
-            .edit::<Outcome>(|name, value| match (name, value) {
-                ("network-rm", Value::Text(text)) => {
+            .edit::<CommandOutput>(|name, value| match (name, value) {
+                ("network-rm", FlagValue::Text(text)) => {
                     *text = rename(text)?;
                     Ok(())
                 }
-                ("network-rm", Value::Texts(texts)) => {
+                ("network-rm", FlagValue::Texts(texts)) => {
                     for text in texts {
                         *text = rename(text)?;
                     }
                     Ok(())
                 }
-                ("network-add", Value::Network(network, _)) => {
+                ("network-add", FlagValue::Network(network, _)) => {
                     let id = rename(&network.target)?;
                     let typed = std::mem::replace(&mut network.target, id.clone());
                     self.typed_networks.insert(id, typed);
@@ -93,7 +93,7 @@ impl ServiceUpdate {
     }
 
     /// The spec after the change.
-    pub fn apply(&self, current: &ServiceSpec) -> Result<ServiceSpec, Outcome> {
+    pub fn apply(&self, current: &ServiceSpec) -> Result<ServiceSpec, CommandOutput> {
         let flags = &self.flags;
         let mut spec = current.clone();
         if let Some(conflict) = self.rollback_conflict() {
@@ -114,7 +114,7 @@ impl ServiceUpdate {
         spec.task = Arc::new(task);
         if let Some(count) = flags.uint("replicas") {
             let ServiceMode::Replicated { replicas } = &mut spec.mode else {
-                return Err(Outcome::refused(
+                return Err(CommandOutput::refused(
                     "replicas can only be used with replicated mode",
                 ));
             };
@@ -129,7 +129,7 @@ impl ServiceUpdate {
     }
 }
 
-fn container(flags: &Matches, container: &mut ContainerSpec) -> Result<(), Outcome> {
+fn container(flags: &Matches, container: &mut ContainerSpec) -> Result<(), CommandOutput> {
     labels(flags, "container-label", &mut container.labels);
     if let Some(image) = flags.text("image") {
         container.set_reference(&with_default_tag(&image));
@@ -165,7 +165,7 @@ fn container(flags: &Matches, container: &mut ContainerSpec) -> Result<(), Outco
             .ulimits
             .retain(|ulimit| !removed.iter().any(|text| name_of(text) == ulimit.name));
         for value in flags.all("ulimit-add") {
-            if let Value::Ulimit(ulimit) = value {
+            if let FlagValue::Ulimit(ulimit) = value {
                 runtime.ulimits.retain(|other| other.name != ulimit.name);
                 runtime.ulimits.push(ulimit.clone());
             }
@@ -218,11 +218,11 @@ fn environment(flags: &Matches, env: &mut Vec<String>) {
     }
 }
 
-fn mounts(flags: &Matches, mounts: &mut Vec<Mount>) -> Result<(), Outcome> {
+fn mounts(flags: &Matches, mounts: &mut Vec<Mount>) -> Result<(), CommandOutput> {
     let mut by_target: BTreeMap<String, Mount> = BTreeMap::new();
     for mount in spec::mounts(flags, "mount-add")? {
         if by_target.insert(mount.target.clone(), mount).is_some() {
-            return Err(Outcome::refused("duplicate mount target"));
+            return Err(CommandOutput::refused("duplicate mount target"));
         }
     }
     for mount in mounts.drain(..) {
@@ -296,7 +296,7 @@ fn placement(flags: &Matches, task: &mut TaskSpec) {
         flags
             .all(name)
             .filter_map(|value| match value {
-                Value::Preference(descriptor) => Some(descriptor.clone()),
+                FlagValue::Preference(descriptor) => Some(descriptor.clone()),
                 _ => None,
             })
             .collect()
@@ -315,7 +315,7 @@ fn networks(
     flags: &Matches,
     typed: &BTreeMap<String, String>,
     task: &mut TaskSpec,
-) -> Result<(), Outcome> {
+) -> Result<(), CommandOutput> {
     if !flags.changed("network-add") && !flags.changed("network-rm") {
         return Ok(());
     }
@@ -323,7 +323,7 @@ fn networks(
     task.networks
         .retain(|network| !removed.contains(&network.target));
     for value in flags.all("network-add") {
-        let Value::Network(network, _) = value else {
+        let FlagValue::Network(network, _) = value else {
             continue;
         };
         if task
@@ -332,7 +332,7 @@ fn networks(
             .any(|other| other.target == network.target)
         {
             let target = typed.get(&network.target).unwrap_or(&network.target);
-            return Err(Outcome::refused(format!(
+            return Err(CommandOutput::refused(format!(
                 "service is already attached to network {target}"
             )));
         }
@@ -343,16 +343,16 @@ fn networks(
 }
 
 /// Adds, then removes.
-fn generics(flags: &Matches, task: &mut TaskSpec) -> Result<(), Outcome> {
+fn generics(flags: &Matches, task: &mut TaskSpec) -> Result<(), CommandOutput> {
     let added =
-        generic_resources(&flags.texts("generic-resource-add")).map_err(Outcome::refused)?;
+        generic_resources(&flags.texts("generic-resource-add")).map_err(CommandOutput::refused)?;
     let generic = &mut task.resources.reservations.generic;
     generic.retain(|request| added.iter().all(|other| other.kind != request.kind));
     generic.extend(added);
     generic.order_by(|a, b| a.kind.cmp(&b.kind));
     for kind in flags.texts("generic-resource-rm") {
         let Some(place) = generic.iter().position(|request| request.kind == kind) else {
-            return Err(Outcome::refused(format!(
+            return Err(CommandOutput::refused(format!(
                 "could not find generic-resource `{kind}` to remove it"
             )));
         };
@@ -366,7 +366,7 @@ fn ports(flags: &Matches, ports: &mut Vec<PortConfig>) {
         flags
             .all(name)
             .filter_map(|value| match value {
-                Value::Ports(ports) => Some(ports.clone()),
+                FlagValue::Ports(ports) => Some(ports.clone()),
                 _ => None,
             })
             .flatten()

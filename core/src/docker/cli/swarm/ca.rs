@@ -1,7 +1,7 @@
 //! `docker swarm ca` (docker/cli `cli/command/swarm/ca.go`).
 
 use super::SwarmSettings;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 
 /// Prints or rotates the root certificate.
@@ -35,31 +35,31 @@ impl SwarmCa {
     }
 
     /// The checks of the client, which run after it has fetched the current state.
-    pub fn check(&self) -> Result<(), Outcome> {
+    pub fn check(&self) -> Result<(), CommandOutput> {
         let has = |name| self.given.contains(&name);
         if !self.rotate {
             return match self.given.first() {
                 None => Ok(()),
-                Some(flag) => Err(Outcome::refused(format!(
+                Some(flag) => Err(CommandOutput::refused(format!(
                     "`--{flag}` flag requires the `--rotate` flag to update the CA"
                 ))),
             };
         }
         if has("external-ca") && !has("ca-cert") {
-            return Err(Outcome::refused(
+            return Err(CommandOutput::refused(
                 "rotating to an external CA requires the `--ca-cert` flag to specify the external \
                  CA's cert - to add an external CA with the current root CA certificate, use the \
                  `update` command instead",
             ));
         }
         if has("ca-cert") && !has("external-ca") && !has("ca-key") {
-            return Err(Outcome::refused(
+            return Err(CommandOutput::refused(
                 "the --ca-cert flag requires that a --ca-key flag and/or --external-ca flag be \
                  provided as well",
             ));
         }
         if has("ca-cert") || has("ca-key") {
-            return Err(Outcome::not_simulated(
+            return Err(CommandOutput::not_simulated(
                 "docker swarm ca --rotate with certificates of one's own is not simulated yet",
             ));
         }

@@ -1,7 +1,7 @@
 //! `docker swarm init` (docker/cli `cli/command/swarm/init.go`).
 
 use super::{SwarmSettings, availability};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::state::model::Availability;
 
@@ -29,7 +29,7 @@ pub struct SwarmInit {
 }
 
 impl SwarmInit {
-    pub(super) fn read(matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         Ok(Self {
             availability: availability(matches)?,
             settings: SwarmSettings::read(matches),

@@ -1,7 +1,7 @@
 //! `docker swarm join` and `docker swarm leave` (docker/cli `cli/command/swarm/{join,leave}.go`).
 
 use super::availability;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::state::model::Availability;
 
@@ -23,7 +23,7 @@ pub struct SwarmJoin {
 }
 
 impl SwarmJoin {
-    pub(super) fn read(matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         Ok(Self {
             remote: matches.args.first().cloned().unwrap_or_default(),
             token: matches.text_or_empty("token"),

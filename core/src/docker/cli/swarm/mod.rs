@@ -16,7 +16,7 @@ pub use settings::SwarmSettings;
 pub use tokens::{SwarmJoinToken, SwarmUnlockKey};
 pub use update::SwarmUpdate;
 
-use super::Outcome;
+use super::CommandOutput;
 use super::flags::Matches;
 use super::tree::ROOT;
 use crate::state::model::Availability;
@@ -37,7 +37,7 @@ pub enum SwarmCommand {
 
 impl SwarmCommand {
     /// Parses the flags of a command.
-    pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, CommandOutput> {
         Ok(match name {
             "ca" => Self::Ca(SwarmCa::read(matches)),
             "init" => Self::Init(SwarmInit::read(matches)?),
@@ -60,13 +60,13 @@ fn help_of(name: &str) -> String {
 }
 
 /// The availability of the new node, if given.
-fn availability(matches: &Matches) -> Result<Option<Availability>, Outcome> {
+fn availability(matches: &Matches) -> Result<Option<Availability>, CommandOutput> {
     let Some(word) = matches.text("availability") else {
         return Ok(None);
     };
     match Availability::parse(&word.to_lowercase()) {
         Some(availability) => Ok(Some(availability)),
-        None => Err(Outcome::refused(format!(
+        None => Err(CommandOutput::refused(format!(
             "invalid availability {word:?}, only active, pause and drain are supported"
         ))),
     }

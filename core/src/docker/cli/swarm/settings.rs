@@ -2,7 +2,7 @@
 //! `cli/command/swarm/opts.go`).
 
 use crate::docker::cli::flags::Matches;
-use crate::docker::cli::values::Value;
+use crate::docker::cli::values::FlagValue;
 use crate::state::model::{ClusterSpec, ExternalCa};
 
 /// The given settings of a swarm.
@@ -27,7 +27,7 @@ pub struct SwarmSettings {
 impl SwarmSettings {
     pub(super) fn read(matches: &Matches) -> Self {
         let external_cas = matches.all("external-ca").filter_map(|value| match value {
-            Value::ExternalCa(ca) => Some(ca.clone()),
+            FlagValue::ExternalCa(ca) => Some(ca.clone()),
             _ => None,
         });
         Self {

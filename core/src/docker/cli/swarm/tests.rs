@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::docker::cli::tests::refusal;
-use crate::docker::cli::{Command, parse_line};
+use crate::docker::cli::{DockerCommand, parse_line};
 use crate::state::model::ClusterSpec;
 
 fn update_of(line: &str) -> SwarmUpdate {
@@ -14,7 +14,7 @@ fn update_of(line: &str) -> SwarmUpdate {
 
 fn swarm(line: &str) -> SwarmCommand {
     match parse_line(line) {
-        Ok(Command::Swarm(command)) => command,
+        Ok(DockerCommand::Swarm(command)) => command,
         other => panic!("{line}: {other:?}"),
     }
 }
@@ -70,7 +70,7 @@ fn ways_into_a_swarm_and_out_of_it() {
     );
     assert_eq!(
         refusal("docker swarm init --availability off"),
-        Outcome::refused(
+        CommandOutput::refused(
             "invalid availability \"off\", only active, pause and drain are supported"
         )
         .as_mistake()

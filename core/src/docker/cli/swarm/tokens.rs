@@ -1,7 +1,7 @@
 //! `docker swarm join-token` and `docker swarm unlock-key` (docker/cli
 //! `cli/command/swarm/{join_token,unlock_key}.go`).
 
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::state::model::NodeRole;
 
@@ -17,10 +17,10 @@ pub struct SwarmJoinToken {
 }
 
 impl SwarmJoinToken {
-    pub(super) fn read(matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         let word = matches.args.first().map_or("", String::as_str);
         let role = NodeRole::parse(word)
-            .ok_or_else(|| Outcome::refused(format!("unknown role {word}")))?;
+            .ok_or_else(|| CommandOutput::refused(format!("unknown role {word}")))?;
         Ok(Self {
             role,
             rotate: matches.flag("rotate"),

@@ -1,7 +1,7 @@
 //! `docker swarm update` (docker/cli `cli/command/swarm/update.go`).
 
 use super::{SwarmSettings, help_of};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 
 /// `docker swarm update`
@@ -13,9 +13,9 @@ pub struct SwarmUpdate {
 
 impl SwarmUpdate {
     /// Without flags, the help is printed with exit code 0.
-    pub(super) fn read(matches: &Matches) -> Result<Self, Outcome> {
+    pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         if matches.is_empty() {
-            return Err(Outcome::printed(help_of("update")));
+            return Err(CommandOutput::printed(help_of("update")));
         }
         Ok(Self {
             settings: SwarmSettings::read(matches),

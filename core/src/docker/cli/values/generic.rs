@@ -2,7 +2,7 @@
 //! swarmkit `api/genericresource/parse.go`).
 
 use super::number::unsigned;
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::state::model::GenericRequest;
 
 /// Validates the form of a request.

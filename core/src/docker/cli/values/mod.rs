@@ -28,7 +28,7 @@ pub use mount::MountValue;
 pub use number::parse_uint;
 pub(crate) use port::{is_port_spec, port_spec};
 
-use super::flags::{Item, Kind};
+use super::flags::{FlagKind, ItemKind};
 use crate::base::time::parse_duration;
 use crate::state::model::{
     Cidr, ExternalCa, FileReference, NetworkAttachmentConfig, PortConfig, Ulimit,
@@ -37,7 +37,7 @@ use crate::state::model::{
 /// The value of a flag.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(missing_docs, reason = "the variants are the kinds of value")]
-pub enum Value {
+pub enum FlagValue {
     Bool(bool),
     Text(String),
     Texts(Vec<String>),
@@ -45,7 +45,7 @@ pub enum Value {
     Uint(u64),
     Ratio(f32),
     Nanos(u64),
-    Filter(Filter),
+    Filter(ListFilter),
     Ports(Vec<PortConfig>),
     Mount(MountValue),
     Network(NetworkAttachmentConfig, crate::state::api::EndpointIpam),
@@ -58,7 +58,7 @@ pub enum Value {
 
 /// One condition of `--filter`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Filter {
+pub struct ListFilter {
     /// The key, in lower case.
     pub key: String,
     /// The value.
@@ -81,48 +81,50 @@ pub(crate) fn parse_cpus(text: &str) -> Result<i64, String> {
 }
 
 /// Parses a value. The error is only the reason; [`super::flags`] adds the flag.
-pub fn read(kind: Kind, text: &str) -> Result<Value, String> {
+pub fn read(kind: FlagKind, text: &str) -> Result<FlagValue, String> {
     match kind {
-        Kind::Bool => number::parse_bool(text).map(Value::Bool),
-        Kind::Text => Ok(Value::Text(text.to_owned())),
-        Kind::List(item) => read_item(item, text).map(Value::Text),
-        Kind::Strings if text.is_empty() => Ok(Value::Texts(Vec::new())),
-        Kind::Strings => csv::fields(text).map(Value::Texts),
-        Kind::Subnets => read_subnets(text).map(Value::Texts),
-        Kind::Int => number::parse_int(text, 0).map(Value::Int),
-        Kind::Uint => parse_uint(text, 0).map(Value::Uint),
-        Kind::Ratio => number::parse_ratio(text).map(Value::Ratio),
-        Kind::Duration if text.starts_with('-') && parse_duration(&text[1..]).is_ok() => {
+        FlagKind::Bool => number::parse_bool(text).map(FlagValue::Bool),
+        FlagKind::Text => Ok(FlagValue::Text(text.to_owned())),
+        FlagKind::List(item) => read_item(item, text).map(FlagValue::Text),
+        FlagKind::Strings if text.is_empty() => Ok(FlagValue::Texts(Vec::new())),
+        FlagKind::Strings => csv::fields(text).map(FlagValue::Texts),
+        FlagKind::Subnets => read_subnets(text).map(FlagValue::Texts),
+        FlagKind::Int => number::parse_int(text, 0).map(FlagValue::Int),
+        FlagKind::Uint => parse_uint(text, 0).map(FlagValue::Uint),
+        FlagKind::Ratio => number::parse_ratio(text).map(FlagValue::Ratio),
+        FlagKind::Duration if text.starts_with('-') && parse_duration(&text[1..]).is_ok() => {
             Err("duration cannot be negative".to_owned())
         }
-        Kind::Duration => parse_duration(text)
-            .map(Value::Nanos)
+        FlagKind::Duration => parse_duration(text)
+            .map(FlagValue::Nanos)
             .map_err(|error| error.message),
-        Kind::SignedDuration => number::parse_duration(text).map(Value::Int),
-        Kind::Cpu => cpu::parse(text).map(Value::Int),
-        Kind::Bytes => bytes::parse(text).map(Value::Int),
-        Kind::Words => command_line::split(text).map(Value::Texts),
-        Kind::Filter => read_filter(text),
-        Kind::Port => port::parse(text).map(Value::Ports),
-        Kind::Mount => mount::parse(text).map(Value::Mount),
-        Kind::Network => network::parse(text).map(|(network, ipam)| Value::Network(network, ipam)),
-        Kind::Preference => preference::parse(text).map(Value::Preference),
-        Kind::Reference(kind) => reference::parse(kind, text).map(Value::Reference),
-        Kind::Ulimit => ulimit::parse(text).map(Value::Ulimit),
-        Kind::CredentialSpec => items::credential_spec(text).map(Value::Text),
-        Kind::ExternalCa => external_ca::parse(text).map(Value::ExternalCa),
+        FlagKind::SignedDuration => number::parse_duration(text).map(FlagValue::Int),
+        FlagKind::Cpu => cpu::parse(text).map(FlagValue::Int),
+        FlagKind::Bytes => bytes::parse(text).map(FlagValue::Int),
+        FlagKind::Words => command_line::split(text).map(FlagValue::Texts),
+        FlagKind::Filter => read_filter(text),
+        FlagKind::Port => port::parse(text).map(FlagValue::Ports),
+        FlagKind::Mount => mount::parse(text).map(FlagValue::Mount),
+        FlagKind::Network => {
+            network::parse(text).map(|(network, ipam)| FlagValue::Network(network, ipam))
+        }
+        FlagKind::Preference => preference::parse(text).map(FlagValue::Preference),
+        FlagKind::Reference(kind) => reference::parse(kind, text).map(FlagValue::Reference),
+        FlagKind::Ulimit => ulimit::parse(text).map(FlagValue::Ulimit),
+        FlagKind::CredentialSpec => items::credential_spec(text).map(FlagValue::Text),
+        FlagKind::ExternalCa => external_ca::parse(text).map(FlagValue::ExternalCa),
     }
 }
 
-fn read_item(item: Item, text: &str) -> Result<String, String> {
+fn read_item(item: ItemKind, text: &str) -> Result<String, String> {
     match item {
-        Item::Any => Ok(text.to_owned()),
-        Item::Label => items::label(text),
-        Item::Env => items::env(text),
-        Item::Host => items::host(text),
-        Item::Ip => items::ip(text),
-        Item::Domain => items::domain(text),
-        Item::GenericResource => generic::check(text),
+        ItemKind::Any => Ok(text.to_owned()),
+        ItemKind::Label => items::label(text),
+        ItemKind::Env => items::env(text),
+        ItemKind::Host => items::host(text),
+        ItemKind::Ip => items::ip(text),
+        ItemKind::Domain => items::domain(text),
+        ItemKind::GenericResource => generic::check(text),
     }
 }
 
@@ -140,14 +142,14 @@ fn read_subnets(text: &str) -> Result<Vec<String>, String> {
 }
 
 /// `opts.FilterOpt`: trims the key and the value, and converts the key to lower case.
-fn read_filter(text: &str) -> Result<Value, String> {
+fn read_filter(text: &str) -> Result<FlagValue, String> {
     if text.is_empty() {
-        return Ok(Value::Texts(Vec::new()));
+        return Ok(FlagValue::Texts(Vec::new()));
     }
     let (key, value) = text
         .split_once('=')
         .ok_or("bad format of filter (expected name=value)")?;
-    Ok(Value::Filter(Filter {
+    Ok(FlagValue::Filter(ListFilter {
         key: key.trim().to_lowercase(),
         value: value.trim().to_owned(),
     }))

@@ -78,7 +78,7 @@ fn date(text: &str) -> Result<i128, String> {
     };
     let zone = if has_zone { "Z07:00" } else { "" };
     let layout = format!("2006-01-02{clock}{zone}");
-    let mut reader = Reader {
+    let mut reader = LayoutParser {
         text,
         rest: text,
         layout: &layout,
@@ -87,13 +87,13 @@ fn date(text: &str) -> Result<i128, String> {
 }
 
 /// Parses a text by a layout of Go's `time` package, with Go's error messages.
-struct Reader<'t> {
+struct LayoutParser<'t> {
     text: &'t str,
     rest: &'t str,
     layout: &'t str,
 }
 
-impl Reader<'_> {
+impl LayoutParser<'_> {
     fn moment(&mut self, clock: &str, has_zone: bool) -> Result<i128, String> {
         let year = self.number(4, "2006")?;
         self.literal("-")?;

@@ -3,14 +3,14 @@
 
 use expect_test::{Expect, expect};
 
-use super::{Value, read};
-use crate::docker::cli::flags::{Item, Kind, ReferenceKind};
+use super::{FlagValue, read};
+use crate::docker::cli::flags::{FlagKind, ItemKind, ReferenceKind};
 
-fn check(kind: Kind, texts: &[&str], expect: &Expect) {
+fn check(kind: FlagKind, texts: &[&str], expect: &Expect) {
     let lines: Vec<String> = texts
         .iter()
         .map(|text| match read(kind, text) {
-            Ok(Value::Ports(ports)) => {
+            Ok(FlagValue::Ports(ports)) => {
                 let ports: Vec<String> = ports
                     .iter()
                     .map(|port| {
@@ -32,7 +32,7 @@ fn check(kind: Kind, texts: &[&str], expect: &Expect) {
 #[test]
 fn amounts() {
     check(
-        Kind::Cpu,
+        FlagKind::Cpu,
         &[
             "1",
             ".5",
@@ -57,7 +57,7 @@ fn amounts() {
         "]],
     );
     check(
-        Kind::Bytes,
+        FlagKind::Bytes,
         &[
             "0", "1b", "1k", "1KB", "1KiB", "1.5m", "2 g", "1tb", "1p", "8e9g", "0.3",
         ],
@@ -76,7 +76,7 @@ fn amounts() {
         "]],
     );
     check(
-        Kind::Uint,
+        FlagKind::Uint,
         &[
             "0",
             "0x1F",
@@ -97,7 +97,7 @@ fn amounts() {
         "]],
     );
     check(
-        Kind::Int,
+        FlagKind::Int,
         &["-5", "+5", "-9223372036854775808"],
         &expect![[r"
             -5: Int(-5)
@@ -106,7 +106,7 @@ fn amounts() {
         "]],
     );
     check(
-        Kind::Ratio,
+        FlagKind::Ratio,
         &["0.25", "1", "1e999", "nan", "inf"],
         &expect![[r#"
             0.25: Ratio(0.25)
@@ -117,7 +117,7 @@ fn amounts() {
         "#]],
     );
     check(
-        Kind::Duration,
+        FlagKind::Duration,
         &["0", "1m30s", "-0s", "1.5h"],
         &expect![[r"
             0: Nanos(0)
@@ -131,7 +131,7 @@ fn amounts() {
 #[test]
 fn ports() {
     check(
-        Kind::Port,
+        FlagKind::Port,
         &[
             "80",
             "8080:80",
@@ -158,7 +158,7 @@ fn ports() {
 #[test]
 fn lists_and_structures() {
     check(
-        Kind::Words,
+        FlagKind::Words,
         &["sh -c 'exit 1'", "a\\ b \"c d\"", "# nothing"],
         &expect![[r#"
             sh -c 'exit 1': Texts(["sh", "-c", "exit 1"])
@@ -167,15 +167,15 @@ fn lists_and_structures() {
         "#]],
     );
     check(
-        Kind::Filter,
+        FlagKind::Filter,
         &[" Name =web ", "label=a=b"],
         &expect![[r#"
-         Name =web : Filter(Filter { key: "name", value: "web" })
-        label=a=b: Filter(Filter { key: "label", value: "a=b" })
+         Name =web : Filter(ListFilter { key: "name", value: "web" })
+        label=a=b: Filter(ListFilter { key: "label", value: "a=b" })
     "#]],
     );
     check(
-        Kind::Strings,
+        FlagKind::Strings,
         &["a,b", "", "\"a,b\",c"],
         &expect![[r#"
         a,b: Texts(["a", "b"])
@@ -184,7 +184,7 @@ fn lists_and_structures() {
     "#]],
     );
     check(
-        Kind::List(Item::Host),
+        FlagKind::List(ItemKind::Host),
         &["a:1.2.3.4", "a=::1", "a:[::1]"],
         &expect![[r#"
             a:1.2.3.4: Text("a:1.2.3.4")
@@ -193,7 +193,7 @@ fn lists_and_structures() {
         "#]],
     );
     check(
-        Kind::Network,
+        FlagKind::Network,
         &["front", "name=front,alias=web,alias=www,driver-opt=K=v"],
         &expect![[r#"
             front: Network(NetworkAttachmentConfig { target: "front", aliases: [], driver_opts: {} }, EndpointIpam { ipv4_address: "", ipv6_address: "", link_local_ips: [] })
@@ -201,7 +201,7 @@ fn lists_and_structures() {
         "#]],
     );
     check(
-        Kind::Mount,
+        FlagKind::Mount,
         &[
             "type=bind,src=/a,dst=/b,ro",
             "source=v,target=/x,volume-driver=d",
@@ -214,7 +214,7 @@ fn lists_and_structures() {
         "#]],
     );
     check(
-        Kind::Reference(ReferenceKind::Secret),
+        FlagKind::Reference(ReferenceKind::Secret),
         &["key", "source=key,target=/run/k,uid=1,mode=0400"],
         &expect![[r#"
             key: Reference(FileReference { id: None, source: "key", target: "key", uid: "0", gid: "0", mode: 292 })
@@ -222,7 +222,7 @@ fn lists_and_structures() {
         "#]],
     );
     check(
-        Kind::Ulimit,
+        FlagKind::Ulimit,
         &["nofile=10", "nofile=10:20", "nproc=-1"],
         &expect![[r#"
             nofile=10: Ulimit(Ulimit { name: "nofile", soft: 10, hard: 10 })
@@ -231,7 +231,7 @@ fn lists_and_structures() {
         "#]],
     );
     check(
-        Kind::Preference,
+        FlagKind::Preference,
         &["spread=node.labels.zone"],
         &expect![[r#"
             spread=node.labels.zone: Preference("node.labels.zone")

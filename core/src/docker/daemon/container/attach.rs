@@ -5,13 +5,13 @@
 use super::{id_of, lifecycle};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::ContainerLogs;
 use crate::docker::daemon::logs::since;
 use crate::docker::daemon::{Execution, NO_NODE, Wait};
 use crate::docker::wait_step::WaitStep;
 use crate::manager::control::Refusal;
-use crate::node::agent::{ContainerOf, KILLED, LogLine, Process};
+use crate::node::agent::{ContainerOf, KILLED, LogLine, ProcessBehaviour};
 use crate::state::api::Input;
 use crate::swarm::Swarm;
 
@@ -58,7 +58,7 @@ pub(super) fn lines(
             .cloned()
             .collect();
     }
-    let output = Process::of(&swarm.kernel.settings, of.spec, of.task).output;
+    let output = ProcessBehaviour::of(&swarm.kernel.settings, of.spec, of.task).output;
     let lines = of
         .container
         .output_between(&output, from, until)
@@ -146,7 +146,7 @@ impl Attachment {
         {
             let message = "configured logging driver does not support reading";
             return Err(Refusal::new(
-                crate::manager::control::Code::Unimplemented,
+                crate::manager::control::GrpcCode::Unimplemented,
                 message,
             ));
         }
@@ -224,7 +224,7 @@ pub(in crate::docker) fn send_input(
 
 /// What a command does with its attachment.
 #[derive(Clone, Debug)]
-pub(super) enum Purpose {
+pub(super) enum AttachPurpose {
     /// Prints the chosen streams, standard output and standard error, and exits as the process does.
     Attach { streams: [bool; 2], sig_proxy: bool },
     /// Prints the output as logs.
@@ -237,18 +237,18 @@ pub(super) enum Purpose {
 #[derive(Clone, Debug)]
 pub(in crate::docker::daemon) struct Attached {
     attachment: Attachment,
-    purpose: Purpose,
-    printed: Outcome,
+    purpose: AttachPurpose,
+    printed: CommandOutput,
     /// Whether the command goes on until it is interrupted.
     pub(in crate::docker::daemon) is_endless: bool,
 }
 
 impl Attached {
-    pub(super) fn wait(attachment: Attachment, purpose: Purpose) -> Wait {
+    pub(super) fn wait(attachment: Attachment, purpose: AttachPurpose) -> Wait {
         Wait::attached(Self {
             attachment,
             purpose,
-            printed: Outcome::default(),
+            printed: CommandOutput::default(),
             is_endless: false,
         })
     }
@@ -262,10 +262,10 @@ impl Attached {
         let (lines, code) = self.attachment.poll(swarm);
         for line in lines {
             match &self.purpose {
-                Purpose::Attach { streams, .. } if streams[usize::from(line.is_error)] => {
+                AttachPurpose::Attach { streams, .. } if streams[usize::from(line.is_error)] => {
                     self.printed.push(line.is_error, &line.text);
                 }
-                Purpose::Logs(options) => {
+                AttachPurpose::Logs(options) => {
                     self.printed.push(line.is_error, &log_text(&line, options));
                 }
                 _ => {}
@@ -274,24 +274,24 @@ impl Attached {
         if let Some(code) = code {
             let printed = std::mem::take(&mut self.printed);
             return WaitStep::Answered(match self.purpose {
-                Purpose::Attach { .. } => {
+                AttachPurpose::Attach { .. } => {
                     printed.with_exit_code(u8::try_from(code).unwrap_or(u8::MAX))
                 }
-                Purpose::Logs(_) => printed,
-                Purpose::Wait => Outcome::printed(format!("{code}\n")),
+                AttachPurpose::Logs(_) => printed,
+                AttachPurpose::Wait => CommandOutput::printed(format!("{code}\n")),
             });
         }
         let Some((of, _)) = self.attachment.container(swarm) else {
             return WaitStep::Done;
         };
         let ends_at = of.container.end.map(|(at, _)| at);
-        self.is_endless = matches!(self.purpose, Purpose::Logs(_))
+        self.is_endless = matches!(self.purpose, AttachPurpose::Logs(_))
             || ends_at.is_none() && of.standalone.is_none_or(|it| it.is_endless);
         // A change of a standalone container wakes the command.
         if of.standalone.is_some() {
             return WaitStep::Background(None);
         }
-        let output = Process::of(&swarm.kernel.settings, of.spec, of.task).output;
+        let output = ProcessBehaviour::of(&swarm.kernel.settings, of.spec, of.task).output;
         WaitStep::Background(
             of.container
                 .next_output(&output, swarm.kernel.now)
@@ -305,7 +305,7 @@ impl Attached {
         if is_there
             && matches!(
                 self.purpose,
-                Purpose::Attach {
+                AttachPurpose::Attach {
                     sig_proxy: true,
                     ..
                 }
@@ -348,7 +348,7 @@ pub(super) fn logs(
 ) -> Result<Execution, Refusal> {
     let of = super::find(swarm, at, &options.container)?;
     let attachment = Attachment::new(swarm, at, &of, Until::NotRunning);
-    let mut printed = Outcome::default();
+    let mut printed = CommandOutput::default();
     for line in attachment.history(swarm, options)? {
         printed.push(line.is_error, &log_text(&line, options));
     }
@@ -357,6 +357,6 @@ pub(super) fn logs(
     if !options.follow || since("until", &options.until, now)?.is_some_and(|until| until < now) {
         return Ok(printed.into());
     }
-    let wait = Attached::wait(attachment, Purpose::Logs(Box::new(options.clone())));
+    let wait = Attached::wait(attachment, AttachPurpose::Logs(Box::new(options.clone())));
     Ok(Execution::Waits(printed, vec![wait]))
 }

@@ -9,8 +9,8 @@ use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::docker::daemon::image;
 use crate::docker::daemon::service::invent_name;
-use crate::manager::control::{Code, Refusal};
-use crate::node::agent::{Happening, Standalone, origin_of};
+use crate::manager::control::{GrpcCode, Refusal};
+use crate::node::agent::{ContainerEvent, Standalone, origin_of};
 use crate::state::api::{ContainerSettings, HostConfig};
 use crate::state::engine::check_create;
 use crate::state::model::{Task, TaskSpec};
@@ -135,7 +135,7 @@ fn free_name(swarm: &Swarm, at: NodeId, text: &str) -> Result<String, Refusal> {
          remove (or rename) that container to be able to reuse that name.",
         id_of(swarm, &other)
     );
-    Err(Refusal::new(Code::AlreadyExists, message))
+    Err(Refusal::new(GrpcCode::AlreadyExists, message))
 }
 
 /// Finds a container for an action that is not simulated for the containers of tasks.
@@ -180,7 +180,7 @@ pub(in crate::docker) fn rename(
             endpoint.name.clone_from(&name);
         }
         it.name = name;
-        it.note(context.now, Happening::Renamed);
+        it.note(context.now, ContainerEvent::Renamed);
     });
     Ok(())
 }
@@ -215,13 +215,13 @@ pub(in crate::docker) fn update(
              for the container",
             id_of(swarm, &found.view())
         );
-        return Err(Refusal::new(Code::AlreadyExists, message));
+        return Err(Refusal::new(GrpcCode::AlreadyExists, message));
     }
     let resources = checked(swarm, at, &settings)?.resources;
     swarm.with_standalone(found.task.id, |context, it| {
         it.settings = settings;
         Arc::make_mut(&mut Arc::make_mut(&mut it.task).spec).resources = resources;
-        it.note(context.now, Happening::Updated);
+        it.note(context.now, ContainerEvent::Updated);
     });
     Ok(())
 }

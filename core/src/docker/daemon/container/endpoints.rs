@@ -11,7 +11,7 @@ use super::create::find_standalone;
 use super::{find, id_of};
 use crate::base::ids::{NodeId, engine_id};
 use crate::docker::daemon::{NO_NODE, find as store, network};
-use crate::manager::control::{Code, Refusal};
+use crate::manager::control::{GrpcCode, Refusal};
 use crate::node::agent::{Phase, Standalone};
 use crate::state::api::{ContainerSettings, EndpointSettings, IpamRange};
 use crate::state::context::Context;
@@ -148,7 +148,7 @@ pub(super) fn plan(
         let message = format!(
             "no available IPv4 addresses on this network's address pools: {name} ({network_id})"
         );
-        return Err(Refusal::new(Code::Unknown, message));
+        return Err(Refusal::new(GrpcCode::Unknown, message));
     }
     let purpose = format!(
         "endpoint {} of container {} in {network_id}",
@@ -186,7 +186,7 @@ fn attachable(swarm: &Swarm, it: &Standalone, name: &str) -> Result<Arc<Network>
         format!("rpc error: code = PermissionDenied desc = network {name} not manually attachable")
     };
     Err(Refusal::new(
-        Code::Unknown,
+        GrpcCode::Unknown,
         format!("Could not attach to network {name}: {why}"),
     ))
 }
@@ -233,7 +233,7 @@ fn address<'r>(
             Ok(address) if is_free(&address) => Some(address),
             Ok(_) => {
                 return Err(Refusal::new(
-                    Code::PermissionDenied,
+                    GrpcCode::PermissionDenied,
                     "Address already in use",
                 ));
             }
@@ -299,7 +299,7 @@ pub(in crate::docker) fn connect(
             "endpoint with name {} already exists in network {name}",
             found.name
         );
-        return Err(Refusal::new(Code::PermissionDenied, message));
+        return Err(Refusal::new(GrpcCode::PermissionDenied, message));
     }
     check(&settings)?;
     let planned = is_started
@@ -327,7 +327,7 @@ pub(in crate::docker) fn disconnect(
         network::shown(&swarm.kernel, at, network)?;
         let id = id_of(swarm, &found.view());
         let message = format!("container {id} is not connected to network {name}");
-        return Err(Refusal::new(Code::Unknown, message));
+        return Err(Refusal::new(GrpcCode::Unknown, message));
     }
     swarm.with_standalone(found.task.id, |context, it| {
         it.settings.networks.remove(&name);

@@ -2,7 +2,7 @@
 
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::{ContainerCreate, Pull};
 use crate::docker::daemon::image;
 use crate::manager::control::Refusal;
@@ -14,7 +14,7 @@ pub(super) fn pull(
     swarm: &mut Swarm,
     at: NodeId,
     command: &ContainerCreate,
-    printed: &mut Outcome,
+    printed: &mut CommandOutput,
 ) -> Result<SimTime, Refusal> {
     let (context, name) = (&mut swarm.kernel, &command.settings.config.image);
     let host = context.machine(at).hostname.clone();

@@ -7,20 +7,20 @@ use super::ps::{health, state};
 use super::{find, id_of, labels_of, name_of, ports};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::{Inspect, ObjectType};
 use crate::docker::cli::print;
 use crate::docker::daemon::inspect::{api_node, api_task, finish};
 use crate::docker::daemon::network::endpoint_id;
 use crate::docker::daemon::{find as store, image, join, network, volume};
-use crate::node::agent::{CommandLine, ContainerOf, LOCAL, hostname_of};
+use crate::node::agent::{ContainerArgv, ContainerOf, LOCAL, hostname_of};
 use crate::state::api::{self, AnyObject};
 use crate::state::engine::is_predefined_network;
 use crate::state::model::{Mount, MountType, NodeRole};
 use crate::swarm::Swarm;
 
 /// `docker inspect`: tries the types in order and prints the first object with the name.
-pub(super) fn inspect(swarm: &Swarm, at: NodeId, command: &Inspect) -> Outcome {
+pub(super) fn inspect(swarm: &Swarm, at: NodeId, command: &Inspect) -> CommandOutput {
     let context = &swarm.kernel;
     // A worker knows only what its engine has.
     let is_manager = context
@@ -28,7 +28,7 @@ pub(super) fn inspect(swarm: &Swarm, at: NodeId, command: &Inspect) -> Outcome {
         .node(at)
         .is_some_and(|node| node.role == NodeRole::Manager);
     let mut found = Vec::new();
-    let mut refusal: Option<Outcome> = None;
+    let mut refusal: Option<CommandOutput> = None;
     for name in &command.objects {
         let kinds = ObjectType::ALL
             .into_iter()
@@ -76,20 +76,20 @@ pub(super) fn inspect(swarm: &Swarm, at: NodeId, command: &Inspect) -> Outcome {
         }
         let Some(object) = object else {
             let missing = match command.kind {
-                None => Outcome::refused(format!("Error: No such object: {name}")),
+                None => CommandOutput::refused(format!("Error: No such object: {name}")),
                 Some(ObjectType::Container) => {
-                    Outcome::refused_by_daemon(format!("No such container: {name}"))
+                    CommandOutput::refused_by_daemon(format!("No such container: {name}"))
                 }
-                Some(ObjectType::Image) => Outcome::refused_by_daemon(format!(
+                Some(ObjectType::Image) => CommandOutput::refused_by_daemon(format!(
                     "No such image: {}",
                     crate::state::registry::familiar(name)
                 )),
                 Some(ObjectType::Volume) => {
-                    Outcome::refused_by_daemon(format!("get {name}: no such volume"))
+                    CommandOutput::refused_by_daemon(format!("get {name}: no such volume"))
                 }
                 Some(kind) => {
                     let kind = kind.as_str();
-                    Outcome::refused_by_daemon(format!("{kind} {name} not found"))
+                    CommandOutput::refused_by_daemon(format!("{kind} {name} not found"))
                 }
             };
             refusal = Some(match refusal.take() {
@@ -127,7 +127,7 @@ pub(crate) fn api_container(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> 
         }),
         ..api::ContainerState::default()
     };
-    let line = CommandLine::of(&swarm.kernel.settings, of.spec);
+    let line = ContainerArgv::of(&swarm.kernel.settings, of.spec);
     let mut words = line.clone().words().into_iter();
     let networks = networks(swarm, of);
     let mut ports = api::PortMap::new();

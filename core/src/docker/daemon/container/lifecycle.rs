@@ -11,7 +11,7 @@ use super::{attach, find, id_of, inspect, name_of, ports, ps};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::{SECOND, SimTime};
 use crate::docker::daemon::{reads_input, volume};
-use crate::manager::control::{Code, Refusal};
+use crate::manager::control::{GrpcCode, Refusal};
 use crate::node::agent::{
     ContainerOf, KILL, KILLED, Phase, Standalone, is_endless, script_of, signal_number,
 };
@@ -26,7 +26,7 @@ const STOP_TIMEOUT_S: i64 = 10;
 
 /// When an action on a container is complete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::docker) enum Done {
+pub(in crate::docker) enum Completion {
     /// There was nothing to do.
     Already,
     At(SimTime),
@@ -35,7 +35,7 @@ pub(in crate::docker) enum Done {
 }
 
 fn conflict(message: impl Into<String>) -> Refusal {
-    Refusal::new(Code::AlreadyExists, message)
+    Refusal::new(GrpcCode::AlreadyExists, message)
 }
 
 fn after(text: &str, mut refusal: Refusal) -> Refusal {
@@ -67,7 +67,11 @@ pub(in crate::docker::daemon) fn find_running<'s>(
 }
 
 /// Starts a container.
-pub(in crate::docker) fn start(swarm: &mut Swarm, at: NodeId, name: &str) -> Result<Done, Refusal> {
+pub(in crate::docker) fn start(
+    swarm: &mut Swarm,
+    at: NodeId,
+    name: &str,
+) -> Result<Completion, Refusal> {
     let (found, now) = (find(swarm, at, name)?, swarm.kernel.now);
     if found.container.is_paused_at(now) {
         return Err(conflict(
@@ -75,13 +79,13 @@ pub(in crate::docker) fn start(swarm: &mut Swarm, at: NodeId, name: &str) -> Res
         ));
     }
     if is_active(&found, now) {
-        return Ok(Done::Already);
+        return Ok(Completion::Already);
     }
     let mut it = as_standalone(swarm, at, &found)?;
     it.restart_count = 0;
     let id = it.task.id;
     swarm.standalones_mut().insert(it);
-    launch(swarm, id, None).map(Done::At)
+    launch(swarm, id, None).map(Completion::At)
 }
 
 /// A container of either kind as a standalone one.
@@ -191,7 +195,7 @@ pub(super) fn signal(
     id: TaskId,
     number: u32,
     grace_ns: Option<u64>,
-) -> Done {
+) -> Completion {
     // Signals other than INT, QUIT, KILL and TERM have no effect here.
     let (is_ending, text) = (matches!(number, 2 | 3 | KILL | 15), number.to_string());
     let end = swarm.with_standalone(id, |context, it| {
@@ -211,7 +215,7 @@ pub(super) fn signal(
             None => None,
         })
     });
-    end.map_or(Done::Never, Done::At)
+    end.map_or(Completion::Never, Completion::At)
 }
 
 fn parse_signal(text: &str) -> Result<u32, Refusal> {
@@ -224,7 +228,7 @@ pub(in crate::docker) fn kill(
     at: NodeId,
     name: &str,
     text: &str,
-) -> Result<Done, Refusal> {
+) -> Result<Completion, Refusal> {
     let wrong = |refusal| after(&format!("cannot kill container: {name}"), refusal);
     let number = if text.is_empty() {
         KILL
@@ -239,7 +243,7 @@ pub(in crate::docker) fn kill(
         ))));
     }
     signal(swarm, at, found.task, number, None);
-    Ok(Done::At(swarm.kernel.now))
+    Ok(Completion::At(swarm.kernel.now))
 }
 
 /// The signal and the grace period for stopping a container: as given, or else its own.
@@ -270,10 +274,10 @@ pub(in crate::docker) fn stop(
     name: &str,
     text: &str,
     timeout_s: Option<i64>,
-) -> Result<Done, Refusal> {
+) -> Result<Completion, Refusal> {
     let found = find(swarm, at, name)?;
     if !is_active(&found, swarm.kernel.now) {
-        return Ok(Done::Already);
+        return Ok(Completion::Already);
     }
     let (number, grace_ns) = stop_settings(&found, text, timeout_s)
         .map_err(|why| after(&format!("cannot stop container: {name}"), why))?;
@@ -287,7 +291,7 @@ pub(in crate::docker) fn restart(
     name: &str,
     text: &str,
     timeout_s: Option<i64>,
-) -> Result<Done, Refusal> {
+) -> Result<Completion, Refusal> {
     let wrong = |why| after(&format!("Cannot restart container {name}"), why);
     let stopped = stop(swarm, at, name, text, timeout_s)?;
     let found = find(swarm, at, name)?;
@@ -303,7 +307,7 @@ pub(in crate::docker) fn restart(
     let start_ns = it.start_ns(&swarm.kernel);
     swarm.standalones_mut().insert(it);
     Ok(match stopped {
-        Done::At(end) => Done::At(end + start_ns),
+        Completion::At(end) => Completion::At(end + start_ns),
         other => other,
     })
 }
@@ -314,7 +318,7 @@ pub(in crate::docker) fn set_paused(
     at: NodeId,
     name: &str,
     paused: bool,
-) -> Result<Done, Refusal> {
+) -> Result<Completion, Refusal> {
     let now = swarm.kernel.now;
     let found = if paused {
         find_running(swarm, at, name)
@@ -326,7 +330,7 @@ pub(in crate::docker) fn set_paused(
         (true, true) => return Err(conflict(format!("container {id} is already paused"))),
         (false, false) => {
             return Err(Refusal::new(
-                Code::Unknown,
+                GrpcCode::Unknown,
                 format!("Container {id} is not paused"),
             ));
         }
@@ -346,7 +350,7 @@ pub(in crate::docker) fn set_paused(
         });
         swarm.standalones_mut().has_changed = true;
     }
-    Ok(Done::At(now))
+    Ok(Completion::At(now))
 }
 
 /// Removes a container, with `volumes` also its anonymous volumes. A running one needs `force`.
@@ -356,7 +360,7 @@ pub(in crate::docker) fn remove(
     name: &str,
     force: bool,
     volumes: bool,
-) -> Result<Done, Refusal> {
+) -> Result<Completion, Refusal> {
     let (found, now) = (find(swarm, at, name)?, swarm.kernel.now);
     let (task, runs) = (found.task, is_active(&found, now));
     if runs && !force {
@@ -378,7 +382,7 @@ pub(in crate::docker) fn remove(
         let message = "removing the container of a task before it has run is not simulated";
         return Err(Refusal::not_simulated(message));
     }
-    Ok(Done::At(now))
+    Ok(Completion::At(now))
 }
 
 /// Kills and removes a standalone container.

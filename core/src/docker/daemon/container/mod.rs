@@ -19,13 +19,13 @@ pub(super) mod supervisor;
 pub(in crate::docker) mod usage;
 
 pub(crate) use inspect::api_container;
-use lifecycle::Done;
+use lifecycle::Completion;
 
 use super::wait::Wait;
 use super::{Execution, join};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::{ContainerCommand, ContainerRm};
 use crate::manager::control::Refusal;
 use crate::node::agent::{ContainerOf, container_id};
@@ -45,7 +45,7 @@ fn try_run(
     use ContainerCommand as C;
     let now = swarm.kernel.now;
     let each = |names: &[String], act: Act<'_>| for_each(now, names, None, act);
-    let silent = |()| Execution::from(Outcome::default());
+    let silent = |()| Execution::from(CommandOutput::default());
     Ok(match command {
         C::Attach {
             container,
@@ -75,7 +75,7 @@ fn try_run(
         C::Rename { old, new } => create::rename(swarm, at, old, new).map_or_else(
             |refusal| {
                 let summary = format!("Error: failed to rename container named {old}");
-                join([refusal.into(), Outcome::refused(summary)]).into()
+                join([refusal.into(), CommandOutput::refused(summary)]).into()
             },
             silent,
         ),
@@ -100,7 +100,7 @@ fn try_run(
             lifecycle::set_paused(swarm, at, name, false)
         }),
         C::Update(names, change) => each(names, &mut |name| {
-            create::update(swarm, at, name, change).map(|()| Done::At(now))
+            create::update(swarm, at, name, change).map(|()| Completion::At(now))
         }),
         C::Wait(names) => run::wait(swarm, at, names),
     })
@@ -177,12 +177,13 @@ pub(in crate::docker) fn find<'s>(
 }
 
 /// An action on the container with a name.
-type Act<'a> = &'a mut dyn FnMut(&str) -> Result<Done, Refusal>;
+type Act<'a> = &'a mut dyn FnMut(&str) -> Result<Completion, Refusal>;
 
 /// Acts on several containers and returns when the last is done. Prints their names or their errors, and after
 /// `summary` the names of those that failed.
 fn for_each(now: SimTime, names: &[String], summary: Option<&str>, act: Act<'_>) -> Execution {
-    let (mut outcome, mut last, mut failed) = (Outcome::default(), Done::Already, Vec::new());
+    let (mut outcome, mut last, mut failed) =
+        (CommandOutput::default(), Completion::Already, Vec::new());
     for name in names {
         match act(name) {
             Ok(done) => {
@@ -199,21 +200,21 @@ fn for_each(now: SimTime, names: &[String], summary: Option<&str>, act: Act<'_>)
         outcome.push(true, &format!("{summary}: {}\n", failed.join(", ")));
     }
     let until = match last {
-        Done::At(at) if at > now => Some(at),
-        Done::Never => None,
+        Completion::At(at) if at > now => Some(at),
+        Completion::Never => None,
         _ => return outcome.into(),
     };
-    Execution::Waits(Outcome::default(), vec![Wait::pause(until, outcome)])
+    Execution::Waits(CommandOutput::default(), vec![Wait::pause(until, outcome)])
 }
 
 /// `docker rm`
-fn rm(swarm: &mut Swarm, at: NodeId, command: &ContainerRm) -> Outcome {
+fn rm(swarm: &mut Swarm, at: NodeId, command: &ContainerRm) -> CommandOutput {
     join(command.containers.iter().map(|name| {
         match lifecycle::remove(swarm, at, name, command.force, command.volumes) {
-            Ok(_) => Outcome::printed(format!("{name}\n")),
+            Ok(_) => CommandOutput::printed(format!("{name}\n")),
             // With `--force`, a missing container is reported but does not fail the command.
             Err(refusal) if command.force && refusal.is_not_found() => {
-                Outcome::from(refusal).with_exit_code(0)
+                CommandOutput::from(refusal).with_exit_code(0)
             }
             Err(refusal) => refusal.into(),
         }

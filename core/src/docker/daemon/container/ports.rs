@@ -4,9 +4,9 @@
 
 use std::net::IpAddr;
 
-use crate::base::collections::{BTreeSet, Order as _};
+use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::docker::daemon::NO_NODE;
-use crate::manager::control::{Code, Refusal};
+use crate::manager::control::{GrpcCode, Refusal};
 use crate::node::agent::{ContainerOf, Listening, Standalone};
 use crate::state::api::{ContainerSettings, PortSummary, parse_port_key};
 use crate::state::context::Context;
@@ -112,7 +112,7 @@ pub(super) fn plan(
         chosen.push(candidate(free.unwrap_or(last)));
     }
     allocate(&chosen)
-        .map_err(|why| Refusal::new(Code::Unknown, endpoint_error(&it.name, endpoint, &why)))
+        .map_err(|why| Refusal::new(GrpcCode::Unknown, endpoint_error(&it.name, endpoint, &why)))
 }
 
 /// The ports of a running container, in the order of `docker ps`.

@@ -6,15 +6,15 @@
 use crate::base::collections::VecDeque;
 use crate::base::ids::TaskId;
 use crate::base::time::SimTime;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::container_fs::{container_files, set_container_files};
 use crate::docker::daemon::{
     Execution, NO_NODE, Wait, ask_network, container_shell, is_shell, reads_input,
 };
 use crate::docker::wait_step::WaitStep;
 use crate::node::agent::{self, Standalone, is_base_image, script_of};
-use crate::shell::{self, Outside, Process, Shell, Step};
-use crate::state::engine::Output;
+use crate::shell::{self, Outside, Process, ProcessStep, Shell};
+use crate::state::engine::OutputLine;
 use crate::swarm::Swarm;
 
 /// Pauses and calls after which a script counts as endless, whatever its dry run said.
@@ -24,19 +24,19 @@ const STEPS_MAX: u32 = 1_000;
 #[derive(Clone, Debug)]
 pub(super) enum MainProcess {
     /// The program of the image, whose output before this time is in the log.
-    Image(Vec<Output>, SimTime),
-    Script(Box<Script>),
+    Image(Vec<OutputLine>, SimTime),
+    Script(Box<ContainerScript>),
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Script {
+pub(super) struct ContainerScript {
     words: Vec<String>,
     shell: Shell,
     /// None while it waits for input.
     process: Option<Process>,
     waits: VecDeque<Wait>,
     /// The result of the program that it waits for.
-    returned: Option<Outcome>,
+    returned: Option<CommandOutput>,
     has_prompted: bool,
     steps: u32,
 }
@@ -47,10 +47,10 @@ impl MainProcess {
         // The process that an agent has started goes on as it was evaluated.
         let is_of_agent = it.container.started_at < Some(now);
         let Some(words) = script_of(settings, &task.spec).filter(|_| !is_of_agent) else {
-            let output = agent::Process::of(settings, &task.spec, task.id).output;
+            let output = agent::ProcessBehaviour::of(settings, &task.spec, task.id).output;
             return Self::Image(output.into_owned(), now + u64::from(is_of_agent));
         };
-        Self::Script(Box::new(Script {
+        Self::Script(Box::new(ContainerScript {
             words,
             shell: container_shell(swarm, task.id),
             process: None,
@@ -96,7 +96,7 @@ fn exit(swarm: &mut Swarm, id: TaskId, code: u8) {
     swarm.with_standalone(id, |context, it| it.end_by(context.now, code.into()));
 }
 
-impl Script {
+impl ContainerScript {
     fn run(&mut self, swarm: &mut Swarm, id: TaskId) -> Option<SimTime> {
         // Ctrl-C at a terminal ends the current line of a shell.
         let it = swarm.standalones().get(id)?;
@@ -134,8 +134,8 @@ impl Script {
             let outcome = match step {
                 WaitStep::Again(at) | WaitStep::At(at) | WaitStep::Background(at) => return at,
                 WaitStep::Answered(outcome) => outcome,
-                WaitStep::Failed(error) => Outcome::refused(error),
-                WaitStep::Done => Outcome::default(),
+                WaitStep::Failed(error) => CommandOutput::refused(error),
+                WaitStep::Done => CommandOutput::default(),
             };
             self.returned.get_or_insert_default().append(&outcome);
             self.waits.pop_front();
@@ -205,16 +205,16 @@ impl Script {
         }
         let it = swarm.standalones().get(id)?;
         match step {
-            Step::Ended => {
+            ProcessStep::Ended => {
                 let process = self.process.take()?;
                 self.shell = process.shell().clone();
                 if process.has_exited() || !self.is_interactive(it) {
                     exit(swarm, id, self.shell.status);
                 }
             }
-            Step::Sleep(ns) => self.waits.push_back(Wait::sleep(ns.map(|ns| now + ns))),
-            Step::Watch(ns) => self.waits.push_back(Wait::sleep(Some(now + ns))),
-            Step::Run(call) => {
+            ProcessStep::Sleep(ns) => self.waits.push_back(Wait::sleep(ns.map(|ns| now + ns))),
+            ProcessStep::Watch(ns) => self.waits.push_back(Wait::sleep(Some(now + ns))),
+            ProcessStep::Run(call) => {
                 let is_server = match call.program {
                     None => !is_base_image(&it.task.spec),
                     Some(program) => program == Outside::Top,

@@ -1,21 +1,21 @@
 //! `docker ps`: the containers of a node (moby `daemon/list.go`).
 
 use super::{find, id_of, inspect, labels_of, name_of, ports};
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::ids::NodeId;
 use crate::base::time::{SimTime, human_age};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::ContainerPs;
 use crate::docker::cli::print::{self, ContainerRow};
-use crate::docker::cli::values::Filter;
+use crate::docker::cli::values::ListFilter;
 use crate::manager::control::Refusal;
-use crate::node::agent::{CommandLine, ContainerOf, Happening, HealthState, Phase};
+use crate::node::agent::{ContainerArgv, ContainerEvent, ContainerOf, HealthState, Phase};
 use crate::state::api;
 use crate::state::model::Labels;
 use crate::swarm::Swarm;
 
 /// `docker ps`
-pub(super) fn ps(swarm: &Swarm, at: NodeId, command: &ContainerPs) -> Outcome {
+pub(super) fn ps(swarm: &Swarm, at: NodeId, command: &ContainerPs) -> CommandOutput {
     let shown = match listed(swarm, at, &command.filters, command.all, command.last) {
         Ok(shown) => shown,
         Err(refusal) => return refusal.into(),
@@ -25,7 +25,7 @@ pub(super) fn ps(swarm: &Swarm, at: NodeId, command: &ContainerPs) -> Outcome {
         .map(|of| row(swarm, at, of, command.no_trunc))
         .collect();
     match print::container_ls(&rows, &command.format, command.quiet) {
-        Ok(text) => Outcome::printed(text),
+        Ok(text) => CommandOutput::printed(text),
         Err(refusal) => refusal,
     }
 }
@@ -35,7 +35,7 @@ pub(super) fn ps(swarm: &Swarm, at: NodeId, command: &ContainerPs) -> Outcome {
 pub(in crate::docker) fn listed<'s>(
     swarm: &'s Swarm,
     at: NodeId,
-    filters: &[Filter],
+    filters: &[ListFilter],
     all: bool,
     last: Option<usize>,
 ) -> Result<Vec<ContainerOf<'s>>, Refusal> {
@@ -106,7 +106,7 @@ fn last_exit(of: &ContainerOf<'_>, now: SimTime) -> Option<(SimTime, i32)> {
         .into_iter()
         .rev()
         .find_map(|(at, what)| match what {
-            Happening::Died { code, .. } => Some((at, code)),
+            ContainerEvent::Died { code, .. } => Some((at, code)),
             _ => None,
         })
 }
@@ -145,7 +145,7 @@ fn row(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>, no_trunc: bool) -> Conta
         }
         _ => "Created".to_owned(),
     };
-    let words: Vec<String> = CommandLine::of(&swarm.kernel.settings, of.spec)
+    let words: Vec<String> = ContainerArgv::of(&swarm.kernel.settings, of.spec)
         .words()
         .into_iter()
         .enumerate()
@@ -175,8 +175,8 @@ fn row(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>, no_trunc: bool) -> Conta
 }
 
 /// The error for a filter that is unknown, not simulated, or has an invalid value.
-fn refuse(swarm: &Swarm, at: NodeId, filters: &[Filter]) -> Option<Refusal> {
-    let refusals = filters.iter().filter_map(|Filter { key, value }| {
+fn refuse(swarm: &Swarm, at: NodeId, filters: &[ListFilter]) -> Option<Refusal> {
+    let refusals = filters.iter().filter_map(|ListFilter { key, value }| {
         let wrong = || Refusal::invalid(format!("invalid filter '{key}={value}'"));
         match key.as_str() {
             "id" | "label" | "ancestor" | "volume" | "network" => None,
@@ -221,7 +221,7 @@ fn refuse(swarm: &Swarm, at: NodeId, filters: &[Filter]) -> Option<Refusal> {
 
 /// Whether a container matches the filters. Values of one key are alternatives, except for labels; different
 /// keys must all match.
-fn passes(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>, filters: &[Filter]) -> bool {
+fn passes(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>, filters: &[ListFilter]) -> bool {
     let now = swarm.kernel.now;
     let any = |key: &str, holds: &dyn Fn(&str) -> bool| {
         let mut values = filters.iter().filter(|filter| filter.key == key).peekable();

@@ -2,11 +2,11 @@
 //!
 //! Upstream: docker/cli `cli/command/container/{run,create,start,attach,wait}.go`.
 
-use super::attach::{Attached, Attachment, Purpose, Until, send_input};
+use super::attach::{AttachPurpose, Attached, Attachment, Until, send_input};
 use super::{create, find, image, lifecycle, ps};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::{ContainerCreate, with_help};
 use crate::docker::daemon::service::complete_environment;
 use crate::docker::daemon::{ContainerProcess, Execution, Wait, container_shell, is_shell};
@@ -24,7 +24,7 @@ pub(super) fn run(
     command: &ContainerCreate,
     starts: bool,
 ) -> Execution {
-    let mut printed = Outcome::default();
+    let mut printed = CommandOutput::default();
     let done = make(swarm, at, command, &mut printed).and_then(|(id, ready_at)| {
         if starts {
             return Ok(start(swarm, at, command, id, ready_at)?);
@@ -55,8 +55,8 @@ pub(super) fn run(
 }
 
 fn print_id(swarm: &Swarm, id: TaskId, at: SimTime) -> Execution {
-    let id = Outcome::printed(container_id(swarm.kernel.settings.seed, id) + "\n");
-    Execution::Waits(Outcome::default(), vec![Wait::pause(Some(at), id)])
+    let id = CommandOutput::printed(container_id(swarm.kernel.settings.seed, id) + "\n");
+    Execution::Waits(CommandOutput::default(), vec![Wait::pause(Some(at), id)])
 }
 
 /// Pulls the image if necessary and creates the container. Returns it, and when its image is complete.
@@ -64,8 +64,8 @@ fn make(
     swarm: &mut Swarm,
     at: NodeId,
     command: &ContainerCreate,
-    printed: &mut Outcome,
-) -> Result<(TaskId, SimTime), Outcome> {
+    printed: &mut CommandOutput,
+) -> Result<(TaskId, SimTime), CommandOutput> {
     let mut settings = command.settings.clone();
     let client = &swarm.kernel.client;
     complete_environment(client, &mut settings.config.env, &command.env_files)?;
@@ -92,7 +92,7 @@ fn make(
         .as_ref()
         .filter(|name| client.read(name).is_ok())
     {
-        return Err(Outcome::refused(format!(
+        return Err(CommandOutput::refused(format!(
             "container ID file found, make sure the other container isn't running or delete {name}"
         )));
     }
@@ -179,8 +179,8 @@ fn connect(
         }
         _ => {}
     }
-    let wait = Attached::wait(attachment, Purpose::Attach { streams, sig_proxy });
-    Ok(Execution::Waits(Outcome::default(), vec![wait]))
+    let wait = Attached::wait(attachment, AttachPurpose::Attach { streams, sig_proxy });
+    Ok(Execution::Waits(CommandOutput::default(), vec![wait]))
 }
 
 /// `docker start --attach`
@@ -193,7 +193,7 @@ pub(super) fn start_attached(
     let started = lifecycle::start(swarm, at, name)?;
     let attached = connect(swarm, at, name, stdin, [true; 2], true)?;
     // The console enters an interactive shell at once.
-    if let (Execution::Process(shell), lifecycle::Done::At(_)) = (&attached, started) {
+    if let (Execution::Process(shell), lifecycle::Completion::At(_)) = (&attached, started) {
         swarm.with_standalone(shell.task, |context, it| {
             it.container.started_at = Some(context.now);
         });
@@ -223,9 +223,9 @@ pub(super) fn wait(swarm: &Swarm, at: NodeId, names: &[String]) -> Execution {
     let waits = names.iter().map(|name| match find(swarm, at, name) {
         Ok(of) => Attached::wait(
             Attachment::new(swarm, at, &of, Until::NotRunning),
-            Purpose::Wait,
+            AttachPurpose::Wait,
         ),
         Err(refusal) => Wait::pause(Some(swarm.kernel.now), refusal.into()),
     });
-    Execution::Waits(Outcome::default(), waits.collect())
+    Execution::Waits(CommandOutput::default(), waits.collect())
 }

@@ -12,18 +12,18 @@ use crate::base::ids::{NodeId, TaskId};
 use crate::base::kernel::Timer;
 use crate::base::time::SimTime;
 use crate::docker::daemon::NO_NODE;
-use crate::node::agent::{Agent, EngineState, Happening, Phase, UNSEEN};
+use crate::node::agent::{Agent, ContainerEvent, EngineState, Phase, UNSEEN};
 use crate::state::context::Event;
 use crate::swarm::Swarm;
 
 /// Runs the standalone containers of all machines.
 #[derive(Clone, Debug, Default)]
 pub struct Supervisor {
-    watched: BTreeMap<TaskId, Watched>,
+    watched: BTreeMap<TaskId, SupervisedContainer>,
 }
 
 #[derive(Clone, Debug, Default)]
-struct Watched {
+struct SupervisedContainer {
     process: Option<MainProcess>,
     /// The state of its engine at the last step.
     engine: EngineState,
@@ -69,7 +69,7 @@ impl Supervisor {
     }
 }
 
-impl Watched {
+impl SupervisedContainer {
     /// Brings a container up to date. Returns when it changes next, and whether a run waits for that.
     fn step(
         &mut self,
@@ -131,7 +131,7 @@ impl Watched {
         })?;
         if phase == Phase::Replacing && has_engine {
             let at = launch(swarm, id, None).ok()?;
-            swarm.with_standalone(id, |_, it| it.note(at, Happening::Restarted));
+            swarm.with_standalone(id, |_, it| it.note(at, ContainerEvent::Restarted));
         } else if is_removed {
             destroy(swarm, id, true);
         }

@@ -7,12 +7,12 @@ use std::fmt::Write as _;
 
 use super::{find, id_of, lifecycle, name_of, ports, ps};
 use crate::base::ids::NodeId;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::ContainerStats;
-use crate::docker::cli::print::{self, StatsRow, Table};
+use crate::docker::cli::print::{self, StatsRow, TextTable};
 use crate::docker::container_fs::layers::changes;
 use crate::manager::control::Refusal;
-use crate::node::agent::{CommandLine, ContainerOf};
+use crate::node::agent::{ContainerArgv, ContainerOf};
 use crate::state::api;
 use crate::swarm::Swarm;
 
@@ -44,7 +44,7 @@ pub(in crate::docker) fn processes(
         &of.container.started_at.unwrap_or_default().to_rfc3339()[11..16],
         if runtime.tty { "pts/0" } else { "?" },
         "00:00:00",
-        &CommandLine::of(&swarm.kernel.settings, of.spec)
+        &ContainerArgv::of(&swarm.kernel.settings, of.spec)
             .words()
             .join(" "),
     ]
@@ -61,13 +61,13 @@ pub(super) fn top(
     at: NodeId,
     name: &str,
     options: &str,
-) -> Result<Outcome, Refusal> {
+) -> Result<CommandOutput, Refusal> {
     let top = processes(swarm, at, name, options)?;
-    let mut table = Table::new(top.titles);
+    let mut table = TextTable::new(top.titles);
     for process in top.processes {
         table.line(process);
     }
-    Ok(Outcome::printed(table.aligned(3, 20)))
+    Ok(CommandOutput::printed(table.aligned(3, 20)))
 }
 
 /// The resource usage of a container.
@@ -100,7 +100,7 @@ pub(super) fn stats(
     swarm: &Swarm,
     at: NodeId,
     command: &ContainerStats,
-) -> Result<Outcome, Refusal> {
+) -> Result<CommandOutput, Refusal> {
     let shown = match command.containers.as_slice() {
         [] => ps::listed(swarm, at, &[], command.all, None)?,
         names => names
@@ -113,7 +113,8 @@ pub(super) fn stats(
         no_trunc: command.no_trunc,
     };
     let rows: Vec<StatsRow> = shown.iter().map(row).collect();
-    Ok(print::list(&rows, &command.format, false).map_or_else(|error| error, Outcome::printed))
+    Ok(print::list(&rows, &command.format, false)
+        .map_or_else(|error| error, CommandOutput::printed))
 }
 
 /// `docker port`
@@ -122,7 +123,7 @@ pub(super) fn port(
     at: NodeId,
     name: &str,
     port: Option<&str>,
-) -> Result<Outcome, Refusal> {
+) -> Result<CommandOutput, Refusal> {
     let mut text = String::new();
     for it in ports::shown(swarm, &find(swarm, at, name)?) {
         let Some(address) = it.host_address() else {
@@ -141,15 +142,15 @@ pub(super) fn port(
         };
     }
     Ok(match port {
-        Some(port) if text.is_empty() => Outcome::refused(format!(
+        Some(port) if text.is_empty() => CommandOutput::refused(format!(
             "Error: No public port '{port}' published for {name}"
         )),
-        _ => Outcome::printed(text),
+        _ => CommandOutput::printed(text),
     })
 }
 
 /// `docker diff`
-pub(super) fn diff(swarm: &Swarm, at: NodeId, name: &str) -> Result<Outcome, Refusal> {
+pub(super) fn diff(swarm: &Swarm, at: NodeId, name: &str) -> Result<CommandOutput, Refusal> {
     let mut text = String::new();
     for change in changes(swarm, find(swarm, at, name)?.task) {
         let _ = writeln!(
@@ -159,5 +160,5 @@ pub(super) fn diff(swarm: &Swarm, at: NodeId, name: &str) -> Result<Outcome, Ref
             change.path
         );
     }
-    Ok(Outcome::printed(text))
+    Ok(CommandOutput::printed(text))
 }

@@ -12,14 +12,14 @@ pub(crate) use registry::{pull, pull_progress, push};
 pub(crate) use remove::{prune, prune_text, remove};
 
 use super::{Execution, Wait, join};
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::docker::cli::image::ImageCommand;
-use crate::docker::cli::values::{Filter, parse_moment};
-use crate::docker::cli::{Outcome, print};
+use crate::docker::cli::values::{ListFilter, parse_moment};
+use crate::docker::cli::{CommandOutput, print};
 use crate::manager::control::{Refusal, is_image_reference};
-use crate::node::agent::{CommandLine, ContainerOf};
+use crate::node::agent::{ContainerArgv, ContainerOf};
 use crate::shell::matches_pattern;
 use crate::state::api;
 use crate::state::context::Context;
@@ -44,30 +44,33 @@ pub(super) fn run(
     swarm: &mut Swarm,
     at: NodeId,
     command: &ImageCommand,
-) -> Result<Execution, Outcome> {
+) -> Result<Execution, CommandOutput> {
     let context = &mut swarm.kernel;
     let host = &host(context, at);
     let outcome = match command {
-        ImageCommand::Ls { filters, options } => Outcome::printed(print::image_ls(
+        ImageCommand::Ls { filters, options } => CommandOutput::printed(print::image_ls(
             &listed(context, host, filters)?,
             options,
             context.now,
         )?),
         ImageCommand::Inspect { images, format } => {
-            let (mut found, mut errors) = (Vec::new(), Outcome::default());
+            let (mut found, mut errors) = (Vec::new(), CommandOutput::default());
             for name in images {
                 match inspected(context, host, name) {
                     Ok(image) => found.push(image),
                     Err(refusal) => errors.append(&refusal.into()),
                 }
             }
-            join([Outcome::printed(print::inspect(&found, format)?), errors])
+            join([
+                CommandOutput::printed(print::inspect(&found, format)?),
+                errors,
+            ])
         }
         ImageCommand::Pull { image, quiet } => {
             let (text, ready_at) = pull(context, host, image, None).map_err(|refusal| {
                 let notice =
                     (refusal.is_not_found() && !quiet).then(|| registry::default_tag(image));
-                Outcome {
+                CommandOutput {
                     stdout: notice.unwrap_or_default(),
                     ..refusal.into()
                 }
@@ -77,10 +80,10 @@ pub(super) fn run(
             } else {
                 registry::default_tag(image) + &text
             };
-            let printed = Outcome::printed(format!("{text}{}\n", registry::full_name(image)));
+            let printed = CommandOutput::printed(format!("{text}{}\n", registry::full_name(image)));
             if ready_at > context.now {
                 return Ok(Execution::Waits(
-                    Outcome::default(),
+                    CommandOutput::default(),
                     vec![Wait::pause(Some(ready_at), printed)],
                 ));
             }
@@ -93,7 +96,7 @@ pub(super) fn run(
                 image,
                 registry::has_login(context, host, image),
             )?;
-            Outcome::printed(if *quiet {
+            CommandOutput::printed(if *quiet {
                 registry::full_name(image) + "\n"
             } else {
                 registry::default_tag(image) + &registry::text(&progress)
@@ -101,7 +104,7 @@ pub(super) fn run(
         }
         ImageCommand::Tag { source, target } => {
             tag(context, host, source, target)?;
-            Outcome::default()
+            CommandOutput::default()
         }
         ImageCommand::Rm { images, force } => join(
             images
@@ -120,7 +123,7 @@ pub(super) fn run(
             };
             let pruned = prune(swarm, at, *all, filters)?;
             let size = print::decimal_size(pruned.space_reclaimed, 4);
-            Outcome::printed(format!(
+            CommandOutput::printed(format!(
                 "{question}{}Total reclaimed space: {size}\n",
                 prune_text(&pruned)
             ))
@@ -184,7 +187,7 @@ pub(super) fn find_at(
 pub(in crate::docker) fn listed(
     context: &Context,
     host: &str,
-    filters: &[Filter],
+    filters: &[ListFilter],
 ) -> Result<Vec<api::ImageSummary>, Refusal> {
     let keys = ["dangling", "label", "before", "since", "until", "reference"];
     let mut images = filtered(context, host, filters, &keys)?;
@@ -223,11 +226,11 @@ pub(in crate::docker) fn listed(
 fn filtered(
     context: &Context,
     host: &str,
-    filters: &[Filter],
+    filters: &[ListFilter],
     keys: &[&str],
 ) -> Result<Vec<LocalImage>, Refusal> {
     let mut images = context.images.of(host, context.now).images.clone();
-    for Filter { key, value } in filters {
+    for ListFilter { key, value } in filters {
         let limit = match key.as_str() {
             key if !keys.contains(&key) => {
                 return Err(Refusal::invalid(format!("invalid filter '{key}'")));
@@ -249,7 +252,7 @@ fn filtered(
 }
 
 /// The value of the filter `dangling`.
-fn dangling(filters: &[Filter]) -> Result<Option<bool>, Refusal> {
+fn dangling(filters: &[ListFilter]) -> Result<Option<bool>, Refusal> {
     let filter = filters.iter().find(|it| it.key == "dangling");
     match filter.map(|it| it.value.as_str()) {
         None => Ok(None),
@@ -268,7 +271,7 @@ pub(in crate::docker) fn inspected(
     name: &str,
 ) -> Result<api::ImageInspect, Refusal> {
     let image = find(context, host, name)?;
-    let line = CommandLine::of_image(&context.settings, &image.content.origin);
+    let line = ContainerArgv::of_image(&context.settings, &image.content.origin);
     let or_null = |words: Vec<String>| (!words.is_empty()).then_some(words);
     Ok(api::ImageInspect {
         id: image.id(),

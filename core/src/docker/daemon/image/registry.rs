@@ -5,7 +5,7 @@
 
 use super::{layer_id, parse_name, short};
 use crate::base::time::SimTime;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::manager::control::Refusal;
 use crate::node::agent::{self, PullError};
 use crate::state::api::Progress;
@@ -193,33 +193,35 @@ pub(super) fn check_credentials(
     has_user: bool,
     has_password: bool,
     password_stdin: bool,
-) -> Result<(), Outcome> {
+) -> Result<(), CommandOutput> {
     let is_piped = password_stdin
         && context
             .client
             .input()
             .is_some_and(|it| !it.trim().is_empty());
     Err(if has_password && password_stdin {
-        Outcome::refused("conflicting options: cannot specify both --password and --password-stdin")
+        CommandOutput::refused(
+            "conflicting options: cannot specify both --password and --password-stdin",
+        )
     } else if password_stdin && !has_user {
-        Outcome::refused("the --password-stdin option requires --username to be set")
+        CommandOutput::refused("the --password-stdin option requires --username to be set")
     } else if has_user && (has_password || is_piped) {
         return Ok(());
     } else {
         let hint = "any credentials work here: docker login -u USER -p PASSWORD";
-        Outcome::refused("Error: Cannot perform an interactive login from a non TTY device")
+        CommandOutput::refused("Error: Cannot perform an interactive login from a non TTY device")
             .with_hint(Some(hint.to_owned()))
     })
 }
 
 /// `docker login`
-pub(super) fn login(context: &mut Context, host: &str, server: &str, warns: bool) -> Outcome {
+pub(super) fn login(context: &mut Context, host: &str, server: &str, warns: bool) -> CommandOutput {
     context
         .images
         .of_mut(host, context.now)
         .logins
         .insert(registry_of(server).to_owned());
-    let mut outcome = Outcome::printed("Login Succeeded\n");
+    let mut outcome = CommandOutput::printed("Login Succeeded\n");
     if warns {
         outcome.stderr +=
             "WARNING! Using --password via the CLI is insecure. Use --password-stdin.\n";
@@ -228,7 +230,7 @@ pub(super) fn login(context: &mut Context, host: &str, server: &str, warns: bool
 }
 
 /// `docker logout`
-pub(super) fn logout(context: &mut Context, host: &str, server: &str) -> Outcome {
+pub(super) fn logout(context: &mut Context, host: &str, server: &str) -> CommandOutput {
     let registry = registry_of(server);
     context
         .images
@@ -240,5 +242,5 @@ pub(super) fn logout(context: &mut Context, host: &str, server: &str) -> Outcome
     } else {
         registry.to_owned()
     };
-    Outcome::printed(format!("Removing login credentials for {shown}\n"))
+    CommandOutput::printed(format!("Removing login credentials for {shown}\n"))
 }

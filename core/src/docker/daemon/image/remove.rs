@@ -3,9 +3,9 @@
 
 use super::{dangling, filtered, find, host, layer_id, short, users};
 use crate::base::ids::NodeId;
-use crate::docker::cli::Outcome;
-use crate::docker::cli::values::Filter;
-use crate::manager::control::{Code, Refusal};
+use crate::docker::cli::CommandOutput;
+use crate::docker::cli::values::ListFilter;
+use crate::manager::control::{GrpcCode, Refusal};
 use crate::node::agent::container_id;
 use crate::state::api::{ImageDeleted, ImagesPruned};
 use crate::state::context::Context;
@@ -58,7 +58,7 @@ pub(crate) fn remove(
     };
     if let Some(why) = conflict {
         return Err(Refusal::new(
-            Code::AlreadyExists,
+            GrpcCode::AlreadyExists,
             format!("conflict: unable to {why}"),
         ));
     }
@@ -90,10 +90,12 @@ fn text(steps: &[ImageDeleted], untagged: &str, deleted: &str) -> String {
 }
 
 /// `docker rmi` for one image.
-pub(super) fn rm(swarm: &mut Swarm, at: NodeId, name: &str, force: bool) -> Outcome {
+pub(super) fn rm(swarm: &mut Swarm, at: NodeId, name: &str, force: bool) -> CommandOutput {
     match remove(swarm, at, name, force) {
-        Ok(steps) => Outcome::printed(text(&steps, "Untagged", "Deleted")),
-        Err(refusal) if force && refusal.is_not_found() => Outcome::from(refusal).with_exit_code(0),
+        Ok(steps) => CommandOutput::printed(text(&steps, "Untagged", "Deleted")),
+        Err(refusal) if force && refusal.is_not_found() => {
+            CommandOutput::from(refusal).with_exit_code(0)
+        }
         Err(refusal) => refusal.into(),
     }
 }
@@ -103,7 +105,7 @@ pub(crate) fn prune(
     swarm: &mut Swarm,
     at: NodeId,
     all: bool,
-    filters: &[Filter],
+    filters: &[ListFilter],
 ) -> Result<ImagesPruned, Refusal> {
     let all = all || dangling(filters)? == Some(false);
     let keys = ["dangling", "label", "label!", "until"];
@@ -129,7 +131,7 @@ pub(crate) fn prune_text(pruned: &ImagesPruned) -> String {
 }
 
 /// Asks before a prune and reads the answer from standard input. Returns the question.
-pub(super) fn confirm(context: &Context, all: bool) -> Result<String, Outcome> {
+pub(super) fn confirm(context: &Context, all: bool) -> Result<String, CommandOutput> {
     let which = if all {
         "images without at least one container associated to them"
     } else {
@@ -147,8 +149,8 @@ pub(super) fn confirm(context: &Context, all: bool) -> Result<String, Outcome> {
         return Ok(stdout);
     }
     let hint = "the simulated client cannot wait for an answer: add --force".to_owned();
-    Err(Outcome {
+    Err(CommandOutput {
         stdout,
-        ..Outcome::refused("image prune has been cancelled").with_hint(Some(hint))
+        ..CommandOutput::refused("image prune has been cancelled").with_hint(Some(hint))
     })
 }

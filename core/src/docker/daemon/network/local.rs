@@ -8,7 +8,7 @@ use crate::base::collections::BTreeMap;
 use crate::base::ids::{NodeId, engine_id};
 use crate::docker::cli::network::check_ranges;
 use crate::docker::daemon::{NO_NODE, find};
-use crate::manager::control::{Code, Refusal};
+use crate::manager::control::{GrpcCode, Refusal};
 use crate::node::agent::container_id;
 use crate::state::api::{EndpointResource, IpamInspect, IpamRange, NetworkInspect as Shown};
 use crate::state::context::Context;
@@ -181,7 +181,7 @@ pub(super) fn refuse_for_service(context: &Context, text: &str) -> Option<Refusa
          as those created with the overlay driver.",
         name_of(context, text)?
     );
-    Some(Refusal::new(Code::PermissionDenied, message))
+    Some(Refusal::new(GrpcCode::PermissionDenied, message))
 }
 
 /// Creates a bridge network. Returns its id.
@@ -230,7 +230,7 @@ pub(super) fn create(
         let Some(subnet) = range.subnet.parse().ok().filter(is_free) else {
             let message =
                 "invalid pool request: Pool overlaps with other one on this address space";
-            return Err(Refusal::new(Code::PermissionDenied, message));
+            return Err(Refusal::new(GrpcCode::PermissionDenied, message));
         };
         if range.gateway.is_empty() {
             let first = Ipv4Addr::from_bits(subnet.address.to_bits() | 1);
@@ -289,5 +289,5 @@ pub(super) fn remove(context: &mut Context, at: NodeId, network: &Shown) -> Resu
             users.join(", ")
         )
     };
-    Err(Refusal::new(Code::PermissionDenied, message))
+    Err(Refusal::new(GrpcCode::PermissionDenied, message))
 }

@@ -16,13 +16,13 @@ use super::inspect::{finish, look_up};
 use super::{find, join, refuse_without_manager};
 use crate::base::collections::BTreeMap;
 use crate::base::ids::{NetworkId, NodeId, engine_id};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::network::{
     NetworkCreate, NetworkInspect, NetworkLs, NetworkRm, check_ranges,
 };
 use crate::docker::cli::print::{self, NetworkRow};
-use crate::docker::cli::values::Filter;
-use crate::manager::control::{self, Code, Refusal};
+use crate::docker::cli::values::ListFilter;
+use crate::manager::control::{self, GrpcCode, Refusal};
 use crate::node::agent::container_id;
 use crate::state::api::{
     ConfigFrom, EndpointResource, IpamInspect, IpamRange, NetworkInspect as Shown, Peer,
@@ -36,16 +36,16 @@ use crate::state::naming;
 use crate::state::network::ipv6;
 
 /// A network as a node knows it.
-struct Known {
+struct KnownNetwork {
     shown: Shown,
     /// The object in the store, for a swarm network.
     network: Option<Arc<Network>>,
 }
 
 /// `docker network create`
-pub(super) fn create(context: &mut Context, at: NodeId, command: &NetworkCreate) -> Outcome {
+pub(super) fn create(context: &mut Context, at: NodeId, command: &NetworkCreate) -> CommandOutput {
     match create_one(context, at, &command.spec, &command.scope) {
-        Ok(id) => Outcome::printed(id + "\n"),
+        Ok(id) => CommandOutput::printed(id + "\n"),
         Err(refusal) => refusal.into(),
     }
 }
@@ -69,11 +69,11 @@ pub(in crate::docker) fn create_one(
         .any(is_taken);
     if is_local || is_manager && is_known {
         let message = format!("network with name {name} already exists");
-        return refuse(Code::AlreadyExists, message);
+        return refuse(GrpcCode::AlreadyExists, message);
     }
     if is_predefined(name) {
         let message = format!("operation is not permitted on predefined {name} network ");
-        return refuse(Code::PermissionDenied, message);
+        return refuse(GrpcCode::PermissionDenied, message);
     }
     if let Some(range) = spec.ipam.iter().find(|it| ipv6::is_address(&it.subnet)) {
         return Err(Refusal::not_simulated(ipv6::refusal(&range.subnet)));
@@ -85,7 +85,7 @@ pub(in crate::docker) fn create_one(
         "" if spec.ingress || scope == "swarm" => {}
         driver @ ("host" | "null") => {
             return refuse(
-                Code::PermissionDenied,
+                GrpcCode::PermissionDenied,
                 format!("only one instance of {driver:?} network is allowed"),
             );
         }
@@ -94,30 +94,30 @@ pub(in crate::docker) fn create_one(
                 "only bridge networks of one node and overlay networks of the swarm are simulated",
             ));
         }
-        driver => return refuse(Code::NotFound, format!("plugin {driver:?} not found")),
+        driver => return refuse(GrpcCode::NotFound, format!("plugin {driver:?} not found")),
     }
     if !is_manager && context.store.node(at).is_some() {
         let message = "Cannot create a multi-host network from a worker node. Please create the \
                        network from a manager node.";
-        return refuse(Code::PermissionDenied, message.to_owned());
+        return refuse(GrpcCode::PermissionDenied, message.to_owned());
     }
     if !is_manager {
         return refuse(
-            Code::PermissionDenied,
+            GrpcCode::PermissionDenied,
             "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" \
              to connect this node to swarm and try again."
                 .to_owned(),
         );
     }
     if let Err(error) = check_ranges(&spec.ipam) {
-        return refuse(Code::InvalidArgument, error);
+        return refuse(GrpcCode::InvalidArgument, error);
     }
     let id = control::create_network(context, spec.clone())?;
     Ok(context.ids.text(id))
 }
 
 /// `docker network ls`
-pub(super) fn ls(context: &Context, at: NodeId, command: &NetworkLs) -> Outcome {
+pub(super) fn ls(context: &Context, at: NodeId, command: &NetworkLs) -> CommandOutput {
     let listed = match listed(context, at, &command.filters) {
         Ok(listed) => listed.into_iter(),
         Err(refusal) => return refusal.into(),
@@ -135,7 +135,7 @@ pub(super) fn ls(context: &Context, at: NodeId, command: &NetworkLs) -> Outcome 
         })
         .collect();
     match print::network_ls(rows, &command.format, command.quiet, command.no_trunc) {
-        Ok(text) => Outcome::printed(text),
+        Ok(text) => CommandOutput::printed(text),
         Err(refusal) => refusal,
     }
 }
@@ -144,7 +144,7 @@ pub(super) fn ls(context: &Context, at: NodeId, command: &NetworkLs) -> Outcome 
 pub(in crate::docker) fn listed(
     context: &Context,
     at: NodeId,
-    filters: &[Filter],
+    filters: &[ListFilter],
 ) -> Result<Vec<Shown>, Refusal> {
     if let Some(refusal) = wrong_filter(filters) {
         return Err(refusal);
@@ -166,7 +166,7 @@ pub(in crate::docker) fn shown(
     .map(|known| known.shown.clone())
 }
 
-fn wrong_filter(filters: &[Filter]) -> Option<Refusal> {
+fn wrong_filter(filters: &[ListFilter]) -> Option<Refusal> {
     let is_known = |key: &str| {
         matches!(
             key,
@@ -204,12 +204,12 @@ fn wrong_filter(filters: &[Filter]) -> Option<Refusal> {
 
 /// Whether a network matches the filters. Values of one key are alternatives, except for labels; different
 /// keys must all match.
-fn passes(network: &Shown, filters: &[Filter]) -> bool {
+fn passes(network: &Shown, filters: &[ListFilter]) -> bool {
     let any = |key: &str, holds: &dyn Fn(&str) -> bool| {
         let mut values = filters.iter().filter(|filter| filter.key == key).peekable();
         values.peek().is_none() || values.any(|filter| holds(&filter.value))
     };
-    let has_label = |filter: &Filter| {
+    let has_label = |filter: &ListFilter| {
         let (key, value) = filter.value.split_once('=').unwrap_or((&filter.value, ""));
         let found = network.labels.as_ref().and_then(|labels| labels.get(key));
         found.is_some_and(|found| value.is_empty() || found == value)
@@ -236,9 +236,11 @@ fn passes(network: &Shown, filters: &[Filter]) -> bool {
 }
 
 /// `docker network inspect`
-pub(super) fn inspect(context: &Context, at: NodeId, command: &NetworkInspect) -> Outcome {
+pub(super) fn inspect(context: &Context, at: NodeId, command: &NetworkInspect) -> CommandOutput {
     if command.verbose {
-        return Outcome::not_simulated("docker network inspect --verbose is not simulated yet");
+        return CommandOutput::not_simulated(
+            "docker network inspect --verbose is not simulated yet",
+        );
     }
     let (found, refusal) = look_up(&command.networks, |name| {
         shown(context, at, name).map(Arc::new)
@@ -247,14 +249,14 @@ pub(super) fn inspect(context: &Context, at: NodeId, command: &NetworkInspect) -
 }
 
 /// `docker network rm`
-pub(super) fn rm(context: &mut Context, at: NodeId, command: &NetworkRm) -> Outcome {
-    let mut outcomes: Vec<Outcome> = command
+pub(super) fn rm(context: &mut Context, at: NodeId, command: &NetworkRm) -> CommandOutput {
+    let mut outcomes: Vec<CommandOutput> = command
         .networks
         .iter()
         .map(|name| rm_one(context, at, name, command.force))
         .collect();
     if outcomes.iter().any(|outcome| outcome.exit_code != 0) {
-        outcomes.push(Outcome::refused("exit status 1"));
+        outcomes.push(CommandOutput::refused("exit status 1"));
     }
     join(outcomes)
 }
@@ -265,14 +267,14 @@ const INGRESS_WARNING: &str = "WARNING! Before removing the routing-mesh network
      effective and functionality of newly create ingress networks will be impaired.\nAre you sure \
      you want to continue? [y/N] ";
 
-fn rm_one(context: &mut Context, at: NodeId, name: &str, force: bool) -> Outcome {
+fn rm_one(context: &mut Context, at: NodeId, name: &str, force: bool) -> CommandOutput {
     let known = known(context, at);
     let found = find::among(&known, "network", name, |known| {
         (known.shown.id.as_str(), known.shown.name.as_str())
     });
     let found = match found {
         Ok(found) => found,
-        Err(refusal) if force && refusal.is_not_found() => return Outcome::default(),
+        Err(refusal) if force && refusal.is_not_found() => return CommandOutput::default(),
         Err(refusal) => return refusal.into(),
     };
     let mut printed = String::new();
@@ -281,12 +283,12 @@ fn rm_one(context: &mut Context, at: NodeId, name: &str, force: bool) -> Outcome
         // Only piped input can answer `y`: a simulated terminal has no input.
         let answer = context.client.input().unwrap_or_default();
         if !answer.trim().eq_ignore_ascii_case("y") {
-            return Outcome::printed(printed);
+            return CommandOutput::printed(printed);
         }
     }
     match remove_known(context, at, found) {
-        Ok(()) => Outcome::printed(format!("{printed}{name}\n")),
-        Err(refusal) => Outcome {
+        Ok(()) => CommandOutput::printed(format!("{printed}{name}\n")),
+        Err(refusal) => CommandOutput {
             stdout: printed,
             ..refusal.into()
         },
@@ -306,7 +308,7 @@ pub(in crate::docker) fn remove(
     remove_known(context, at, found)
 }
 
-fn remove_known(context: &mut Context, at: NodeId, found: &Known) -> Result<(), Refusal> {
+fn remove_known(context: &mut Context, at: NodeId, found: &KnownNetwork) -> Result<(), Refusal> {
     let Some(network) = &found.network else {
         return local::remove(context, at, &found.shown);
     };
@@ -319,7 +321,7 @@ fn remove_known(context: &mut Context, at: NodeId, found: &Known) -> Result<(), 
         let message = format!(
             "rpc error: code = FailedPrecondition desc = network {id} is in use by task {task}"
         );
-        return Err(Refusal::new(Code::FailedPrecondition, message));
+        return Err(Refusal::new(GrpcCode::FailedPrecondition, message));
     }
     Ok(control::remove_network(context, network.id)?)
 }
@@ -345,9 +347,9 @@ fn is_manager(context: &Context, at: NodeId) -> bool {
 }
 
 /// Every network that the engine of a node knows.
-fn known(context: &Context, at: NodeId) -> Vec<Known> {
+fn known(context: &Context, at: NodeId) -> Vec<KnownNetwork> {
     let own = local::all(context, at, &context.machine(at).hostname).into_iter();
-    let own = own.map(|shown| Known {
+    let own = own.map(|shown| KnownNetwork {
         shown,
         network: None,
     });
@@ -356,7 +358,7 @@ fn known(context: &Context, at: NodeId) -> Vec<Known> {
     let of_swarm = networks.filter(|network| !network.is_predefined());
     let of_swarm = of_swarm.filter_map(|network| {
         let is_here = is_on(context, at, network);
-        (sees_all || is_here).then(|| Known {
+        (sees_all || is_here).then(|| KnownNetwork {
             shown: of_the_swarm(context, at, network, is_here),
             network: Some(Arc::clone(network)),
         })

@@ -12,13 +12,13 @@ use super::super::{Execution, find, join, network, refuse_without_manager};
 use super::{refused, services_of};
 use crate::base::collections::BTreeSet;
 use crate::base::ids::{NodeId, ServiceId};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::stack::StackDeploy;
 use crate::docker::compose::{
     self, LABEL_IMAGE, Purpose, StackConfig, StackError, StackFile, StackNetwork, StackService,
     scoped,
 };
-use crate::manager::control::{self, Code, DataObject};
+use crate::manager::control::{self, DataObject, GrpcCode};
 use crate::state::context::Context;
 use crate::state::message::service as message;
 use crate::state::model::{Config, IpamConfig, NetworkSpec, Secret};
@@ -34,9 +34,9 @@ pub(super) fn deploy(context: &mut Context, at: NodeId, command: &StackDeploy) -
         Ok(config) => config,
         Err(error) => return refused(&error).into(),
     };
-    let mut printed = Outcome {
+    let mut printed = CommandOutput {
         stderr: format!("{}{}", config.notices, config.warnings),
-        ..Outcome::default()
+        ..CommandOutput::default()
     };
     if let Err(error) = compose::check_images(&config) {
         return join([printed, refused(&error)]).into();
@@ -44,16 +44,16 @@ pub(super) fn deploy(context: &mut Context, at: NodeId, command: &StackDeploy) -
     let resolve = command.resolve_image.as_str();
     if !matches!(resolve, "always" | "changed" | "never") {
         let message = format!("Invalid option {resolve} for flag --resolve-image");
-        return join([printed, Outcome::refused(message)]).into();
+        return join([printed, CommandOutput::refused(message)]).into();
     }
     if command.detach.is_none() {
         printed.stderr += DETACHED;
         printed.stderr.push('\n');
     }
     if refuse_without_manager(context, at).is_some() {
-        return join([printed, Outcome::refused(NO_MANAGER)]).into();
+        return join([printed, CommandOutput::refused(NO_MANAGER)]).into();
     }
-    let mut deployment = Deployment {
+    let mut deployment = StackDeployer {
         context,
         at,
         stack: &command.stack,
@@ -76,24 +76,24 @@ pub(super) fn deploy(context: &mut Context, at: NodeId, command: &StackDeploy) -
 }
 
 /// A running deployment.
-struct Deployment<'k> {
+struct StackDeployer<'k> {
     context: &'k mut Context,
     at: NodeId,
     stack: &'k str,
     /// `--resolve-image`: when to query the registry for image digests.
     resolve: &'k str,
     with_registry_auth: bool,
-    printed: Outcome,
+    printed: CommandOutput,
 }
 
-impl Deployment<'_> {
+impl StackDeployer<'_> {
     fn say(&mut self, line: &str) {
         self.printed.stdout += line;
         self.printed.stdout.push('\n');
     }
 
     /// Deploys everything in docker's order. Returns the services that were created or updated.
-    fn all(&mut self, config: &StackConfig, prune: bool) -> Result<Vec<ServiceId>, Outcome> {
+    fn all(&mut self, config: &StackConfig, prune: bool) -> Result<Vec<ServiceId>, CommandOutput> {
         if prune {
             self.prune(config)?;
         }
@@ -124,7 +124,7 @@ impl Deployment<'_> {
             .collect()
     }
 
-    fn prune(&mut self, config: &StackConfig) -> Result<(), Outcome> {
+    fn prune(&mut self, config: &StackConfig) -> Result<(), CommandOutput> {
         let names = config.services.iter();
         let names: BTreeSet<String> = names
             .map(|service| scoped(self.stack, &service.name))
@@ -141,14 +141,14 @@ impl Deployment<'_> {
     }
 
     /// Checks that an external network exists. Predefined networks are not looked up.
-    fn external_network(&self, name: &str) -> Result<(), Outcome> {
+    fn external_network(&self, name: &str) -> Result<(), CommandOutput> {
         if ["bridge", "default", "host", "nat", "none"].contains(&name) {
             return Ok(());
         }
         if find::network(self.context, name).is_ok() {
             return Ok(());
         }
-        Err(Outcome::refused(
+        Err(CommandOutput::refused(
             if network::local::name_of(self.context, name).is_some() {
                 format!(
                     "network {name:?} is declared as external, but it is not in the right scope: \
@@ -164,7 +164,7 @@ impl Deployment<'_> {
     }
 
     /// Creates a network, unless the stack already has it.
-    fn network(&mut self, network: &StackNetwork) -> Result<(), Outcome> {
+    fn network(&mut self, network: &StackNetwork) -> Result<(), CommandOutput> {
         let name = &network.annotations.name;
         let mut all = network::of_swarm(self.context, self.at).into_iter();
         if all.any(|other| {
@@ -189,18 +189,18 @@ impl Deployment<'_> {
         };
         let created = network::create_one(self.context, self.at, &spec, "");
         created.map(|_| ()).map_err(|refusal| {
-            Outcome::from(refusal).after(&format!("failed to create network {name}: "))
+            CommandOutput::from(refusal).after(&format!("failed to create network {name}: "))
         })
     }
 
     /// Creates secrets or configs. Existing ones are updated, which the manager refuses if the data differs.
-    fn data<T: DataObject>(&mut self, files: &[StackFile]) -> Result<(), Outcome> {
+    fn data<T: DataObject>(&mut self, files: &[StackFile]) -> Result<(), CommandOutput> {
         let word = T::WORD;
         let mut objects = Vec::new();
         for file in files {
             let name = &file.annotations.name;
             if !file.driver.is_empty() {
-                return Err(Outcome::not_simulated(format!(
+                return Err(CommandOutput::not_simulated(format!(
                     "{word} {name}: a {word} that a driver provides is not simulated yet"
                 )));
             }
@@ -208,7 +208,7 @@ impl Deployment<'_> {
                 .context
                 .client
                 .read(&file.file)
-                .map_err(Outcome::refused)?;
+                .map_err(CommandOutput::refused)?;
             let data = Arc::from(crate::shell::file_bytes(content));
             objects.push(T::new(
                 file.annotations.clone(),
@@ -236,9 +236,9 @@ impl Deployment<'_> {
                 }
             };
             done.map_err(|error| {
-                let is_changed = what == "update" && error.code == Code::InvalidArgument;
+                let is_changed = what == "update" && error.code == GrpcCode::InvalidArgument;
                 let hint = is_changed.then(|| message::data_never_changes(word).to_string());
-                let refusal = Outcome::refused(format!(
+                let refusal = CommandOutput::refused(format!(
                     "failed to {what} {word} {name}: Error response from daemon: {error}"
                 ));
                 refusal.with_hint(hint)
@@ -247,7 +247,7 @@ impl Deployment<'_> {
         Ok(())
     }
 
-    fn service(&mut self, service: StackService) -> Result<ServiceId, Outcome> {
+    fn service(&mut self, service: StackService) -> Result<ServiceId, CommandOutput> {
         let StackService {
             mut spec, refusal, ..
         } = service;
@@ -268,7 +268,7 @@ impl Deployment<'_> {
             }
         };
         let failed =
-            |why: &str| Outcome::refused(format!("failed to {what} service {name}: {why}"));
+            |why: &str| CommandOutput::refused(format!("failed to {what} service {name}: {why}"));
         if let Some(why) = refusal {
             return Err(failed(&format!("Error response from daemon: {why}")));
         }

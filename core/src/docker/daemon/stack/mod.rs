@@ -9,10 +9,10 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use super::tasks::{TaskFilters, task_row};
-use super::{Execution, Next, join, network, refuse_without_manager, service};
-use crate::base::collections::{BTreeMap, Order as _};
+use super::{Continuation, Execution, join, network, refuse_without_manager, service};
+use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::ids::NodeId;
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::network::NetworkRm;
 use crate::docker::cli::print::natural;
 use crate::docker::cli::print::{self, StackRow};
@@ -30,11 +30,11 @@ pub(super) fn run(context: &mut Context, at: NodeId, command: &StackCommand) -> 
             interpolates: !config.skips_interpolation,
         };
         return match compose::load(&context.client, &config.files, purpose) {
-            Ok(loaded) => Outcome {
+            Ok(loaded) => CommandOutput {
                 stdout: compose::to_yaml(&loaded),
                 stderr: loaded.notices,
                 exit_code: 0,
-                ..Outcome::default()
+                ..CommandOutput::default()
             }
             .into(),
             Err(error) => refused(&error).into(),
@@ -47,7 +47,7 @@ pub(super) fn run(context: &mut Context, at: NodeId, command: &StackCommand) -> 
         return refusal.into();
     }
     match command {
-        StackCommand::Config(_) | StackCommand::Deploy(_) => Outcome::default().into(),
+        StackCommand::Config(_) | StackCommand::Deploy(_) => CommandOutput::default().into(),
         StackCommand::Ls { format } => {
             let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
             for service in context.store.services() {
@@ -62,7 +62,7 @@ pub(super) fn run(context: &mut Context, at: NodeId, command: &StackCommand) -> 
             });
             let printed = print::stack_ls(rows.collect(), format);
             printed
-                .map_or_else(|refusal| refusal, Outcome::printed)
+                .map_or_else(|refusal| refusal, CommandOutput::printed)
                 .into()
         }
         StackCommand::Ps(command) => ps(context, at, command).into(),
@@ -72,8 +72,8 @@ pub(super) fn run(context: &mut Context, at: NodeId, command: &StackCommand) -> 
 }
 
 /// The error for an invalid stack file: docker's text, followed by a hint with the position and the fix.
-fn refused(error: &StackError) -> Outcome {
-    let mut outcome = Outcome::refused(&error.message)
+fn refused(error: &StackError) -> CommandOutput {
+    let mut outcome = CommandOutput::refused(&error.message)
         .with_hint(error.hint())
         .as_mistake();
     outcome.stderr.insert_str(0, &error.notices);
@@ -97,12 +97,12 @@ fn services_of(context: &Context, stack: &str) -> Vec<Arc<Service>> {
     services
 }
 
-fn nothing_found(stack: &str) -> Outcome {
-    Outcome::refused(format!("Nothing found in stack: {stack}")).with_exit_code(0)
+fn nothing_found(stack: &str) -> CommandOutput {
+    CommandOutput::refused(format!("Nothing found in stack: {stack}")).with_exit_code(0)
 }
 
 /// `docker stack services`
-fn services(context: &Context, command: &StackServices) -> Outcome {
+fn services(context: &Context, command: &StackServices) -> CommandOutput {
     let listed = match service::listed(context, &command.filters) {
         Ok(listed) => listed.filter(|one| belongs(&one.spec.annotations.labels, &command.stack)),
         Err(refusal) => return refusal.into(),
@@ -112,11 +112,11 @@ fn services(context: &Context, command: &StackServices) -> Outcome {
         return nothing_found(&command.stack);
     }
     print::service_ls(rows, &command.format, command.quiet)
-        .map_or_else(|refusal| refusal, Outcome::printed)
+        .map_or_else(|refusal| refusal, CommandOutput::printed)
 }
 
 /// `docker stack ps`
-fn ps(context: &Context, at: NodeId, command: &StackPs) -> Outcome {
+fn ps(context: &Context, at: NodeId, command: &StackPs) -> CommandOutput {
     let filters = match TaskFilters::read(context, at, &command.filters) {
         Ok(filters) => filters,
         Err(refusal) => return refusal.into(),
@@ -130,15 +130,15 @@ fn ps(context: &Context, at: NodeId, command: &StackPs) -> Outcome {
         .map(|task| task_row(context, task, &command.options))
         .collect();
     if rows.is_empty() {
-        return Outcome::refused(format!("nothing found in stack: {}", command.stack));
+        return CommandOutput::refused(format!("nothing found in stack: {}", command.stack));
     }
-    print::task_ls(rows, &command.options).map_or_else(|refusal| refusal, Outcome::printed)
+    print::task_ls(rows, &command.options).map_or_else(|refusal| refusal, CommandOutput::printed)
 }
 
 /// `docker stack rm`. Networks are removed last, after the manager has told the tasks to stop. Without
 /// `detach`, the next stack is removed only after the wait for the tasks of this one.
 pub(super) fn rm(context: &mut Context, at: NodeId, stacks: &[String], detach: bool) -> Execution {
-    let mut printed = Outcome::default();
+    let mut printed = CommandOutput::default();
     let (mut networks, mut awaited) = (Vec::new(), Vec::new());
     let mut stacks = stacks.iter();
     for stack in stacks.by_ref() {
@@ -175,7 +175,7 @@ pub(super) fn rm(context: &mut Context, at: NodeId, stacks: &[String], detach: b
     if networks.is_empty() {
         return printed.into();
     }
-    let next = Next::RemoveNetworks {
+    let next = Continuation::RemoveNetworks {
         stacks: networks,
         awaited,
         later: stacks.cloned().collect(),
@@ -195,7 +195,7 @@ fn remove_data<T: DataObject>(
     context: &mut Context,
     objects: &[Arc<T>],
     has_failed: &mut bool,
-) -> Outcome {
+) -> CommandOutput {
     join(objects.iter().map(|object| {
         let removed = control::remove_data::<T>(context, object.id());
         let id = context.ids.text(object.id());
@@ -216,8 +216,8 @@ fn said(
     name: &str,
     id: &str,
     has_failed: &mut bool,
-) -> Outcome {
-    let mut outcome = Outcome::printed(format!("Removing {kind} {name}\n"));
+) -> CommandOutput {
+    let mut outcome = CommandOutput::printed(format!("Removing {kind} {name}\n"));
     if let Err(error) = removed {
         *has_failed = true;
         // The client prints no line feed here.
@@ -233,8 +233,8 @@ pub(super) fn remove_networks(
     context: &mut Context,
     at: NodeId,
     stacks: &[(String, Vec<String>, bool)],
-) -> Outcome {
-    let mut printed = Outcome::default();
+) -> CommandOutput {
+    let mut printed = CommandOutput::default();
     for (stack, names, failed_before) in stacks {
         let mut has_failed = *failed_before;
         for name in names {
@@ -254,7 +254,7 @@ pub(super) fn remove_networks(
         }
         if has_failed {
             let message = format!("failed to remove some resources from stack: {stack}");
-            printed = join([printed, Outcome::refused(message)]);
+            printed = join([printed, CommandOutput::refused(message)]);
         }
     }
     printed

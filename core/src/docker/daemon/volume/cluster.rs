@@ -7,7 +7,7 @@ use std::sync::Arc;
 use super::super::{is_manager, refuse_without_manager};
 use crate::base::go_template::Template;
 use crate::base::ids::{NodeId, VolumeId};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::print::{self, AnyVolume, Format};
 use crate::docker::cli::volume::{ClusterVolume, VolumeCreate};
 use crate::manager::control;
@@ -26,12 +26,12 @@ pub(super) fn create(
     at: NodeId,
     create: &VolumeCreate,
     of_cluster: &ClusterVolume,
-) -> Outcome {
+) -> CommandOutput {
     if let Some(refusal) = refuse_without_manager(context, at) {
         return refusal.into();
     }
     if !matches!(of_cluster.access_type.as_str(), "mount" | "block") {
-        return Outcome::refused_by_daemon(
+        return CommandOutput::refused_by_daemon(
             "rpc error: code = InvalidArgument desc = Volume AccessMode must specify either Mount \
              or Block access type",
         );
@@ -58,9 +58,8 @@ pub(super) fn create(
     };
     let name = &create.name;
     match control::create_volume(context, volume) {
-        Ok(_) => {
-            Outcome::printed(format!("{name}\n")).with_hint(no_plugin(context, &create.driver))
-        }
+        Ok(_) => CommandOutput::printed(format!("{name}\n"))
+            .with_hint(no_plugin(context, &create.driver)),
         Err(error) => error.into(),
     }
 }
@@ -86,15 +85,15 @@ pub(super) fn all(context: &Context, at: NodeId) -> Vec<AnyVolume> {
 }
 
 /// `docker volume ls --cluster`
-pub(super) fn ls(mut volumes: Vec<AnyVolume>, quiet: bool) -> Outcome {
+pub(super) fn ls(mut volumes: Vec<AnyVolume>, quiet: bool) -> CommandOutput {
     volumes.retain(|volume| matches!(volume, AnyVolume::Cluster(_)));
-    let columns = Template::parse(COLUMNS).map_err(Outcome::refused);
+    let columns = Template::parse(COLUMNS).map_err(CommandOutput::refused);
     let format = match columns {
         Ok(_) if quiet => Format::Table,
         Ok(columns) => Format::TableOf(columns),
         Err(refusal) => return refusal,
     };
-    print::volume_ls(volumes, &format, quiet).map_or_else(|refusal| refusal, Outcome::printed)
+    print::volume_ls(volumes, &format, quiet).map_or_else(|refusal| refusal, CommandOutput::printed)
 }
 
 /// `docker volume update`
@@ -102,11 +101,11 @@ pub(super) fn update(
     context: &mut Context,
     volume: &Arc<Volume>,
     availability: Option<&str>,
-) -> Outcome {
+) -> CommandOutput {
     let wanted = availability.and_then(VolumeAvailability::parse);
     let wanted = wanted.unwrap_or(volume.availability);
     match control::update_volume(context, volume.id, wanted) {
-        Ok(()) => Outcome::default(),
+        Ok(()) => CommandOutput::default(),
         Err(error) => error.into(),
     }
 }

@@ -10,11 +10,11 @@ use super::container::create::is_valid_name;
 use super::inspect::{finish, look_up};
 use super::{find, is_manager, join};
 use crate::base::ids::{NodeId, engine_id};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::cli::print::{self, AnyVolume, VolumeRow};
-use crate::docker::cli::values::Filter;
+use crate::docker::cli::values::ListFilter;
 use crate::docker::cli::volume::{VolumeCommand, VolumeCreate};
-use crate::manager::control::{self, Code, Refusal};
+use crate::manager::control::{self, GrpcCode, Refusal};
 use crate::node::agent::{LOCAL, container_id};
 use crate::state::api;
 use crate::state::context::Context;
@@ -25,13 +25,14 @@ use crate::swarm::Swarm;
 pub(super) const ANONYMOUS: &str = "com.docker.volume.anonymous";
 
 /// Runs a command of `docker volume`.
-pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &VolumeCommand) -> Outcome {
+pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &VolumeCommand) -> CommandOutput {
     let context = &mut swarm.kernel;
     match command {
         VolumeCommand::Create(create) => match &create.cluster {
             Some(of_cluster) => cluster::create(context, at, create, of_cluster),
-            None => create_one(context, at, create)
-                .map_or_else(Outcome::from, |name| Outcome::printed(name + "\n")),
+            None => create_one(context, at, create).map_or_else(CommandOutput::from, |name| {
+                CommandOutput::printed(name + "\n")
+            }),
         },
         VolumeCommand::Inspect { names, format } => {
             let (found, refusal) = look_up(names, |name| any(context, at, name).map(Arc::new));
@@ -43,7 +44,7 @@ pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &VolumeCommand) -> Out
             Ok(AnyVolume::Cluster(volume)) => {
                 cluster::update(context, &volume, availability.as_deref())
             }
-            Ok(AnyVolume::Local(_)) => Outcome::refused("can only update cluster volumes"),
+            Ok(AnyVolume::Local(_)) => CommandOutput::refused("can only update cluster volumes"),
             Err(refusal) => refusal.into(),
         },
         VolumeCommand::Ls {
@@ -60,11 +61,12 @@ pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &VolumeCommand) -> Out
                 return cluster::ls(listed, *quiet);
             }
             print::volume_ls(listed, format, *quiet)
-                .map_or_else(|refusal| refusal, Outcome::printed)
+                .map_or_else(|refusal| refusal, CommandOutput::printed)
         }
         VolumeCommand::Rm { names, force } => join(names.iter().map(|name| {
-            remove(swarm, at, name, *force)
-                .map_or_else(Outcome::from, |()| Outcome::printed(format!("{name}\n")))
+            remove(swarm, at, name, *force).map_or_else(CommandOutput::from, |()| {
+                CommandOutput::printed(format!("{name}\n"))
+            })
         })),
     }
 }
@@ -74,7 +76,7 @@ pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &VolumeCommand) -> Out
 pub(in crate::docker) fn listed(
     swarm: &Swarm,
     at: NodeId,
-    filters: &[Filter],
+    filters: &[ListFilter],
 ) -> Result<Vec<AnyVolume>, Refusal> {
     let context = &swarm.kernel;
     let known = ["dangling", "driver", "label", "name"];
@@ -193,7 +195,7 @@ pub(super) fn users(swarm: &Swarm, at: NodeId, name: &str) -> Vec<String> {
         .collect()
 }
 
-fn passes(swarm: &Swarm, at: NodeId, row: &VolumeRow, filters: &[Filter]) -> bool {
+fn passes(swarm: &Swarm, at: NodeId, row: &VolumeRow, filters: &[ListFilter]) -> bool {
     let any = |key: &str, holds: &dyn Fn(&str) -> bool| {
         let mut values = filters.iter().filter(|filter| filter.key == key).peekable();
         values.peek().is_none() || values.any(|filter| holds(&filter.value))
@@ -228,7 +230,7 @@ pub(in crate::docker) fn remove(
     let users = users(swarm, at, name);
     if !users.is_empty() {
         let message = format!("remove {name}: volume is in use - [{}]", users.join(", "));
-        return Err(Refusal::new(Code::AlreadyExists, message));
+        return Err(Refusal::new(GrpcCode::AlreadyExists, message));
     }
     let host = swarm.kernel.machine(at).hostname.clone();
     delete(&mut swarm.kernel, &host, name);

@@ -7,7 +7,7 @@
 use super::{
     BAR_COUNT_MAX, is_known, is_node_up, lowest, runs, service_key, service_row, up_to_date_tasks,
 };
-use crate::docker::cli::print::{Message, Screen, short_id};
+use crate::docker::cli::print::{ProgressMessage, Screen, short_id};
 use crate::state::context::Context;
 use crate::state::model::{Service, TaskState};
 
@@ -34,11 +34,11 @@ impl GlobalProgress {
         let wanted = chosen.len() as u64;
         if !self.has_begun {
             if wanted == 0 {
-                screen.show(Message::waiting_for_tasks());
+                screen.show(ProgressMessage::waiting_for_tasks());
                 return false;
             }
             self.has_begun = true;
-            screen.show(Message::overall(0, wanted, rolling_back));
+            screen.show(ProgressMessage::overall(0, wanted, rolling_back));
         }
         self.is_done &= chosen
             .values()
@@ -59,7 +59,7 @@ impl GlobalProgress {
             }
         }
         if !self.is_done {
-            screen.show(Message::overall(running, wanted, rolling_back));
+            screen.show(ProgressMessage::overall(running, wanted, rolling_back));
             self.is_done = running == wanted;
         }
         running == wanted

@@ -8,7 +8,7 @@
 use super::super::{Execution, go_on, stack};
 use super::Wait;
 use crate::base::ids::{NodeId, ServiceId};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::docker::wait_step::WaitStep;
 use crate::state::context::Context;
 use crate::state::model::TaskState;
@@ -41,7 +41,7 @@ pub(super) struct Removal {
     at: NodeId,
     stack: String,
     /// The output of the removal, once it has started.
-    printed: Option<Outcome>,
+    printed: Option<CommandOutput>,
     /// The wait for its tasks, if there is one.
     gone: Option<Wait>,
 }
@@ -81,7 +81,7 @@ impl Removal {
             Execution::Ended(printed)
             | Execution::Answered(_, printed)
             | Execution::Waits(printed, _) => printed,
-            Execution::Process(_) => Outcome::default(),
+            Execution::Process(_) => CommandOutput::default(),
         };
         swarm.settle();
         self.printed = Some(printed);

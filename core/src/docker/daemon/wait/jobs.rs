@@ -7,7 +7,7 @@
 use super::{BAR_COUNT_MAX, is_known, lowest, up_to_date_tasks};
 use crate::base::collections::BTreeSet;
 use crate::base::ids::NodeId;
-use crate::docker::cli::print::{Message, Screen};
+use crate::docker::cli::print::{ProgressMessage, Screen};
 use crate::state::context::Context;
 use crate::state::model::{JobIteration, NodeState, Service, ServiceMode, Task, TaskState};
 
@@ -20,11 +20,11 @@ pub(super) struct JobProgress {
     nodes: Option<BTreeSet<NodeId>>,
 }
 
-fn row(label: &str, task: &Task) -> Message {
+fn row(label: &str, task: &Task) -> ProgressMessage {
     if task.status.err.is_empty() {
-        Message::state_row(label, task.status.state, true)
+        ProgressMessage::state_row(label, task.status.state, true)
     } else {
-        Message::error_row(label, &task.status.err)
+        ProgressMessage::error_row(label, &task.status.err)
     }
 }
 
@@ -66,7 +66,7 @@ impl JobProgress {
                     let is_up = |state| state != NodeState::Down;
                     let mut nodes = context.store.nodes();
                     if up_to_date.is_empty() && nodes.any(|node| is_up(node.status.state)) {
-                        screen.show(Message::waiting_for_job());
+                        screen.show(ProgressMessage::waiting_for_job());
                         return false;
                     }
                 }
@@ -83,11 +83,11 @@ impl JobProgress {
 
 /// Shows all rows once, so that they keep their order.
 fn begin_replicated(screen: &mut Screen, at_once: u64, wanted: u64) {
-    screen.show(Message::job(0, wanted));
-    screen.show(Message::job_active(0, at_once.min(wanted), at_once));
+    screen.show(ProgressMessage::job(0, wanted));
+    screen.show(ProgressMessage::job_active(0, at_once.min(wanted), at_once));
     if wanted <= BAR_COUNT_MAX {
         for number in 1..=wanted {
-            screen.show(Message::empty_row(&format!("{number}/{wanted}")));
+            screen.show(ProgressMessage::empty_row(&format!("{number}/{wanted}")));
         }
     }
 }
@@ -111,9 +111,9 @@ fn show_replicated<'t>(
         .filter(|task| task.status.state < TaskState::Complete)
         .count() as u64;
     let done = done_count(chosen.values().map(|task| task.status.state));
-    screen.show(Message::job(done, wanted));
+    screen.show(ProgressMessage::job(done, wanted));
     let desired = wanted.saturating_sub(done).min(at_once);
-    screen.show(Message::job_active(active, desired, at_once));
+    screen.show(ProgressMessage::job_active(active, desired, at_once));
     done == wanted
 }
 
@@ -128,7 +128,7 @@ fn show_global<'t>(
     let chosen = lowest(tasks, |task| task.node_id, |task| task.status.state);
     let wanted = nodes.len() as u64;
     let done = done_count(chosen.values().map(|task| task.status.state));
-    screen.show(Message::job(done, wanted));
+    screen.show(ProgressMessage::job(done, wanted));
     if wanted <= BAR_COUNT_MAX {
         for (node, task) in &chosen {
             let label = node.map_or_else(String::new, |node| context.ids.text(node));

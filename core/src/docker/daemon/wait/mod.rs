@@ -19,14 +19,14 @@ use replicated::ReplicatedProgress;
 use roots::RootRotation;
 
 use super::container::attach::Attached;
-use super::events::Watch;
+use super::events::EventWatch;
 use super::logs::Follow;
 use crate::base::collections::BTreeMap;
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
-use crate::docker::cli::Outcome;
-use crate::docker::cli::print::{Message, Screen};
-use crate::docker::net_tools::fetch::Program;
+use crate::docker::cli::CommandOutput;
+use crate::docker::cli::print::{ProgressMessage, Screen};
+use crate::docker::net_tools::fetch::HttpClient;
 use crate::docker::net_tools::ping::Ping;
 use crate::docker::wait_step::WaitStep;
 use crate::manager::orchestrator::dirty::is_task_dirty;
@@ -45,15 +45,15 @@ const BAR_COUNT_MAX: u64 = 20;
 
 /// A wait that blocks a terminal.
 #[derive(Clone, Debug)]
-pub struct Wait(Kind);
+pub struct Wait(WaitKind);
 
 #[derive(Clone, Debug)]
-enum Kind {
+enum WaitKind {
     Convergence(Box<Convergence>),
     Logs(Box<Follow>),
-    Events(Box<Watch>),
-    Pause(Box<Pause>),
-    Fetch(Box<Program>),
+    Events(Box<EventWatch>),
+    Pause(Box<Delay>),
+    Fetch(Box<HttpClient>),
     Ping(Box<Ping>),
     Gone(Gone),
     Removal(Box<Removal>),
@@ -63,11 +63,11 @@ enum Kind {
 
 /// A command that ends at a known time with a known outcome.
 #[derive(Clone, Debug)]
-struct Pause {
+struct Delay {
     until: Option<SimTime>,
     /// Whether a run may end before it.
     in_background: bool,
-    outcome: Outcome,
+    outcome: CommandOutput,
     /// Standard error that is printed at once.
     notice: String,
 }
@@ -82,19 +82,19 @@ struct Convergence {
     /// Whether errors start with the name of the service.
     names_service: bool,
     screen: Screen,
-    progress: Option<Progress>,
+    progress: Option<ServiceProgress>,
     converged_at: Option<SimTime>,
     /// When the monitoring after convergence ends.
     watched_until: Option<SimTime>,
     /// Whether the update was rolled back.
     is_rolling_back: bool,
     /// The message about the rollback, shown at the end.
-    closing: Option<Message>,
+    closing: Option<ProgressMessage>,
 }
 
 /// The progress output for each mode of a service.
 #[derive(Clone, Debug)]
-enum Progress {
+enum ServiceProgress {
     Replicated(ReplicatedProgress),
     Global(GlobalProgress),
     Job(JobProgress),
@@ -104,13 +104,13 @@ impl Wait {
     /// Waits for a service to converge.
     pub fn new(service: ServiceId, reference: String, quiet: bool) -> Self {
         let convergence = Convergence::new(service, reference, quiet);
-        Self(Kind::Convergence(Box::new(convergence)))
+        Self(WaitKind::Convergence(Box::new(convergence)))
     }
 
     /// The same, with errors that start with the service, for commands that wait for several.
     #[must_use]
     pub fn naming_its_service(mut self) -> Self {
-        if let Kind::Convergence(wait) = &mut self.0 {
+        if let WaitKind::Convergence(wait) = &mut self.0 {
             wait.names_service = true;
         }
         self
@@ -118,44 +118,44 @@ impl Wait {
 
     /// Follows the output of containers.
     pub(super) fn logs(follow: Follow) -> Self {
-        Self(Kind::Logs(Box::new(follow)))
+        Self(WaitKind::Logs(Box::new(follow)))
     }
 
     /// Follows a container.
     pub(super) fn attached(attached: Attached) -> Self {
-        Self(Kind::Attached(Box::new(attached)))
+        Self(WaitKind::Attached(Box::new(attached)))
     }
 
     /// Whether a change of a container concerns it, even if the store does not change.
     pub fn watches_containers(&self) -> bool {
-        matches!(self.0, Kind::Attached(_) | Kind::Events(_))
+        matches!(self.0, WaitKind::Attached(_) | WaitKind::Events(_))
     }
 
     /// Passes Ctrl-C on to the container that it is attached to.
     pub fn forward_interrupt(&self, swarm: &mut Swarm) {
-        if let Kind::Attached(attached) = &self.0 {
+        if let WaitKind::Attached(attached) = &self.0 {
             attached.interrupt(swarm);
         }
     }
 
     /// Follows the events of an engine.
-    pub(super) fn events(watch: Watch) -> Self {
-        Self(Kind::Events(Box::new(watch)))
+    pub(super) fn events(watch: EventWatch) -> Self {
+        Self(WaitKind::Events(Box::new(watch)))
     }
 
     /// Whether it shows output until it is interrupted: `logs --follow`, `watch`.
     pub fn follows_output(&self) -> bool {
         match &self.0 {
-            Kind::Logs(_) => true,
-            Kind::Attached(attached) => attached.is_endless,
-            Kind::Pause(pause) => pause.in_background,
+            WaitKind::Logs(_) => true,
+            WaitKind::Attached(attached) => attached.is_endless,
+            WaitKind::Pause(pause) => pause.in_background,
             _ => false,
         }
     }
 
     /// Blocks the terminal until a time, or forever, and then ends with the outcome.
-    pub(super) fn pause(until: Option<SimTime>, outcome: Outcome) -> Self {
-        Self(Kind::Pause(Box::new(Pause {
+    pub(super) fn pause(until: Option<SimTime>, outcome: CommandOutput) -> Self {
+        Self(WaitKind::Pause(Box::new(Delay {
             until,
             in_background: false,
             notice: String::new(),
@@ -165,10 +165,10 @@ impl Wait {
 
     /// Prints on standard error, ahead of the output of the waits that follow.
     pub(super) fn notice(notice: String) -> Self {
-        Self(Kind::Pause(Box::new(Pause {
+        Self(WaitKind::Pause(Box::new(Delay {
             until: Some(SimTime::ZERO),
             in_background: false,
-            outcome: Outcome::default(),
+            outcome: CommandOutput::default(),
             notice,
         })))
     }
@@ -176,72 +176,72 @@ impl Wait {
     /// The standard error since the last call.
     pub fn take_errors(&mut self) -> String {
         match &mut self.0 {
-            Kind::Pause(pause) => std::mem::take(&mut pause.notice),
-            Kind::Attached(attached) => attached.take_errors(),
+            WaitKind::Pause(pause) => std::mem::take(&mut pause.notice),
+            WaitKind::Attached(attached) => attached.take_errors(),
             _ => String::new(),
         }
     }
 
     /// Lets a shell sleep until a time, or forever.
     pub fn sleep(until: Option<SimTime>) -> Self {
-        Self::pause(until, Outcome::default())
+        Self::pause(until, CommandOutput::default())
     }
 
     /// The same for the next round of a `watch`, which keeps no run going.
     pub fn next_round(until: SimTime) -> Self {
-        Self(Kind::Pause(Box::new(Pause {
+        Self(WaitKind::Pause(Box::new(Delay {
             until: Some(until),
             in_background: true,
             notice: String::new(),
-            outcome: Outcome::default(),
+            outcome: CommandOutput::default(),
         })))
     }
 
     /// A response that has not arrived yet.
-    pub(super) fn fetch(program: Program) -> Self {
-        Self(Kind::Fetch(Box::new(program)))
+    pub(super) fn fetch(program: HttpClient) -> Self {
+        Self(WaitKind::Fetch(Box::new(program)))
     }
 
     /// A running `ping`.
     pub(super) fn ping(ping: Ping) -> Self {
-        Self(Kind::Ping(Box::new(ping)))
+        Self(WaitKind::Ping(Box::new(ping)))
     }
 
     /// Waits until the tasks of a removed stack have ended.
     pub(super) fn gone(services: Vec<ServiceId>) -> Self {
-        Self(Kind::Gone(Gone { services }))
+        Self(WaitKind::Gone(Gone { services }))
     }
 
     /// Removes a stack after the previous one, and waits until its tasks have ended.
     pub(super) fn removal(at: NodeId, stack: String) -> Self {
-        Self(Kind::Removal(Box::new(Removal::new(at, stack))))
+        Self(WaitKind::Removal(Box::new(Removal::new(at, stack))))
     }
 
     /// Waits until all nodes use the new root certificate.
     pub(super) fn roots(quiet: bool) -> Self {
-        Self(Kind::Roots(Box::new(RootRotation::new(quiet))))
+        Self(WaitKind::Roots(Box::new(RootRotation::new(quiet))))
     }
 
     /// The progress that the terminal shows below the output.
     pub fn text(&self, columns: u16) -> String {
         match &self.0 {
-            Kind::Convergence(wait) => wait.text(columns),
-            Kind::Roots(wait) => wait.text(columns),
-            Kind::Ping(ping) => ping.summary(),
-            Kind::Logs(_)
-            | Kind::Attached(_)
-            | Kind::Events(_)
-            | Kind::Pause(_)
-            | Kind::Fetch(_)
-            | Kind::Gone(_)
-            | Kind::Removal(_) => String::new(),
+            WaitKind::Convergence(wait) => wait.text(columns),
+            WaitKind::Roots(wait) => wait.text(columns),
+            WaitKind::Ping(ping) => ping.summary(),
+            WaitKind::Logs(_)
+            | WaitKind::Attached(_)
+            | WaitKind::Events(_)
+            | WaitKind::Pause(_)
+            | WaitKind::Fetch(_)
+            | WaitKind::Gone(_)
+            | WaitKind::Removal(_) => String::new(),
         }
     }
 
     /// The same at a given time, with the seconds that the client counts down.
     pub fn text_at(&self, columns: u16, now: SimTime) -> String {
         match &self.0 {
-            Kind::Convergence(wait) => wait.at(now).text(columns),
+            WaitKind::Convergence(wait) => wait.at(now).text(columns),
             _ => self.text(columns),
         }
     }
@@ -250,7 +250,7 @@ impl Wait {
     /// service or task, can end the wait. `None` if any change can.
     pub fn service(&self) -> Option<ServiceId> {
         match &self.0 {
-            Kind::Convergence(wait) => Some(wait.service),
+            WaitKind::Convergence(wait) => Some(wait.service),
             _ => None,
         }
     }
@@ -259,23 +259,23 @@ impl Wait {
     pub fn hopes(&self) -> bool {
         matches!(
             self.0,
-            Kind::Convergence(_) | Kind::Gone(_) | Kind::Roots(_)
+            WaitKind::Convergence(_) | WaitKind::Gone(_) | WaitKind::Roots(_)
         )
     }
 
     /// The final output since the last call.
     pub fn take_printed(&mut self) -> String {
         match &mut self.0 {
-            Kind::Convergence(_)
-            | Kind::Pause(_)
-            | Kind::Fetch(_)
-            | Kind::Gone(_)
-            | Kind::Removal(_)
-            | Kind::Roots(_) => String::new(),
-            Kind::Logs(follow) => follow.take_fresh(),
-            Kind::Attached(attached) => attached.take_fresh(),
-            Kind::Events(watch) => watch.take_fresh(),
-            Kind::Ping(ping) => ping.take_fresh(),
+            WaitKind::Convergence(_)
+            | WaitKind::Pause(_)
+            | WaitKind::Fetch(_)
+            | WaitKind::Gone(_)
+            | WaitKind::Removal(_)
+            | WaitKind::Roots(_) => String::new(),
+            WaitKind::Logs(follow) => follow.take_fresh(),
+            WaitKind::Attached(attached) => attached.take_fresh(),
+            WaitKind::Events(watch) => watch.take_fresh(),
+            WaitKind::Ping(ping) => ping.take_fresh(),
         }
     }
 
@@ -284,42 +284,44 @@ impl Wait {
         /// 128 and the number of the signal.
         const INTERRUPTED: u8 = 130;
         match &mut self.0 {
-            Kind::Convergence(wait) => {
+            WaitKind::Convergence(wait) => {
                 wait.interrupt();
                 0
             }
-            Kind::Roots(wait) => {
+            WaitKind::Roots(wait) => {
                 wait.interrupt();
                 0
             }
-            Kind::Ping(ping) => ping.interrupt(),
-            Kind::Logs(_)
-            | Kind::Attached(_)
-            | Kind::Events(_)
-            | Kind::Pause(_)
-            | Kind::Fetch(_)
-            | Kind::Gone(_)
-            | Kind::Removal(_) => INTERRUPTED,
+            WaitKind::Ping(ping) => ping.interrupt(),
+            WaitKind::Logs(_)
+            | WaitKind::Attached(_)
+            | WaitKind::Events(_)
+            | WaitKind::Pause(_)
+            | WaitKind::Fetch(_)
+            | WaitKind::Gone(_)
+            | WaitKind::Removal(_) => INTERRUPTED,
         }
     }
 
     /// Polls.
     pub fn poll(&mut self, swarm: &mut Swarm) -> WaitStep {
         match &mut self.0 {
-            Kind::Fetch(program) => program.poll(swarm),
-            Kind::Ping(ping) => ping.poll(swarm),
-            Kind::Convergence(wait) => wait.poll(&swarm.kernel),
-            Kind::Logs(follow) => follow.poll(swarm),
-            Kind::Attached(attached) => attached.poll(swarm),
-            Kind::Events(watch) => watch.poll(swarm),
-            Kind::Roots(wait) => wait.poll(&swarm.kernel),
-            Kind::Pause(pause) if pause.until.is_some_and(|until| until <= swarm.kernel.now) => {
+            WaitKind::Fetch(program) => program.poll(swarm),
+            WaitKind::Ping(ping) => ping.poll(swarm),
+            WaitKind::Convergence(wait) => wait.poll(&swarm.kernel),
+            WaitKind::Logs(follow) => follow.poll(swarm),
+            WaitKind::Attached(attached) => attached.poll(swarm),
+            WaitKind::Events(watch) => watch.poll(swarm),
+            WaitKind::Roots(wait) => wait.poll(&swarm.kernel),
+            WaitKind::Pause(pause)
+                if pause.until.is_some_and(|until| until <= swarm.kernel.now) =>
+            {
                 WaitStep::Answered(std::mem::take(&mut pause.outcome))
             }
-            Kind::Pause(pause) if pause.in_background => WaitStep::Background(pause.until),
-            Kind::Pause(pause) => WaitStep::At(pause.until),
-            Kind::Gone(gone) => gone.poll(&swarm.kernel),
-            Kind::Removal(removal) => removal.poll(swarm),
+            WaitKind::Pause(pause) if pause.in_background => WaitStep::Background(pause.until),
+            WaitKind::Pause(pause) => WaitStep::At(pause.until),
+            WaitKind::Gone(gone) => gone.poll(&swarm.kernel),
+            WaitKind::Removal(removal) => removal.poll(swarm),
         }
     }
 }
@@ -344,7 +346,9 @@ impl Convergence {
     fn at(&self, now: SimTime) -> Self {
         let mut shown = self.clone();
         if let Some(until) = self.watched_until.filter(|until| *until > now) {
-            shown.screen.show(Message::verifying(until.since(now)));
+            shown
+                .screen
+                .show(ProgressMessage::verifying(until.since(now)));
         }
         shown
     }
@@ -359,8 +363,9 @@ impl Convergence {
 
     fn interrupt(&mut self) {
         if self.converged_at.is_none() {
-            self.screen.show(Message::in_background());
-            self.screen.show(Message::where_to_look(&self.reference));
+            self.screen.show(ProgressMessage::in_background());
+            self.screen
+                .show(ProgressMessage::where_to_look(&self.reference));
         }
     }
 
@@ -393,7 +398,8 @@ impl Convergence {
         if let Some(converged_at) = was_converged
             && context.now.since(converged_at) >= monitor_ns
         {
-            self.screen.show(Message::converged(&self.reference));
+            self.screen
+                .show(ProgressMessage::converged(&self.reference));
             if let Some(message) = self.closing.take() {
                 self.screen.show(message);
             }
@@ -403,20 +409,20 @@ impl Convergence {
             self.converged_at = None;
             self.watched_until = None;
             if was_converged.is_some() {
-                self.screen.show(Message::detected_failure());
+                self.screen.show(ProgressMessage::detected_failure());
             }
             return WaitStep::Again(None);
         }
         // A job that is done stays done.
         if service.spec.mode.is_job() {
-            self.screen.show(Message::job_complete());
+            self.screen.show(ProgressMessage::job_complete());
             return WaitStep::Done;
         }
         let converged_at = *self.converged_at.get_or_insert(context.now);
         let over_at = converged_at + monitor_ns;
         self.watched_until = Some(over_at);
         self.screen
-            .show(Message::verifying(over_at.since(context.now)));
+            .show(ProgressMessage::verifying(over_at.since(context.now)));
         WaitStep::Again(Some(over_at))
     }
 
@@ -438,13 +444,13 @@ impl Convergence {
             }
             UpdateState::RollbackStarted => {
                 if !self.is_rolling_back && !message.is_empty() {
-                    self.screen.show(Message::rollback(message));
+                    self.screen.show(ProgressMessage::rollback(message));
                 }
                 self.is_rolling_back = true;
             }
             UpdateState::RollbackCompleted => {
                 if !has_converged {
-                    self.closing = Some(Message::rolled_back(message));
+                    self.closing = Some(ProgressMessage::rolled_back(message));
                 }
                 self.is_rolling_back = true;
             }
@@ -459,21 +465,21 @@ impl Convergence {
             .progress
             .get_or_insert_with(|| match service.spec.mode {
                 ServiceMode::Replicated { .. } => {
-                    Progress::Replicated(ReplicatedProgress::default())
+                    ServiceProgress::Replicated(ReplicatedProgress::default())
                 }
-                ServiceMode::Global => Progress::Global(GlobalProgress::default()),
+                ServiceMode::Global => ServiceProgress::Global(GlobalProgress::default()),
                 ServiceMode::ReplicatedJob { .. } | ServiceMode::GlobalJob => {
-                    Progress::Job(JobProgress::default())
+                    ServiceProgress::Job(JobProgress::default())
                 }
             });
         match progress {
-            Progress::Replicated(progress) => {
+            ServiceProgress::Replicated(progress) => {
                 progress.update(context, service, screen, self.is_rolling_back)
             }
-            Progress::Global(progress) => {
+            ServiceProgress::Global(progress) => {
                 progress.update(context, service, screen, self.is_rolling_back)
             }
-            Progress::Job(progress) => progress.update(context, service, screen),
+            ServiceProgress::Job(progress) => progress.update(context, service, screen),
         }
     }
 }
@@ -528,12 +534,12 @@ fn runs(task: &Task) -> bool {
 }
 
 /// The progress row of a task of a long-running service. `None` once the task is being stopped or has ended.
-fn service_row(label: &str, task: &Task) -> Option<Message> {
+fn service_row(label: &str, task: &Task) -> Option<ProgressMessage> {
     if !task.status.err.is_empty() {
-        return Some(Message::error_row(label, &task.status.err));
+        return Some(ProgressMessage::error_row(label, &task.status.err));
     }
     let is_under_way = task.status.state.max(task.desired_state) <= TaskState::Running;
-    is_under_way.then(|| Message::state_row(label, task.status.state, false))
+    is_under_way.then(|| ProgressMessage::state_row(label, task.status.state, false))
 }
 
 #[cfg(test)]

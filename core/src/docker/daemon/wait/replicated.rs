@@ -6,7 +6,7 @@
 use super::{
     BAR_COUNT_MAX, is_known, is_node_up, lowest, runs, service_key, service_row, up_to_date_tasks,
 };
-use crate::docker::cli::print::{Message, Screen};
+use crate::docker::cli::print::{ProgressMessage, Screen};
 use crate::state::context::Context;
 use crate::state::model::{Service, ServiceMode, TaskState};
 
@@ -35,10 +35,10 @@ impl ReplicatedProgress {
         };
         if !self.has_begun {
             self.has_begun = true;
-            screen.show(Message::overall(0, wanted, rolling_back));
+            screen.show(ProgressMessage::overall(0, wanted, rolling_back));
             if wanted <= BAR_COUNT_MAX {
                 for number in 1..=wanted {
-                    screen.show(Message::empty_row(&format!("{number}/{wanted}")));
+                    screen.show(ProgressMessage::empty_row(&format!("{number}/{wanted}")));
                 }
             }
         }
@@ -65,7 +65,7 @@ impl ReplicatedProgress {
         }
         let running = chosen.values().filter(|task| runs(task)).count() as u64;
         if !self.is_done {
-            screen.show(Message::overall(running, wanted, rolling_back));
+            screen.show(ProgressMessage::overall(running, wanted, rolling_back));
             self.is_done = running == wanted;
         }
         running == wanted

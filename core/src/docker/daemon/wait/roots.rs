@@ -1,6 +1,6 @@
 //! The progress of a root certificate rotation (docker/cli `cli/command/swarm/progress/root_rotation.go`).
 
-use crate::docker::cli::print::{Message, Screen};
+use crate::docker::cli::print::{ProgressMessage, Screen};
 use crate::docker::wait_step::WaitStep;
 use crate::state::ca;
 use crate::state::context::Context;
@@ -42,8 +42,8 @@ impl RootRotation {
     pub(super) fn interrupt(&mut self) {
         self.is_printed = true;
         if !self.is_done {
-            self.screen.show(Message::in_background());
-            self.screen.show(Message::where_to_look_for_roots());
+            self.screen.show(ProgressMessage::in_background());
+            self.screen.show(ProgressMessage::where_to_look_for_roots());
         }
     }
 
@@ -68,9 +68,11 @@ impl RootRotation {
             0
         };
         self.screen
-            .show(Message::root_digest(&ca::digest_hex(digest)));
-        self.screen.show(Message::certificates(signed, total));
-        self.screen.show(Message::trusted_roots(trusting, total));
+            .show(ProgressMessage::root_digest(&ca::digest_hex(digest)));
+        self.screen
+            .show(ProgressMessage::certificates(signed, total));
+        self.screen
+            .show(ProgressMessage::trusted_roots(trusting, total));
         self.root = ca::root_certificate(seed, roots.root);
         if is_over && trusting == total {
             self.is_done = true;

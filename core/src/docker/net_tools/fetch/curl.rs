@@ -6,10 +6,10 @@
 
 use std::fmt::Write as _;
 
-use super::{BadUrl, Fetch, Fetched, Program, Url, seconds, write_file};
+use super::{BadUrl, Fetch, Fetched, HttpClient, Url, seconds, write_file};
 use crate::base::collections::VecDeque;
 use crate::base::time::{SECOND, SimTime};
-use crate::docker::cli::Outcome;
+use crate::docker::cli::CommandOutput;
 use crate::node::mesh::Asker;
 use crate::swarm::Swarm;
 
@@ -24,13 +24,13 @@ pub(in crate::docker) struct Curl {
     asker: Asker,
     /// The URLs left to fetch, starting with the current one.
     urls: VecDeque<String>,
-    options: Options,
-    printed: Outcome,
+    options: CurlOptions,
+    printed: CommandOutput,
     fetch: Option<Fetch>,
 }
 
 #[derive(Clone, Debug, Default)]
-struct Options {
+struct CurlOptions {
     is_silent: bool,
     shows_errors: bool,
     /// `--fail`: HTTP errors fail the command.
@@ -46,9 +46,12 @@ struct Options {
 }
 
 /// Starts a `curl` command.
-pub(in crate::docker) fn start(asker: Asker, arguments: &[&str]) -> Result<Program, Outcome> {
+pub(in crate::docker) fn start(
+    asker: Asker,
+    arguments: &[&str],
+) -> Result<HttpClient, CommandOutput> {
     let mut urls = VecDeque::new();
-    let mut options = Options::default();
+    let mut options = CurlOptions::default();
     let mut arguments = arguments.iter().copied();
     while let Some(argument) = arguments.next() {
         let read = match argument.strip_prefix('-') {
@@ -64,25 +67,25 @@ pub(in crate::docker) fn start(asker: Asker, arguments: &[&str]) -> Result<Progr
         read?;
     }
     if urls.is_empty() {
-        return Err(Outcome::refused(HINT).with_exit_code(2));
+        return Err(CommandOutput::refused(HINT).with_exit_code(2));
     }
     let curl = Curl {
         asker,
         urls,
         options,
-        printed: Outcome::default(),
+        printed: CommandOutput::default(),
         fetch: None,
     };
-    Ok(Program::Curl(curl))
+    Ok(HttpClient::Curl(curl))
 }
 
-impl Options {
+impl CurlOptions {
     /// Parses short options after one dash. The last one can be followed by its value, as in `-sm5`.
     fn set_letters<'a>(
         &mut self,
         letters: &str,
         arguments: &mut impl Iterator<Item = &'a str>,
-    ) -> Result<(), Outcome> {
+    ) -> Result<(), CommandOutput> {
         for (at, letter) in letters.char_indices() {
             let behind = &letters[at + letter.len_utf8()..];
             let mut has_value = false;
@@ -101,18 +104,22 @@ impl Options {
         Ok(())
     }
 
-    fn set(&mut self, option: &str, value: impl FnOnce() -> Option<String>) -> Result<(), Outcome> {
+    fn set(
+        &mut self,
+        option: &str,
+        value: impl FnOnce() -> Option<String>,
+    ) -> Result<(), CommandOutput> {
         let value = || {
             value().ok_or_else(|| {
                 let text = format!("curl: option {option}: requires parameter\n{HINT}");
-                Outcome::refused(text).with_exit_code(2)
+                CommandOutput::refused(text).with_exit_code(2)
             })
         };
         let time = |text: String| {
             seconds(&text).ok_or_else(|| {
                 let text =
                     format!("curl: option {option}: expected a proper numerical parameter\n{HINT}");
-                Outcome::refused(text).with_exit_code(2)
+                CommandOutput::refused(text).with_exit_code(2)
             })
         };
         match option {
@@ -127,7 +134,7 @@ impl Options {
             "--connect-timeout" => self.connect_ns = Some(time(value()?)?),
             option => {
                 let text = format!("curl {option} is not simulated yet");
-                return Err(Outcome::refused(text).with_exit_code(2));
+                return Err(CommandOutput::refused(text).with_exit_code(2));
             }
         }
         Ok(())
@@ -136,7 +143,7 @@ impl Options {
 
 impl Curl {
     /// Continues as far as possible at the current time. Returns the outcome or the time of the next poll.
-    pub(super) fn poll(&mut self, swarm: &mut Swarm) -> Result<Outcome, SimTime> {
+    pub(super) fn poll(&mut self, swarm: &mut Swarm) -> Result<CommandOutput, SimTime> {
         while let Some(text) = self.urls.front() {
             // The exit code is that of the last URL.
             self.printed.exit_code = match Url::parse(text) {

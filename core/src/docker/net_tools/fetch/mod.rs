@@ -18,7 +18,7 @@ use crate::base::ids::TaskId;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::docker::container_fs;
 use crate::docker::wait_step::WaitStep;
-use crate::node::mesh::{Answer, Asker, Owner};
+use crate::node::mesh::{Asker, ConnectResult, Owner};
 use crate::shell::absolute;
 use crate::state::network::{SYN_RETRIES, SYN_TIMEOUT_NS, syn_pause_ns};
 use crate::state::registry::image_of;
@@ -56,13 +56,13 @@ struct Fetch {
     began_at: SimTime,
     /// The addresses left to try, starting with the current one.
     addresses: VecDeque<(Ipv4Addr, Owner)>,
-    state: State,
+    state: FetchState,
     /// The address from which the server sees the connection come.
     source: Option<Ipv4Addr>,
 }
 
 #[derive(Clone, Copy, Debug)]
-enum State {
+enum FetchState {
     Begins,
     /// Connecting; the next attempt is at `next_at`.
     Connects {
@@ -87,7 +87,7 @@ enum Fetched {
     /// The name does not resolve.
     Nameless,
     /// The connection is refused, or the host is unreachable.
-    Closed(Answer),
+    Closed(ConnectResult),
     /// The kernel gave up retransmitting.
     Silent,
     /// The connect timeout has passed.
@@ -129,7 +129,7 @@ impl Fetch {
             tries_all: true,
             began_at: swarm.kernel.now,
             addresses: VecDeque::new(),
-            state: State::Begins,
+            state: FetchState::Begins,
             source: None,
         }
     }
@@ -144,7 +144,7 @@ impl Fetch {
 
     fn advance(&mut self, swarm: &mut Swarm) -> Result<Fetched, SimTime> {
         let now = swarm.kernel.now;
-        if matches!(self.state, State::Begins) {
+        if matches!(self.state, FetchState::Begins) {
             self.addresses = swarm.find_host(self.asker, &self.url.host).into();
             if !self.tries_all {
                 self.addresses.truncate(1);
@@ -160,14 +160,14 @@ impl Fetch {
                 swarm.enter_home(node);
             }
             let (knocks, since, next_at, mut silent) = match self.state {
-                State::Works { task, done_at } => return self.works(swarm, task, done_at),
-                State::Connects {
+                FetchState::Works { task, done_at } => return self.works(swarm, task, done_at),
+                FetchState::Connects {
                     knocks,
                     since,
                     next_at,
                     silent,
                 } => (knocks, since, next_at, silent),
-                State::Begins => (0, now, now, None),
+                FetchState::Begins => (0, now, now, None),
             };
             let has_others = self.addresses.len() > 1;
             let limit_at = self.began_at + self.max_ns.min(self.connect_ns);
@@ -188,7 +188,7 @@ impl Fetch {
                 .data_plane()
                 .knock(self.asker, owner, self.url.port, &mut silent);
             match answer {
-                Answer::Served(task) => {
+                ConnectResult::Served(task) => {
                     self.source = swarm.data_plane().source(
                         self.asker,
                         (address, owner),
@@ -196,19 +196,19 @@ impl Fetch {
                         task,
                     );
                     let done_at = now + service_ns(swarm, task);
-                    self.state = State::Works { task, done_at };
+                    self.state = FetchState::Works { task, done_at };
                 }
-                Answer::Unreachable if now < since + SEARCH_NS => {
-                    self.state = State::Connects {
+                ConnectResult::Unreachable if now < since + SEARCH_NS => {
+                    self.state = FetchState::Connects {
                         knocks,
                         since,
                         next_at: since + SEARCH_NS,
                         silent,
                     };
                 }
-                Answer::TimedOut if now < gives_up_at => {
+                ConnectResult::TimedOut if now < gives_up_at => {
                     let pause_ns = syn_pause_ns(knocks);
-                    self.state = State::Connects {
+                    self.state = FetchState::Connects {
                         knocks: (knocks + 1).min(SYN_RETRIES),
                         since,
                         next_at: now + pause_ns,
@@ -220,14 +220,16 @@ impl Fetch {
                     self.addresses.pop_front();
                     self.knock_at(now);
                 }
-                Answer::TimedOut => return Ok(Fetched::Silent),
-                Answer::Refused | Answer::Unreachable => return Ok(Fetched::Closed(answer)),
+                ConnectResult::TimedOut => return Ok(Fetched::Silent),
+                ConnectResult::Refused | ConnectResult::Unreachable => {
+                    return Ok(Fetched::Closed(answer));
+                }
             }
         }
     }
 
     fn knock_at(&mut self, now: SimTime) {
-        self.state = State::Connects {
+        self.state = FetchState::Connects {
             knocks: 0,
             since: now,
             next_at: now,
@@ -288,12 +290,12 @@ fn service_ns(swarm: &Swarm, task: TaskId) -> u64 {
 
 /// An HTTP client, which blocks its terminal until its requests have ended.
 #[derive(Clone, Debug)]
-pub(in crate::docker) enum Program {
+pub(in crate::docker) enum HttpClient {
     Curl(curl::Curl),
     Wget(wget::Wget),
 }
 
-impl Program {
+impl HttpClient {
     /// Continues as far as possible at the current time.
     pub(in crate::docker) fn poll(&mut self, swarm: &mut Swarm) -> WaitStep {
         let ended = match self {

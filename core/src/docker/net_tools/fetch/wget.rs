@@ -7,10 +7,10 @@
 
 use std::fmt::Write as _;
 
-use super::{BadUrl, Fetch, Fetched, Program, Url, seconds, write_file};
+use super::{BadUrl, Fetch, Fetched, HttpClient, Url, seconds, write_file};
 use crate::base::time::{SECOND, SimTime};
-use crate::docker::cli::Outcome;
-use crate::node::mesh::{Answer, Asker};
+use crate::docker::cli::CommandOutput;
+use crate::node::mesh::{Asker, ConnectResult};
 use crate::swarm::Swarm;
 
 /// The default timeout of wget.
@@ -27,11 +27,11 @@ pub(in crate::docker) struct Wget {
     output: Option<String>,
     /// Whether it has printed the address that it connects to.
     has_begun: bool,
-    printed: Outcome,
+    printed: CommandOutput,
 }
 
-fn failed(text: &str) -> Outcome {
-    Outcome::refused(format!("wget: {text}"))
+fn failed(text: &str) -> CommandOutput {
+    CommandOutput::refused(format!("wget: {text}"))
 }
 
 /// Starts a `wget` command.
@@ -39,7 +39,7 @@ pub(in crate::docker) fn start(
     swarm: &Swarm,
     asker: Asker,
     arguments: &[&str],
-) -> Result<Program, Outcome> {
+) -> Result<HttpClient, CommandOutput> {
     let (mut is_quiet, mut is_spider, mut output) = (false, false, None);
     let (mut timeout_ns, mut url) = (TIMEOUT_NS, None);
     let mut arguments = arguments.iter().copied();
@@ -67,7 +67,7 @@ pub(in crate::docker) fn start(
                 },
                 _ => {
                     let text = format!("wget {argument} is not simulated yet");
-                    return Err(Outcome::refused(text));
+                    return Err(CommandOutput::refused(text));
                 }
             }
         }
@@ -94,14 +94,14 @@ pub(in crate::docker) fn start(
         is_spider,
         output,
         has_begun: false,
-        printed: Outcome::default(),
+        printed: CommandOutput::default(),
     };
-    Ok(Program::Wget(wget))
+    Ok(HttpClient::Wget(wget))
 }
 
 impl Wget {
     /// Continues as far as possible at the current time. Returns the outcome or the time of the next poll.
-    pub(super) fn poll(&mut self, swarm: &mut Swarm) -> Result<Outcome, SimTime> {
+    pub(super) fn poll(&mut self, swarm: &mut Swarm) -> Result<CommandOutput, SimTime> {
         let fetched = self.fetch.poll(swarm);
         let address = self.fetch.addresses.front().map(|(address, _)| *address);
         let Url { host, port, path } = self.fetch.url.clone();
@@ -127,7 +127,7 @@ impl Wget {
                 return Ok(std::mem::take(&mut self.printed));
             }
             Fetched::Nameless => format!("bad address '{host}'"),
-            Fetched::Closed(Answer::Unreachable) => {
+            Fetched::Closed(ConnectResult::Unreachable) => {
                 format!("can't connect to remote host ({address}): Host is unreachable")
             }
             Fetched::Closed(_) => {
@@ -167,7 +167,7 @@ impl Wget {
             if let Err(why) = write_file(swarm, self.fetch.asker, &name, page) {
                 return self
                     .printed
-                    .append(&Outcome::refused(format!("wget: can't open {why}")));
+                    .append(&CommandOutput::refused(format!("wget: can't open {why}")));
             }
         }
         let (bar, count) = ("*".repeat(32), page.len());

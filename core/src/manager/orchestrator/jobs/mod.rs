@@ -20,7 +20,7 @@ use crate::base::collections::BTreeMap;
 use crate::base::ids::{ServiceId, TaskId};
 use crate::state::context::Context;
 use crate::state::model::{JobIteration, Service, ServiceMode, TaskState, Version};
-use crate::state::store::{Batch, Change, Delta, Stamp};
+use crate::state::store::{Change, Delta, Stamp, WriteBatch};
 
 /// The leader's orchestrator of jobs.
 #[derive(Clone, Debug, Default)]
@@ -135,7 +135,7 @@ impl JobsOrchestrator {
 
 /// Passes failed tasks to the restart supervisor, if they are still wanted.
 fn restart_tasks(
-    batch: &mut Batch<'_>,
+    batch: &mut WriteBatch<'_>,
     queue: &mut crate::base::kernel::EventQueue<crate::state::context::Event>,
     restart: &mut RestartSupervisor,
     service: &Service,
@@ -152,7 +152,7 @@ fn restart_tasks(
 }
 
 /// Raises the desired state of tasks that have a lower one.
-fn raise_desired_state(batch: &mut Batch<'_>, tasks: &[TaskId], desired: TaskState) {
+fn raise_desired_state(batch: &mut WriteBatch<'_>, tasks: &[TaskId], desired: TaskState) {
     for &id in tasks {
         batch.update(|tx| {
             let task = tx.store().task(id);

@@ -41,7 +41,7 @@ pub struct UpdateSupervisor {
 
 /// Whether an updater has work left.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Progress {
+enum UpdaterState {
     Waiting,
     Done,
 }
@@ -66,7 +66,7 @@ impl UpdateSupervisor {
         let Some(mut updater) = Updater::start(context, service, slots, order) else {
             return;
         };
-        if updater.advance(context, restart) == Progress::Waiting {
+        if updater.advance(context, restart) == UpdaterState::Waiting {
             if updater.is_due() {
                 self.due.insert(service.id);
             }
@@ -119,7 +119,7 @@ impl UpdateSupervisor {
                     self.due.insert(updater.service_id());
                 }
                 if new.status.state > TaskState::Running
-                    && updater.task_failed(context, new.id) == Progress::Done
+                    && updater.task_failed(context, new.id) == UpdaterState::Done
                 {
                     let service = updater.service_id();
                     self.cancel(&mut context.queue, service);
@@ -144,7 +144,7 @@ impl UpdateSupervisor {
                 restart.take_ended(service);
                 continue;
             };
-            if updater.advance(context, restart) == Progress::Done {
+            if updater.advance(context, restart) == UpdaterState::Done {
                 self.updaters.remove(&service);
             } else if updater.is_due() {
                 self.due.insert(service);

@@ -3,7 +3,7 @@
 //! Upstream takes them from a Go map, so the order is random. The exception is a service that is
 //! scaled down at the same time: its slots are sorted.
 
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::time::SimTime;
 use crate::manager::orchestrator::slot::Slot;
 use crate::state::context::{Context, Ties};

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use super::Progress;
+use super::UpdaterState;
 use super::order::{SlotOrder, hand_out_order};
 use super::status::{self, Consequence};
 use super::worker::{self, Worker};
@@ -37,7 +37,7 @@ pub(super) struct Updater {
     /// The workers that wait for a task.
     waiting: BTreeMap<TaskId, usize>,
     /// Tasks created by this update.
-    created: BTreeMap<TaskId, Created>,
+    created: BTreeMap<TaskId, CreatedTask>,
     failure_count: u32,
     /// Tasks that failed after the last slot was taken; they are counted when monitoring starts.
     uncounted: Vec<TaskId>,
@@ -49,7 +49,7 @@ pub(super) struct Updater {
 
 /// The state of a task created by an update.
 #[derive(Clone, Copy, Debug, Default)]
-struct Created {
+struct CreatedTask {
     /// The first state that was seen, from RUNNING on.
     seen: Option<TaskState>,
     /// When its worker saw that state.
@@ -186,26 +186,26 @@ impl Updater {
     }
 
     /// Handles the failure of a task.
-    pub(super) fn task_failed(&mut self, context: &mut Context, task: TaskId) -> Progress {
+    pub(super) fn task_failed(&mut self, context: &mut Context, task: TaskId) -> UpdaterState {
         let is_watching = self.config.failure_action != FailureAction::Continue;
         if !is_watching || !self.created.contains_key(&task) {
-            return Progress::Waiting;
+            return UpdaterState::Waiting;
         }
         if self.monitor_timer.is_some() {
             if !self.count_failure(context, task) {
-                return Progress::Waiting;
+                return UpdaterState::Waiting;
             }
             if !self.is_stopped {
                 status::complete(context, self.service.id);
             }
-            return Progress::Done;
+            return UpdaterState::Done;
         }
         if self.queue.is_empty() {
             self.uncounted.push(task);
         } else if self.count_failure(context, task) {
             self.queue.clear();
         }
-        Progress::Waiting
+        UpdaterState::Waiting
     }
 
     /// Counts a failure if it happened within the monitoring period. If there are too many, applies
@@ -252,9 +252,9 @@ impl Updater {
         &mut self,
         context: &mut Context,
         restart: &mut RestartSupervisor,
-    ) -> Progress {
+    ) -> UpdaterState {
         if self.monitor_timer.is_some() {
-            return Progress::Waiting;
+            return UpdaterState::Waiting;
         }
         let mut next = 0;
         loop {
@@ -272,16 +272,16 @@ impl Updater {
             self.busy_count += usize::from(self.is_busy(index));
         }
         if self.busy_count > 0 {
-            return Progress::Waiting;
+            return UpdaterState::Waiting;
         }
         if self.is_stopped {
-            return Progress::Done;
+            return UpdaterState::Done;
         }
         self.monitor(context)
     }
 
     /// Starts the monitoring period after all workers are done.
-    fn monitor(&mut self, context: &mut Context) -> Progress {
+    fn monitor(&mut self, context: &mut Context) -> UpdaterState {
         let config = &mut self.config;
         if config.delay_ns >= config.monitor_ns {
             config.monitor_ns = config.delay_ns.saturating_add(SECOND);
@@ -291,13 +291,13 @@ impl Updater {
                 if !self.is_stopped {
                     status::complete(context, self.service.id);
                 }
-                return Progress::Done;
+                return UpdaterState::Done;
             }
         }
         let service = self.service.id;
         let over = Event::UpdateMonitorOver { service };
         self.monitor_timer = Some(context.after(self.config.monitor_ns, over));
-        Progress::Waiting
+        UpdaterState::Waiting
     }
 
     /// Whether a worker may be able to continue already.
@@ -371,7 +371,7 @@ impl Updater {
     ) -> Worker {
         let worker = worker::begin(context, restart, &self.service, self.config.order, slot);
         if let Worker::Replacing { task, .. } = &worker {
-            self.created.insert(*task, Created::default());
+            self.created.insert(*task, CreatedTask::default());
         }
         worker
     }

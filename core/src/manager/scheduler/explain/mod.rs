@@ -13,7 +13,7 @@ pub mod text;
 use serde::Serialize;
 
 use super::Scheduler;
-use super::filters::{FilterKind, Finding};
+use super::filters::{FilterKind, Mismatch};
 use super::placement::Turn;
 use crate::base::ids::{NodeId, TaskId};
 use crate::state::context::{Context, Ties};
@@ -27,7 +27,7 @@ pub struct Explanation {
     /// The task.
     pub task: TaskId,
     /// The decision.
-    pub verdict: Verdict,
+    pub verdict: PlacementVerdict,
     /// The result of every filter for every node, in node order.
     pub matrix: Vec<NodeReport>,
     /// The nodes that passed all filters, best first: candidates, then the others.
@@ -45,7 +45,8 @@ pub struct Explanation {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", tag = "verdict")]
-pub enum Verdict {
+#[cfg_attr(feature = "schema", schemars(rename = "Verdict"))]
+pub enum PlacementVerdict {
     /// It is assigned to a node.
     Placed {
         /// The node.
@@ -103,7 +104,7 @@ pub struct FilterReport {
     /// The filter.
     pub filter: FilterKind,
     /// The comparisons that failed; empty if the node passes.
-    pub failed: Vec<Finding>,
+    pub failed: Vec<Mismatch>,
 }
 
 /// A node that passed all filters, with its sort keys.
@@ -200,8 +201,8 @@ impl Scheduler {
         let fits_without_others =
             remedy::fits_without_others(&task, &self.view, &context.ids, Some(node));
         let verdict = match report.first_failure() {
-            None => Verdict::Confirmed { node, hostname },
-            Some(kind) => Verdict::Unplaced {
+            None => PlacementVerdict::Confirmed { node, hostname },
+            Some(kind) => PlacementVerdict::Unplaced {
                 err: kind.explain(1),
             },
         };

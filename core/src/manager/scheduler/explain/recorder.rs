@@ -2,14 +2,16 @@
 
 use std::sync::Arc;
 
-use super::{BranchReport, Explanation, FilterReport, NodeReport, Ranked, Verdict, remedy};
-use crate::base::collections::Order as _;
+use super::{
+    BranchReport, Explanation, FilterReport, NodeReport, PlacementVerdict, Ranked, remedy,
+};
+use crate::base::collections::StableSort as _;
 use crate::base::ids::{IdTexts, NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::manager::scheduler::filters::Pipeline;
 use crate::manager::scheduler::no_suitable_node_text;
 use crate::manager::scheduler::placement::{BranchAsked, Keys, Observer, Placing};
-use crate::manager::scheduler::view::{NodeInfo, View};
+use crate::manager::scheduler::view::{NodeInfo, SchedulerView};
 use crate::state::model::Task;
 
 /// Observes the placement of one task.
@@ -50,7 +52,12 @@ impl<'r> Recorder<'r> {
         Some(explanation)
     }
 
-    fn matrix(&self, view: &View, pipeline: &Pipeline, order: &[NodeId]) -> Vec<NodeReport> {
+    fn matrix(
+        &self,
+        view: &SchedulerView,
+        pipeline: &Pipeline,
+        order: &[NodeId],
+    ) -> Vec<NodeReport> {
         let infos = order.iter().filter_map(|&node| view.node(node));
         infos
             .map(|info| node_report(pipeline, view, info, self.ids))
@@ -114,7 +121,7 @@ impl<'r> Recorder<'r> {
 /// The filter results for one node.
 pub(super) fn node_report(
     pipeline: &Pipeline,
-    view: &View,
+    view: &SchedulerView,
     info: &NodeInfo,
     ids: &IdTexts,
 ) -> NodeReport {
@@ -170,7 +177,7 @@ impl Observer for Recorder<'_> {
             .view
             .node(placing.node)
             .map_or("", |info| info.node.hostname());
-        let verdict = Verdict::Placed {
+        let verdict = PlacementVerdict::Placed {
             node: placing.node,
             hostname: hostname.to_owned(),
             turn: placing.turn,
@@ -186,7 +193,7 @@ impl Observer for Recorder<'_> {
         });
     }
 
-    fn left_over(&mut self, tasks: &[Arc<Task>], view: &View, pipeline: &Pipeline) {
+    fn left_over(&mut self, tasks: &[Arc<Task>], view: &SchedulerView, pipeline: &Pipeline) {
         let Some(task) = tasks.iter().find(|task| task.id == self.task) else {
             return;
         };
@@ -194,7 +201,7 @@ impl Observer for Recorder<'_> {
         let err = no_suitable_node_text(&pipeline.explain());
         self.explanation = Some(Explanation {
             task: self.task,
-            verdict: Verdict::Unplaced { err },
+            verdict: PlacementVerdict::Unplaced { err },
             matrix: self.matrix(view, pipeline, &order),
             ranking: Vec::new(),
             branches: self.branches.clone(),

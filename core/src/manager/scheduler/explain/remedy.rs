@@ -9,10 +9,10 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use crate::base::collections::Order as _;
+use crate::base::collections::StableSort as _;
 use crate::base::ids::{IdTexts, NodeId};
-use crate::manager::scheduler::filters::{AnyChange, Change as _, Finding, Pipeline, Trial};
-use crate::manager::scheduler::view::{NodeInfo, View};
+use crate::manager::scheduler::filters::{AnyChange, FilterChange as _, Mismatch, Pipeline, Trial};
+use crate::manager::scheduler::view::{NodeInfo, SchedulerView};
 use crate::state::message::{Message, joined, placement as message};
 use crate::state::model::Task;
 
@@ -41,7 +41,12 @@ impl Remedy {
 }
 
 /// Finds the smallest changes that let a task run on a given node, or on any.
-pub fn find(task: &Arc<Task>, view: &View, ids: &IdTexts, only: Option<NodeId>) -> Vec<Remedy> {
+pub fn find(
+    task: &Arc<Task>,
+    view: &SchedulerView,
+    ids: &IdTexts,
+    only: Option<NodeId>,
+) -> Vec<Remedy> {
     let pipeline = Pipeline::new(task);
     let mut found: Vec<(usize, u32, usize, Remedy)> = Vec::new();
     let order = view.ordered_nodes();
@@ -49,7 +54,7 @@ pub fn find(task: &Arc<Task>, view: &View, ids: &IdTexts, only: Option<NodeId>) 
         .into_iter()
         .filter(|&node| only.is_none_or(|only| only == node));
     for (place, info) in nodes.filter_map(|node| view.node(node)).enumerate() {
-        let findings: Vec<Finding> = pipeline
+        let findings: Vec<Mismatch> = pipeline
             .findings(view, info, ids)
             .into_iter()
             .flat_map(|(_, findings)| findings)
@@ -82,7 +87,12 @@ pub fn find(task: &Arc<Task>, view: &View, ids: &IdTexts, only: Option<NodeId>) 
 }
 
 /// Whether a given node, or any, lacks nothing for a task but what other tasks hold there.
-pub fn fits_without_others(task: &Task, view: &View, ids: &IdTexts, only: Option<NodeId>) -> bool {
+pub fn fits_without_others(
+    task: &Task,
+    view: &SchedulerView,
+    ids: &IdTexts,
+    only: Option<NodeId>,
+) -> bool {
     let pipeline = Pipeline::new(task);
     let nodes = view.ordered_nodes().into_iter();
     let mut nodes = nodes.filter(|&node| only.is_none_or(|only| only == node));
@@ -99,7 +109,7 @@ pub fn fits_without_others(task: &Task, view: &View, ids: &IdTexts, only: Option
 }
 
 /// All combinations of changes that fix every failed comparison of a node.
-fn combinations(findings: &[Finding], task: &Task, info: &NodeInfo) -> Vec<Vec<AnyChange>> {
+fn combinations(findings: &[Mismatch], task: &Task, info: &NodeInfo) -> Vec<Vec<AnyChange>> {
     let mut lists: Vec<Vec<AnyChange>> = vec![Vec::new()];
     for finding in findings {
         let ways = finding.changes(task, info);
@@ -121,7 +131,7 @@ fn combinations(findings: &[Finding], task: &Task, info: &NodeInfo) -> Vec<Vec<A
 }
 
 /// Whether the changes make the node pass all filters.
-fn works(task: &Arc<Task>, view: &View, ids: &IdTexts, remedy: &Remedy) -> bool {
+fn works(task: &Arc<Task>, view: &SchedulerView, ids: &IdTexts, remedy: &Remedy) -> bool {
     let Some(info) = view.node(remedy.node) else {
         return false;
     };

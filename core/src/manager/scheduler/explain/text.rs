@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{BranchReport, Explanation, NodeReport, Ranked, Verdict};
+use super::{BranchReport, Explanation, NodeReport, PlacementVerdict, Ranked};
 use crate::manager::scheduler::placement::Turn;
 use crate::state::message::{Message, placement as message};
 
@@ -13,13 +13,13 @@ const LINE_COUNT_MAX: usize = 40;
 pub fn render(explanation: &Explanation, name: &str) -> String {
     let mut out = String::new();
     match &explanation.verdict {
-        Verdict::Placed { hostname, turn, .. } => {
+        PlacementVerdict::Placed { hostname, turn, .. } => {
             let _ = writeln!(out, "{name} goes to {hostname}: {}.", why(*turn));
         }
-        Verdict::Confirmed { hostname, .. } => {
+        PlacementVerdict::Confirmed { hostname, .. } => {
             let _ = writeln!(out, "{name} belongs to {hostname}, which can take it.");
         }
-        Verdict::Unplaced { err } => {
+        PlacementVerdict::Unplaced { err } => {
             let _ = writeln!(out, "{name} cannot be placed. SwarmKit says:");
             let _ = writeln!(out, "  {err}");
         }

@@ -3,7 +3,7 @@
 use serde::Serialize;
 use std::borrow::Cow;
 
-use super::{Change, Context, Evidence, Filter, Trial, UpdateFlag, on_nodes};
+use super::{Evidence, Filter, FilterChange, FilterContext, Trial, UpdateFlag, on_nodes};
 use crate::manager::scheduler::view::NodeInfo;
 use crate::state::constraint::{
     self, Constraint, ENGINE_LABEL_PREFIX, NODE_LABEL_PREFIX, NodeProperties, Operator,
@@ -70,7 +70,7 @@ impl Filter for ConstraintFilter {
         })
     }
 
-    fn check<E: Evidence>(&self, context: &Context<'_>, evidence: &mut E) -> bool {
+    fn check<E: Evidence>(&self, context: &FilterContext<'_>, evidence: &mut E) -> bool {
         let node = &context.info.node;
         let id = if self.needs_id {
             context.ids.text(node.id)
@@ -126,7 +126,7 @@ fn label_change(constraint: &Constraint) -> Option<ConstraintChange> {
     })
 }
 
-impl Change for ConstraintChange {
+impl FilterChange for ConstraintChange {
     fn effort(&self) -> u32 {
         match self {
             Self::SetNodeLabel { .. } | Self::RemoveNodeLabel { .. } => 1,

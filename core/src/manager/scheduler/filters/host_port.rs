@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{Change, Context, Evidence, Filter, Trial, on_nodes};
+use super::{Evidence, Filter, FilterChange, FilterContext, Trial, on_nodes};
 use crate::manager::scheduler::view::{NodeInfo, host_ports};
 use crate::state::message::{Message, placement as message};
 use crate::state::model::{PortProtocol, Task};
@@ -48,7 +48,7 @@ impl Filter for HostPortFilter {
         (!ports.is_empty()).then_some(Self { ports })
     }
 
-    fn check<E: Evidence>(&self, context: &Context<'_>, evidence: &mut E) -> bool {
+    fn check<E: Evidence>(&self, context: &FilterContext<'_>, evidence: &mut E) -> bool {
         let mut is_free = true;
         for &(protocol, port) in &self.ports {
             if context.info.used_host_ports.contains(&(protocol, port)) {
@@ -72,7 +72,7 @@ impl Filter for HostPortFilter {
     }
 }
 
-impl Change for FreePort {
+impl FilterChange for FreePort {
     fn effort(&self) -> u32 {
         3
     }

@@ -51,7 +51,7 @@ macro_rules! filters {
             }
 
             #[inline]
-            fn check(&self, context: &Context<'_>, evidence: &mut impl Evidence) -> bool {
+            fn check(&self, context: &FilterContext<'_>, evidence: &mut impl Evidence) -> bool {
                 match self { $(Self::$kind(filter) => filter.check(context, evidence),)+ }
             }
         }
@@ -61,11 +61,12 @@ macro_rules! filters {
         #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
         #[serde(untagged)]
         #[expect(missing_docs, reason = "documented in the module's own file")]
-        pub enum Finding {
+        #[cfg_attr(feature = "schema", schemars(rename = "Finding"))]
+        pub enum Mismatch {
             $($kind(<$filter as Filter>::Finding),)+
         }
 
-        impl Finding {
+        impl Mismatch {
             /// The comparison in words.
             pub fn message(&self) -> Message {
                 match self { $(Self::$kind(finding) => <$filter>::describe(finding),)+ }
@@ -82,13 +83,13 @@ macro_rules! filters {
             }
         }
 
-        impl fmt::Display for Finding {
+        impl fmt::Display for Mismatch {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 self.message().fmt(f)
             }
         }
 
-        $(impl From<<$filter as Filter>::Finding> for Finding {
+        $(impl From<<$filter as Filter>::Finding> for Mismatch {
             fn from(finding: <$filter as Filter>::Finding) -> Self {
                 Self::$kind(finding)
             }
@@ -103,7 +104,7 @@ macro_rules! filters {
             $($kind(<$filter as Filter>::Change),)+
         }
 
-        impl Change for AnyChange {
+        impl FilterChange for AnyChange {
             fn effort(&self) -> u32 {
                 match self { $(Self::$kind(change) => change.effort(),)+ }
             }

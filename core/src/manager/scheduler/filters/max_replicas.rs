@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{Change, Context, Evidence, Filter, Trial, UpdateFlag};
+use super::{Evidence, Filter, FilterChange, FilterContext, Trial, UpdateFlag};
 use crate::base::ids::ServiceId;
 use crate::manager::scheduler::view::NodeInfo;
 use crate::state::message::{Message, placement as message};
@@ -53,7 +53,7 @@ impl Filter for MaxReplicasFilter {
         })
     }
 
-    fn check<E: Evidence>(&self, context: &Context<'_>, evidence: &mut E) -> bool {
+    fn check<E: Evidence>(&self, context: &FilterContext<'_>, evidence: &mut E) -> bool {
         let active = context
             .view
             .active_tasks_of_service(self.service, context.info.node.id);
@@ -78,7 +78,7 @@ impl Filter for MaxReplicasFilter {
     }
 }
 
-impl Change for RaiseMaxReplicas {
+impl FilterChange for RaiseMaxReplicas {
     fn effort(&self) -> u32 {
         3
     }

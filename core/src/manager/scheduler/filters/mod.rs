@@ -7,7 +7,7 @@
 //! upstream, a node that passes resets all counters.
 //!
 //! There is one implementation of each check: with [`Silent`] evidence it only returns whether the
-//! node passes, with [`Findings`] it also collects the failed comparisons. So an explanation cannot
+//! node passes, with [`Mismatches`] it also collects the failed comparisons. So an explanation cannot
 //! disagree with the decision.
 
 mod constraint;
@@ -26,8 +26,8 @@ use std::fmt::{self, Write as _};
 
 use serde::Serialize;
 
-use super::view::{NodeInfo, View};
-use crate::base::collections::Order as _;
+use super::view::{NodeInfo, SchedulerView};
+use crate::base::collections::StableSort as _;
 use crate::base::ids::IdTexts;
 use crate::state::message::Message;
 use crate::state::model::Task;
@@ -49,7 +49,7 @@ pub trait Filter: Sized {
     /// A failed comparison, with both sides.
     type Finding;
     /// A change that would make a failed comparison succeed.
-    type Change: Change;
+    type Change: FilterChange;
 
     /// Whether placing tasks can change the result. If not, a node is checked once per group.
     const DEPENDS_ON_TASKS: bool = true;
@@ -64,7 +64,7 @@ pub trait Filter: Sized {
     fn compile(task: &Task) -> Option<Self>;
 
     /// Whether a node passes.
-    fn check<E: Evidence>(&self, context: &Context<'_>, evidence: &mut E) -> bool;
+    fn check<E: Evidence>(&self, context: &FilterContext<'_>, evidence: &mut E) -> bool;
 
     /// Describes a failed comparison.
     fn describe(finding: &Self::Finding) -> Message;
@@ -74,7 +74,7 @@ pub trait Filter: Sized {
 }
 
 /// A change of a node or a service that makes a node pass.
-pub trait Change {
+pub trait FilterChange {
     /// The effort it takes, from 1 for a label to 7 for new hardware.
     fn effort(&self) -> u32;
 
@@ -131,7 +131,7 @@ impl UpdateFlag {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum NoChange {}
 
-impl Change for NoChange {
+impl FilterChange for NoChange {
     fn effort(&self) -> u32 {
         match *self {}
     }
@@ -157,7 +157,7 @@ pub trait Evidence {
     const WANTS_ALL: bool;
 
     /// Called for each failed comparison.
-    fn failed<F: Into<Finding>>(&mut self, finding: impl FnOnce() -> F);
+    fn failed<F: Into<Mismatch>>(&mut self, finding: impl FnOnce() -> F);
 }
 
 /// Ignores them; used by the scheduler.
@@ -168,25 +168,25 @@ impl Evidence for Silent {
     const WANTS_ALL: bool = false;
 
     #[inline]
-    fn failed<F: Into<Finding>>(&mut self, _finding: impl FnOnce() -> F) {}
+    fn failed<F: Into<Mismatch>>(&mut self, _finding: impl FnOnce() -> F) {}
 }
 
 /// Collects them; used by explanations.
 #[derive(Debug, Default)]
-pub struct Findings(pub Vec<Finding>);
+pub struct Mismatches(pub Vec<Mismatch>);
 
-impl Evidence for Findings {
+impl Evidence for Mismatches {
     const WANTS_ALL: bool = true;
 
-    fn failed<F: Into<Finding>>(&mut self, finding: impl FnOnce() -> F) {
+    fn failed<F: Into<Mismatch>>(&mut self, finding: impl FnOnce() -> F) {
         self.0.push(finding().into());
     }
 }
 
 /// The node to check, and the state that filters need.
 #[derive(Debug)]
-pub struct Context<'v> {
-    view: &'v View,
+pub struct FilterContext<'v> {
+    view: &'v SchedulerView,
     info: &'v NodeInfo,
     ids: &'v IdTexts,
 }
@@ -209,14 +209,14 @@ impl Pipeline {
 
     /// Checks a node and updates the counters.
     #[inline]
-    pub fn process(&mut self, view: &View, info: &NodeInfo, ids: &IdTexts) -> bool {
+    pub fn process(&mut self, view: &SchedulerView, info: &NodeInfo, ids: &IdTexts) -> bool {
         self.count(self.first_failure(view, info, ids))
     }
 
     /// As [`Self::process`], for a node that has passed before in this round.
     #[inline]
-    pub fn process_again(&mut self, view: &View, info: &NodeInfo, ids: &IdTexts) -> bool {
-        let context = Context { view, info, ids };
+    pub fn process_again(&mut self, view: &SchedulerView, info: &NodeInfo, ids: &IdTexts) -> bool {
+        let context = FilterContext { view, info, ids };
         let mut filters = self
             .filters
             .iter()
@@ -240,8 +240,13 @@ impl Pipeline {
 
     /// The first filter that a node fails. Does not change the counters.
     #[inline]
-    pub fn first_failure(&self, view: &View, info: &NodeInfo, ids: &IdTexts) -> Option<FilterKind> {
-        let context = Context { view, info, ids };
+    pub fn first_failure(
+        &self,
+        view: &SchedulerView,
+        info: &NodeInfo,
+        ids: &IdTexts,
+    ) -> Option<FilterKind> {
+        let context = FilterContext { view, info, ids };
         let mut filters = self.filters.iter();
         let failed = filters.find(|filter| !filter.check(&context, &mut Silent));
         failed.map(Compiled::kind)
@@ -250,15 +255,15 @@ impl Pipeline {
     /// The failed comparisons of each filter for a node; empty where the node passes.
     pub fn findings(
         &self,
-        view: &View,
+        view: &SchedulerView,
         info: &NodeInfo,
         ids: &IdTexts,
-    ) -> Vec<(FilterKind, Vec<Finding>)> {
-        let context = Context { view, info, ids };
+    ) -> Vec<(FilterKind, Vec<Mismatch>)> {
+        let context = FilterContext { view, info, ids };
         self.filters
             .iter()
             .map(|filter| {
-                let mut findings = Findings::default();
+                let mut findings = Mismatches::default();
                 filter.check(&context, &mut findings);
                 (filter.kind(), findings.0)
             })

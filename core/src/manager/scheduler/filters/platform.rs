@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{Change, Context, Evidence, Filter, Trial, on_nodes};
+use super::{Evidence, Filter, FilterChange, FilterContext, Trial, on_nodes};
 use crate::manager::scheduler::view::NodeInfo;
 use crate::state::message::{AnyOf, Message, placement as message};
 use crate::state::model::{Platform, Task};
@@ -54,7 +54,7 @@ impl Filter for PlatformFilter {
         })
     }
 
-    fn check<E: Evidence>(&self, context: &Context<'_>, evidence: &mut E) -> bool {
+    fn check<E: Evidence>(&self, context: &FilterContext<'_>, evidence: &mut E) -> bool {
         let description = context.info.node.description.as_ref();
         let actual = description.and_then(|description| description.platform.as_ref());
         let fits = actual.is_some_and(|actual| {
@@ -85,7 +85,7 @@ impl Filter for PlatformFilter {
     }
 }
 
-impl Change for BuildFor {
+impl FilterChange for BuildFor {
     fn effort(&self) -> u32 {
         6
     }

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{Change, Context, Evidence, Filter, Trial, on_nodes};
+use super::{Evidence, Filter, FilterChange, FilterContext, Trial, on_nodes};
 use crate::manager::scheduler::view::NodeInfo;
 use crate::state::message::{Message, placement as message};
 use crate::state::model::{MountType, Plugin, Task};
@@ -82,7 +82,7 @@ impl Filter for PluginFilter {
         })
     }
 
-    fn check<E: Evidence>(&self, context: &Context<'_>, evidence: &mut E) -> bool {
+    fn check<E: Evidence>(&self, context: &FilterContext<'_>, evidence: &mut E) -> bool {
         let description = context.info.node.description.as_ref();
         let Some(engine) = description.and_then(|description| description.engine.as_ref()) else {
             return true;
@@ -120,7 +120,7 @@ impl Filter for PluginFilter {
     }
 }
 
-impl Change for InstallPlugin {
+impl FilterChange for InstallPlugin {
     fn effort(&self) -> u32 {
         5
     }

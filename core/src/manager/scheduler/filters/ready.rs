@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{Change, Context, Evidence, Filter, Trial, UpdateFlag};
+use super::{Evidence, Filter, FilterChange, FilterContext, Trial, UpdateFlag};
 use crate::manager::scheduler::view::NodeInfo;
 use crate::state::message::{Message, placement as message};
 use crate::state::model::{Availability, NodeState, Task};
@@ -51,7 +51,7 @@ impl Filter for ReadyFilter {
     }
 
     #[inline]
-    fn check<E: Evidence>(&self, context: &Context<'_>, evidence: &mut E) -> bool {
+    fn check<E: Evidence>(&self, context: &FilterContext<'_>, evidence: &mut E) -> bool {
         let info = context.info;
         if !info.is_available {
             evidence.failed(|| NotAvailable {
@@ -81,7 +81,7 @@ impl Filter for ReadyFilter {
     }
 }
 
-impl Change for ReadyChange {
+impl FilterChange for ReadyChange {
     fn effort(&self) -> u32 {
         match self {
             Self::Activate => 1,

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{Change, Context, Evidence, Filter, Trial, UpdateFlag, on_nodes};
+use super::{Evidence, Filter, FilterChange, FilterContext, Trial, UpdateFlag, on_nodes};
 use crate::manager::scheduler::generic;
 use crate::manager::scheduler::view::NodeInfo;
 use crate::state::message::{Message, placement as message};
@@ -76,7 +76,7 @@ impl Filter for ResourceFilter {
     }
 
     #[inline]
-    fn check<E: Evidence>(&self, context: &Context<'_>, evidence: &mut E) -> bool {
+    fn check<E: Evidence>(&self, context: &FilterContext<'_>, evidence: &mut E) -> bool {
         let info = context.info;
         let mut fits = true;
         // As upstream, both are compared even if the task reserves only one: a node whose free CPU
@@ -183,7 +183,7 @@ impl Filter for ResourceFilter {
     }
 }
 
-impl Change for ResourceChange {
+impl FilterChange for ResourceChange {
     fn effort(&self) -> u32 {
         match self {
             Self::FreeCpu { .. } | Self::FreeMemory { .. } | Self::FreeGeneric { .. } => 2,

@@ -5,7 +5,7 @@
 
 use serde::Serialize;
 
-use super::{Context, Evidence, Filter, NoChange, on_nodes};
+use super::{Evidence, Filter, FilterContext, NoChange, on_nodes};
 use crate::manager::scheduler::view::NodeInfo;
 use crate::state::message::{Message, placement as message};
 use crate::state::model::{Mount, MountType, Task};
@@ -49,7 +49,7 @@ impl Filter for VolumesFilter {
         (!mounts.is_empty()).then_some(Self { mounts })
     }
 
-    fn check<E: Evidence>(&self, context: &Context<'_>, evidence: &mut E) -> bool {
+    fn check<E: Evidence>(&self, context: &FilterContext<'_>, evidence: &mut E) -> bool {
         let volumes = context.view.volumes();
         let is_usable = |mount: &Mount| {
             volumes

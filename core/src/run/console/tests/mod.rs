@@ -472,7 +472,8 @@ fn another_seed() {
 fn files_are_left_to_the_caller() {
     let mut console = console();
     console.type_line("docker service create --name web app");
-    let Some(Request::Save { path, text, .. }) = console.type_line("save my file.yaml").request
+    let Some(CallerRequest::Save { path, text, .. }) =
+        console.type_line("save my file.yaml").request
     else {
         panic!("a file to write");
     };
@@ -494,7 +495,7 @@ fn files_are_left_to_the_caller() {
         2
     );
     assert_eq!(console.load(&text, "x.yaml").exit_code, 0);
-    assert_eq!(console.type_line("exit").request, Some(Request::Exit));
+    assert_eq!(console.type_line("exit").request, Some(CallerRequest::Exit));
 }
 
 #[test]

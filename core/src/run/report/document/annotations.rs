@@ -2,16 +2,16 @@
 
 use std::fmt::Write as _;
 
-use super::{Document, Verdict};
+use super::{Document, Rating};
 
 /// Writes a line for each case that deserves attention, and one for the answer.
 pub fn annotations(document: &Document) -> String {
     let mut text = String::new();
     for case in &document.cases {
         let command = match case.verdict {
-            Verdict::Good => continue,
-            Verdict::Warning => "warning",
-            Verdict::Bad => "error",
+            Rating::Good => continue,
+            Rating::Warning => "warning",
+            Rating::Bad => "error",
         };
         let _ = write!(text, "::{command} ");
         if let Some(place) = &case.place {
@@ -28,9 +28,9 @@ pub fn annotations(document: &Document) -> String {
         );
     }
     let command = match document.verdict {
-        Verdict::Good => "notice",
-        Verdict::Warning => "warning",
-        Verdict::Bad => "error",
+        Rating::Good => "notice",
+        Rating::Warning => "warning",
+        Rating::Bad => "error",
     };
     let _ = writeln!(
         text,

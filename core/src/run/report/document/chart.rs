@@ -14,12 +14,12 @@ pub struct Chart {
     /// When it ends.
     pub until: SimTime,
     /// Its rows.
-    pub lines: Vec<Line>,
+    pub lines: Vec<ChartRow>,
 }
 
 /// A row of a chart.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Line {
+pub struct ChartRow {
     /// The service.
     pub name: String,
     /// The numbers, in order of time; each holds until the next.
@@ -37,7 +37,7 @@ impl Chart {
     /// A chart of the services that lack tasks at some time.
     pub fn of(services: &[Availability], from: SimTime, until: SimTime) -> Self {
         let services = services.iter().filter(|service| service.lowest.is_some());
-        let lines = services.map(|service| Line {
+        let lines = services.map(|service| ChartRow {
             name: service.service.clone(),
             points: service.series.clone(),
         });
@@ -150,7 +150,7 @@ impl Chart {
     }
 }
 
-impl Line {
+impl ChartRow {
     /// The lowest level from one moment until another.
     fn lowest(&self, from: SimTime, until: SimTime) -> usize {
         let next = self.points.partition_point(|point| point.at_ns <= from);

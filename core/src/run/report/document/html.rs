@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{Document, Item, Part, Table, Verdict};
+use super::{Document, DocumentPart, ListItem, Rating, Table};
 use crate::base::escape;
 
 const STYLE: &str = include_str!("style.css");
@@ -19,25 +19,25 @@ pub fn html(document: &Document) -> String {
     );
     for part in &document.parts {
         match part {
-            Part::Heading(heading) => {
+            DocumentPart::Heading(heading) => {
                 let _ = writeln!(page, "<h2>{}</h2>", escape::html(heading));
             }
-            Part::Paragraph(paragraph) => {
+            DocumentPart::Paragraph(paragraph) => {
                 let _ = writeln!(page, "<p>{}</p>", escape::html(paragraph));
             }
-            Part::List(items) => {
+            DocumentPart::List(items) => {
                 page.push_str("<ul>\n");
                 for item in items {
                     list(&mut page, item);
                 }
                 page.push_str("</ul>\n");
             }
-            Part::Table(table) => write_table(&mut page, table),
-            Part::Commands(lines) => {
+            DocumentPart::Table(table) => write_table(&mut page, table),
+            DocumentPart::Commands(lines) => {
                 let _ = writeln!(page, "<pre>{}</pre>", escape::html(&lines.join("\n")));
             }
-            Part::Chart(chart) => page.push_str(&chart.svg()),
-            Part::Picture { svg, caption } => {
+            DocumentPart::Chart(chart) => page.push_str(&chart.svg()),
+            DocumentPart::Picture { svg, caption } => {
                 let caption = escape::html(caption);
                 let _ = writeln!(
                     page,
@@ -50,15 +50,15 @@ pub fn html(document: &Document) -> String {
     page
 }
 
-const fn class(verdict: Verdict) -> &'static str {
+const fn class(verdict: Rating) -> &'static str {
     match verdict {
-        Verdict::Good => "good",
-        Verdict::Warning => "warning",
-        Verdict::Bad => "bad",
+        Rating::Good => "good",
+        Rating::Warning => "warning",
+        Rating::Bad => "bad",
     }
 }
 
-fn list(page: &mut String, item: &Item) {
+fn list(page: &mut String, item: &ListItem) {
     let _ = match item.verdict {
         Some(verdict) => write!(page, "<li class=\"{}\">", class(verdict)),
         None => write!(page, "<li>"),

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{Document, Item, Part, Table, Verdict};
+use super::{Document, DocumentPart, ListItem, Rating, Table};
 
 /// Writes a document as GitHub-flavoured Markdown.
 pub fn markdown(document: &Document) -> String {
@@ -17,35 +17,35 @@ pub fn markdown(document: &Document) -> String {
     for part in document.written_parts() {
         text.push('\n');
         match part {
-            Part::Heading(heading) => {
+            DocumentPart::Heading(heading) => {
                 let _ = writeln!(text, "### {}", escaped(heading));
             }
-            Part::Paragraph(paragraph) => {
+            DocumentPart::Paragraph(paragraph) => {
                 let _ = writeln!(text, "{}", escaped(paragraph));
             }
-            Part::List(items) => items.iter().for_each(|item| list(&mut text, item)),
-            Part::Table(table) => write_table(&mut text, table),
-            Part::Commands(lines) => fenced(&mut text, "sh", lines),
-            Part::Chart(chart) => {
+            DocumentPart::List(items) => items.iter().for_each(|item| list(&mut text, item)),
+            DocumentPart::Table(table) => write_table(&mut text, table),
+            DocumentPart::Commands(lines) => fenced(&mut text, "sh", lines),
+            DocumentPart::Chart(chart) => {
                 let chart = chart.text(78);
                 let lines: Vec<String> = chart.lines().map(str::to_owned).collect();
                 fenced(&mut text, "text", &lines);
             }
-            Part::Picture { .. } => {}
+            DocumentPart::Picture { .. } => {}
         }
     }
     text
 }
 
-const fn sign(verdict: Verdict) -> &'static str {
+const fn sign(verdict: Rating) -> &'static str {
     match verdict {
-        Verdict::Good => "✅",
-        Verdict::Warning => "⚠️",
-        Verdict::Bad => "❌",
+        Rating::Good => "✅",
+        Rating::Warning => "⚠️",
+        Rating::Bad => "❌",
     }
 }
 
-fn list(text: &mut String, item: &Item) {
+fn list(text: &mut String, item: &ListItem) {
     text.push_str("- ");
     if let Some(verdict) = item.verdict {
         let _ = write!(text, "{} ", sign(verdict));

@@ -11,7 +11,7 @@ mod markdown;
 mod text;
 
 pub use annotations::annotations;
-pub use chart::{Chart, Line};
+pub use chart::{Chart, ChartRow};
 pub use html::html;
 pub use markdown::markdown;
 pub(crate) use text::wrap;
@@ -19,7 +19,7 @@ pub use text::{text, wrapped};
 
 /// Whether a result is good.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Verdict {
+pub enum Rating {
     /// Nothing is wrong.
     #[default]
     Good,
@@ -29,7 +29,7 @@ pub enum Verdict {
     Bad,
 }
 
-impl Verdict {
+impl Rating {
     /// The mark in front of a line of this kind.
     pub const fn mark(self) -> char {
         match self {
@@ -48,22 +48,22 @@ pub struct Document {
     /// The answer in one sentence.
     pub headline: String,
     /// Whether the answer is good.
-    pub verdict: Verdict,
+    pub verdict: Rating,
     /// The details, in reading order.
-    pub parts: Vec<Part>,
+    pub parts: Vec<DocumentPart>,
     /// Everything that was judged.
-    pub cases: Vec<Case>,
+    pub cases: Vec<TestCase>,
 }
 
 /// A part of a document.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum DocumentPart {
     /// A heading for the parts up to the next one.
     Heading(String),
     /// A paragraph.
     Paragraph(String),
     /// A list.
-    List(Vec<Item>),
+    List(Vec<ListItem>),
     /// A table.
     Table(Table),
     /// Commands to copy.
@@ -81,16 +81,16 @@ pub enum Part {
 
 /// An item of a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Item {
+pub struct ListItem {
     /// Whether it is good news.
-    pub verdict: Option<Verdict>,
+    pub verdict: Option<Rating>,
     /// The item.
     pub text: String,
     /// More about it, a line each.
     pub details: Vec<String>,
 }
 
-impl Item {
+impl ListItem {
     /// An item that is neither good nor bad news.
     pub fn new(text: impl Into<String>) -> Self {
         Self {
@@ -101,7 +101,7 @@ impl Item {
     }
 
     /// An item with a verdict.
-    pub fn judged(verdict: Verdict, text: impl Into<String>) -> Self {
+    pub fn judged(verdict: Rating, text: impl Into<String>) -> Self {
         Self {
             verdict: Some(verdict),
             ..Self::new(text)
@@ -146,20 +146,20 @@ impl Table {
 
 /// Something that was judged.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Case {
+pub struct TestCase {
     /// What was judged, such as the name of a service.
     pub name: String,
     /// The result.
-    pub verdict: Verdict,
+    pub verdict: Rating,
     /// What is wrong, and what would help; empty if nothing is.
     pub text: String,
     /// The file and line that it is about, if there is one.
-    pub place: Option<Place>,
+    pub place: Option<FileLocation>,
 }
 
 /// A place in a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct FileLocation {
     /// The path, as the caller wrote it.
     pub file: String,
     /// The line, from 1; `None` for the whole file.
@@ -168,10 +168,11 @@ pub struct Place {
 
 impl Document {
     /// The parts without drawings, and without headings that have nothing else below them.
-    fn written_parts(&self) -> impl Iterator<Item = &Part> {
+    fn written_parts(&self) -> impl Iterator<Item = &DocumentPart> {
         let parts = self.parts.iter().enumerate();
         parts.filter_map(|(index, part)| match (part, self.parts.get(index + 1)) {
-            (Part::Picture { .. }, _) | (Part::Heading(_), Some(Part::Picture { .. })) => None,
+            (DocumentPart::Picture { .. }, _)
+            | (DocumentPart::Heading(_), Some(DocumentPart::Picture { .. })) => None,
             _ => Some(part),
         })
     }

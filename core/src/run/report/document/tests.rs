@@ -19,7 +19,7 @@ fn example() -> Document {
     let chart = Chart {
         from: SimTime(10 * SECOND),
         until: SimTime(20 * SECOND),
-        lines: vec![Line {
+        lines: vec![ChartRow {
             name: "web".to_owned(),
             points: vec![
                 point(10, 3, 3),
@@ -32,35 +32,35 @@ fn example() -> Document {
     Document {
         title: "Plan of <shop>".to_owned(),
         headline: "One service is interrupted, and every other one keeps enough tasks.".to_owned(),
-        verdict: Verdict::Bad,
+        verdict: Rating::Bad,
         parts: vec![
-            Part::Table(table),
-            Part::Heading("Interrupted".to_owned()),
-            Part::List(vec![
-                Item::judged(Verdict::Bad, "shop_db: 5s, with @worker1")
+            DocumentPart::Table(table),
+            DocumentPart::Heading("Interrupted".to_owned()),
+            DocumentPart::List(vec![
+                ListItem::judged(Rating::Bad, "shop_db: 5s, with @worker1")
                     .with(["no suitable node (insufficient resources on 3 nodes)".to_owned()]),
-                Item::new("shop_web keeps 2 of 3"),
+                ListItem::new("shop_web keeps 2 of 3"),
             ]),
-            Part::Chart(chart),
-            Part::Commands(vec!["docker service ls # ```".to_owned()]),
-            Part::Picture {
+            DocumentPart::Chart(chart),
+            DocumentPart::Commands(vec!["docker service ls # ```".to_owned()]),
+            DocumentPart::Picture {
                 svg: "<svg/>".to_owned(),
                 caption: "the cluster".to_owned(),
             },
         ],
         cases: vec![
-            Case {
+            TestCase {
                 name: "shop_db: moved".to_owned(),
-                verdict: Verdict::Bad,
+                verdict: Rating::Bad,
                 text: "no node, 100%\nadd one".to_owned(),
-                place: Some(Place {
+                place: Some(FileLocation {
                     file: "shop,1.yml".to_owned(),
                     line: Some(7),
                 }),
             },
-            Case {
+            TestCase {
                 name: "shop_web".to_owned(),
-                verdict: Verdict::Good,
+                verdict: Rating::Good,
                 text: String::new(),
                 place: None,
             },
@@ -176,17 +176,17 @@ proptest! {
             title: name.clone(),
             headline: name.clone(),
             parts: vec![
-                Part::Heading(name.clone()),
-                Part::List(vec![Item::new(name.clone()).with([name.clone()])]),
-                Part::Commands(vec![name.clone()]),
+                DocumentPart::Heading(name.clone()),
+                DocumentPart::List(vec![ListItem::new(name.clone()).with([name.clone()])]),
+                DocumentPart::Commands(vec![name.clone()]),
             ],
             ..Document::default()
         };
         let empty = Document {
             parts: vec![
-                Part::Heading(String::new()),
-                Part::List(vec![Item::new("").with([String::new()])]),
-                Part::Commands(vec![String::new()]),
+                DocumentPart::Heading(String::new()),
+                DocumentPart::List(vec![ListItem::new("").with([String::new()])]),
+                DocumentPart::Commands(vec![String::new()]),
             ],
             ..Document::default()
         };

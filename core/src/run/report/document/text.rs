@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{Document, Item, Part, Table};
+use super::{Document, DocumentPart, ListItem, Table};
 
 /// Continuation lines of items and commands are indented by this much.
 const INDENT: &str = "    ";
@@ -19,19 +19,19 @@ pub fn text(document: &Document, width: usize) -> String {
             text.push('\n');
         }
         match part {
-            Part::Heading(heading) => {
+            DocumentPart::Heading(heading) => {
                 let _ = writeln!(text, "{heading}:");
             }
-            Part::Paragraph(paragraph) => wrap(&mut text, paragraph, "", "", width),
-            Part::List(items) => items.iter().for_each(|item| list(&mut text, item, width)),
-            Part::Table(table) => text.push_str(&aligned(table)),
-            Part::Commands(lines) => {
+            DocumentPart::Paragraph(paragraph) => wrap(&mut text, paragraph, "", "", width),
+            DocumentPart::List(items) => items.iter().for_each(|item| list(&mut text, item, width)),
+            DocumentPart::Table(table) => text.push_str(&aligned(table)),
+            DocumentPart::Commands(lines) => {
                 for line in lines {
                     let _ = writeln!(text, "  {line}");
                 }
             }
-            Part::Chart(chart) => text.push_str(&chart.text(width)),
-            Part::Picture { .. } => {}
+            DocumentPart::Chart(chart) => text.push_str(&chart.text(width)),
+            DocumentPart::Picture { .. } => {}
         }
     }
     text.push('\n');
@@ -40,7 +40,7 @@ pub fn text(document: &Document, width: usize) -> String {
     text
 }
 
-fn list(text: &mut String, item: &Item, width: usize) {
+fn list(text: &mut String, item: &ListItem, width: usize) {
     let mark = match item.verdict {
         Some(verdict) => format!("  {} ", verdict.mark()),
         None => "  ".to_owned(),

@@ -4,8 +4,8 @@
 //! back until any other line follows. If they are many, a summary replaces all but the last ones, which
 //! show where the loop stands.
 
-use super::{Kind, Line};
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _, VecDeque};
+use super::{EntryKind, TimelineEntry};
+use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _, VecDeque};
 use crate::base::ids::{ID_LENGTH, ServiceId};
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
@@ -31,7 +31,7 @@ pub(super) enum Repeat {
 }
 
 /// A line that is held back, with the tasks that it is about.
-type Held = (Line, Repeat, Vec<String>);
+type Held = (TimelineEntry, Repeat, Vec<String>);
 
 /// The loops of a run, and the lines that are held back.
 #[derive(Clone, Debug, Default)]
@@ -41,14 +41,14 @@ pub(super) struct Fold {
     held: VecDeque<Held>,
     /// The number of dropped lines, with the times of the first and the last.
     dropped: Option<(u64, SimTime, SimTime)>,
-    counts: Vec<Count>,
+    counts: Vec<FoldedCount>,
 }
 
 /// How often something happened in the dropped lines.
 #[derive(Clone, Debug)]
-struct Count {
+struct FoldedCount {
     what: Message,
-    kind: Kind,
+    kind: EntryKind,
     tasks: BTreeSet<String>,
     times: u64,
 }
@@ -108,7 +108,7 @@ impl Fold {
                     count.times += times;
                     count.tasks.extend(tasks);
                 }
-                None => self.counts.push(Count {
+                None => self.counts.push(FoldedCount {
                     what,
                     kind: line.kind,
                     tasks: tasks.into_iter().collect(),
@@ -119,14 +119,14 @@ impl Fold {
     }
 
     /// Appends the summary, if lines were dropped, and the lines that were held back.
-    pub(super) fn release(&mut self, lines: &mut Vec<Line>) {
+    pub(super) fn release(&mut self, lines: &mut Vec<TimelineEntry>) {
         if let Some((count, from, at)) = self.dropped.take() {
-            lines.push(Line::of_message(
+            lines.push(TimelineEntry::of_message(
                 at,
-                Kind::Change,
+                EntryKind::Change,
                 event::folded(count, Duration(from.0)),
             ));
-            for Count {
+            for FoldedCount {
                 what,
                 kind,
                 tasks,
@@ -140,7 +140,11 @@ impl Fold {
                 } else {
                     event::tasks(&tasks, what)
                 };
-                lines.push(Line::of_message(at, kind, event::repeated(what, times)));
+                lines.push(TimelineEntry::of_message(
+                    at,
+                    kind,
+                    event::repeated(what, times),
+                ));
             }
         }
         lines.extend(self.held.drain(..).map(|(line, ..)| line));

@@ -8,13 +8,14 @@ use crate::state::message::Message;
 /// An entry of the timeline.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Line {
+#[cfg_attr(feature = "schema", schemars(rename = "Line"))]
+pub struct TimelineEntry {
     /// The time of the event, in nanoseconds.
     #[serde(rename = "at_ns")]
     #[cfg_attr(feature = "schema", schemars(with = "u64"))]
     pub at: SimTime,
     /// The kind of event.
-    pub kind: Kind,
+    pub kind: EntryKind,
     /// The event as text. The output of a command can have several lines.
     pub text: String,
     /// The terminal of a command, its output and its exit code.
@@ -25,8 +26,8 @@ pub struct Line {
     pub message: Option<Message>,
 }
 
-impl Line {
-    pub(super) fn of_message(at: SimTime, kind: Kind, message: Message) -> Self {
+impl TimelineEntry {
+    pub(super) fn of_message(at: SimTime, kind: EntryKind, message: Message) -> Self {
         Self {
             at,
             kind,
@@ -41,7 +42,8 @@ impl Line {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
-pub enum Kind {
+#[cfg_attr(feature = "schema", schemars(rename = "Kind"))]
+pub enum EntryKind {
     /// A command was typed.
     Command,
     /// Output of a command.
@@ -62,7 +64,7 @@ pub enum Kind {
     Fails,
 }
 
-impl Kind {
+impl EntryKind {
     /// The character that marks lines of this kind.
     pub const fn mark(self) -> char {
         match self {

@@ -7,18 +7,18 @@ mod fold;
 mod line;
 mod names;
 
-pub use line::{Kind, Line};
+pub use line::{EntryKind, TimelineEntry};
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
 use super::traffic::Spell;
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::docker::cli::print::natural;
 use crate::run::scenario::Scenario;
-use crate::state::context::{RaftStep, Record, What};
+use crate::state::context::{RaftStep, Record, RecordKind};
 use crate::state::message::{Message, event, expect};
 use crate::state::model::{
     Node, NodeState, Service, ServiceMode, Task, TaskState, UpdateState, UpdateStatus, Volume,
@@ -26,13 +26,13 @@ use crate::state::model::{
 use crate::state::request_stats::Interval;
 use crate::state::store::{Change, Delta, Store};
 use fold::{Fold, Repeat};
-use names::Names;
+use names::ObjectNames;
 
 /// The middle of a command is left out if it has more lines than this.
 const TYPED_LINE_COUNT_MAX: usize = 8;
 
 /// The lines of a run. The texts of steps and expectations come from `scenario`.
-pub fn lines(records: &[Record], store: &Store, scenario: &Scenario) -> Vec<Line> {
+pub fn lines(records: &[Record], store: &Store, scenario: &Scenario) -> Vec<TimelineEntry> {
     lines_since(records, 0, |_| true, store, scenario)
 }
 
@@ -43,17 +43,17 @@ pub fn lines_since(
     is_told: impl Fn(&Record) -> bool,
     store: &Store,
     scenario: &Scenario,
-) -> Vec<Line> {
+) -> Vec<TimelineEntry> {
     let first = first.min(records.len());
-    let mut teller = Teller::resuming(records, first, store, scenario);
+    let mut timeline_builder = TimelineBuilder::resuming(records, first, store, scenario);
     for record in records[first..].iter().filter(|record| is_told(record)) {
-        teller.tell(record);
+        timeline_builder.tell(record);
     }
-    teller.finish()
+    timeline_builder.finish()
 }
 
 /// The lines as plain text. Lines of the same time show it once.
-pub fn text(lines: &[Line]) -> String {
+pub fn text(lines: &[TimelineEntry]) -> String {
     let mut text = String::new();
     let mut last = None;
     for line in lines {
@@ -74,7 +74,7 @@ pub fn text(lines: &[Line]) -> String {
 #[derive(Clone, Debug)]
 pub(crate) enum Piece {
     /// An event with a line of its own.
-    Line(Line),
+    Line(TimelineEntry),
     /// An event of a task or node that can share a line with equal ones.
     Shared(Pending),
 }
@@ -106,7 +106,7 @@ impl Piece {
 }
 
 /// Turns events into lines. Equal events share a line.
-pub(crate) fn together(pieces: impl IntoIterator<Item = Piece>) -> Vec<Line> {
+pub(crate) fn together(pieces: impl IntoIterator<Item = Piece>) -> Vec<TimelineEntry> {
     let mut lines = Vec::new();
     let mut shared: Vec<Pending> = Vec::new();
     for piece in pieces {
@@ -143,7 +143,7 @@ fn join(all: &mut [Pending], one: Pending) -> Option<Pending> {
 #[derive(Clone, Debug)]
 pub(crate) struct Pending {
     at: SimTime,
-    kind: Kind,
+    kind: EntryKind,
     /// The event without the names.
     what: Shared,
     names: Vec<String>,
@@ -159,8 +159,8 @@ enum Shared {
 }
 
 impl Pending {
-    fn into_line(mut self) -> Line {
-        Line::of_message(self.at, self.kind, self.message())
+    fn into_line(mut self) -> TimelineEntry {
+        TimelineEntry::of_message(self.at, self.kind, self.message())
     }
 
     fn message(&mut self) -> Message {
@@ -179,12 +179,12 @@ impl Pending {
 
 /// Turns the records of a run into lines one by one, in order, also during the run.
 #[derive(Clone, Debug)]
-pub struct Teller<'s> {
+pub struct TimelineBuilder<'s> {
     scenario: &'s Scenario,
-    names: Names,
+    names: ObjectNames,
     /// The number of steps whose notes have been added.
     steps_noted: usize,
-    lines: Vec<Line>,
+    lines: Vec<TimelineEntry>,
     /// Managers whose campaign has been reported since the last leader was elected.
     campaigning: BTreeSet<NodeId>,
     /// Events that can still be merged with later ones.
@@ -199,12 +199,12 @@ pub struct Teller<'s> {
     swarm: Option<u32>,
 }
 
-impl<'s> Teller<'s> {
+impl<'s> TimelineBuilder<'s> {
     /// Starts a timeline. The texts of steps and expectations come from `scenario`.
     pub fn new(scenario: &'s Scenario) -> Self {
         Self {
             scenario,
-            names: Names::default(),
+            names: ObjectNames::default(),
             steps_noted: 0,
             lines: Vec::new(),
             campaigning: BTreeSet::new(),
@@ -223,13 +223,13 @@ impl<'s> Teller<'s> {
         store: &Store,
         scenario: &'s Scenario,
     ) -> Self {
-        let mut teller = Self::new(scenario).folding();
-        teller.names = Names::of(records, store);
+        let mut timeline_builder = Self::new(scenario).folding();
+        timeline_builder.names = ObjectNames::of(records, store);
         if let Some(told_up_to) = records[..first].last().map(|record| record.at) {
             let steps = scenario.steps.iter();
-            teller.steps_noted = steps.take_while(|step| step.at <= told_up_to).count();
+            timeline_builder.steps_noted = steps.take_while(|step| step.at <= told_up_to).count();
         }
-        teller
+        timeline_builder
     }
 
     /// Replaces the lines of long restart loops by a summary.
@@ -240,7 +240,7 @@ impl<'s> Teller<'s> {
     }
 
     /// Adds the next record and returns the lines that are complete.
-    pub fn see(&mut self, record: &Record) -> impl Iterator<Item = Line> {
+    pub fn see(&mut self, record: &Record) -> impl Iterator<Item = TimelineEntry> {
         self.names.see(record);
         self.tell(record);
         self.lines.drain(..)
@@ -257,7 +257,7 @@ impl<'s> Teller<'s> {
     }
 
     /// Returns the remaining lines after the last record.
-    pub fn finish(mut self) -> Vec<Line> {
+    pub fn finish(mut self) -> Vec<TimelineEntry> {
         for (client, spell) in std::mem::take(&mut self.failing) {
             self.tell_spell(client, &spell, self.now);
         }
@@ -265,9 +265,9 @@ impl<'s> Teller<'s> {
         self.lines
     }
 
-    fn push(&mut self, at: SimTime, kind: Kind, text: String) {
+    fn push(&mut self, at: SimTime, kind: EntryKind, text: String) {
         self.flush();
-        self.lines.push(Line {
+        self.lines.push(TimelineEntry {
             at,
             kind,
             text,
@@ -276,14 +276,17 @@ impl<'s> Teller<'s> {
         });
     }
 
-    fn push_message(&mut self, at: SimTime, kind: Kind, message: Message) {
+    fn push_message(&mut self, at: SimTime, kind: EntryKind, message: Message) {
         self.flush();
-        self.lines
-            .push(Line::of_message(at, kind, in_swarm(self.swarm, message)));
+        self.lines.push(TimelineEntry::of_message(
+            at,
+            kind,
+            in_swarm(self.swarm, message),
+        ));
     }
 
     /// Adds a line of a terminal.
-    fn print(&mut self, terminal: u32, kind: Kind, text: String) {
+    fn print(&mut self, terminal: u32, kind: EntryKind, text: String) {
         self.push(self.now, kind, text);
         if let Some(line) = self.lines.last_mut() {
             line.terminal = Some(terminal);
@@ -302,7 +305,7 @@ impl<'s> Teller<'s> {
     fn flush_pending(&mut self) {
         for mut pending in self.pending.drain(..) {
             let message = in_swarm(self.swarm, pending.message());
-            let line = Line::of_message(pending.at, pending.kind, message);
+            let line = TimelineEntry::of_message(pending.at, pending.kind, message);
             match (&mut self.fold, pending.repeat) {
                 (Some(fold), Some(repeat)) => fold.hold((line, repeat, pending.names)),
                 (Some(fold), None) if fold.is_holding() => {
@@ -319,34 +322,34 @@ impl<'s> Teller<'s> {
         self.now = at;
         let scenario = self.scenario;
         let swarm = match record.what {
-            What::OtherSwarm { swarm, .. } => Some(swarm),
+            RecordKind::OtherSwarm { swarm, .. } => Some(swarm),
             _ => None,
         };
         if swarm != self.swarm {
             self.flush_pending();
             self.swarm = swarm;
         }
-        if !matches!(record.what, What::Change(_)) {
+        if !matches!(record.what, RecordKind::Change(_)) {
             while let Some(step) = scenario.steps.get(self.steps_noted)
                 && step.at <= at
             {
                 self.steps_noted += 1;
                 if let Some(note) = &step.note {
-                    self.push(step.at, Kind::Note, note.trim().to_owned());
+                    self.push(step.at, EntryKind::Note, note.trim().to_owned());
                 }
             }
         }
         match &record.what {
-            What::Change(change) | What::OtherSwarm { change, .. } => match change {
+            RecordKind::Change(change) | RecordKind::OtherSwarm { change, .. } => match change {
                 Change::Task(delta) => self.tell_task(at, delta),
                 Change::Node(delta) => self.tell_node(at, delta),
                 Change::Service(delta) => self.tell_service(at, delta),
                 Change::Volume(delta) => self.tell_volume(at, delta),
                 _ => {}
             },
-            What::Exit { code: 0, .. } => {}
-            What::Traffic(interval) => self.tell_traffic(at, interval),
-            What::Command {
+            RecordKind::Exit { code: 0, .. } => {}
+            RecordKind::Traffic(interval) => self.tell_traffic(at, interval),
+            RecordKind::Command {
                 process,
                 node,
                 host,
@@ -355,32 +358,37 @@ impl<'s> Teller<'s> {
                 let host = host.as_deref().unwrap_or("?");
                 let node = node.map_or(host, |node| self.names.node(node));
                 let text = format!("{node}$ {}", shortened(line.trim()));
-                self.print(*process, Kind::Command, text);
+                self.print(*process, EntryKind::Command, text);
             }
-            What::Output {
+            RecordKind::Output {
                 process,
                 is_error,
                 text,
             } => {
-                let kind = if *is_error { Kind::Error } else { Kind::Output };
+                let kind = if *is_error {
+                    EntryKind::Error
+                } else {
+                    EntryKind::Output
+                };
                 self.print(*process, kind, text.trim_end().to_owned());
             }
-            What::Exit { process, code } => {
-                self.print(*process, Kind::Error, format!("exit code {code}"));
+            RecordKind::Exit { process, code } => {
+                self.print(*process, EntryKind::Error, format!("exit code {code}"));
             }
-            What::Fault { what, .. } => self.push_message(at, Kind::Fault, what.clone()),
-            What::Raft { node, term, step } => self.tell_raft(at, *node, *term, *step),
-            What::Expectation { index, holds, seen } => {
+            RecordKind::Fault { what, .. } => self.push_message(at, EntryKind::Fault, what.clone()),
+            RecordKind::Raft { node, term, step } => self.tell_raft(at, *node, *term, *step),
+            RecordKind::Expectation { index, holds, seen } => {
                 let Some(expectation) = scenario.expectations.get(*index as usize) else {
                     return;
                 };
                 let (claim, seen) = (expectation.claim.message(), seen.clone());
                 let (kind, message) = match (holds, &expectation.why) {
-                    (true, _) => (Kind::Holds, claim),
-                    (false, None) => (Kind::Fails, expect::fails(claim, seen)),
-                    (false, Some(why)) => {
-                        (Kind::Fails, expect::fails_though(claim, seen, why.trim()))
-                    }
+                    (true, _) => (EntryKind::Holds, claim),
+                    (false, None) => (EntryKind::Fails, expect::fails(claim, seen)),
+                    (false, Some(why)) => (
+                        EntryKind::Fails,
+                        expect::fails_though(claim, seen, why.trim()),
+                    ),
                 };
                 self.push_message(at, kind, message);
             }
@@ -392,12 +400,12 @@ impl<'s> Teller<'s> {
         let name = self.names.node(node).to_owned();
         let (kind, message) = match step {
             RaftStep::Campaigns if !self.campaigning.insert(node) => return,
-            RaftStep::Campaigns => (Kind::Trouble, event::manager_campaigns(&name, term)),
+            RaftStep::Campaigns => (EntryKind::Trouble, event::manager_campaigns(&name, term)),
             RaftStep::Leads => {
                 self.campaigning.clear();
-                (Kind::Change, event::manager_leads(&name, term))
+                (EntryKind::Change, event::manager_leads(&name, term))
             }
-            RaftStep::StepsDown => (Kind::Trouble, event::manager_steps_down(&name)),
+            RaftStep::StepsDown => (EntryKind::Trouble, event::manager_steps_down(&name)),
         };
         self.push_message(at, kind, message);
     }
@@ -427,7 +435,7 @@ impl<'s> Teller<'s> {
         let client = self.scenario.traffic.get(client as usize);
         let name = client.map_or("?", |client| client.name.as_str());
         self.flush_pending();
-        let line = Line::of_message(at, Kind::Trouble, spell.message(name));
+        let line = TimelineEntry::of_message(at, EntryKind::Trouble, spell.message(name));
         match self.fold.as_mut().filter(|fold| fold.is_holding()) {
             Some(fold) => fold.hold((
                 line,
@@ -463,7 +471,7 @@ impl<'s> Teller<'s> {
             if let Some(fold) = &mut self.fold {
                 fold.reset(service.id);
             }
-            self.push_message(at, Kind::Change, message);
+            self.push_message(at, EntryKind::Change, message);
         }
         if let Delta::Updated { old, new } = delta
             && let Some(status) = &new.update_status
@@ -476,12 +484,13 @@ impl<'s> Teller<'s> {
     /// Reports a new state of an update.
     fn tell_update(&mut self, at: SimTime, name: &str, status: &UpdateStatus) {
         let (kind, message) = match status.state {
-            UpdateState::Updating => (Kind::Change, event::update_begins(name)),
-            UpdateState::Completed => (Kind::Change, event::update_completed(name)),
-            UpdateState::Paused | UpdateState::RollbackStarted | UpdateState::RollbackPaused => {
-                (Kind::Trouble, event::update_stopped(name, &status.message))
-            }
-            UpdateState::RollbackCompleted => (Kind::Change, event::rollback_completed(name)),
+            UpdateState::Updating => (EntryKind::Change, event::update_begins(name)),
+            UpdateState::Completed => (EntryKind::Change, event::update_completed(name)),
+            UpdateState::Paused | UpdateState::RollbackStarted | UpdateState::RollbackPaused => (
+                EntryKind::Trouble,
+                event::update_stopped(name, &status.message),
+            ),
+            UpdateState::RollbackCompleted => (EntryKind::Change, event::rollback_completed(name)),
         };
         self.push_message(at, kind, message);
     }
@@ -492,20 +501,22 @@ impl<'s> Teller<'s> {
         match delta {
             // Nodes that exist from the start are not reported.
             Delta::Created(_) if at == SimTime::ZERO => {}
-            Delta::Created(_) => self.push_message(at, Kind::Change, event::node_joined(name)),
-            Delta::Deleted(_) => self.push_message(at, Kind::Trouble, event::node_removed(name)),
+            Delta::Created(_) => self.push_message(at, EntryKind::Change, event::node_joined(name)),
+            Delta::Deleted(_) => {
+                self.push_message(at, EntryKind::Trouble, event::node_removed(name))
+            }
             Delta::Updated { old, new } => {
                 if old.spec.availability != new.spec.availability {
                     let availability = new.spec.availability.as_str();
                     let message = event::node_availability(name, availability);
-                    self.push_message(at, Kind::Change, message);
+                    self.push_message(at, EntryKind::Change, message);
                 }
                 if old.status.state != new.status.state {
                     let state = new.status.state;
                     let reason = new.status.message.to_string();
                     let kind = match state {
-                        NodeState::Ready => Kind::Change,
-                        _ => Kind::Trouble,
+                        NodeState::Ready => EntryKind::Change,
+                        _ => EntryKind::Trouble,
                     };
                     self.gather(
                         at,
@@ -518,7 +529,7 @@ impl<'s> Teller<'s> {
                 let labels = |node: &Node| node.spec.annotations.labels.clone();
                 if labels(old) != labels(new) {
                     let labels = format!("{:?}", labels(new));
-                    self.push_message(at, Kind::Change, event::node_labels(name, &labels));
+                    self.push_message(at, EntryKind::Change, event::node_labels(name, &labels));
                 }
             }
         }
@@ -539,17 +550,17 @@ impl<'s> Teller<'s> {
             }
             Delta::Updated { .. } => return,
         };
-        self.push_message(at, Kind::Change, message);
+        self.push_message(at, EntryKind::Change, message);
     }
 
     fn tell_task(&mut self, at: SimTime, delta: &Delta<Task>) {
         let task = delta.object();
         let told = match delta {
             Delta::Created(task) if task.desired_state == TaskState::Ready => {
-                Some((Kind::Change, event::created_to_wait()))
+                Some((EntryKind::Change, event::created_to_wait()))
             }
-            Delta::Created(_) => Some((Kind::Change, event::created())),
-            Delta::Deleted(_) => Some((Kind::Change, event::deleted())),
+            Delta::Created(_) => Some((EntryKind::Change, event::created())),
+            Delta::Deleted(_) => Some((EntryKind::Change, event::deleted())),
             Delta::Updated { old, new } => self.describe(old, new),
         };
         let Some((kind, what)) = told else { return };
@@ -562,7 +573,7 @@ impl<'s> Teller<'s> {
     fn gather(
         &mut self,
         at: SimTime,
-        kind: Kind,
+        kind: EntryKind,
         what: Shared,
         name: String,
         repeat: Option<Repeat>,
@@ -583,7 +594,7 @@ impl<'s> Teller<'s> {
     }
 
     /// The event of a changed task, if it deserves a line.
-    fn describe(&self, old: &Task, new: &Task) -> Option<(Kind, Message)> {
+    fn describe(&self, old: &Task, new: &Task) -> Option<(EntryKind, Message)> {
         let state = new.status.state;
         if old.desired_state != new.desired_state {
             let what = match new.desired_state {
@@ -592,22 +603,24 @@ impl<'s> Teller<'s> {
                 TaskState::Remove => event::remove(),
                 other => event::desired(other),
             };
-            return Some((Kind::Change, what));
+            return Some((EntryKind::Change, what));
         }
         if !new.status.err.is_empty() && old.status.err != new.status.err {
-            return Some((Kind::Trouble, event::error(state, &new.status.err)));
+            return Some((EntryKind::Trouble, event::error(state, &new.status.err)));
         }
         if old.status.state == state {
             return None;
         }
         let node = new.node_id.map_or("?", |node| self.names.node(node));
         match state {
-            TaskState::Assigned => Some((Kind::Change, event::assigned(node))),
-            TaskState::Running => Some((Kind::Change, event::running(node))),
+            TaskState::Assigned => Some((EntryKind::Change, event::assigned(node))),
+            TaskState::Running => Some((EntryKind::Change, event::running(node))),
             TaskState::Failed | TaskState::Rejected | TaskState::Orphaned => {
-                Some((Kind::Trouble, event::ended(state, node)))
+                Some((EntryKind::Trouble, event::ended(state, node)))
             }
-            TaskState::Complete | TaskState::Shutdown => Some((Kind::Change, event::state(state))),
+            TaskState::Complete | TaskState::Shutdown => {
+                Some((EntryKind::Change, event::state(state)))
+            }
             // The states in between are details of the agent.
             _ => None,
         }

@@ -4,18 +4,18 @@ use std::sync::Arc;
 
 use crate::base::collections::BTreeMap;
 use crate::base::ids::{NodeId, ServiceId};
-use crate::state::context::{Record, What};
+use crate::state::context::{Record, RecordKind};
 use crate::state::model::{Node, Service, Task};
 use crate::state::store::{Change, Delta, Store};
 
 /// The names of services and nodes, including removed ones.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Names {
+pub(super) struct ObjectNames {
     services: BTreeMap<ServiceId, Arc<Service>>,
     nodes: BTreeMap<NodeId, Arc<Node>>,
 }
 
-impl Names {
+impl ObjectNames {
     /// The names of all current and removed services and nodes.
     pub(super) fn of(records: &[Record], store: &Store) -> Self {
         let mut names = Self::default();
@@ -26,10 +26,10 @@ impl Names {
             names.nodes.insert(node.id, Arc::clone(node));
         }
         for record in records {
-            if let What::Change(
+            if let RecordKind::Change(
                 Change::Service(Delta::Deleted(_)) | Change::Node(Delta::Deleted(_)),
             )
-            | What::OtherSwarm { .. } = &record.what
+            | RecordKind::OtherSwarm { .. } = &record.what
             {
                 names.see(record);
             }
@@ -39,7 +39,8 @@ impl Names {
 
     /// Adds the names in a record.
     pub(super) fn see(&mut self, record: &Record) {
-        let (What::Change(change) | What::OtherSwarm { change, .. }) = &record.what else {
+        let (RecordKind::Change(change) | RecordKind::OtherSwarm { change, .. }) = &record.what
+        else {
             return;
         };
         match change {

@@ -8,7 +8,7 @@ use std::net::{IpAddr, Ipv4Addr};
 use serde::de::{self, Deserializer, SeqAccess, Visitor};
 use serde::{Deserialize, Serialize};
 
-use super::check::{Checker, Names};
+use super::check::{Checker, DefinedNames};
 use super::running::TasksFile;
 use super::{NODE_COUNT_MAX, NodeSetup};
 use crate::base::collections::{BTreeMap, BTreeSet};
@@ -212,7 +212,7 @@ pub(super) fn lower(
     tree: Option<NodeRef<'_>>,
     checker: &mut Checker<'_>,
 ) -> Vec<NodeSetup> {
-    let mut builder = Builder {
+    let mut builder = ClusterBuilder {
         checker,
         counters: BTreeMap::new(),
         nodes: Vec::new(),
@@ -242,7 +242,7 @@ pub(super) fn lower(
     nodes
 }
 
-struct Builder<'c, 'd> {
+struct ClusterBuilder<'c, 'd> {
     checker: &'c mut Checker<'d>,
     /// The last number used for each name prefix.
     counters: BTreeMap<String, u32>,
@@ -250,7 +250,7 @@ struct Builder<'c, 'd> {
     is_full: bool,
 }
 
-impl Builder<'_, '_> {
+impl ClusterBuilder<'_, '_> {
     fn add_all(&mut self, list: &[NodeFile], tree: Option<NodeRef<'_>>, role: Option<NodeRole>) {
         let trees = tree.into_iter().flat_map(NodeRef::elements);
         for (file, tree) in list.iter().zip(trees) {
@@ -451,7 +451,7 @@ fn hand_out_addresses(nodes: &mut [NodeSetup], checker: &mut Checker<'_>) {
 }
 
 /// Checks that names are unique and that there is a manager.
-pub(super) fn check(nodes: &[NodeSetup], span: Span, checker: &mut Checker<'_>) -> Names {
+pub(super) fn check(nodes: &[NodeSetup], span: Span, checker: &mut Checker<'_>) -> DefinedNames {
     let mut first: BTreeMap<&str, Span> = BTreeMap::new();
     for node in nodes {
         match first.get(node.name.as_str()) {
@@ -485,5 +485,5 @@ pub(super) fn check(nodes: &[NodeSetup], span: Span, checker: &mut Checker<'_>) 
         );
         checker.error(Code::EvenManagers, span, message);
     }
-    Names::new(nodes)
+    DefinedNames::new(nodes)
 }

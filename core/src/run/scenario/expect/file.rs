@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::moment::{Deadline, Moment, WindowFile};
+use super::moment::{Deadline, TimeOrEnd, WindowFile};
 use super::{
     Claim, Expectation, NodeClaim, OutputClaim, PageClaim, ServiceClaim, TaskClaim, TrafficClaim,
     When,
@@ -11,7 +11,7 @@ use crate::base::diagnostic::{Code, quoted_list};
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
 use crate::base::yaml::NodeRef;
-use crate::run::scenario::check::{Checker, Names};
+use crate::run::scenario::check::{Checker, DefinedNames};
 use crate::run::scenario::lesson::{ENGLISH, Translated};
 use crate::run::scenario::predicate::{Count, Reserved, Roles, TextMatch};
 use crate::state::model::{Availability, NodeState, TaskState, UpdateState};
@@ -25,7 +25,7 @@ use crate::state::model::{Availability, NodeState, TaskState, UpdateState};
 pub(in crate::run::scenario) struct ExpectFile {
     /// The claim holds at this time: a time since the start of the run, or `end`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    at: Option<Moment>,
+    at: Option<TimeOrEnd>,
     /// The claim holds at least once up to this time, or in this period.
     #[serde(skip_serializing_if = "Option::is_none")]
     eventually: Option<Deadline>,
@@ -162,7 +162,7 @@ pub(in crate::run::scenario) struct ExpectFile {
 pub(in crate::run::scenario) fn lower(
     files: &[ExpectFile],
     tree: Option<NodeRef<'_>>,
-    names: &Names,
+    names: &DefinedNames,
     checker: &mut Checker<'_>,
 ) -> Vec<Expectation> {
     let trees = tree.into_iter().flat_map(NodeRef::elements);
@@ -176,7 +176,7 @@ pub(in crate::run::scenario) fn lower(
 pub(in crate::run::scenario) fn lower_one(
     file: &ExpectFile,
     tree: Option<NodeRef<'_>>,
-    names: &Names,
+    names: &DefinedNames,
     checker: &mut Checker<'_>,
 ) -> Option<Expectation> {
     let tree = tree?;
@@ -208,7 +208,7 @@ pub(in crate::run::scenario) fn lower_one(
 struct Reading<'a, 'd> {
     file: &'a ExpectFile,
     tree: NodeRef<'a>,
-    names: &'a Names,
+    names: &'a DefinedNames,
     checker: &'a mut Checker<'d>,
 }
 
@@ -276,10 +276,10 @@ impl Reading<'_, '_> {
             return None;
         }
         match (file.at, file.eventually, file.always) {
-            (Some(Moment::At(at)), ..) => {
+            (Some(TimeOrEnd::At(at)), ..) => {
                 self.checker.time(Some(at), self.tree, first).map(When::At)
             }
-            (Some(Moment::End), ..) => Some(When::End),
+            (Some(TimeOrEnd::End), ..) => Some(When::End),
             (None, Some(Deadline::By(limit)), _) => self
                 .checker
                 .time(Some(limit), self.tree, first)
@@ -566,8 +566,8 @@ pub(in crate::run::scenario) fn raise(
         to: to.map(Into::into),
     };
     match expectation.when {
-        When::At(at) => file.at = Some(Moment::At(at.into())),
-        When::End => file.at = Some(Moment::End),
+        When::At(at) => file.at = Some(TimeOrEnd::At(at.into())),
+        When::End => file.at = Some(TimeOrEnd::End),
         When::Eventually(limit) => file.eventually = Some(Deadline::By(limit.into())),
         When::Within { from, to } => file.eventually = Some(Deadline::Within(window(from, to))),
         When::Always { from, to } => file.always = Some(window(from, to)),

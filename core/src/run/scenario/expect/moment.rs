@@ -24,27 +24,27 @@ pub(super) struct WindowFile {
 
 /// A time since the start of the run, or its end.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Moment {
+pub(super) enum TimeOrEnd {
     At(Time),
     End,
 }
 
-impl<'de> Deserialize<'de> for Moment {
+impl<'de> Deserialize<'de> for TimeOrEnd {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         struct Reader;
 
         impl Visitor<'_> for Reader {
-            type Value = Moment;
+            type Value = TimeOrEnd;
 
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("a time such as `10s`, or `end`")
             }
 
-            fn visit_str<E: de::Error>(self, text: &str) -> Result<Moment, E> {
+            fn visit_str<E: de::Error>(self, text: &str) -> Result<TimeOrEnd, E> {
                 if text == "end" {
-                    return Ok(Moment::End);
+                    return Ok(TimeOrEnd::End);
                 }
-                Time::parse(text).map(Moment::At)
+                Time::parse(text).map(TimeOrEnd::At)
             }
         }
 
@@ -52,7 +52,7 @@ impl<'de> Deserialize<'de> for Moment {
     }
 }
 
-impl Serialize for Moment {
+impl Serialize for TimeOrEnd {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
             Self::At(time) => time.serialize(serializer),
@@ -62,7 +62,7 @@ impl Serialize for Moment {
 }
 
 #[cfg(feature = "schema")]
-impl schemars::JsonSchema for Moment {
+impl schemars::JsonSchema for TimeOrEnd {
     fn schema_name() -> std::borrow::Cow<'static, str> {
         "Moment".into()
     }

@@ -5,7 +5,7 @@
 use expect_test::expect;
 
 use super::check;
-use crate::base::diagnostic::Source;
+use crate::base::diagnostic::SourceText;
 use crate::run::scenario::{Action, Scenario};
 
 #[test]
@@ -257,7 +257,7 @@ fn lines_of_steps_can_be_pointed_into() {
         panic!("{step:?}");
     };
     let at = line.find("--nmae").expect("the flag");
-    let span = step.place.locate(&Source::new(text), at, at + 6);
+    let span = step.place.locate(&SourceText::new(text), at, at + 6);
     assert_eq!((span.line, span.column), (5, 9));
     assert_eq!(&text[span.range()], "--nmae");
 }

@@ -18,23 +18,23 @@ use crate::swarm::Swarm;
 
 /// Whether a claim holds now.
 pub(super) fn holds(stage: &Stage, claim: &Claim) -> bool {
-    let mut report = Report::default();
+    let mut report = ClaimReport::default();
     compare(stage, claim, &mut report);
     report.holds
 }
 
 /// Whether a claim holds now, and the observed values.
 pub(super) fn look(stage: &Stage, claim: &Claim) -> (bool, Message) {
-    let mut report = Report {
+    let mut report = ClaimReport {
         seen: Some(Vec::new()),
-        ..Report::default()
+        ..ClaimReport::default()
     };
     compare(stage, claim, &mut report);
     (report.holds, message::seen(report.seen.unwrap_or_default()))
 }
 
 /// Compares a claim with the current state of the swarm.
-fn compare(stage: &Stage, claim: &Claim, report: &mut Report) {
+fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
     let swarm = &stage.swarm;
     let store = &swarm.kernel.store;
     match claim {
@@ -96,7 +96,12 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut Report) {
     }
 }
 
-fn look_at_properties(store: &Store, service: &Service, claim: &ServiceClaim, report: &mut Report) {
+fn look_at_properties(
+    store: &Store,
+    service: &Service,
+    claim: &ServiceClaim,
+    report: &mut ClaimReport,
+) {
     if let Some(exists) = claim.exists {
         report.value(exists, message::exists);
     }
@@ -145,7 +150,7 @@ fn look_at_properties(store: &Store, service: &Service, claim: &ServiceClaim, re
     }
 }
 
-fn look_at_node(store: &Store, claim: &NodeClaim, report: &mut Report) {
+fn look_at_node(store: &Store, claim: &NodeClaim, report: &mut ClaimReport) {
     // A machine that left and rejoined has several nodes; the newest one counts.
     let found = store.nodes().rfind(|node| node.hostname() == claim.node);
     if let Some(roles) = &claim.role {
@@ -167,7 +172,7 @@ fn look_at_node(store: &Store, claim: &NodeClaim, report: &mut Report) {
     report.word("availability", claim.availability, &node.spec.availability);
 }
 
-fn look_at_page(stage: &Stage, claim: &PageClaim, report: &mut Report) {
+fn look_at_page(stage: &Stage, claim: &PageClaim, report: &mut ClaimReport) {
     let host = claim.address.split('/').next().unwrap_or_default();
     let address = match host.parse::<u32>() {
         Ok(_) => format!("127.0.0.1:{}", claim.address),
@@ -187,7 +192,7 @@ fn look_at_page(stage: &Stage, claim: &PageClaim, report: &mut Report) {
     );
 }
 
-fn look_at_traffic(swarm: &Swarm, claim: &TrafficClaim, report: &mut Report) {
+fn look_at_traffic(swarm: &Swarm, claim: &TrafficClaim, report: &mut ClaimReport) {
     let mut clients = swarm.traffic.sums();
     let Some((_, sums)) = clients.find(|(name, _)| *name == claim.client) else {
         return report.text("client", false, "");
@@ -254,12 +259,12 @@ pub(in crate::run::simulation) fn newest_task<'s>(
 
 /// Collects whether all parts of a claim hold and, if requested, the observed values, such as `running 2,
 /// pending 1`.
-struct Report {
+struct ClaimReport {
     holds: bool,
     seen: Option<Vec<Message>>,
 }
 
-impl Default for Report {
+impl Default for ClaimReport {
     fn default() -> Self {
         Self {
             holds: true,
@@ -268,7 +273,7 @@ impl Default for Report {
     }
 }
 
-impl Report {
+impl ClaimReport {
     fn missing(&mut self, what: impl FnOnce() -> Message) {
         self.value(false, what);
     }

@@ -10,11 +10,11 @@ pub(super) use claims::newest_task;
 use claims::{holds, look};
 
 use super::stage::Stage;
-use crate::base::collections::{BTreeMap, BTreeSet, FlatSet, Order as _};
+use crate::base::collections::{BTreeMap, BTreeSet, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
 use crate::base::time::SimTime;
 use crate::run::scenario::{Claim, Expectation, When};
-use crate::state::context::What;
+use crate::state::context::RecordKind;
 use crate::state::message::{Message, expect as message};
 use crate::state::model::Version;
 use crate::state::store::Stamp;
@@ -25,7 +25,7 @@ use crate::swarm::Swarm;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Judgement {
     /// The result.
-    pub outcome: Outcome,
+    pub outcome: ExpectationOutcome,
     /// When it was decided.
     #[serde(rename = "at_ns")]
     pub at: Option<SimTime>,
@@ -42,7 +42,8 @@ pub struct Judgement {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
-pub enum Outcome {
+#[cfg_attr(feature = "schema", schemars(rename = "Outcome"))]
+pub enum ExpectationOutcome {
     /// Not decided yet.
     Open,
     /// It holds.
@@ -62,13 +63,13 @@ pub(super) struct Expectations {
     seen: Option<Version>,
     /// For `always` expectations that currently do not hold: since when, by index.
     failing: BTreeMap<usize, SimTime>,
-    watched: Watched,
+    watched: WatchedExpectations,
 }
 
 /// The `always` and `eventually` expectations by what can change their result, so that a change only
 /// costs an evaluation of those that it concerns.
 #[derive(Clone, Debug, Default)]
-struct Watched {
+struct WatchedExpectations {
     /// To be evaluated at the next change, in any order and possibly repeated.
     open: Vec<usize>,
     /// Those whose result only depends on one service, with the time until which it is known.
@@ -81,7 +82,7 @@ struct Watched {
     touched: Vec<ServiceId>,
 }
 
-impl Watched {
+impl WatchedExpectations {
     /// Evaluates everything at the next change.
     fn open_all(&mut self) {
         for indexes in self.by_service.values_mut() {
@@ -147,7 +148,7 @@ const NO_SERVICE: ServiceId = ServiceId(u32::MAX);
 impl Expectations {
     pub(super) fn new(expectations: &[Expectation]) -> Self {
         let open = Judgement {
-            outcome: Outcome::Open,
+            outcome: ExpectationOutcome::Open,
             at: None,
             seen: String::new(),
             observed: message::seen(Vec::new()),
@@ -171,9 +172,9 @@ impl Expectations {
             due,
             seen: None,
             failing: BTreeMap::new(),
-            watched: Watched {
+            watched: WatchedExpectations {
                 open: (0..expectations.len()).collect(),
-                ..Watched::default()
+                ..WatchedExpectations::default()
             },
         }
     }
@@ -195,7 +196,7 @@ impl Expectations {
         let Some((_, index)) = self.due.pop() else {
             return;
         };
-        if self.judgements[index].outcome != Outcome::Open {
+        if self.judgements[index].outcome != ExpectationOutcome::Open {
             // Already failed; only the time during which it fails was still being counted.
             return self.count_failing(index, at, true);
         }
@@ -228,12 +229,13 @@ impl Expectations {
             let expectation = &expectations[index];
             let outcome = self.judgements[index].outcome;
             let (from, to) = match (expectation.when, outcome) {
-                (When::Always { to, .. }, Outcome::Fails) => (None, to),
-                (When::Eventually(by), Outcome::Open) => (None, Some(by)),
+                (When::Always { to, .. }, ExpectationOutcome::Fails) => (None, to),
+                (When::Eventually(by), ExpectationOutcome::Open) => (None, Some(by)),
                 // At `from` itself, the claim is evaluated after all events of that moment.
-                (When::Always { from, to } | When::Within { from, to }, Outcome::Open) => {
-                    (Some(from), to)
-                }
+                (
+                    When::Always { from, to } | When::Within { from, to },
+                    ExpectationOutcome::Open,
+                ) => (Some(from), to),
                 _ => continue,
             };
             if to.is_some_and(|to| now > to) {
@@ -249,7 +251,7 @@ impl Expectations {
             let holds = holds(stage, &expectation.claim);
             self.watched.note(&stage.swarm, index, &expectation.claim);
             match (expectation.when, outcome) {
-                (_, Outcome::Fails) => self.count_failing(index, now, holds),
+                (_, ExpectationOutcome::Fails) => self.count_failing(index, now, holds),
                 (When::Eventually(_) | When::Within { .. }, _) if holds => {
                     self.settle(stage, index);
                 }
@@ -285,7 +287,7 @@ impl Expectations {
     /// Ends the run: evaluates everything that is still open.
     pub(super) fn finish(&mut self, stage: &mut Stage) {
         for index in 0..self.list.len() {
-            if self.judgements[index].outcome == Outcome::Open {
+            if self.judgements[index].outcome == ExpectationOutcome::Open {
                 self.settle(stage, index);
             }
             self.count_failing(index, stage.swarm.kernel.now, true);
@@ -313,9 +315,9 @@ impl Expectations {
             look(stage, claim)
         };
         let outcome = if holds {
-            Outcome::Holds
+            ExpectationOutcome::Holds
         } else {
-            Outcome::Fails
+            ExpectationOutcome::Fails
         };
         self.judgements[index] = Judgement {
             outcome,
@@ -329,6 +331,6 @@ impl Expectations {
         }
         let index = u32::try_from(index).expect("the number of expectations is limited");
         let trace = &mut stage.swarm.kernel.trace;
-        trace.record(now, What::Expectation { index, holds, seen });
+        trace.record(now, RecordKind::Expectation { index, holds, seen });
     }
 }

@@ -5,7 +5,7 @@ use crate::base::ids::{NodeId, ServiceId};
 use crate::base::units::Duration;
 use crate::node::agent::EngineEnd;
 use crate::run::scenario::Action;
-use crate::run::simulation::machines::Place;
+use crate::run::simulation::machines::SwarmMembership;
 use crate::run::simulation::setup;
 use crate::state::message::fault;
 use crate::state::network::Partition;
@@ -120,7 +120,7 @@ impl Stage {
         let Some(machine) = self.machines.find(name) else {
             return self.note_idle_fault(fault::unknown_machine(name));
         };
-        if self.machines.place(machine) != Place::Outside {
+        if self.machines.place(machine) != SwarmMembership::Outside {
             return self.note_idle_fault(fault::joined_already(name));
         }
         if !self.swarm.can_act() {
@@ -251,7 +251,7 @@ impl Stage {
         };
         self.swarm.kernel.images.wipe(name);
         let Some(node) = self.machines.node(machine) else {
-            self.machines.put(machine, Place::Outside);
+            self.machines.put(machine, SwarmMembership::Outside);
             return self.note_fault(fault::disk_empty(name));
         };
         self.note_loss(fault::disk_lost(name), Some(node));

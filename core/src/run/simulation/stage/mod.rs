@@ -15,24 +15,24 @@ use super::machines::{Machine, Machines};
 use super::prepared::StagedStep;
 use crate::base::collections::{BTreeMap, BTreeSet};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
-use crate::base::kernel::{Room, World};
+use crate::base::kernel::{ReservedPositions, World};
 use crate::base::time::SimTime;
-use crate::docker::call::Call;
-use crate::docker::cli::Outcome;
+use crate::docker::call::ParsedCall;
+use crate::docker::cli::CommandOutput;
 use crate::docker::daemon::{self, Execution, NO_NODE, Wait};
 use crate::docker::http::{Request, Response};
 use crate::docker::wait_step::WaitStep;
 use crate::node::traffic::Traffic;
 use crate::run::scenario::{Action, Scenario, Step};
 use crate::shell::Line;
-use crate::state::context::{Event, Record, What};
+use crate::state::context::{Event, Record, RecordKind};
 use crate::state::message::Message;
 use crate::state::model::{Task, TaskState, Version};
 use crate::swarm::Swarm;
 use pending_lines::PendingLine;
 pub use scripts::ContainerShell;
 use scripts::RunningScript;
-pub(super) use terminals::{Ending, JoinEnd, Typed};
+pub(super) use terminals::{DeferredResult, JoinEnd, Launch};
 use terminals::{Terminal, next_poll};
 
 /// Terminal width. Docker draws progress bars only on wider terminals.
@@ -55,7 +55,7 @@ pub struct Stage {
     steps: Arc<[StagedStep]>,
     /// Steps added later. Their numbers continue those of the scenario.
     later_steps: Vec<StagedStep>,
-    room: Room,
+    room: ReservedPositions,
     pub(super) machines: Machines,
     expectations: Expectations,
     /// Running commands: the shell scripts that they consist of.
@@ -72,7 +72,7 @@ pub struct Stage {
     /// Calls that wait for a manager.
     pending_lines: BTreeMap<u32, PendingLine>,
     /// Calls that were reported as failed but may still be committed.
-    lost_lines: BTreeMap<u32, (NodeId, Call)>,
+    lost_lines: BTreeMap<u32, (NodeId, ParsedCall)>,
     /// Changes of membership that an engine completes although their command was interrupted.
     unattended: BTreeMap<u32, JoinEnd>,
     /// The most recent API responses, by process number.
@@ -250,7 +250,7 @@ impl Stage {
     /// Records a fault, with the node that lost its power through it.
     fn note_loss(&mut self, what: Message, lost: Option<NodeId>) {
         let now = self.swarm.kernel.now;
-        let fault = What::Fault { what, lost };
+        let fault = RecordKind::Fault { what, lost };
         self.swarm.kernel.trace.record(now, fault);
         // What it changes has been noted before.
         self.expectations.invalidate_services(std::iter::empty());
@@ -290,7 +290,7 @@ impl Stage {
     fn send(&mut self, on: &str, request: &Arc<Request>) {
         let line = request.to_line();
         if let Some((process, machine)) = self.open_terminal(on, &line) {
-            let call = Call::Request(Arc::clone(request));
+            let call = ParsedCall::Request(Arc::clone(request));
             self.call(process, machine, &line.into(), &call);
         }
     }
@@ -305,7 +305,7 @@ impl Stage {
         let step = self.step.and_then(|index| self.steps.get(index));
         let step = step.map(|staged| &staged.step);
         self.lines.begin(process, now, (on, line), step);
-        let command = What::Command {
+        let command = RecordKind::Command {
             process,
             node,
             host: node.is_none().then(|| on.to_owned()),
@@ -313,16 +313,16 @@ impl Stage {
         };
         self.swarm.kernel.trace.record(now, command);
         let Some(machine) = machine else {
-            let refusal = Outcome::refused(format!("there is no node called {on}"));
+            let refusal = CommandOutput::refused(format!("there is no node called {on}"));
             self.end(process, &refusal.as_mistake());
             return None;
         };
         if node.is_some_and(|node| !self.swarm.is_up(node)) {
             let has_power = node.is_some_and(|node| self.swarm.has_power(node));
             let refusal = if has_power {
-                Outcome::refused(NO_ENGINE)
+                CommandOutput::refused(NO_ENGINE)
             } else {
-                Outcome::refused(format!("{on} is switched off"))
+                CommandOutput::refused(format!("{on} is switched off"))
             };
             self.end(process, &refusal);
             return None;
@@ -331,7 +331,7 @@ impl Stage {
     }
 
     /// Executes a docker command or API request on a machine.
-    fn call(&mut self, process: u32, machine: Machine, line: &Arc<str>, call: &Call) {
+    fn call(&mut self, process: u32, machine: Machine, line: &Arc<str>, call: &ParsedCall) {
         self.enter_at(machine);
         // The machine may have left or rejoined since the command started.
         let node = self.machines.node(machine);
@@ -348,7 +348,7 @@ impl Stage {
     }
 
     /// The printed output of an execution. The response to an API request is stored for its sender.
-    pub(super) fn outcome_of(&mut self, process: u32, execution: Execution) -> Outcome {
+    pub(super) fn outcome_of(&mut self, process: u32, execution: Execution) -> CommandOutput {
         match execution {
             Execution::Answered(answer, printed) => {
                 let last = process.saturating_sub(ANSWERS_MAX);
@@ -359,7 +359,7 @@ impl Stage {
             Execution::Ended(outcome)
             | Execution::Waits(outcome, _)
             | Execution::Then(outcome, _) => outcome,
-            Execution::Process(_) => Outcome::default(),
+            Execution::Process(_) => CommandOutput::default(),
         }
     }
 
@@ -376,29 +376,29 @@ impl Stage {
     }
 
     /// Continues a command after its program has started: ends it or lets it wait.
-    fn carry_on(&mut self, process: u32, node: NodeId, line: &Arc<str>, typed: Typed) {
+    fn carry_on(&mut self, process: u32, node: NodeId, line: &Arc<str>, typed: Launch) {
         let now = self.swarm.kernel.now;
         self.swarm.settle();
         let (printed, waits, ending) = match typed {
-            Typed::Runs(Execution::Ended(outcome)) => return self.end(process, &outcome),
-            Typed::Runs(Execution::Process(started)) => {
+            Launch::Runs(Execution::Ended(outcome)) => return self.end(process, &outcome),
+            Launch::Runs(Execution::Process(started)) => {
                 return self.enter_container(process, *started);
             }
-            Typed::Runs(Execution::Answered(answer, printed)) => {
+            Launch::Runs(Execution::Answered(answer, printed)) => {
                 let sent_at = answer.sent_at.filter(|&at| at > now);
                 let execution = Execution::Answered(answer, printed);
                 let Some(at) = sent_at else {
                     let outcome = self.outcome_of(process, execution);
                     return self.end(process, &outcome);
                 };
-                let ending = Ending {
+                let ending = DeferredResult {
                     at,
                     execution,
                     then: None,
                 };
-                (Outcome::default(), Vec::new(), Some(ending))
+                (CommandOutput::default(), Vec::new(), Some(ending))
             }
-            Typed::Runs(Execution::Then(printed, next)) => {
+            Launch::Runs(Execution::Then(printed, next)) => {
                 let (printed, waits) = daemon::go_on(&mut self.swarm.kernel, node, printed, &next);
                 self.swarm.settle();
                 if waits.is_empty() {
@@ -406,8 +406,8 @@ impl Stage {
                 }
                 (printed, waits, None)
             }
-            Typed::Runs(Execution::Waits(printed, waits)) => (printed, waits, None),
-            Typed::EndsLater(ending) => (Outcome::default(), Vec::new(), Some(ending)),
+            Launch::Runs(Execution::Waits(printed, waits)) => (printed, waits, None),
+            Launch::EndsLater(ending) => (CommandOutput::default(), Vec::new(), Some(ending)),
         };
         let mut terminal = Terminal {
             node,
@@ -433,7 +433,7 @@ impl Stage {
     }
 
     /// Ends a command whose result was already known.
-    fn end_as_known(&mut self, process: u32, ending: Ending) {
+    fn end_as_known(&mut self, process: u32, ending: DeferredResult) {
         self.terminals.remove(&process);
         let refusal = ending.then.and_then(|then| self.end_join(then));
         let outcome = self.outcome_of(process, refusal.unwrap_or(ending.execution));
@@ -463,7 +463,7 @@ impl Stage {
             terminal.printed.stdout.push_str(&wait.take_printed());
             match wait.take_errors() {
                 text if is_seen && !text.is_empty() => {
-                    let output = What::Output {
+                    let output = RecordKind::Output {
                         process,
                         is_error: true,
                         text,
@@ -486,7 +486,7 @@ impl Stage {
                     // Followed output is recorded as it arrives.
                     let text = terminal.printed.stdout.get(terminal.told_bytes..);
                     if let Some(text) = text.filter(|text| is_seen && !text.is_empty()) {
-                        let output = What::Output {
+                        let output = RecordKind::Output {
                             process,
                             is_error: false,
                             text: text.to_owned(),
@@ -505,7 +505,7 @@ impl Stage {
                         .printed
                         .stdout
                         .push_str(&wait.text(TERMINAL_COLUMNS));
-                    terminal.printed.append(&Outcome::refused(error));
+                    terminal.printed.append(&CommandOutput::refused(error));
                 }
             }
             terminal.waits.pop_front();

@@ -13,15 +13,15 @@
 
 use std::sync::Arc;
 
-use super::{Ending, Stage, Typed};
+use super::{DeferredResult, Launch, Stage};
 use crate::base::ids::NodeId;
 use crate::base::time::{SECOND, SimTime};
-use crate::docker::call::Call;
+use crate::docker::call::ParsedCall;
 use crate::docker::daemon::{Execution, Needs};
 use crate::docker::http::Request;
-use crate::manager::control::{Code, ControlError};
+use crate::manager::control::{ControlError, GrpcCode};
 use crate::state::context::Event;
-use crate::state::raft::{MemberId, Process, Role};
+use crate::state::raft::{MemberId, ProcessState, Role};
 
 /// The engine's timeout for a call to the managers.
 const CALL_TIMEOUT_NS: u64 = 20 * SECOND;
@@ -37,7 +37,7 @@ const STOPPING: &str = "connection error: desc = \"transport: Error while dialin
 pub(super) struct PendingLine {
     node: NodeId,
     line: Arc<str>,
-    call: Call,
+    call: ParsedCall,
     started_at: SimTime,
     /// The leader that has to commit its write.
     stuck_at: Option<MemberId>,
@@ -68,7 +68,7 @@ enum Route {
 }
 
 impl PendingLine {
-    fn new(node: NodeId, line: &Arc<str>, call: &Call, started_at: SimTime) -> Self {
+    fn new(node: NodeId, line: &Arc<str>, call: &ParsedCall, started_at: SimTime) -> Self {
         Self {
             node,
             line: Arc::clone(line),
@@ -95,7 +95,7 @@ impl Stage {
             .machines
             .node_by_name(on)
             .filter(|&node| self.swarm.is_home(node))?;
-        let call = Call::Request(Arc::new(request.clone()));
+        let call = ParsedCall::Request(Arc::new(request.clone()));
         let pending = PendingLine::new(node, &"".into(), &call, self.swarm.kernel.now);
         let is_up = self.swarm.is_up(node) && self.swarm.takes_lines(node);
         let is_near = || self.ways_ns(&pending) == [0; 2];
@@ -103,7 +103,13 @@ impl Stage {
     }
 
     /// Runs a call as soon as possible.
-    pub(super) fn try_line(&mut self, process: u32, node: NodeId, line: &Arc<str>, call: &Call) {
+    pub(super) fn try_line(
+        &mut self,
+        process: u32,
+        node: NodeId,
+        line: &Arc<str>,
+        call: &ParsedCall,
+    ) {
         let started_at = self.swarm.kernel.now;
         let mut pending = PendingLine::new(node, line, call, started_at);
         pending.is_unread = !self.reads(node, call);
@@ -130,7 +136,7 @@ impl Stage {
     }
 
     /// Whether an engine takes up a call now. Changes of its membership wait for each other.
-    pub(super) fn reads(&self, node: NodeId, call: &Call) -> bool {
+    pub(super) fn reads(&self, node: NodeId, call: &ParsedCall) -> bool {
         self.swarm.takes_lines(node)
             && !(self.swarm.kernel.raft.is_stopping(node) && self.is_about_machines(node, call))
     }
@@ -196,7 +202,7 @@ impl Stage {
         let leader = seat.member.leader.filter(|&leader| {
             let seat = raft.seat_of(leader);
             seat.is_some_and(|seat| {
-                seat.process == Process::Runs
+                seat.process == ProcessState::Runs
                     && seat.member.role == Role::Leader
                     && (leader == own || raft.connects(own, leader))
             })
@@ -238,7 +244,7 @@ impl Stage {
             Route::NoLeader | Route::Stopping => {
                 let error = match route {
                     Route::Stopping => ControlError {
-                        code: Code::Unavailable,
+                        code: GrpcCode::Unavailable,
                         message: STOPPING.to_owned(),
                     },
                     _ => ControlError::no_leader(),
@@ -267,13 +273,13 @@ impl Stage {
         let way_ns = self.ways_ns(pending)[1];
         let typed = match execution {
             Execution::Ended(_) | Execution::Answered(..) if way_ns > 0 => {
-                Typed::EndsLater(Ending {
+                Launch::EndsLater(DeferredResult {
                     at: self.swarm.kernel.now + way_ns,
                     execution,
                     then: None,
                 })
             }
-            execution => Typed::Runs(execution),
+            execution => Launch::Runs(execution),
         };
         self.carry_on(process, pending.node, &pending.line, typed);
     }

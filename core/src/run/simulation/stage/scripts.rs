@@ -6,15 +6,15 @@
 
 use std::sync::Arc;
 
-use super::{Stage, Typed};
+use super::{Launch, Stage};
 use crate::base::ids::TaskId;
-use crate::docker::call::Call;
-use crate::docker::cli::{Failure, Outcome};
+use crate::docker::call::ParsedCall;
+use crate::docker::cli::{CommandOutput, Failure};
 use crate::docker::container_fs;
 use crate::docker::daemon::{self, ContainerProcess, Execution, NO_NODE, Wait};
 use crate::run::simulation::machines::Machine;
-use crate::shell::{self, Line, Printed, Process, Shell, Step};
-use crate::state::context::What;
+use crate::shell::{self, Line, Printed, Process, ProcessStep, Shell};
+use crate::state::context::RecordKind;
 
 /// A running script.
 #[derive(Clone, Debug)]
@@ -25,15 +25,15 @@ pub(super) struct RunningScript {
     /// The shell on the machine, followed by the shells in containers that it waits for.
     shells: Vec<RunningShell>,
     /// The last program that was called.
-    called: Option<Call>,
+    called: Option<ParsedCall>,
     /// The result of the last program, if the shell has not processed it yet.
-    returned: Option<Outcome>,
+    returned: Option<CommandOutput>,
     /// Files that its docker commands tried to read and that do not exist.
     missing_files: Vec<String>,
     /// Whether the script is being executed right now.
     is_busy: bool,
     /// What it has printed on the terminal, and why its last program failed.
-    printed: Outcome,
+    printed: CommandOutput,
 }
 
 /// A shell, on the machine or in a container.
@@ -46,7 +46,7 @@ struct RunningShell {
     is_interactive: bool,
     is_main: bool,
     /// Output captured for the shell that called it.
-    printed: Outcome,
+    printed: CommandOutput,
 }
 
 /// A shell that ended in a container: the console continues there.
@@ -90,7 +90,7 @@ impl Stage {
         let script = match line.script() {
             Ok(script) => Arc::clone(script),
             Err(error) => {
-                let refusal = Outcome::refused(format!("sh: {error}")).with_exit_code(2);
+                let refusal = CommandOutput::refused(format!("sh: {error}")).with_exit_code(2);
                 return self.end(process, &refusal.as_mistake());
             }
         };
@@ -100,7 +100,7 @@ impl Stage {
             container_name: String::new(),
             is_interactive: false,
             is_main: false,
-            printed: Outcome::default(),
+            printed: CommandOutput::default(),
         };
         let line = RunningScript {
             machine,
@@ -110,14 +110,14 @@ impl Stage {
             returned: None,
             missing_files: Vec::new(),
             is_busy: false,
-            printed: Outcome::default(),
+            printed: CommandOutput::default(),
         };
         self.scripts.insert(process, line);
         self.go_on(process);
     }
 
     /// Ends the current program of a script, or the command itself if no script was started.
-    pub(super) fn end(&mut self, process: u32, outcome: &Outcome) {
+    pub(super) fn end(&mut self, process: u32, outcome: &CommandOutput) {
         // The next program must see what this one has done to containers.
         self.supervise();
         match self.scripts.get_mut(&process) {
@@ -138,11 +138,15 @@ impl Stage {
     /// Ends a script because its machine is gone.
     pub(super) fn break_off(&mut self, process: u32) {
         self.scripts.remove(&process);
-        self.exit(process, &Outcome::default().with_exit_code(255), Vec::new());
+        self.exit(
+            process,
+            &CommandOutput::default().with_exit_code(255),
+            Vec::new(),
+        );
     }
 
     /// Ctrl-C: the running program ends with this result, and no further one is started.
-    pub(super) fn interrupt_line(&mut self, process: u32, outcome: &Outcome) {
+    pub(super) fn interrupt_line(&mut self, process: u32, outcome: &CommandOutput) {
         if let Some(line) = self.scripts.get_mut(&process) {
             for shell in &mut line.shells {
                 shell.process.interrupt(outcome.exit_code);
@@ -179,7 +183,7 @@ impl Stage {
             };
             let mut files = before.clone();
             if let Some(outcome) = line.returned.take() {
-                let Outcome { stdout, stderr, .. } = &outcome;
+                let CommandOutput { stdout, stderr, .. } = &outcome;
                 let code = outcome.exit_code;
                 shell.process.resume(&mut files, stdout, stderr, code);
                 if code != 0
@@ -221,13 +225,13 @@ impl Stage {
                 shell.keep(printed);
             }
             match step {
-                Step::Ended => self.shell_ends(process),
-                Step::Run(program) => self.run_program(process, container, program),
-                Step::Sleep(ns) => {
+                ProcessStep::Ended => self.shell_ends(process),
+                ProcessStep::Run(program) => self.run_program(process, container, program),
+                ProcessStep::Sleep(ns) => {
                     let until = ns.map(|ns| now + ns);
                     self.hold(process, Wait::sleep(until));
                 }
-                Step::Watch(ns) => self.hold(process, Wait::next_round(now + ns)),
+                ProcessStep::Watch(ns) => self.hold(process, Wait::next_round(now + ns)),
             }
             match self.scripts.get_mut(&process) {
                 Some(line) if line.returned.is_none() => {
@@ -263,7 +267,7 @@ impl Stage {
             self.scripts.remove(&process);
             return self.exit(process, &printed.with_exit_code(exit_code), missing_files);
         }
-        line.returned = Some(Outcome {
+        line.returned = Some(CommandOutput {
             exit_code,
             failure: line.printed.failure,
             ..ended.printed
@@ -290,19 +294,21 @@ impl Stage {
         let (machine, text) = (line.machine, Arc::clone(&line.text));
         let call = match self.step.and_then(|index| self.steps.get(index)) {
             Some(step) => step.call(program),
-            None => Call::of(program),
+            None => ParsedCall::of(program),
         };
         if let Some(line) = self.scripts.get_mut(&process) {
             line.called = Some(call.clone());
         }
         match call {
             // There is no engine in a container.
-            Call::Docker(_, program) | Call::Program(program) if container.is_some() => {
+            ParsedCall::Docker(_, program) | ParsedCall::Program(program)
+                if container.is_some() =>
+            {
                 let node = self.machines.node(machine).unwrap_or(NO_NODE);
                 let execution = daemon::ask_network(&mut self.swarm, node, container, &program);
-                self.carry_on(process, node, &text, Typed::Runs(execution));
+                self.carry_on(process, node, &text, Launch::Runs(execution));
             }
-            call @ Call::Program(_) => {
+            call @ ParsedCall::Program(_) => {
                 let node = self.machines.node(machine).unwrap_or(NO_NODE);
                 let typed = self.run_at(machine, &call);
                 self.carry_on(process, node, &text, typed);
@@ -320,10 +326,10 @@ impl Stage {
                 container_name: started.container,
                 is_interactive: started.is_interactive,
                 is_main: started.is_main,
-                printed: Outcome::default(),
+                printed: CommandOutput::default(),
             });
             // Lets the new shell start immediately.
-            line.returned = Some(Outcome::default());
+            line.returned = Some(CommandOutput::default());
             if !line.is_busy {
                 self.go_on(process);
             }
@@ -336,15 +342,15 @@ impl Stage {
         };
         let text = Arc::clone(&line.text);
         let node = self.machines.node(line.machine).unwrap_or(NO_NODE);
-        let execution = Execution::Waits(Outcome::default(), vec![wait]);
-        self.carry_on(process, node, &text, Typed::Runs(execution));
+        let execution = Execution::Waits(CommandOutput::default(), vec![wait]);
+        self.carry_on(process, node, &text, Launch::Runs(execution));
     }
 
     fn print(&mut self, process: u32, is_error: bool, text: &str) {
         if text.is_empty() {
             return;
         }
-        let output = What::Output {
+        let output = RecordKind::Output {
             process,
             is_error,
             text: text.to_owned(),
@@ -357,9 +363,9 @@ impl Stage {
     }
 
     /// Ends a command.
-    fn exit(&mut self, process: u32, outcome: &Outcome, missing_files: Vec<String>) {
+    fn exit(&mut self, process: u32, outcome: &CommandOutput, missing_files: Vec<String>) {
         self.lines.end(process, outcome, missing_files);
-        let exit = What::Exit {
+        let exit = RecordKind::Exit {
             process,
             code: i32::from(outcome.exit_code),
         };

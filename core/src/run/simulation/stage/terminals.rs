@@ -7,8 +7,8 @@ use crate::base::collections::{BTreeSet, FlatSet, VecDeque};
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::kernel::Timer;
 use crate::base::time::SimTime;
-use crate::docker::call::Call;
-use crate::docker::cli::Outcome;
+use crate::docker::call::ParsedCall;
+use crate::docker::cli::CommandOutput;
 use crate::docker::daemon::{Execution, NO_NODE, POLL_INTERVAL_NS, Wait};
 use crate::run::simulation::machines::Machine;
 use crate::state::context::{Context, Event};
@@ -26,7 +26,7 @@ pub(in crate::run::simulation) struct Terminal {
     /// What it waits for, the current one first.
     pub(in crate::run::simulation) waits: VecDeque<Wait>,
     /// What it has printed.
-    pub(in crate::run::simulation) printed: Outcome,
+    pub(in crate::run::simulation) printed: CommandOutput,
     /// How many bytes of that are already in the trace.
     pub(in crate::run::simulation) told_bytes: usize,
     /// The store version at its last check.
@@ -34,12 +34,12 @@ pub(in crate::run::simulation) struct Terminal {
     /// The time of its next check.
     pub(in crate::run::simulation) alarm: Option<(SimTime, Timer)>,
     /// Its result, if that is known already.
-    pub(in crate::run::simulation) ending: Option<Ending>,
+    pub(in crate::run::simulation) ending: Option<DeferredResult>,
 }
 
 /// A result that is known before its time.
 #[derive(Clone, Debug)]
-pub(in crate::run::simulation) struct Ending {
+pub(in crate::run::simulation) struct DeferredResult {
     /// When the command ends.
     pub(in crate::run::simulation) at: SimTime,
     /// The result.
@@ -54,29 +54,35 @@ pub(in crate::run::simulation) enum JoinEnd {
     /// It gives up.
     GivesUp(Machine),
     /// It becomes a node. If that fails, the call returns the error instead.
-    Joins(Machine, NodeRole, Option<Availability>, Option<u16>, Call),
+    Joins(
+        Machine,
+        NodeRole,
+        Option<Availability>,
+        Option<u16>,
+        ParsedCall,
+    ),
     /// Its manager has stopped, and starts a new cluster as the call asks.
-    Forces(Machine, Call),
+    Forces(Machine, ParsedCall),
 }
 
 /// How a command continues after it has been entered.
 #[derive(Clone, Debug)]
-pub(in crate::run::simulation) enum Typed {
+pub(in crate::run::simulation) enum Launch {
     /// It runs.
     Runs(Execution),
     /// Its result is known but arrives later.
-    EndsLater(Ending),
+    EndsLater(DeferredResult),
 }
 
-impl From<Outcome> for Typed {
-    fn from(outcome: Outcome) -> Self {
+impl From<CommandOutput> for Launch {
+    fn from(outcome: CommandOutput) -> Self {
         Self::Runs(outcome.into())
     }
 }
 
 impl Terminal {
     /// The output that is not in the trace yet.
-    pub(in crate::run::simulation) fn into_shown(mut self) -> Outcome {
+    pub(in crate::run::simulation) fn into_shown(mut self) -> CommandOutput {
         if let Some(wait) = self.waits.front() {
             self.printed.stdout.push_str(&wait.text(TERMINAL_COLUMNS));
         }

@@ -382,7 +382,7 @@ impl ContainerSettings {
         spec.resources.limits.memory_bytes = host.memory;
         spec.resources.limits.cpu_nano = host.nano_cpus;
         spec.resources.reservations.memory_bytes = host.memory_reservation;
-        spec.log_driver = Some(Arc::new(model::Driver {
+        spec.log_driver = Some(Arc::new(model::DriverConfig {
             name: host.log_config.driver.clone(),
             options: host.log_config.config.clone(),
         }));

@@ -33,8 +33,8 @@ impl From<model::RestartPolicy> for RestartPolicy {
     }
 }
 
-impl From<&model::Driver> for Driver {
-    fn from(driver: &model::Driver) -> Self {
+impl From<&model::DriverConfig> for Driver {
+    fn from(driver: &model::DriverConfig) -> Self {
         Self {
             name: driver.name.clone(),
             options: driver.options.clone(),
@@ -220,8 +220,8 @@ impl TaskSpec {
 }
 
 impl Driver {
-    pub(in crate::state::api) fn to_model(&self) -> model::Driver {
-        model::Driver {
+    pub(in crate::state::api) fn to_model(&self) -> model::DriverConfig {
+        model::DriverConfig {
             name: self.name.clone(),
             options: self.options.clone(),
         }

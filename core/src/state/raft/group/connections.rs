@@ -5,7 +5,7 @@
 //! to all others at once. A suspended process keeps its connections, but nothing is received until
 //! it resumes.
 
-use super::{Group, Process, RaftEvent, Surroundings};
+use super::{Group, ProcessState, RaftEvent, Surroundings};
 use crate::base::ids::NodeId;
 use crate::base::kernel::Timer;
 use crate::base::time::{SECOND, SimTime};
@@ -36,7 +36,7 @@ impl Group {
         b: MemberId,
         around: &Surroundings<'_, impl From<RaftEvent>>,
     ) -> bool {
-        self.are_linked(a, b, around, |process| *process == Process::Runs)
+        self.are_linked(a, b, around, |process| *process == ProcessState::Runs)
     }
 
     /// Whether the network connects two members whose processes are in a suitable state.
@@ -45,7 +45,7 @@ impl Group {
         a: MemberId,
         b: MemberId,
         around: &Surroundings<'_, impl From<RaftEvent>>,
-        is_suitable: impl Fn(&Process) -> bool,
+        is_suitable: impl Fn(&ProcessState) -> bool,
     ) -> bool {
         match (self.seats.get(&a), self.seats.get(&b)) {
             (Some(one), Some(other)) => {
@@ -99,7 +99,8 @@ impl Group {
     ) {
         let is_usable = self.is_usable(from, to, around);
         let is_frozen = self.is_only_frozen(from, to, around);
-        let is_half_open = (self.seats.get(&to)).is_some_and(|seat| seat.process != Process::Gone);
+        let is_half_open =
+            (self.seats.get(&to)).is_some_and(|seat| seat.process != ProcessState::Gone);
         let Some(connection) = self.broken.get_mut(&(from, to)) else {
             if !is_usable {
                 let connection = BrokenConnection {
@@ -134,7 +135,7 @@ impl Group {
         b: MemberId,
         around: &Surroundings<'_, impl From<RaftEvent>>,
     ) -> bool {
-        self.are_linked(a, b, around, |process| *process != Process::Gone)
+        self.are_linked(a, b, around, |process| *process != ProcessState::Gone)
     }
 
     /// Handles a scheduled reconnect.

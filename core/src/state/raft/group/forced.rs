@@ -2,9 +2,9 @@
 //!
 //! Upstream: `manager/state/raft/storage.go` loadAndStart.
 
-use super::{Group, Process, RaftEvent, Surroundings};
+use super::{Group, ProcessState, RaftEvent, Surroundings};
 use crate::base::ids::NodeId;
-use crate::state::network::Network;
+use crate::state::network::HostNetwork;
 use crate::state::raft::MemberId;
 
 impl Group {
@@ -70,18 +70,22 @@ impl Group {
     /// Whether a manager is running on a node.
     pub fn runs_on(&self, host: NodeId) -> bool {
         let mut seats = self.seats.values();
-        seats.any(|seat| seat.host == host && seat.process == Process::Runs)
+        seats.any(|seat| seat.host == host && seat.process == ProcessState::Runs)
     }
 
     /// Whether enough members have a process to elect a leader.
     pub fn has_running_majority(&self) -> bool {
-        let running = || self.seats.values().filter(|it| it.process != Process::Gone);
+        let running = || {
+            self.seats
+                .values()
+                .filter(|it| it.process != ProcessState::Gone)
+        };
         running().any(|seat| seat.member.is_majority(running().count()))
     }
 
     /// Whether the other members can continue without this one: those that cannot be reached from it
     /// are a majority.
-    pub fn goes_on_without(&self, id: MemberId, network: &Network) -> bool {
+    pub fn goes_on_without(&self, id: MemberId, network: &HostNetwork) -> bool {
         let Some(seat) = self.seats.get(&id) else {
             return false;
         };

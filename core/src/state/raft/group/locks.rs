@@ -7,7 +7,7 @@
 //!
 //! Not modelled: the keys of the log itself, which are rotated together with the unlock key.
 
-use super::{Group, Process};
+use super::{Group, ProcessState};
 use crate::base::ids::NodeId;
 use crate::state::model::SecretNumber;
 
@@ -19,7 +19,7 @@ impl Group {
             return;
         };
         for seat in self.seats.values_mut() {
-            if seat.process == Process::Runs && seat.member.commit == commit {
+            if seat.process == ProcessState::Runs && seat.member.commit == commit {
                 seat.lock = key;
             }
         }
@@ -30,7 +30,7 @@ impl Group {
         let id = self.member_on(host);
         let seat = id.and_then(|id| self.seats.get_mut(&id));
         seat.is_some_and(|seat| {
-            seat.is_locked = seat.process == Process::Gone && seat.lock.is_some();
+            seat.is_locked = seat.process == ProcessState::Gone && seat.lock.is_some();
             seat.is_locked
         })
     }

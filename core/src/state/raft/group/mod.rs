@@ -11,15 +11,15 @@ mod refresh;
 
 use super::log::{Entry, Log, Payload};
 use super::member::{Member, Role};
-use super::message::{Envelope, Message};
+use super::message::{Envelope, RaftMessage};
 use super::ticks::Ticks;
 use super::{ELECTION_TICKS, Index, MemberId, Surroundings, TICK_NS, Term};
-use crate::base::collections::{BTreeMap, BTreeSet, FlatMap, FlatSet, Order as _};
+use crate::base::collections::{BTreeMap, BTreeSet, FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::base::kernel::Timer;
 use crate::base::time::SimTime;
 use crate::state::model::SecretNumber;
-use crate::state::network::Network;
+use crate::state::network::HostNetwork;
 pub(super) use connections::BrokenConnection;
 
 /// The initial term of an existing swarm; term 1 was its creation.
@@ -42,7 +42,7 @@ pub enum RaftEvent {
 
 /// An event that the rest of the swarm has to react to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum News {
+pub enum RaftNews {
     /// A member starts a campaign.
     Campaigns(MemberId),
     /// A member is the leader and has applied its whole log.
@@ -59,7 +59,7 @@ pub enum News {
 
 /// The state of a manager's process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Process {
+pub enum ProcessState {
     /// Running.
     Runs,
     /// Suspended since this time.
@@ -76,7 +76,7 @@ pub struct Seat {
     /// The state machine of the protocol.
     pub member: Member,
     /// Its process.
-    pub process: Process,
+    pub process: ProcessState,
     /// The key that its disk is encrypted with; none without autolock.
     lock: Option<SecretNumber>,
     /// Whether its engine is waiting for that key.
@@ -123,7 +123,7 @@ pub struct Group {
     fresh: BTreeSet<(MemberId, MemberId)>,
     /// Nodes whose manager is stopping in order to start a new cluster.
     stopping: FlatSet<NodeId>,
-    news: Vec<News>,
+    news: Vec<RaftNews>,
 }
 
 impl Group {
@@ -169,7 +169,7 @@ impl Group {
         let seat = Seat {
             host,
             member: Member::new(id, FlatSet::new(), Log::default(), 0),
-            process: Process::Runs,
+            process: ProcessState::Runs,
             lock: None,
             is_locked: false,
             ticks: Ticks::new(around.stream.below(TICK_NS)),
@@ -244,7 +244,7 @@ impl Group {
     }
 
     /// The events since the last call.
-    pub fn take_news(&mut self) -> Vec<News> {
+    pub fn take_news(&mut self) -> Vec<RaftNews> {
         std::mem::take(&mut self.news)
     }
 
@@ -276,7 +276,7 @@ impl Group {
     }
 
     /// The extra time that slow links add to a commit.
-    pub fn commit_ns(&self, id: MemberId, network: &Network) -> u64 {
+    pub fn commit_ns(&self, id: MemberId, network: &HostNetwork) -> u64 {
         let Some(seat) = self.seats.get(&id).filter(|seat| !seat.far.is_empty()) else {
             return 0;
         };
@@ -317,7 +317,7 @@ impl Group {
         around: &Surroundings<'_, impl From<RaftEvent>>,
     ) -> Option<Index> {
         let seat = self.seats.get_mut(&id)?;
-        if seat.process != Process::Runs {
+        if seat.process != ProcessState::Runs {
             return None;
         }
         let index = seat.member.propose(payload)?;
@@ -421,7 +421,7 @@ impl Group {
         self.stopping.remove(&host);
         self.each_on(host, around, |seat, now| {
             seat.note_silence(now);
-            seat.process = Process::Gone;
+            seat.process = ProcessState::Gone;
             seat.is_locked = false;
             seat.member.forget();
         });
@@ -431,8 +431,8 @@ impl Group {
     pub fn restart(&mut self, host: NodeId, around: &mut Surroundings<'_, impl From<RaftEvent>>) {
         let phase_ns = around.stream.below(TICK_NS);
         self.each_on(host, around, |seat, now| {
-            if seat.process == Process::Gone {
-                seat.process = Process::Runs;
+            if seat.process == ProcessState::Gone {
+                seat.process = ProcessState::Runs;
                 seat.ticks = Ticks::new(phase_ns);
                 seat.counts_from = now;
                 seat.leaderless_since = Some(now);
@@ -454,9 +454,9 @@ impl Group {
     /// Suspends the process on a node; its state is kept.
     pub fn freeze(&mut self, host: NodeId, around: &mut Surroundings<'_, impl From<RaftEvent>>) {
         self.each_on(host, around, |seat, now| {
-            if seat.process == Process::Runs {
+            if seat.process == ProcessState::Runs {
                 seat.note_silence(now);
-                seat.process = Process::Frozen(now);
+                seat.process = ProcessState::Frozen(now);
             }
         });
     }
@@ -464,8 +464,8 @@ impl Group {
     /// Resumes the process on a node.
     pub fn thaw(&mut self, host: NodeId, around: &mut Surroundings<'_, impl From<RaftEvent>>) {
         self.each_on(host, around, |seat, now| {
-            if let Process::Frozen(since) = seat.process {
-                seat.process = Process::Runs;
+            if let ProcessState::Frozen(since) = seat.process {
+                seat.process = ProcessState::Runs;
                 seat.skip(now.since(since));
             }
         });
@@ -528,18 +528,22 @@ impl Group {
         let Some(seat) = self.seats.get_mut(&to) else {
             return;
         };
-        let is_request = matches!(envelope.message, Message::VoteRequest { .. });
+        let is_request = matches!(envelope.message, RaftMessage::VoteRequest { .. });
         if is_request && !(answers && seat.member.voters.contains(&from)) {
             return;
         }
         let has_lease = seat.has_lease(around.now, around.lease_ticks());
         let of_leader = matches!(
             envelope.message,
-            Message::Append { .. } | Message::Heartbeat { .. } | Message::Snapshot { .. }
+            RaftMessage::Append { .. }
+                | RaftMessage::Heartbeat { .. }
+                | RaftMessage::Snapshot { .. }
         );
         let is_answer = matches!(
             envelope.message,
-            Message::Appended { .. } | Message::HeartbeatAnswer | Message::Rejected { .. }
+            RaftMessage::Appended { .. }
+                | RaftMessage::HeartbeatAnswer
+                | RaftMessage::Rejected { .. }
         );
         let before = seat.member.vote;
         seat.member.receive(envelope, has_lease);
@@ -594,7 +598,7 @@ impl Seat {
 
     /// Whether it is a leader that accepts proposals.
     fn can_propose(&self) -> bool {
-        self.process == Process::Runs
+        self.process == ProcessState::Runs
             && self.member.role == Role::Leader
             && self.member.transferee.is_none()
     }

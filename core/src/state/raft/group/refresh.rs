@@ -1,6 +1,6 @@
 //! Updates everything derived after a change: messages, connections, timers and events.
 
-use super::{Group, News, Process, RaftEvent, Surroundings};
+use super::{Group, ProcessState, RaftEvent, RaftNews, Surroundings};
 use crate::base::kernel::Timer;
 use crate::base::time::SimTime;
 use crate::state::raft::{ELECTION_TICKS, MemberId, Payload, Role};
@@ -32,7 +32,7 @@ impl Group {
             let Some(seat) = self.seats.get_mut(&id) else {
                 continue;
             };
-            let (host, runs) = (seat.host, seat.process == Process::Runs);
+            let (host, runs) = (seat.host, seat.process == ProcessState::Runs);
             for envelope in seat.member.take_outbox() {
                 let Some(to) = self.seats.get(&envelope.to) else {
                     continue;
@@ -61,8 +61,8 @@ impl Group {
         let has_more = !applied.is_empty();
         for (id, is_leader, payload) in applied {
             match payload {
-                Payload::Add(member) if is_leader => self.news.push(News::Added(member)),
-                Payload::Write(number) if is_leader => self.news.push(News::Written(number)),
+                Payload::Add(member) if is_leader => self.news.push(RaftNews::Added(member)),
+                Payload::Write(number) if is_leader => self.news.push(RaftNews::Written(number)),
                 Payload::Remove(member) if is_leader || member == id => {
                     self.removed.insert(member);
                 }
@@ -78,7 +78,7 @@ impl Group {
         let knows = |id: &MemberId| {
             let seat = self.seats.get(id);
             seat.is_some_and(|seat| {
-                seat.process == Process::Runs
+                seat.process == ProcessState::Runs
                     && (self.told.contains(id) || !seat.member.voters.contains(id))
             })
         };
@@ -89,9 +89,9 @@ impl Group {
                 around.cancel(&mut seat.check);
                 around.cancel(&mut seat.beat);
                 if seat.is_announced {
-                    self.news.push(News::LeadsNoLonger(id));
+                    self.news.push(RaftNews::LeadsNoLonger(id));
                 }
-                self.news.push(News::Removed(id, seat.host));
+                self.news.push(RaftNews::Removed(id, seat.host));
             }
         }
         !dismissed.is_empty()
@@ -102,7 +102,7 @@ impl Group {
         for (&id, seat) in &mut self.seats {
             if seat.member.take_reset() {
                 if seat.member.role == Role::Candidate {
-                    self.news.push(News::Campaigns(id));
+                    self.news.push(RaftNews::Campaigns(id));
                 }
                 seat.timeout_ticks = ELECTION_TICKS + around.stream.below(ELECTION_TICKS);
                 seat.counts_from = around.now;
@@ -118,8 +118,8 @@ impl Group {
         let seat = self.seats.get(&id)?;
         let leader = seat.member.leader.filter(|&leader| leader != id)?;
         let of_leader = &self.seats.get(&leader)?;
-        let is_heard = seat.process == Process::Runs
-            && of_leader.process == Process::Runs
+        let is_heard = seat.process == ProcessState::Runs
+            && of_leader.process == ProcessState::Runs
             && of_leader.member.role == Role::Leader
             && of_leader.member.term == seat.member.term
             && of_leader.member.progress.contains_key(&id)
@@ -219,14 +219,14 @@ impl Group {
         for id in ids {
             let is_needed = !self.outdated_followers(id).is_empty();
             if let Some(seat) = self.seats.get_mut(&id) {
-                let leads = seat.process == Process::Runs && seat.member.role == Role::Leader;
+                let leads = seat.process == ProcessState::Runs && seat.member.role == Role::Leader;
                 let at = seat.ticks.nth_after(around.now, 1);
                 let at = (is_needed && leads).then_some(at);
                 set(around, &mut seat.beat, at, RaftEvent::Beat(id));
             }
         }
         for (&id, seat) in &mut self.seats {
-            let runs = seat.process == Process::Runs;
+            let runs = seat.process == ProcessState::Runs;
             let is_leader = runs && seat.member.role == Role::Leader;
             let waits =
                 runs && !is_leader && seat.hears.is_none() && seat.member.voters.contains(&id);
@@ -266,15 +266,15 @@ impl Group {
             }
             // Removed members never lead the swarm, even if they can form a majority among
             // themselves.
-            let is_leading = seat.process != Process::Gone
+            let is_leading = seat.process != ProcessState::Gone
                 && seat.member.is_established()
                 && !self.removed.contains(&id);
             if is_leading != seat.is_announced {
                 seat.is_announced = is_leading;
                 self.news.push(if is_leading {
-                    News::Leads(id)
+                    RaftNews::Leads(id)
                 } else {
-                    News::LeadsNoLonger(id)
+                    RaftNews::LeadsNoLonger(id)
                 });
             }
         }

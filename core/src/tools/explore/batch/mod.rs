@@ -74,7 +74,7 @@ pub fn parse(
 
 /// What all runs of a batch start from.
 #[derive(Clone, Debug, Default)]
-pub struct Input {
+pub struct BatchInput {
     /// The text of the scenario file.
     pub text: String,
     /// Overrides of its keys and variables.
@@ -85,7 +85,7 @@ pub struct Input {
     pub options: Options,
 }
 
-impl Input {
+impl BatchInput {
     /// Parses the scenario with further settings, and adds the files.
     pub fn scenario(&self, further: &[Setting]) -> Result<Scenario, Diagnostics> {
         let settings = [&self.settings, further].concat();

@@ -5,15 +5,15 @@
 //! run is compared with the next one in the other. Equal events are dropped, so only those are kept that
 //! the other run has not reached, or never reaches.
 
-use super::reason::Placed;
-use super::{Both, Parting, Side};
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _, VecDeque};
+use super::reason::DivergedTask;
+use super::{Both, Parting, WhichRun};
+use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _, VecDeque};
 use crate::base::ids::{ID_LENGTH, TaskId};
 use crate::base::time::{MILLISECOND, SimTime};
 use crate::docker::cli::print::natural;
-use crate::run::report::timeline::{Kind, Line, Piece, together};
+use crate::run::report::timeline::{EntryKind, Piece, TimelineEntry, together};
 use crate::run::scenario::Scenario;
-use crate::state::context::{Record, What};
+use crate::state::context::{Record, RecordKind};
 use crate::state::model::{TaskState, Version};
 use crate::state::store::{Change, Delta};
 
@@ -26,7 +26,7 @@ const DONE_COUNT_MAX: usize = 4;
 
 /// The subject of an event, by names that mean the same in both runs.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Subject {
+enum EventSubject {
     /// A command that is typed at a moment, or a fault that is injected then.
     Done(u64, String),
     /// A command that fails.
@@ -37,15 +37,15 @@ enum Subject {
     Service(String),
     Volume(String),
     /// The states of a task.
-    Task(Member),
+    Task(TaskIdentity),
     /// The scheduler's decision about a task.
-    Place(Member),
+    Place(TaskIdentity),
 }
 
 /// A task. Several tasks of one slot differ in `generation`, which counts the versions of the service,
 /// and in `copy`, which counts the earlier tasks of the same version.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Member {
+struct TaskIdentity {
     name: String,
     generation: u32,
     copy: u32,
@@ -53,7 +53,7 @@ struct Member {
 
 /// An event.
 #[derive(Debug)]
-struct Fact {
+struct AlignedEvent {
     piece: Piece,
     /// The text that is compared.
     text: String,
@@ -63,12 +63,12 @@ struct Fact {
     number: u64,
 }
 
-impl Fact {
+impl AlignedEvent {
     /// The counterpart of a decision in the other run, where the task still waits for a node.
-    fn still_waits(&self, member: &Member, task: TaskId) -> Self {
-        let piece = Piece::Line(Line {
+    fn still_waits(&self, member: &TaskIdentity, task: TaskId) -> Self {
+        let piece = Piece::Line(TimelineEntry {
             at: self.piece.at(),
-            kind: Kind::Trouble,
+            kind: EntryKind::Trouble,
             text: format!("{}  still waits for a node", member.name),
             terminal: None,
             message: None,
@@ -85,8 +85,8 @@ impl Fact {
 /// The events of a subject in one run that the other run has not reached yet.
 #[derive(Debug)]
 struct Sequence {
-    side: Side,
-    ahead: VecDeque<Fact>,
+    side: WhichRun,
+    ahead: VecDeque<AlignedEvent>,
     /// Whether the two runs already differ here. Later events follow from that and are ignored.
     has_parted: bool,
 }
@@ -94,8 +94,8 @@ struct Sequence {
 /// The events of a subject that differ, one for each run that has any.
 #[derive(Debug)]
 struct Apart {
-    subject: Subject,
-    facts: Both<Option<Fact>>,
+    subject: EventSubject,
+    facts: Both<Option<AlignedEvent>>,
 }
 
 /// The differences at the earliest moment that has any.
@@ -105,7 +105,7 @@ struct First(Vec<Apart>);
 /// Compares the events of two runs as they arrive.
 #[derive(Debug, Default)]
 pub(super) struct Alignment {
-    open: BTreeMap<Subject, Sequence>,
+    open: BTreeMap<EventSubject, Sequence>,
     /// Whether `open` has reached its limit. New subjects are then ignored in both runs.
     is_full: bool,
     seen: Both<Seen>,
@@ -116,26 +116,26 @@ pub(super) struct Alignment {
 }
 
 /// The differences that were found.
-pub(super) struct Found {
+pub(super) struct FoundDifferences {
     pub(super) done: Parting,
     pub(super) shifted: Option<Parting>,
     pub(super) parting: Option<Parting>,
-    pub(super) placement: Option<Placed>,
+    pub(super) placement: Option<DivergedTask>,
 }
 
 impl Alignment {
     /// Adds the next record of a run, with its lines of the timeline.
-    pub(super) fn see(&mut self, side: Side, record: &Record, pieces: Vec<Piece>) {
+    pub(super) fn see(&mut self, side: WhichRun, record: &Record, pieces: Vec<Piece>) {
         let seen = match side {
-            Side::A => &mut self.seen.a,
-            Side::B => &mut self.seen.b,
+            WhichRun::A => &mut self.seen.a,
+            WhichRun::B => &mut self.seen.b,
         };
         for (subject, fact) in seen.facts(record, pieces) {
             self.add(side, subject, fact);
         }
     }
 
-    fn add(&mut self, side: Side, subject: Subject, fact: Fact) {
+    fn add(&mut self, side: WhichRun, subject: EventSubject, fact: AlignedEvent) {
         let Some(sequence) = self.open.get_mut(&subject) else {
             self.is_full |= self.open.len() >= OPEN_COUNT_MAX;
             if !self.is_full {
@@ -171,8 +171,8 @@ impl Alignment {
         }
         let is_shifted = moment(&other) != moment(&fact);
         let (a, b) = match side {
-            Side::A => (fact, other),
-            Side::B => (other, fact),
+            WhichRun::A => (fact, other),
+            WhichRun::B => (other, fact),
         };
         let apart = |subject| Apart {
             subject,
@@ -184,46 +184,50 @@ impl Alignment {
         match (is_same, &subject) {
             (true, _) if !is_shifted => {}
             (true, _) => self.shifted.add(apart(subject)),
-            (false, Subject::Place(_)) => self.decided.add(apart(subject)),
+            (false, EventSubject::Place(_)) => self.decided.add(apart(subject)),
             (false, _) => self.parted.add(apart(subject)),
         }
     }
 
     /// Returns the differences. `until` is the time up to which the events of each run are known.
-    pub(super) fn finish(mut self, until: &Both<SimTime>, scenarios: &Both<&Scenario>) -> Found {
+    pub(super) fn finish(
+        mut self,
+        until: &Both<SimTime>,
+        scenarios: &Both<&Scenario>,
+    ) -> FoundDifferences {
         let lone = std::mem::take(&mut self.open);
-        let own_lines: BTreeSet<String> = lone.keys().filter_map(Subject::line).collect();
+        let own_lines: BTreeSet<String> = lone.keys().filter_map(EventSubject::line).collect();
         let waiting = self.seen.as_ref().map(Seen::waiting);
         let mut done = Vec::new();
         for (subject, mut sequence) in lone {
             let until = match sequence.side {
-                Side::A => until.b,
-                Side::B => until.a,
+                WhichRun::A => until.b,
+                WhichRun::B => until.a,
             };
             let fact = sequence.ahead.pop_front();
             let Some(fact) = fact.filter(|fact| fact.piece.at() <= until) else {
                 continue;
             };
             let is_shared = match &subject {
-                Subject::Failure(line) => !own_lines.contains(line),
+                EventSubject::Failure(line) => !own_lines.contains(line),
                 subject => self.is_shared(subject, scenarios),
             };
             let others = match sequence.side {
-                Side::A => &waiting.b,
-                Side::B => &waiting.a,
+                WhichRun::A => &waiting.b,
+                WhichRun::B => &waiting.a,
             };
             let still_waits = match &subject {
-                Subject::Place(member) => others
+                EventSubject::Place(member) => others
                     .get(member)
                     .map(|&task| fact.still_waits(member, task)),
                 _ => None,
             };
             let is_decision = still_waits.is_some();
             let (a, b) = match sequence.side {
-                Side::A => (Some(fact), still_waits),
-                Side::B => (still_waits, Some(fact)),
+                WhichRun::A => (Some(fact), still_waits),
+                WhichRun::B => (still_waits, Some(fact)),
             };
-            let is_done = matches!(subject, Subject::Done(..));
+            let is_done = matches!(subject, EventSubject::Done(..));
             let facts = Both { a, b };
             let apart = Apart { subject, facts };
             if is_done {
@@ -237,7 +241,7 @@ impl Alignment {
         self.found(done)
     }
 
-    fn found(mut self, mut done: Vec<Apart>) -> Found {
+    fn found(mut self, mut done: Vec<Apart>) -> FoundDifferences {
         let placement = self.decided.placed();
         let first = self.parted.at().min(self.decided.at());
         // A decision that is the first difference is shown like any other, and explained as well.
@@ -267,7 +271,7 @@ impl Alignment {
         let is_delayed = by_then.values().any(|of| of.a && of.b);
         let is_news = self.shifted.at() < self.parted.at() && !is_delayed;
         let done = done.split_off(done.len().saturating_sub(DONE_COUNT_MAX));
-        Found {
+        FoundDifferences {
             done: lines(done),
             shifted: is_news.then(|| lines(self.shifted.0)),
             parting: (!self.parted.0.is_empty()).then(|| lines(self.parted.at_once())),
@@ -276,27 +280,28 @@ impl Alignment {
     }
 
     /// Whether both runs have the object that an event is about.
-    fn is_shared(&self, subject: &Subject, scenarios: &Both<&Scenario>) -> bool {
+    fn is_shared(&self, subject: &EventSubject, scenarios: &Both<&Scenario>) -> bool {
         let Both { a, b } = &self.seen;
-        let have_made = |subject: &Subject| a.made.contains(subject) && b.made.contains(subject);
+        let have_made =
+            |subject: &EventSubject| a.made.contains(subject) && b.made.contains(subject);
         let have_node = |name: &str| {
             let has = |scenario: &Scenario| scenario.nodes.iter().any(|node| node.name == name);
             has(scenarios.a) && has(scenarios.b)
         };
         match subject {
-            Subject::Service(_) | Subject::Volume(_) => have_made(subject),
-            Subject::Node(name) => have_node(name),
-            Subject::Task(task) | Subject::Place(task) => {
+            EventSubject::Service(_) | EventSubject::Volume(_) => have_made(subject),
+            EventSubject::Node(name) => have_node(name),
+            EventSubject::Task(task) | EventSubject::Place(task) => {
                 let (service, slot) = task.name.split_once('.').unwrap_or((&task.name, ""));
-                let service = Subject::Service(service.to_owned());
+                let service = EventSubject::Service(service.to_owned());
                 have_made(&service) && (slot.parse::<u64>().is_ok() || have_node(slot))
             }
-            Subject::Done(..) | Subject::Failure(_) | Subject::Managers => true,
+            EventSubject::Done(..) | EventSubject::Failure(_) | EventSubject::Managers => true,
         }
     }
 }
 
-impl Subject {
+impl EventSubject {
     /// The text of a command or a fault.
     fn line(&self) -> Option<String> {
         match self {
@@ -346,7 +351,10 @@ impl First {
         let first = self.at_any();
         let mut aparts = self.0;
         for apart in &mut aparts {
-            if !matches!(apart.subject, Subject::Managers | Subject::Place(_)) {
+            if !matches!(
+                apart.subject,
+                EventSubject::Managers | EventSubject::Place(_)
+            ) {
                 let Both { a, b } = &mut apart.facts;
                 for fact in [a, b] {
                     fact.take_if(|fact| Some(moment(fact)) > first);
@@ -358,15 +366,15 @@ impl First {
 
     /// The first task that was placed differently. Later placements may only follow from the room that it
     /// left.
-    fn placed(&self) -> Option<Placed> {
+    fn placed(&self) -> Option<DivergedTask> {
         let number = |apart: &&Apart| apart.facts.a.as_ref().map(|fact| fact.number);
         let first = self.0.iter().min_by_key(number)?;
-        let decision = |fact: &Option<Fact>| {
+        let decision = |fact: &Option<AlignedEvent>| {
             let fact = fact.as_ref()?;
             Some((fact.piece.at(), fact.decided?))
         };
         let Both { a, b } = first.facts.as_ref().map(decision);
-        Some(Placed {
+        Some(DivergedTask {
             name: first.subject.task()?.to_owned(),
             decisions: Both { a: a?, b: b? },
         })
@@ -374,7 +382,7 @@ impl First {
 }
 
 /// The time in milliseconds, as the timeline shows it.
-fn moment(fact: &Fact) -> u64 {
+fn moment(fact: &AlignedEvent) -> u64 {
     fact.piece.at().0 / MILLISECOND
 }
 
@@ -399,9 +407,9 @@ fn lines(mut aparts: Vec<Apart>) -> Parting {
 #[derive(Debug, Default)]
 struct Seen {
     /// The services and volumes that exist or have existed.
-    made: BTreeSet<Subject>,
-    tasks: BTreeMap<TaskId, Known>,
-    slots: BTreeMap<String, Slot>,
+    made: BTreeSet<EventSubject>,
+    tasks: BTreeMap<TaskId, TaskHistory>,
+    slots: BTreeMap<String, NewestTask>,
     /// Running commands by process, each with its last error output.
     lines: BTreeMap<u32, (String, String)>,
     /// The number of events so far.
@@ -410,15 +418,15 @@ struct Seen {
 
 /// What the records have shown of a task.
 #[derive(Debug)]
-struct Known {
-    member: Member,
+struct TaskHistory {
+    member: TaskIdentity,
     /// Whether the scheduler has reported that no node can take it.
     waits: bool,
 }
 
 /// The newest task of a slot.
 #[derive(Clone, Copy, Debug, Default)]
-struct Slot {
+struct NewestTask {
     version: Option<Version>,
     generation: u32,
     copy: u32,
@@ -426,7 +434,7 @@ struct Slot {
 
 impl Seen {
     /// The tasks for which the scheduler has reported that no node can take them.
-    fn waiting(&self) -> BTreeMap<Member, TaskId> {
+    fn waiting(&self) -> BTreeMap<TaskIdentity, TaskId> {
         let tasks = self.tasks.iter().filter(|(_, known)| known.waits);
         tasks
             .map(|(&id, known)| (known.member.clone(), id))
@@ -434,9 +442,9 @@ impl Seen {
     }
 
     /// The events of a record that are compared.
-    fn facts(&mut self, record: &Record, pieces: Vec<Piece>) -> Vec<(Subject, Fact)> {
+    fn facts(&mut self, record: &Record, pieces: Vec<Piece>) -> Vec<(EventSubject, AlignedEvent)> {
         match &record.what {
-            What::Output {
+            RecordKind::Output {
                 process,
                 is_error: true,
                 text,
@@ -445,7 +453,7 @@ impl Seen {
                     text.clone_into(complaint);
                 }
             }
-            What::Exit { process, code } => {
+            RecordKind::Exit { process, code } => {
                 let line = self.lines.remove(process).filter(|_| *code != 0);
                 return line
                     .map(|(line, complaint)| failure(record.at, line, &complaint, *code))
@@ -456,12 +464,12 @@ impl Seen {
         }
         let mut facts = Vec::new();
         for piece in pieces {
-            if matches!(&piece, Piece::Line(line) if line.kind == Kind::Note) {
+            if matches!(&piece, Piece::Line(line) if line.kind == EntryKind::Note) {
                 continue;
             }
             let text = without_ids(piece.text());
             self.count += 1;
-            let mut fact = Fact {
+            let mut fact = AlignedEvent {
                 piece,
                 text,
                 decided: None,
@@ -471,48 +479,48 @@ impl Seen {
                 facts.push((subject, fact));
             }
         }
-        if let What::Change(Change::Task(Delta::Deleted(task))) = &record.what {
+        if let RecordKind::Change(Change::Task(Delta::Deleted(task))) = &record.what {
             self.tasks.remove(&task.id);
         }
         facts
     }
 
     /// The subject of an event; `None` if the event is not compared.
-    fn subject(&mut self, record: &Record, fact: &mut Fact) -> Option<Subject> {
+    fn subject(&mut self, record: &Record, fact: &mut AlignedEvent) -> Option<EventSubject> {
         Some(match &record.what {
-            What::Command { process, .. } => {
+            RecordKind::Command { process, .. } => {
                 let line = fact.text.clone();
                 self.lines.insert(*process, (line.clone(), String::new()));
-                Subject::Done(moment(fact), line)
+                EventSubject::Done(moment(fact), line)
             }
-            What::Fault { .. } => Subject::Done(moment(fact), fact.text.clone()),
-            What::Raft { .. } => Subject::Managers,
-            What::Change(Change::Node(delta)) => {
-                Subject::Node(delta.object().hostname().to_owned())
+            RecordKind::Fault { .. } => EventSubject::Done(moment(fact), fact.text.clone()),
+            RecordKind::Raft { .. } => EventSubject::Managers,
+            RecordKind::Change(Change::Node(delta)) => {
+                EventSubject::Node(delta.object().hostname().to_owned())
             }
-            What::Change(Change::Volume(delta)) => {
-                let volume = Subject::Volume(delta.object().annotations.name.clone());
+            RecordKind::Change(Change::Volume(delta)) => {
+                let volume = EventSubject::Volume(delta.object().annotations.name.clone());
                 self.made.insert(volume.clone());
                 volume
             }
-            What::Change(Change::Service(delta)) => {
-                let service = Subject::Service(delta.object().name().to_owned());
+            RecordKind::Change(Change::Service(delta)) => {
+                let service = EventSubject::Service(delta.object().name().to_owned());
                 self.made.insert(service.clone());
                 service
             }
-            What::Change(Change::Task(delta)) => {
+            RecordKind::Change(Change::Task(delta)) => {
                 let task = delta.object();
                 if let Delta::Created(_) = delta {
                     let name = fact.piece.name()?.to_owned();
                     let slot = self.slots.entry(name.clone()).or_default();
                     slot.next(task.spec_version);
-                    let member = Member {
+                    let member = TaskIdentity {
                         name,
                         generation: slot.generation,
                         copy: slot.copy,
                     };
                     let waits = false;
-                    self.tasks.insert(task.id, Known { member, waits });
+                    self.tasks.insert(task.id, TaskHistory { member, waits });
                 }
                 let known = self.tasks.get_mut(&task.id)?;
                 if let Delta::Updated { old, new } = delta {
@@ -531,8 +539,8 @@ impl Seen {
                 }
                 let member = known.member.clone();
                 match fact.decided {
-                    Some(_) => Subject::Place(member),
-                    None => Subject::Task(member),
+                    Some(_) => EventSubject::Place(member),
+                    None => EventSubject::Task(member),
                 }
             }
             _ => return None,
@@ -540,7 +548,7 @@ impl Seen {
     }
 }
 
-impl Slot {
+impl NewestTask {
     fn next(&mut self, version: Option<Version>) {
         if self.version == version {
             self.copy += 1;
@@ -552,22 +560,22 @@ impl Slot {
 }
 
 /// The event of a failed command.
-fn failure(at: SimTime, line: String, complaint: &str, code: i32) -> (Subject, Fact) {
+fn failure(at: SimTime, line: String, complaint: &str, code: i32) -> (EventSubject, AlignedEvent) {
     let told = format!("{}\nexit code {code}", complaint.trim());
-    let piece = Piece::Line(Line {
+    let piece = Piece::Line(TimelineEntry {
         at,
-        kind: Kind::Error,
+        kind: EntryKind::Error,
         text: told.trim().to_owned(),
         terminal: None,
         message: None,
     });
-    let fact = Fact {
+    let fact = AlignedEvent {
         piece,
         text: format!("exit code {code}"),
         decided: None,
         number: 0,
     };
-    (Subject::Failure(line), fact)
+    (EventSubject::Failure(line), fact)
 }
 
 /// A text without object IDs, which differ in every run.

@@ -23,7 +23,8 @@ const NAME_WORD_COUNT: usize = 3;
 /// A difference between two scenarios.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Change {
+#[cfg_attr(feature = "schema", schemars(rename = "Change"))]
+pub struct ScenarioChange {
     /// The kind of difference.
     #[serde(rename = "said_by")]
     pub sign: Sign,
@@ -46,7 +47,7 @@ pub enum Sign {
     Changed,
 }
 
-impl fmt::Display for Change {
+impl fmt::Display for ScenarioChange {
     /// As in a patch: `+ node worker3`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let sign = match self.sign {
@@ -59,7 +60,7 @@ impl fmt::Display for Change {
 }
 
 /// All differences.
-pub(super) fn between(a: &Scenario, b: &Scenario) -> Vec<Change> {
+pub(super) fn between(a: &Scenario, b: &Scenario) -> Vec<ScenarioChange> {
     let mut found = Changes::default();
     found.value("seed", &a.seed.to_string(), &b.seed.to_string());
     let values = [a, b].map(|scenario| serde_json::to_value(scenario).unwrap_or_default());
@@ -108,13 +109,13 @@ pub(super) fn between(a: &Scenario, b: &Scenario) -> Vec<Change> {
 }
 
 #[derive(Default)]
-struct Changes(Vec<Change>);
+struct Changes(Vec<ScenarioChange>);
 
 /// The time and the text of a step.
-type Done = (SimTime, String);
+type StepText = (SimTime, String);
 
 /// The steps of a scenario: commands as they are typed, the others with their keys.
-fn steps(scenario: &Scenario, file: &Map<String, Value>) -> Vec<Done> {
+fn steps(scenario: &Scenario, file: &Map<String, Value>) -> Vec<StepText> {
     let written = file.get("steps").and_then(Value::as_array);
     let steps = scenario.steps.iter().zip(written.into_iter().flatten());
     let steps = steps.map(|(step, written)| {
@@ -138,7 +139,7 @@ fn steps(scenario: &Scenario, file: &Map<String, Value>) -> Vec<Done> {
 
 impl Changes {
     fn add(&mut self, sign: Sign, text: String) {
-        self.0.push(Change { sign, text });
+        self.0.push(ScenarioChange { sign, text });
     }
 
     /// Adds a value if it differs.
@@ -217,14 +218,14 @@ impl Changes {
         }
     }
 
-    fn steps(&mut self, a: &[Done], b: &[Done]) {
+    fn steps(&mut self, a: &[StepText], b: &[StepText]) {
         let removed = beyond(a, b);
-        let mut by_words: BTreeMap<&str, VecDeque<&Done>> = BTreeMap::new();
+        let mut by_words: BTreeMap<&str, VecDeque<&StepText>> = BTreeMap::new();
         for step in beyond(b, a) {
             by_words.entry(&step.1).or_default().push_back(step);
         }
         // The same step at another moment.
-        let mut moved: BTreeMap<i128, Vec<(&Done, &Done)>> = BTreeMap::new();
+        let mut moved: BTreeMap<i128, Vec<(&StepText, &StepText)>> = BTreeMap::new();
         let mut gone = Vec::new();
         for step in removed {
             let same = by_words.get_mut(step.1.as_str());
@@ -236,7 +237,7 @@ impl Changes {
                 None => gone.push(step),
             }
         }
-        let mut new: Vec<&Done> = by_words.into_values().flatten().collect();
+        let mut new: Vec<&StepText> = by_words.into_values().flatten().collect();
         new.sort_by_key(|step| step.0);
         // Another command at the same moment.
         for step in gone {
@@ -269,8 +270,8 @@ impl Changes {
 }
 
 /// The steps of `all` that `others` lacks, or has less often.
-fn beyond<'d>(all: &'d [Done], others: &[Done]) -> Vec<&'d Done> {
-    let mut counts: BTreeMap<&Done, usize> = BTreeMap::new();
+fn beyond<'d>(all: &'d [StepText], others: &[StepText]) -> Vec<&'d StepText> {
+    let mut counts: BTreeMap<&StepText, usize> = BTreeMap::new();
     for other in others {
         *counts.entry(other).or_default() += 1;
     }

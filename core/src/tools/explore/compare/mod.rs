@@ -16,8 +16,8 @@ mod view;
 
 use serde::Serialize;
 
-pub use changes::{Change, Sign};
-pub use reason::{Decision, Placement};
+pub use changes::{ScenarioChange, Sign};
+pub use reason::{Decision, PlacementDifference};
 pub use results::Difference;
 pub use text::render;
 pub use view::{ComparisonView, PartLine};
@@ -28,7 +28,7 @@ use crate::base::time::SimTime;
 use crate::run::report::availability;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::Problem;
-use crate::run::report::timeline::{Line, Teller};
+use crate::run::report::timeline::{TimelineBuilder, TimelineEntry};
 use crate::run::report::traffic;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{End, Options, Simulation};
@@ -88,7 +88,7 @@ pub struct Comparison {
     /// The problems of each run.
     pub problems: Both<Vec<Problem>>,
     /// The differences between the scenarios.
-    pub changes: Vec<Change>,
+    pub changes: Vec<ScenarioChange>,
     /// Commands and faults before the first other difference that only one run has, or that come at
     /// another moment.
     pub done: Parting,
@@ -97,7 +97,7 @@ pub struct Comparison {
     /// The first event that differs, about something that both runs have.
     pub parting: Option<Parting>,
     /// The first task that the scheduler places differently, and why.
-    pub placement: Option<Placement>,
+    pub placement: Option<PlacementDifference>,
     /// The differences between the results.
     pub results: Vec<Difference>,
     /// Services and clients without any difference.
@@ -105,7 +105,7 @@ pub struct Comparison {
 }
 
 /// Events of each run, as lines of the timeline.
-pub type Parting = Both<Vec<Line>>;
+pub type Parting = Both<Vec<TimelineEntry>>;
 
 impl Comparison {
     /// Whether both runs have the same events.
@@ -119,17 +119,17 @@ impl Comparison {
 /// A comparison in progress.
 #[derive(Debug)]
 pub struct Comparing<'s> {
-    runs: Both<Run<'s>>,
+    runs: Both<ComparedRun<'s>>,
     alignment: Alignment,
 }
 
 /// One of the two runs.
 #[derive(Debug)]
-struct Run<'s> {
+struct ComparedRun<'s> {
     scenario: &'s Scenario,
     simulation: Simulation,
-    teller: Teller<'s>,
-    watch: availability::Watch,
+    timeline_builder: TimelineBuilder<'s>,
+    watch: availability::AvailabilityWatch,
     end: Option<End>,
 }
 
@@ -138,8 +138,8 @@ impl<'s> Comparing<'s> {
     pub fn new(a: &'s Scenario, b: &'s Scenario) -> Result<Self, Diagnostics> {
         Ok(Self {
             runs: Both {
-                a: Run::new(a)?,
-                b: Run::new(b)?,
+                a: ComparedRun::new(a)?,
+                b: ComparedRun::new(b)?,
             },
             alignment: Alignment::default(),
         })
@@ -151,14 +151,14 @@ impl<'s> Comparing<'s> {
         let is_behind = a.simulation.moment().time <= b.simulation.moment().time;
         let (side, run) = match (a.end, b.end) {
             (Some(_), Some(_)) => return false,
-            (None, Some(_)) => (Side::A, a),
-            (None, None) if is_behind => (Side::A, a),
-            _ => (Side::B, b),
+            (None, Some(_)) => (WhichRun::A, a),
+            (None, None) if is_behind => (WhichRun::A, a),
+            _ => (WhichRun::B, b),
         };
         run.end = run.simulation.run_events(EVENTS_PER_TURN);
         for record in run.simulation.take_records() {
             run.watch.see(&record);
-            let pieces = run.teller.see_alone(&record);
+            let pieces = run.timeline_builder.see_alone(&record);
             self.alignment.see(side, &record, pieces);
         }
         true
@@ -179,11 +179,11 @@ impl<'s> Comparing<'s> {
         while self.go_on() {}
         let Self { runs, alignment } = self;
         let scenarios = runs.as_ref().map(|run| run.scenario);
-        let found = alignment.finish(&runs.as_ref().map(Run::last_seen), &scenarios);
+        let found = alignment.finish(&runs.as_ref().map(ComparedRun::last_seen), &scenarios);
         let placement = found
             .placement
             .and_then(|placed| reason::explain(placed, &scenarios));
-        let ends = runs.map(Run::into_end);
+        let ends = runs.map(ComparedRun::into_end);
         let (results, same) = results::compare(&ends);
         Comparison {
             schema_version: SCHEMA_VERSION,
@@ -208,18 +208,18 @@ pub fn compare(a: &Scenario, b: &Scenario) -> Result<Comparison, Diagnostics> {
 
 /// The first or the second run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Side {
+enum WhichRun {
     A,
     B,
 }
 
 /// A run that has ended.
-struct Ended {
+struct FinishedRun {
     simulation: Simulation,
     outcome: Outcome,
 }
 
-impl<'s> Run<'s> {
+impl<'s> ComparedRun<'s> {
     fn new(scenario: &'s Scenario) -> Result<Self, Diagnostics> {
         let options = Options {
             forget_past: true,
@@ -229,8 +229,8 @@ impl<'s> Run<'s> {
         Ok(Self {
             scenario,
             simulation: Simulation::new(scenario, options)?,
-            teller: Teller::new(scenario),
-            watch: availability::Watch::without_series(),
+            timeline_builder: TimelineBuilder::new(scenario),
+            watch: availability::AvailabilityWatch::without_series(),
             end: None,
         })
     }
@@ -244,12 +244,12 @@ impl<'s> Run<'s> {
         }
     }
 
-    fn into_end(self) -> Ended {
+    fn into_end(self) -> FinishedRun {
         let services = self.watch.services(self.simulation.moment().time);
         let traffic = traffic::sums(&self.simulation);
         let end = self.end.unwrap_or(End::Quiet);
         let outcome = Outcome::of(self.scenario, &self.simulation, end, services, traffic);
-        Ended {
+        FinishedRun {
             simulation: self.simulation,
             outcome,
         }

@@ -5,8 +5,8 @@ use serde::Serialize;
 use super::Both;
 use crate::base::ids::TaskId;
 use crate::base::time::SimTime;
-use crate::manager::scheduler::explain::{Explanation, Ranked, Verdict, text};
-use crate::manager::scheduler::filters::Finding;
+use crate::manager::scheduler::explain::{Explanation, PlacementVerdict, Ranked, text};
+use crate::manager::scheduler::filters::Mismatch;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{Options, Simulation};
 use crate::state::context::Ties;
@@ -15,7 +15,8 @@ use crate::state::message::{Message, joined, placement as message};
 /// A task that the scheduler places differently in two runs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Placement {
+#[cfg_attr(feature = "schema", schemars(rename = "Placement"))]
+pub struct PlacementDifference {
     /// The name of the task: `web.3`.
     pub task: String,
     /// The decision in each run.
@@ -39,13 +40,16 @@ pub struct Decision {
 }
 
 /// A task that was placed differently, with the time of the decision and the ID of the task in each run.
-pub(super) struct Placed {
+pub(super) struct DivergedTask {
     pub(super) name: String,
     pub(super) decisions: Both<(SimTime, TaskId)>,
 }
 
 /// Explains the decision of each run. Both are run again up to it, so no state has to be kept.
-pub(super) fn explain(placed: Placed, scenarios: &Both<&Scenario>) -> Option<Placement> {
+pub(super) fn explain(
+    placed: DivergedTask,
+    scenarios: &Both<&Scenario>,
+) -> Option<PlacementDifference> {
     let asked = placed.decisions.zip(*scenarios);
     let Both { a, b } = asked.map(|((at, task), scenario)| decided(scenario, at, task));
     let whys = Both { a: a?, b: b? };
@@ -57,7 +61,7 @@ pub(super) fn explain(placed: Placed, scenarios: &Both<&Scenario>) -> Option<Pla
     let all = whys.as_ref().zip(others).zip(*scenarios);
     let reasons = all.map(|((why, other), scenario)| reason(why, other, scenario.ties));
     let decisions = placed.decisions.zip(nodes).zip(reasons);
-    Some(Placement {
+    Some(PlacementDifference {
         task: placed.name,
         decisions: decisions.map(|(((at_ns, _), node), message)| Decision {
             at_ns,
@@ -85,8 +89,9 @@ fn decided(scenario: &Scenario, at: SimTime, task: TaskId) -> Option<Explanation
 
 fn node(why: &Explanation) -> Option<&str> {
     match &why.verdict {
-        Verdict::Placed { hostname, .. } | Verdict::Confirmed { hostname, .. } => Some(hostname),
-        Verdict::Unplaced { .. } => None,
+        PlacementVerdict::Placed { hostname, .. }
+        | PlacementVerdict::Confirmed { hostname, .. } => Some(hostname),
+        PlacementVerdict::Unplaced { .. } => None,
     }
 }
 
@@ -94,9 +99,11 @@ fn node(why: &Explanation) -> Option<&str> {
 fn reason(why: &Explanation, other: Option<&str>, ties: Ties) -> Message {
     let failure = other.and_then(|other| failure(why, other));
     let (own, turn) = match &why.verdict {
-        Verdict::Placed { hostname, turn, .. } => (hostname.as_str(), *turn),
-        Verdict::Confirmed { hostname, .. } => return message::belongs_to(hostname),
-        Verdict::Unplaced { err } => return failure.unwrap_or_else(|| message::no_node(err)),
+        PlacementVerdict::Placed { hostname, turn, .. } => (hostname.as_str(), *turn),
+        PlacementVerdict::Confirmed { hostname, .. } => return message::belongs_to(hostname),
+        PlacementVerdict::Unplaced { err } => {
+            return failure.unwrap_or_else(|| message::no_node(err));
+        }
     };
     let Some(other) = other else {
         return message::can_take();
@@ -123,7 +130,10 @@ fn failure(why: &Explanation, name: &str) -> Option<Message> {
     };
     let mut filters = report.filters.iter();
     let filter = filters.find(|filter| !filter.failed.is_empty())?;
-    let reasons = joined(filter.failed.iter().map(Finding::message), message::reasons)?;
+    let reasons = joined(
+        filter.failed.iter().map(Mismatch::message),
+        message::reasons,
+    )?;
     Some(message::cannot_take(name, reasons))
 }
 

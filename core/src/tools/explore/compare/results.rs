@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-use super::{Both, Ended};
-use crate::base::collections::{BTreeMap, Order as _};
+use super::{Both, FinishedRun};
+use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::time::{SECOND, briefly};
 use crate::base::units::Duration;
 use crate::docker::cli::print::natural;
@@ -46,8 +46,8 @@ pub struct Difference {
 }
 
 /// Returns the differences, and the names of services and clients without any.
-pub(super) fn compare(ends: &Both<Ended>) -> (Vec<Difference>, Vec<String>) {
-    let mut rows = Rows::default();
+pub(super) fn compare(ends: &Both<FinishedRun>) -> (Vec<Difference>, Vec<String>) {
+    let mut rows = DifferenceRows::default();
     let outcomes = ends.as_ref().map(|end| &end.outcome);
     let places = ends.as_ref().map(|end| places(&end.simulation));
     let served = |outcome: &Outcome| -> Vec<String> {
@@ -102,12 +102,12 @@ fn names(of: Both<Vec<String>>) -> Vec<String> {
 }
 
 #[derive(Default)]
-struct Rows {
+struct DifferenceRows {
     found: Vec<Difference>,
     same: Vec<String>,
 }
 
-impl Rows {
+impl DifferenceRows {
     /// Compares everything about a subject, and lists it as equal if nothing differs.
     fn all_of(&mut self, name: &str, compare: impl FnOnce(&mut Self)) {
         let count = self.found.len();

@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use super::results::{Difference, NOTHING};
 use super::{Both, Comparison, Parting};
-use crate::docker::cli::print::Table;
-use crate::run::report::timeline::Line;
+use crate::docker::cli::print::TextTable;
+use crate::run::report::timeline::TimelineEntry;
 use crate::state::message::listed;
 
 /// The maximum number of differences between the scenarios.
@@ -112,7 +112,7 @@ fn write_parting(text: &mut String, comparison: &Comparison) -> bool {
 
 fn write_lines(text: &mut String, parting: &Parting) {
     for (name, lines) in [("A", &parting.a), ("B", &parting.b)] {
-        for Line {
+        for TimelineEntry {
             at,
             kind,
             text: words,
@@ -138,7 +138,7 @@ fn write_results(text: &mut String, results: &[Difference]) {
         .take(RESULT_COUNT_MAX)
         .partition(|row| is_long(&row.subject) || is_long(&row.values.a) || is_long(&row.values.b));
     if !short.is_empty() {
-        let mut table = Table::new(["", "", "A", "B"]);
+        let mut table = TextTable::new(["", "", "A", "B"]);
         let mut last = "";
         for row in short {
             let subject = if row.subject == last {

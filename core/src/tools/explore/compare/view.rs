@@ -2,9 +2,9 @@
 
 use serde::Serialize;
 
-use super::{Comparison, Difference, Parting, Placement};
-use crate::base::collections::Order as _;
-use crate::run::report::timeline::Line;
+use super::{Comparison, Difference, Parting, PlacementDifference};
+use crate::base::collections::StableSort as _;
+use crate::run::report::timeline::TimelineEntry;
 
 /// The maximum number of lines for each run.
 const LINE_COUNT_MAX: usize = 2;
@@ -18,7 +18,7 @@ pub struct ComparisonView {
     /// The first events that differ, or that come at another moment.
     pub first: Vec<PartLine>,
     /// The first task that the scheduler places differently, and why.
-    pub placement: Option<Placement>,
+    pub placement: Option<PlacementDifference>,
     /// The differences between the results.
     pub results: Vec<Difference>,
 }
@@ -30,7 +30,7 @@ pub struct PartLine {
     /// The run: `A` or `B`.
     pub part: &'static str,
     /// The event as a line of the timeline.
-    pub line: Line,
+    pub line: TimelineEntry,
 }
 
 impl ComparisonView {

@@ -8,13 +8,13 @@ use crate::run::report::outcome::Outcome;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Prepared;
 use crate::state::context::Ties;
-use crate::tools::explore::batch::{Batch, Header, Input, Invalid, from_line, to_line};
+use crate::tools::explore::batch::{Batch, BatchInput, Header, Invalid, from_line, to_line};
 
 /// The runs of a sweep: variant by variant, seed by seed.
 #[derive(Clone, Debug)]
 pub struct SweepBatch {
     id: String,
-    input: Input,
+    input: BatchInput,
     sweep: Sweep,
     /// The values of each variation as JSON.
     values: Vec<Vec<Value>>,
@@ -22,7 +22,7 @@ pub struct SweepBatch {
 
 /// Keeps the scenario of the last variant, so that it is parsed once for all seeds.
 #[derive(Debug, Default)]
-pub struct Player(Option<(usize, Scenario, Prepared)>);
+pub struct SweepPlayer(Option<(usize, Scenario, Prepared)>);
 
 /// A run.
 #[derive(Debug, Serialize)]
@@ -31,7 +31,7 @@ pub struct Player(Option<(usize, Scenario, Prepared)>);
     derive(schemars::JsonSchema),
     schemars(rename = "Run")
 )]
-pub struct Record<'r> {
+pub struct SweepRecord<'r> {
     #[serde(flatten)]
     header: Header,
     /// The values of the parameters, by name.
@@ -46,13 +46,13 @@ pub struct Record<'r> {
 }
 
 #[derive(Deserialize)]
-struct Stored {
+struct StoredSweepRun {
     summary: Summary,
 }
 
 impl SweepBatch {
     /// The runs of a sweep over a scenario.
-    pub fn new(input: Input, sweep: Sweep) -> Self {
+    pub fn new(input: BatchInput, sweep: Sweep) -> Self {
         let variations = sweep.variations.iter();
         let named: Vec<_> = variations
             .clone()
@@ -73,7 +73,7 @@ impl SweepBatch {
 }
 
 impl Batch for SweepBatch {
-    type Player = Player;
+    type Player = SweepPlayer;
     type Summary = Summary;
 
     fn id(&self) -> &str {
@@ -86,7 +86,7 @@ impl Batch for SweepBatch {
 
     fn play(
         &self,
-        player: &mut Player,
+        player: &mut SweepPlayer,
         number: usize,
         records: Option<&mut String>,
     ) -> Result<Summary, Invalid> {
@@ -116,7 +116,7 @@ impl Batch for SweepBatch {
             let values = sweep.choices(number).zip(&self.values);
             let values =
                 values.map(|((one, index), values)| (one.name.clone(), values[index].clone()));
-            records.push_str(&to_line(&Record {
+            records.push_str(&to_line(&SweepRecord {
                 header: Header::of(self, number),
                 values: values.collect(),
                 seed,
@@ -128,6 +128,6 @@ impl Batch for SweepBatch {
     }
 
     fn read(&self, record: &str) -> Result<Summary, String> {
-        from_line(record).map(|Stored { summary }| summary)
+        from_line(record).map(|StoredSweepRun { summary }| summary)
     }
 }

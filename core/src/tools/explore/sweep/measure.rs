@@ -1,7 +1,7 @@
 //! The measures of a run: numbers that can be compared, and which of two is worse.
 
 use super::summary::{Summary, Took};
-use crate::base::collections::{BTreeSet, Order as _};
+use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::base::time::format_briefly;
 use crate::base::units::decimal_text;
 
@@ -10,12 +10,12 @@ use crate::base::units::decimal_text;
 pub(super) struct Measure {
     /// The service or the client; empty for the run as a whole.
     pub(super) subject: String,
-    pub(super) what: What,
+    pub(super) what: Metric,
 }
 
 /// What is measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum What {
+pub(super) enum Metric {
     /// Tasks of a service that fit on no node at the end.
     Unplaced,
     /// How long a service was short of tasks.
@@ -40,16 +40,16 @@ pub(super) enum What {
 
 /// A measured value.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Value {
+pub(super) struct MeasuredValue {
     /// The larger, the worse.
     pub(super) badness: u64,
-    amount: Amount,
+    amount: MeasuredAmount,
     /// The total, if the value is a part of one.
     of: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-enum Amount {
+enum MeasuredAmount {
     #[default]
     Absent,
     Count(u64),
@@ -57,7 +57,7 @@ enum Amount {
     Texts(Vec<String>),
 }
 
-impl What {
+impl Metric {
     const OF_SERVICES: [Self; 4] = [Self::Unplaced, Self::Lowest, Self::Short, Self::Update];
     const OF_CLIENTS: [Self; 3] = [Self::Sent, Self::Failed, Self::Latency];
     const OF_RUNS: [Self; 3] = [Self::Lines, Self::Stuck, Self::Rest];
@@ -115,7 +115,7 @@ impl Measure {
             .flat_map(|run| names(&run.services).chain(names(&run.unplaced)));
         let clients = runs.iter().flat_map(|run| names(&run.clients));
         let mut all = Vec::new();
-        let mut add = |subject: &str, whats: &[What]| {
+        let mut add = |subject: &str, whats: &[Metric]| {
             let subject = subject.to_owned();
             all.extend(whats.iter().map(|&what| Self {
                 subject: subject.clone(),
@@ -123,12 +123,12 @@ impl Measure {
             }));
         };
         for service in distinct(services) {
-            add(&service, &What::OF_SERVICES);
+            add(&service, &Metric::OF_SERVICES);
         }
         for client in distinct(clients) {
-            add(&client, &What::OF_CLIENTS);
+            add(&client, &Metric::OF_CLIENTS);
         }
-        add("", &What::OF_RUNS);
+        add("", &Metric::OF_RUNS);
         all
     }
 
@@ -141,42 +141,42 @@ impl Measure {
     }
 
     /// Its value in a run.
-    pub(super) fn of(&self, run: &Summary) -> Value {
+    pub(super) fn of(&self, run: &Summary) -> MeasuredValue {
         let service = || entry(&run.services, &self.subject);
         let client = || entry(&run.clients, &self.subject);
         let value = match self.what {
-            What::Unplaced => entry(&run.unplaced, &self.subject)
+            Metric::Unplaced => entry(&run.unplaced, &self.subject)
                 .or(Some(0))
-                .map(Value::count),
-            What::Short => service().map(|service| Value::duration(service.short_ns)),
-            What::Lowest => service().and_then(|service| {
+                .map(MeasuredValue::count),
+            Metric::Short => service().map(|service| MeasuredValue::duration(service.short_ns)),
+            Metric::Lowest => service().and_then(|service| {
                 let (running, of) = service.lowest?;
-                Some(Value {
+                Some(MeasuredValue {
                     badness: u64::MAX - running,
                     of: Some(of),
-                    ..Value::count(running)
+                    ..MeasuredValue::count(running)
                 })
             }),
-            What::Update => entry(&run.updates, &self.subject).map(Value::took),
-            What::Sent => client().map(|client| Value::count(client.sent)),
-            What::Failed => client().map(|client| Value {
+            Metric::Update => entry(&run.updates, &self.subject).map(MeasuredValue::took),
+            Metric::Sent => client().map(|client| MeasuredValue::count(client.sent)),
+            Metric::Failed => client().map(|client| MeasuredValue {
                 of: Some(client.sent),
-                ..Value::count(client.failed)
+                ..MeasuredValue::count(client.failed)
             }),
-            What::Latency => client().map(|client| Value::duration(client.p99_ns)),
-            What::Lines => Some(Value::count(run.failed_lines.into())),
-            What::Stuck => Some(Value::new(
+            Metric::Latency => client().map(|client| MeasuredValue::duration(client.p99_ns)),
+            Metric::Lines => Some(MeasuredValue::count(run.failed_lines.into())),
+            Metric::Stuck => Some(MeasuredValue::new(
                 run.stuck.len() as u64,
-                Amount::Texts(run.stuck.clone()),
+                MeasuredAmount::Texts(run.stuck.clone()),
             )),
-            What::Rest => run.rest.map(Value::took),
+            Metric::Rest => run.rest.map(MeasuredValue::took),
         };
         value.unwrap_or_default()
     }
 }
 
-impl Value {
-    const fn new(badness: u64, amount: Amount) -> Self {
+impl MeasuredValue {
+    const fn new(badness: u64, amount: MeasuredAmount) -> Self {
         Self {
             badness,
             amount,
@@ -185,7 +185,7 @@ impl Value {
     }
 
     const fn count(count: u64) -> Self {
-        Self::new(count, Amount::Count(count))
+        Self::new(count, MeasuredAmount::Count(count))
     }
 
     const fn duration(ns: u64) -> Self {
@@ -197,26 +197,26 @@ impl Value {
             Took::Ns(ns) => ns,
             Took::Forever => u64::MAX,
         };
-        Self::new(badness, Amount::Took(took))
+        Self::new(badness, MeasuredAmount::Took(took))
     }
 
     /// The text in the table, with durations rounded; empty if there is no value.
     fn text(&self) -> String {
         match &self.amount {
-            Amount::Absent | Amount::Count(_) => self.number(),
-            Amount::Took(Took::Ns(ns)) => format_briefly(*ns),
-            Amount::Took(Took::Forever) => "never".to_owned(),
-            Amount::Texts(texts) => texts.join(", "),
+            MeasuredAmount::Absent | MeasuredAmount::Count(_) => self.number(),
+            MeasuredAmount::Took(Took::Ns(ns)) => format_briefly(*ns),
+            MeasuredAmount::Took(Took::Forever) => "never".to_owned(),
+            MeasuredAmount::Texts(texts) => texts.join(", "),
         }
     }
 
     /// The number in records, with durations in seconds; empty if there is none.
     pub(super) fn number(&self) -> String {
         match &self.amount {
-            Amount::Absent | Amount::Took(Took::Forever) => String::new(),
-            Amount::Count(count) => count.to_string(),
-            Amount::Took(Took::Ns(ns)) => seconds(*ns),
-            Amount::Texts(texts) => texts.len().to_string(),
+            MeasuredAmount::Absent | MeasuredAmount::Took(Took::Forever) => String::new(),
+            MeasuredAmount::Count(count) => count.to_string(),
+            MeasuredAmount::Took(Took::Ns(ns)) => seconds(*ns),
+            MeasuredAmount::Texts(texts) => texts.len().to_string(),
         }
     }
 

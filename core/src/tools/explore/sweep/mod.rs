@@ -13,7 +13,7 @@ mod tests;
 mod variation;
 mod verdict;
 
-pub use batch::{Player, Record, SweepBatch};
+pub use batch::{SweepBatch, SweepPlayer, SweepRecord};
 pub use run::{Played, Run};
 pub use summary::{Mistake, Summary, mistakes};
 pub use variation::Variation;

@@ -22,10 +22,10 @@ pub struct Summary {
     /// When the swarm settled. Absent if the run had a fixed end and did not wait for that.
     pub(super) rest: Option<Took>,
     pub(super) failed_lines: u32,
-    pub(super) services: Vec<(String, Shortage)>,
+    pub(super) services: Vec<(String, ShortageTotals)>,
     pub(super) unplaced: Vec<(String, u64)>,
     pub(super) updates: Vec<(String, Took)>,
-    pub(super) clients: Vec<(String, Requests)>,
+    pub(super) clients: Vec<(String, RequestTotals)>,
     pub(super) stuck: Vec<String>,
 }
 
@@ -47,14 +47,14 @@ pub(super) enum Took {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Shortage {
+pub(super) struct ShortageTotals {
     pub(super) short_ns: u64,
     /// Running and desired tasks at the worst moment.
     pub(super) lowest: Option<(u64, u64)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Requests {
+pub(super) struct RequestTotals {
     pub(super) sent: u64,
     pub(super) failed: u64,
     pub(super) p99_ns: u64,
@@ -68,14 +68,14 @@ impl Summary {
             remedy: problem.remedy().map(|remedy| remedy.to_string()),
         });
         let services = outcome.services.iter().map(|one| {
-            let shortage = Shortage {
+            let shortage = ShortageTotals {
                 short_ns: one.short_ns,
                 lowest: one.lowest.map(|lowest| (lowest.running, lowest.of)),
             };
             (one.service.clone(), shortage)
         });
         let clients = outcome.traffic.iter().map(|one| {
-            let requests = Requests {
+            let requests = RequestTotals {
                 sent: one.counts.sent,
                 failed: one.counts.failed(),
                 p99_ns: one.latency.p99_ns,

@@ -2,11 +2,11 @@
 
 use std::fmt::Write as _;
 
-use super::measure::{Measure, Value, What, seconds};
+use super::measure::{Measure, MeasuredValue, Metric, seconds};
 use super::verdict::shown;
 use super::{Summary, Sweep};
 use crate::base::collections::BTreeMap;
-use crate::docker::cli::print::Table;
+use crate::docker::cli::print::TextTable;
 use crate::run::report::document::wrap;
 
 /// If more expectations fail than this, they share one column.
@@ -41,19 +41,22 @@ impl Sweep {
         let failing = failing(played);
         let mut columns = failures(&failing, &variants);
         let measures = Measure::all(played).into_iter();
-        for measure in measures.filter(|measure| measure.what != What::Sent) {
+        for measure in measures.filter(|measure| measure.what != Metric::Sent) {
             let of_variant = |runs: &&[Summary]| {
                 let values = runs.iter().map(|run| measure.of(run));
-                values.collect::<Vec<Value>>()
+                values.collect::<Vec<MeasuredValue>>()
             };
-            let values: Vec<Vec<Value>> = variants.iter().map(of_variant).collect();
+            let values: Vec<Vec<MeasuredValue>> = variants.iter().map(of_variant).collect();
             columns.push(Column {
                 subject: measure.subject.clone(),
                 title: measure.what.title().to_owned(),
                 phrase: measure.what.phrase().to_owned(),
-                cells: values.iter().map(|values| Value::summary(values)).collect(),
-                is_nothing: measure.what != What::Failed
-                    && values.iter().flatten().all(Value::is_nothing),
+                cells: values
+                    .iter()
+                    .map(|values| MeasuredValue::summary(values))
+                    .collect(),
+                is_nothing: measure.what != Metric::Failed
+                    && values.iter().flatten().all(MeasuredValue::is_nothing),
             });
         }
         let shows_constants = variants.len() == 1 || !is_complete;
@@ -150,7 +153,7 @@ impl Sweep {
             subjects.extend(of_subject[1..].iter().map(|_| String::new()));
         }
         let titles = columns.iter().map(|column| column.title.clone());
-        let mut table = Table::default();
+        let mut table = TextTable::default();
         table.line(subjects);
         table.line(names.chain(titles));
         for index in 0..row_count {

@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
 
-use super::{Player, Summary, Sweep, SweepBatch, Variation};
+use super::{Summary, Sweep, SweepBatch, SweepPlayer, Variation};
 use crate::run::scenario::Setting;
-use crate::tools::explore::batch::{Batch as _, Input, Invalid};
+use crate::tools::explore::batch::{Batch as _, BatchInput, Invalid};
 
 #[test]
 fn values_are_lists_and_ranges() {
@@ -87,12 +87,12 @@ expect:
 ";
 
 fn play(sweep: &Sweep) -> Result<Vec<Summary>, Invalid> {
-    let input = Input {
+    let input = BatchInput {
         text: SCENARIO.to_owned(),
-        ..Input::default()
+        ..BatchInput::default()
     };
     let batch = SweepBatch::new(input, sweep.clone());
-    let mut player = Player::default();
+    let mut player = SweepPlayer::default();
     (0..batch.run_count())
         .map(|number| batch.play(&mut player, number, None))
         .collect()

@@ -95,14 +95,14 @@ const DECIMALS_MAX: usize = 9;
 
 /// A number with optional decimals and an optional unit.
 #[derive(Clone, Copy)]
-struct Amount<'t> {
+struct Quantity<'t> {
     /// All digits as one number.
     digits: i64,
     decimals: u32,
     unit: &'t str,
 }
 
-impl<'t> Amount<'t> {
+impl<'t> Quantity<'t> {
     fn parse(text: &'t str) -> Option<Self> {
         let is_of_number = |letter: char| letter.is_ascii_digit() || letter == '.';
         let start = usize::from(text.starts_with('-'));
@@ -135,7 +135,7 @@ fn range(text: &str, first: &str, others: &[&str]) -> Result<Vec<String>, String
              10..50..10"
         )
     };
-    let read = |text| Amount::parse(text).ok_or_else(unreadable);
+    let read = |text| Quantity::parse(text).ok_or_else(unreadable);
     let (last, step) = match others {
         [last] => (read(last)?, None),
         [last, step] => (read(last)?, Some(read(step)?)),
@@ -150,7 +150,7 @@ fn range(text: &str, first: &str, others: &[&str]) -> Result<Vec<String>, String
                 "a range with decimals needs a step, such as {text}..0.5"
             ));
         }
-        None => Amount {
+        None => Quantity {
             digits: 1,
             decimals: 0,
             unit: "",
@@ -173,7 +173,7 @@ fn range(text: &str, first: &str, others: &[&str]) -> Result<Vec<String>, String
         .map(|amount| amount.decimals)
         .max()
         .unwrap_or(0);
-    let scaled = |amount: Amount<'_>| amount.scaled(decimals).ok_or_else(unreadable);
+    let scaled = |amount: Quantity<'_>| amount.scaled(decimals).ok_or_else(unreadable);
     let (from, to, step) = (scaled(first)?, scaled(last)?, scaled(step)?.unsigned_abs());
     if step == 0 {
         return Err("a range with a step of 0 never ends".to_owned());

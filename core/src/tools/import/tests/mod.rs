@@ -4,11 +4,11 @@ mod tasks;
 
 use expect_test::expect;
 
-use super::{Input, import};
+use super::{InspectOutput, import};
 use crate::base::diagnostic::Diagnostics;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{Options, Simulation};
-use crate::tools::plan::{Action, Question, plan};
+use crate::tools::plan::{ChangeKind, Deployment, plan};
 
 /// A cluster with all kinds of objects.
 const CLUSTER: &str = r"
@@ -104,8 +104,8 @@ fn inspected(scenario: &Scenario, simulation: &Simulation) -> Vec<String> {
         let mut text = String::new();
         for record in &fork.records()[first..] {
             match &record.what {
-                crate::state::context::What::Output { text: more, .. } => text += more,
-                crate::state::context::What::Exit { code, .. } => {
+                crate::state::context::RecordKind::Output { text: more, .. } => text += more,
+                crate::state::context::RecordKind::Exit { code, .. } => {
                     assert_eq!(*code, 0, "{line}: {text}")
                 }
                 _ => {}
@@ -117,7 +117,7 @@ fn inspected(scenario: &Scenario, simulation: &Simulation) -> Vec<String> {
 }
 
 fn imported(texts: &[String], redact: bool) -> (Option<Scenario>, String) {
-    let inputs: Vec<Input<'_>> = texts.iter().map(|text| Input { text }).collect();
+    let inputs: Vec<InspectOutput<'_>> = texts.iter().map(|text| InspectOutput { text }).collect();
     let imported = import(&inputs, redact);
     let said = |(text, one): (&String, &Diagnostics)| one.render(text, "input.json", false);
     let said = texts.iter().zip(&imported.diagnostics).map(said);
@@ -194,7 +194,7 @@ fn what_is_imported_is_the_same_cluster() {
     copy.files.clone_from(&scenario.files);
     let mut simulation = Simulation::new(&copy, Options::default()).expect("it can be simulated");
     simulation.run_to_end();
-    let question = Question {
+    let question = Deployment {
         assumed: Vec::new(),
         stack: "shop".to_owned(),
         files: vec!["shop.yml".to_owned()],
@@ -205,7 +205,7 @@ fn what_is_imported_is_the_same_cluster() {
     let changed: Vec<_> = plan
         .changes
         .iter()
-        .filter(|change| change.action != Action::Keep)
+        .filter(|change| change.action != ChangeKind::Keep)
         .flat_map(|change| {
             change
                 .fields

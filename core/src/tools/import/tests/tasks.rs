@@ -202,7 +202,7 @@ fn a_swarm_starts_with_its_tasks() {
         .records()
         .iter()
         .filter_map(|record| match &record.what {
-            crate::state::context::What::Output { text, .. } => Some(text.as_str()),
+            crate::state::context::RecordKind::Output { text, .. } => Some(text.as_str()),
             _ => None,
         });
     expect![[r#"

@@ -4,16 +4,16 @@ use serde_json::Value;
 
 use super::output;
 use crate::base::time::{EPOCH_UNIX_SECONDS, SECOND, SimTime};
-use crate::docker::cli::print::{Event, EventFormat, event_line};
+use crate::docker::cli::print::{EngineEvent, EventFormat, event_line};
 
 /// Parses an event from a line of JSON.
-fn read(line: &str) -> Event {
+fn read(line: &str) -> EngineEvent {
     let value: Value = serde_json::from_str(line).expect("an object");
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     let unix_ns = value["timeNano"].as_u64().expect("a moment");
     let kinds = ["container", "node", "secret", "service"];
     let kind = kinds.into_iter().find(|kind| value["Type"] == *kind);
-    Event {
+    EngineEvent {
         at: SimTime(unix_ns - EPOCH_UNIX_SECONDS * SECOND),
         kind: kind.expect("a kind that is known"),
         action: text(&value["Action"]),

@@ -8,7 +8,7 @@ use crate::base::ids::{IdTexts, NetworkId, NodeId, ServiceId};
 use crate::base::time::SimTime;
 use crate::docker::cli::print::{InspectFormat, inspect};
 use crate::docker::cli::service::ServiceCommand;
-use crate::docker::cli::{Command, parse_line};
+use crate::docker::cli::{DockerCommand, parse_line};
 use crate::state::api;
 use crate::state::model::{
     Cidr, Endpoint, Meta, Node, NodeRole, NodeSpec, NodeState, NodeStatus, Service, ServiceSpec,
@@ -17,7 +17,7 @@ use crate::state::model::{
 
 fn spec(line: &str) -> ServiceSpec {
     match parse_line(line) {
-        Ok(Command::Service(ServiceCommand::Create(create))) => create.spec,
+        Ok(DockerCommand::Service(ServiceCommand::Create(create))) => create.spec,
         other => panic!("{line}: {other:?}"),
     }
 }

@@ -9,7 +9,7 @@ use crate::docker::cli::print::{
     ingress_ports, node_ls, service_ls, task_ls,
 };
 use crate::docker::cli::service::ServiceCommand;
-use crate::docker::cli::{Command, parse_line};
+use crate::docker::cli::{DockerCommand, parse_line};
 use crate::state::model::{
     NodeState, PortConfig, PortProtocol, PublishMode, ServiceMode, TaskState,
 };
@@ -188,7 +188,7 @@ fn tasks() -> Vec<TaskRow> {
 }
 
 fn check_tasks(line: &str, rows: Vec<TaskRow>, expect: &Expect) {
-    let Ok(Command::Service(ServiceCommand::Ps(ps))) = parse_line(line) else {
+    let Ok(DockerCommand::Service(ServiceCommand::Ps(ps))) = parse_line(line) else {
         panic!("{line}: not ps");
     };
     expect.assert_eq(&match task_ls(rows, &ps.options) {

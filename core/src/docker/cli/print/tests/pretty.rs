@@ -8,13 +8,13 @@ use crate::docker::cli::print::{
     ManagerPretty, NodePretty, ServicePretty, UpdateStatusPretty, node_pretty, service_pretty,
 };
 use crate::docker::cli::service::ServiceCommand;
-use crate::docker::cli::{Command, parse_line};
+use crate::docker::cli::{DockerCommand, parse_line};
 use crate::state::api::TlsInfo;
 use crate::state::model::{Availability, NodeState, PortProtocol, ServiceSpec, UpdateState};
 
 fn spec(line: &str) -> ServiceSpec {
     match parse_line(line) {
-        Ok(Command::Service(ServiceCommand::Create(create))) => create.spec,
+        Ok(DockerCommand::Service(ServiceCommand::Create(create))) => create.spec,
         other => panic!("{line}: {other:?}"),
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::{Said, moment, short};
-use crate::base::collections::{BTreeMap, BTreeSet, Order as _};
+use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{HOUR, MILLISECOND, SECOND, SimTime, format_duration};
 use crate::docker::http::{Request, Response};
@@ -15,12 +15,12 @@ use crate::run::report::timeline;
 use crate::run::scenario::{Action, Scenario, Step};
 use crate::run::simulation::{Options, Simulation};
 use crate::shell::Line;
-use crate::state::context::{Record, What};
+use crate::state::context::{Record, RecordKind};
 
 /// The maximum number of events for one line.
 const EVENTS_PER_LINE_MAX: u64 = 1_000_000;
 /// A line that lets time pass sheds the records once it has this many.
-const UNTOLD_RECORDS_MAX: usize = 20_000;
+const UNREPORTED_RECORDS_MAX: usize = 20_000;
 /// The maximum simulated time for one line.
 const RUN_NS_MAX: u64 = HOUR;
 /// How long a command waits for a service whose tasks keep ending: about three attempts.
@@ -51,7 +51,7 @@ impl Interrupter {
 
 /// The result of a typed line.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Typed {
+pub(crate) struct LineOutput {
     pub(crate) stdout: String,
     pub(crate) stderr: String,
     /// Both, in order of output.
@@ -65,7 +65,7 @@ pub(crate) struct Typed {
 
 /// How a run ended.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Course {
+enum StopReason {
     Arrived,
     Interrupted,
     TooLong,
@@ -73,7 +73,7 @@ enum Course {
 
 /// The state that a line can change.
 #[derive(Clone, Debug)]
-pub(crate) struct Present {
+pub(crate) struct ConsoleState {
     pub(super) scenario: Arc<Scenario>,
     pub(crate) simulation: Simulation,
     pub(super) interrupter: Interrupter,
@@ -81,24 +81,24 @@ pub(crate) struct Present {
     /// Whether nothing has happened at the current moment.
     pub(super) is_free: bool,
     /// The number of records that were reported.
-    pub(super) told: usize,
+    pub(super) reported_count: usize,
     /// The processes whose output was already shown.
     pub(super) answered: BTreeSet<u32>,
     /// Files that the caller provided, by node and name.
     pub(super) brought: Arc<BTreeMap<(String, String), Arc<str>>>,
 }
 
-impl Present {
+impl ConsoleState {
     pub(super) fn new(scenario: Scenario, interrupter: Interrupter) -> Result<Self, Diagnostics> {
         let simulation = Simulation::new(&scenario, Options::default())?;
-        let told = simulation.record_count();
+        let reported_count = simulation.record_count();
         Ok(Self {
             node: scenario.first_manager().to_owned(),
             scenario: Arc::new(scenario),
             simulation,
             interrupter,
             is_free: true,
-            told,
+            reported_count,
             answered: BTreeSet::new(),
             brought: Arc::default(),
         })
@@ -109,41 +109,49 @@ impl Present {
     }
 
     /// Runs until a moment, within the limits of one line.
-    fn advance(&mut self, moment: SimTime) -> Course {
+    fn advance(&mut self, moment: SimTime) -> StopReason {
         self.advance_with(moment, &mut |_| {})
     }
 
     /// The same, and returns the events. The records of a long stretch are told as they come and shed, so
     /// that a restart loop over days needs little memory.
-    fn advance_and_tell(&mut self, moment: SimTime) -> (Course, String) {
+    fn advance_and_report(&mut self, moment: SimTime) -> (StopReason, String) {
         let scenario = Arc::clone(&self.scenario);
-        let (mut teller, mut lines) = (None, Vec::new());
-        let mut catch_up = |present: &mut Self| {
-            let (records, first) = present.simulation.records_from(present.told);
+        let (mut timeline_builder, mut lines) = (None, Vec::new());
+        let mut catch_up = |state: &mut Self| {
+            let (records, first) = state.simulation.records_from(state.reported_count);
             let (first, store) = (
                 first.min(records.len()),
-                &present.simulation.swarm().kernel.store,
+                &state.simulation.swarm().kernel.store,
             );
-            let teller = teller.get_or_insert_with(|| {
-                timeline::Teller::resuming(records, first, store, &scenario)
+            let timeline_builder = timeline_builder.get_or_insert_with(|| {
+                timeline::TimelineBuilder::resuming(records, first, store, &scenario)
             });
-            for record in records[first..].iter().filter(|it| present.is_told(it)) {
-                lines.extend(teller.see(record));
+            for record in records[first..].iter().filter(|it| state.is_reported(it)) {
+                lines.extend(timeline_builder.see(record));
             }
-            present.told = present.simulation.record_count();
+            state.reported_count = state.simulation.record_count();
         };
-        let course = self.advance_with(moment, &mut |present| {
-            if present.simulation.record_count() > present.told + UNTOLD_RECORDS_MAX {
-                catch_up(present);
-                present.simulation.shed_records();
+        let reason = self.advance_with(moment, &mut |state| {
+            if state.simulation.record_count() > state.reported_count + UNREPORTED_RECORDS_MAX {
+                catch_up(state);
+                state.simulation.shed_records();
             }
         });
         catch_up(self);
-        lines.extend(teller.into_iter().flat_map(timeline::Teller::finish));
-        (course, timeline::text(&lines))
+        lines.extend(
+            timeline_builder
+                .into_iter()
+                .flat_map(timeline::TimelineBuilder::finish),
+        );
+        (reason, timeline::text(&lines))
     }
 
-    fn advance_with(&mut self, moment: SimTime, after_step: &mut dyn FnMut(&mut Self)) -> Course {
+    fn advance_with(
+        &mut self,
+        moment: SimTime,
+        after_step: &mut dyn FnMut(&mut Self),
+    ) -> StopReason {
         let limit = self.simulation.moment().events + EVENTS_PER_LINE_MAX;
         let inputs = self.simulation.inputs().count();
         let mut last = (moment <= self.now() && !self.is_free).then(|| self.now());
@@ -152,9 +160,9 @@ impl Present {
             if is_interrupted || self.simulation.moment().events >= limit {
                 self.is_free = false;
                 return if is_interrupted {
-                    Course::Interrupted
+                    StopReason::Interrupted
                 } else {
-                    Course::TooLong
+                    StopReason::TooLong
                 };
             }
             self.simulation.step();
@@ -163,7 +171,7 @@ impl Present {
         }
         self.simulation.run_until(moment);
         self.is_free = last != Some(moment) && inputs == self.simulation.inputs().count();
-        Course::Arrived
+        StopReason::Arrived
     }
 
     /// Advances to a moment at which nothing else happens, and discards the future.
@@ -171,7 +179,7 @@ impl Present {
         self.simulation = self.simulation.fork();
         while !self.is_free || self.simulation.next_at() == Some(self.now()) {
             let next = SimTime((self.now().0 / MILLISECOND + 1).saturating_mul(MILLISECOND));
-            if next <= self.now() || self.advance(next) == Course::TooLong {
+            if next <= self.now() || self.advance(next) == StopReason::TooLong {
                 break;
             }
         }
@@ -192,17 +200,17 @@ impl Present {
 
     /// Runs until a moment, without a limit.
     pub(crate) fn go_to_moment(&mut self, moment: SimTime) {
-        while self.advance(moment) != Course::Arrived {}
+        while self.advance(moment) != StopReason::Arrived {}
     }
 
     /// Runs until every service has converged. False if nothing more happens or an hour passes before that.
     pub(crate) fn converge(&mut self) -> bool {
-        self.step_until(|present| present.is_converged() || present.simulation.is_settled());
+        self.step_until(|state| state.is_converged() || state.simulation.is_settled());
         self.is_converged()
     }
 
     /// Runs a line until it returns.
-    pub(crate) fn enter(&mut self, node: &str, line: Line) -> Typed {
+    pub(crate) fn enter(&mut self, node: &str, line: Line) -> LineOutput {
         self.find_free_moment();
         let first = self.simulation.record_count();
         let process = self.simulation.enter(node, line);
@@ -220,7 +228,7 @@ impl Present {
     }
 
     /// Runs until a process ends. Gives its output since a record.
-    fn await_end(&mut self, node: &str, process: u32, first: usize) -> Typed {
+    fn await_end(&mut self, node: &str, process: u32, first: usize) -> LineOutput {
         let began = self.now();
         let limit = began + RUN_NS_MAX;
         let events = self.simulation.moment().events + EVENTS_PER_LINE_MAX;
@@ -264,15 +272,15 @@ impl Present {
             }
             break;
         }
-        let mut typed = Typed {
+        let mut typed = LineOutput {
             is_stuck: !why.is_empty() && enough.is_none(),
             note: why,
-            ..Typed::default()
+            ..LineOutput::default()
         };
         let (records, first) = self.simulation.records_from(first);
         for record in &records[first..] {
             match &record.what {
-                What::Output {
+                RecordKind::Output {
                     process: of,
                     is_error,
                     text,
@@ -285,7 +293,7 @@ impl Present {
                     stream.push_str(text);
                     typed.shown.push_str(text);
                 }
-                What::Exit { process: of, code } if *of == process => {
+                RecordKind::Exit { process: of, code } if *of == process => {
                     typed.exit_code = u8::try_from(*code).unwrap_or(1);
                 }
                 _ => {}
@@ -349,7 +357,7 @@ impl Present {
                 return Ok("nothing is left to happen\n".to_owned());
             }
             self.is_free = false;
-            return Ok(self.tell());
+            return Ok(self.new_events());
         }
         let moment = SimTime(self.now().0.saturating_add(moment(rest)?.0));
         Ok(self.go_on(moment))
@@ -359,30 +367,31 @@ impl Present {
         let goal = rest.strip_prefix("until").unwrap_or(rest).trim();
         match goal {
             "converged" => {
-                let is_over =
-                    |present: &Self| present.is_converged() || present.simulation.is_settled();
-                let course = self.step_until(is_over);
-                let mut text = self.tell();
-                text.push_str(match (self.is_converged(), course) {
+                let is_over = |state: &Self| state.is_converged() || state.simulation.is_settled();
+                let reason = self.step_until(is_over);
+                let mut text = self.new_events();
+                text.push_str(match (self.is_converged(), reason) {
                     (true, _) => "converged\n",
-                    (false, Course::Arrived) => "not converged, and nothing is left to happen\n",
-                    (false, Course::Interrupted) => "^C\n",
-                    (false, Course::TooLong) => {
+                    (false, StopReason::Arrived) => {
+                        "not converged, and nothing is left to happen\n"
+                    }
+                    (false, StopReason::Interrupted) => "^C\n",
+                    (false, StopReason::TooLong) => {
                         "not converged, and it goes on; `run until converged` goes on, too\n"
                     }
                 });
-                if course == Course::Arrived && !self.is_converged() {
+                if reason == StopReason::Arrived && !self.is_converged() {
                     text.push_str(&self.stalls());
                 }
                 Ok(text)
             }
             "quiet" => {
-                let course = self.step_until(|_| false);
-                let mut text = self.tell();
-                match course {
-                    Course::Arrived => text.push_str(&(self.ending() + &self.stalls())),
-                    Course::Interrupted => text.push_str("^C\n"),
-                    Course::TooLong => {
+                let reason = self.step_until(|_| false);
+                let mut text = self.new_events();
+                match reason {
+                    StopReason::Arrived => text.push_str(&(self.ending() + &self.stalls())),
+                    StopReason::Interrupted => text.push_str("^C\n"),
+                    StopReason::TooLong => {
                         text.push_str(&self.ending());
                         let duration = format_duration(RUN_NS_MAX);
                         let _ = writeln!(text, "not quiet after another {duration}");
@@ -403,43 +412,43 @@ impl Present {
 
     /// Runs until the condition holds or nothing is left to do. There is a limit, because a service whose
     /// containers keep ending never settles.
-    fn step_until(&mut self, is_so: impl Fn(&Self) -> bool) -> Course {
+    fn step_until(&mut self, is_so: impl Fn(&Self) -> bool) -> StopReason {
         let events = self.simulation.moment().events + EVENTS_PER_LINE_MAX;
         let limit = self.now() + RUN_NS_MAX;
         while !is_so(self) && !self.simulation.is_quiet() {
             if self.interrupter.take() {
-                return Course::Interrupted;
+                return StopReason::Interrupted;
             }
             if self.simulation.moment().events >= events
                 || self.simulation.next_at().is_none_or(|at| at > limit)
             {
-                return Course::TooLong;
+                return StopReason::TooLong;
             }
             self.simulation.step();
             self.is_free = false;
         }
-        Course::Arrived
+        StopReason::Arrived
     }
 
     pub(super) fn go_on(&mut self, moment: SimTime) -> String {
         let mut text = String::new();
-        let mut course = Course::Arrived;
+        let mut reason = StopReason::Arrived;
         let is_passed = |&until: &SimTime| self.now() < until && until <= moment;
         if let Some(until) = self.scenario.until.filter(is_passed) {
-            (course, text) = self.advance_and_tell(until);
-            if course == Course::Arrived {
+            (reason, text) = self.advance_and_report(until);
+            if reason == StopReason::Arrived {
                 text += &self.ending();
             }
         }
-        if course == Course::Arrived {
-            let (rest, told) = self.advance_and_tell(moment);
-            course = rest;
+        if reason == StopReason::Arrived {
+            let (rest, told) = self.advance_and_report(moment);
+            reason = rest;
             text += &told;
         }
-        match course {
-            Course::Arrived => {}
-            Course::Interrupted => text.push_str("^C\n"),
-            Course::TooLong => {
+        match reason {
+            StopReason::Arrived => {}
+            StopReason::Interrupted => text.push_str("^C\n"),
+            StopReason::TooLong => {
                 let _ = writeln!(text, "stopped: {EVENTS_PER_LINE_MAX} events in one line");
             }
         }
@@ -453,36 +462,41 @@ impl Present {
         }
         self.simulation.seek(at);
         self.is_free = false;
-        self.told = self.simulation.record_count();
+        self.reported_count = self.simulation.record_count();
         Ok(String::new())
     }
 
     /// Whether a record is an event to report, unlike the typed lines and their output.
-    fn is_told(&self, record: &Record) -> bool {
+    fn is_reported(&self, record: &Record) -> bool {
         match record.what {
-            What::Command { process, .. }
-            | What::Output { process, .. }
-            | What::Exit { process, .. } => !self.answered.contains(&process),
+            RecordKind::Command { process, .. }
+            | RecordKind::Output { process, .. }
+            | RecordKind::Exit { process, .. } => !self.answered.contains(&process),
             _ => true,
         }
     }
 
     /// The events since the last report.
-    pub(super) fn tell(&mut self) -> String {
-        let (records, first) = self.simulation.records_from(self.told);
+    pub(super) fn new_events(&mut self) -> String {
+        let (records, first) = self.simulation.records_from(self.reported_count);
         let store = &self.simulation.swarm().kernel.store;
-        let lines =
-            timeline::lines_since(records, first, |it| self.is_told(it), store, &self.scenario);
-        self.told = self.simulation.record_count();
+        let lines = timeline::lines_since(
+            records,
+            first,
+            |it| self.is_reported(it),
+            store,
+            &self.scenario,
+        );
+        self.reported_count = self.simulation.record_count();
         timeline::text(&lines)
     }
 
     /// All events.
-    pub(super) fn tell_all(&mut self) -> String {
+    pub(super) fn all_events(&mut self) -> String {
         let records = self.simulation.records();
         let store = &self.simulation.swarm().kernel.store;
         let lines = timeline::lines(records, store, &self.scenario);
-        self.told = records.len();
+        self.reported_count = records.len();
         timeline::text(&lines)
     }
 
