@@ -38,7 +38,7 @@ pub use compat::paths::page;
 pub use compat::paths::strategies;
 #[doc(hidden)]
 pub use compat::paths::{
-    agent, client, collections, console, control, engine, mesh, network, raft, stack, tally,
+    agent, api, client, collections, console, control, engine, mesh, network, raft, stack, tally,
     terminal, traffic, yaml,
 };
 pub use compat::paths::{
@@ -49,7 +49,7 @@ pub use compat::paths::{
 pub use manager::{allocator, csi, dispatcher, orchestrator};
 pub use run::simulation;
 #[doc(hidden)]
-pub use state::{api, ca, constraint, request_stats};
+pub use state::{ca, constraint, request_stats};
 pub use tools::lab;
 #[cfg(feature = "schema")]
 pub use tools::playground_schema;

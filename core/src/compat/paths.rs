@@ -1,8 +1,11 @@
 //! The public modules that have aliases. Each exports the module of today, and the names that it had in
 //! a release.
 
+#![expect(deprecated, reason = "deprecated functions are exported here")]
+
 #[doc(hidden)]
 pub mod agent {
+    pub use crate::node::agent::container_events::RemovedContainers;
     pub use crate::node::agent::*;
     pub use crate::node::agent::{ContainerArgv as CommandLine, ContainerEvent as Happening};
     pub use crate::state::engine::{
@@ -12,6 +15,13 @@ pub mod agent {
     };
     pub use crate::state::naming::container_name;
     pub use crate::state::registry::familiar;
+}
+
+#[doc(hidden)]
+pub mod api {
+    pub use crate::state::api::*;
+    #[deprecated(note = "use `api::Driver`")]
+    pub type LogDriver = Driver;
 }
 
 #[doc(hidden)]
@@ -66,6 +76,7 @@ pub mod diagnostic {
 
 /// Exported by `crate::docker`, which is a folder and a public module.
 pub(crate) mod in_docker {
+    pub use crate::compat::functions::parse_line;
     pub use crate::docker::cli::*;
     pub use crate::docker::cli::{CommandOutput as Outcome, DockerCommand as Command};
 
@@ -76,12 +87,19 @@ pub(crate) mod in_docker {
     }
 
     #[doc(hidden)]
+    pub mod help {
+        pub use crate::compat::functions::{help, usage_line};
+    }
+
+    #[doc(hidden)]
     pub mod print {
         pub use crate::base::go_template::{TEMPLATE_ERROR, Template, capitalised};
         pub use crate::docker::cli::print::*;
         pub use crate::docker::cli::print::{
             EngineEvent as Event, ProgressMessage as Message, TextTable as Table,
         };
+        #[deprecated(note = "use `api::TlsInfo`")]
+        pub type TlsInfo = crate::state::api::TlsInfo;
     }
 
     #[doc(hidden)]
@@ -94,6 +112,15 @@ pub(crate) mod in_docker {
     pub mod values {
         pub use crate::docker::cli::values::*;
         pub use crate::docker::cli::values::{FlagValue as Value, ListFilter as Filter};
+    }
+
+    #[doc(hidden)]
+    pub mod words {
+        pub use crate::compat::functions::{quoted, split};
+        #[deprecated(note = "use `shell::SyntaxError`")]
+        pub type WordsError = crate::shell::SyntaxError;
+        #[deprecated(note = "use `shell::syntax::Word`")]
+        pub type Word = crate::shell::syntax::Word;
     }
 }
 
@@ -147,6 +174,22 @@ pub mod explore {
         pub use crate::tools::explore::findings::*;
     }
 
+    #[doc(hidden)]
+    pub mod promise {
+        #[deprecated(note = "use `explore::requirement::Cost`")]
+        pub type Cost = crate::tools::explore::requirement::Cost;
+        #[deprecated(note = "use `explore::requirement::Requirement`")]
+        pub type Promise = crate::tools::explore::requirement::Requirement;
+    }
+
+    #[doc(hidden)]
+    pub mod sheet {
+        #[deprecated(note = "use `explore::summary::PromiseView`")]
+        pub type PromiseView = crate::tools::explore::summary::PromiseView;
+        #[deprecated(note = "use `explore::summary::Sheet`")]
+        pub type Sheet = crate::tools::explore::summary::Sheet;
+    }
+
     /// One scenario with many parameter values: how the result depends on them.
     pub mod sweep {
         pub use crate::tools::explore::sweep::*;
@@ -176,6 +219,12 @@ pub mod kernel {
     };
     #[doc(hidden)]
     pub use crate::state::raft::Elections;
+    #[doc(hidden)]
+    #[deprecated(note = "use `context::Context`")]
+    pub type Kernel = Context;
+    #[doc(hidden)]
+    #[deprecated(note = "use `context::Streams`")]
+    pub type Streams = crate::state::context::Streams;
 }
 
 /// Rehearses maintenance: drains, reboots and reactivates every node, one after the other.
@@ -187,6 +236,7 @@ pub mod maintenance {
 
 #[doc(hidden)]
 pub mod mesh {
+    pub use crate::compat::functions::{echo, find, knock, resolve};
     pub use crate::node::mesh::*;
     pub use crate::node::mesh::{BackendTable as Table, ConnectResult as Answer};
 }
@@ -340,10 +390,43 @@ pub mod scheduler {
         #[doc(hidden)]
         pub use crate::manager::scheduler::explain::PlacementVerdict as Verdict;
         pub use crate::manager::scheduler::explain::*;
+
+        /// Finds the smallest changes that would make an unplaceable task fit.
+        pub mod remedy {
+            #[doc(hidden)]
+            pub use crate::compat::functions::cpus;
+            pub use crate::manager::scheduler::explain::remedy::*;
+            #[doc(hidden)]
+            #[deprecated(note = "use `scheduler::filters::AnyChange`")]
+            pub type Change = crate::manager::scheduler::filters::AnyChange;
+        }
+
+        /// Renders an explanation as text for terminals.
+        pub mod text {
+            #[doc(hidden)]
+            pub use crate::compat::functions::describe;
+            pub use crate::manager::scheduler::explain::text::*;
+        }
     }
 
     /// The filter pipeline: decides which nodes can run a task.
     pub mod filters {
+        #[doc(hidden)]
+        pub use crate::manager::scheduler::filters::constraint::ConstraintFilter;
+        #[doc(hidden)]
+        pub use crate::manager::scheduler::filters::host_port::HostPortFilter;
+        #[doc(hidden)]
+        pub use crate::manager::scheduler::filters::max_replicas::MaxReplicasFilter;
+        #[doc(hidden)]
+        pub use crate::manager::scheduler::filters::platform::PlatformFilter;
+        #[doc(hidden)]
+        pub use crate::manager::scheduler::filters::plugin::PluginFilter;
+        #[doc(hidden)]
+        pub use crate::manager::scheduler::filters::ready::ReadyFilter;
+        #[doc(hidden)]
+        pub use crate::manager::scheduler::filters::resource::ResourceFilter;
+        #[doc(hidden)]
+        pub use crate::manager::scheduler::filters::volumes::VolumesFilter;
         pub use crate::manager::scheduler::filters::*;
         #[doc(hidden)]
         pub use crate::manager::scheduler::filters::{
@@ -424,6 +507,10 @@ pub mod terminal {
     pub use crate::docker::server::{MembershipRequest as Membership, look};
     pub use crate::docker::wait_step::WaitStep;
     pub use crate::run::simulation::{bring_files, missing_files};
+    #[deprecated(note = "use `shell::syntax::ListOperator`")]
+    pub type Joint = crate::shell::syntax::ListOperator;
+    #[deprecated(note = "use `docker::daemon::NO_NODE`")]
+    pub const NOBODY: crate::base::ids::NodeId = NO_NODE;
 }
 
 #[doc(hidden)]

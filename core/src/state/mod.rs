@@ -5,7 +5,7 @@
 //! Modules, each using only those before it: `network`, `request_stats`, `model`, `store`,
 //! `constraint`, `api`, `ca`, `message`, `engine`, `raft`, `context`, `naming`, `registry`, `template`.
 
-pub mod api;
+pub(crate) mod api;
 pub mod ca;
 pub mod constraint;
 pub(crate) mod context;

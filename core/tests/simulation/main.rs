@@ -14,6 +14,7 @@ mod engine_model;
 mod engines;
 mod expectations;
 mod explain;
+mod first_release;
 mod flags;
 mod lab;
 mod logs;

@@ -110,7 +110,7 @@ impl<'a> NodeRef<'a> {
         matches!(self.node().kind, YamlKind::List(_))
     }
 
-    pub(super) fn is_map(self) -> bool {
+    pub(crate) fn is_map(self) -> bool {
         matches!(self.node().kind, YamlKind::Map(_))
     }
 

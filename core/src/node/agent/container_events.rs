@@ -103,7 +103,7 @@ impl Container {
 
 /// The most recently removed containers of an engine.
 #[derive(Clone, Debug, Default)]
-pub(super) struct RemovedContainers(VecDeque<(SimTime, Controller)>);
+pub struct RemovedContainers(VecDeque<(SimTime, Controller)>);
 
 impl RemovedContainers {
     pub(super) fn add(&mut self, at: SimTime, controller: Controller) {

@@ -7,7 +7,7 @@
 
 mod command_line;
 mod container;
-mod container_events;
+pub(crate) mod container_events;
 mod controller;
 mod health;
 mod main_process;

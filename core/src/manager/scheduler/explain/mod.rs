@@ -7,8 +7,8 @@
 //! changes that would make an unplaceable task fit. [`text`] renders it.
 
 mod recorder;
-pub mod remedy;
-pub mod text;
+pub(crate) mod remedy;
+pub(crate) mod text;
 
 use serde::Serialize;
 

@@ -10,17 +10,17 @@
 //! node passes, with [`Mismatches`] it also collects the failed comparisons. So an explanation cannot
 //! disagree with the decision.
 
-mod constraint;
-mod host_port;
+pub(crate) mod constraint;
+pub(crate) mod host_port;
 #[macro_use]
 mod list;
-mod max_replicas;
-mod platform;
-mod plugin;
-mod ready;
-mod resource;
+pub(crate) mod max_replicas;
+pub(crate) mod platform;
+pub(crate) mod plugin;
+pub(crate) mod ready;
+pub(crate) mod resource;
 mod trial;
-mod volumes;
+pub(crate) mod volumes;
 
 use std::fmt::{self, Write as _};
 

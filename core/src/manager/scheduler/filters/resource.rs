@@ -274,7 +274,7 @@ fn free_generic(info: &mut NodeInfo, resource: &str, amount: i64) {
 }
 
 /// Formats CPU in cores, without rounding.
-fn cpus(nano: i64) -> String {
+pub(crate) fn cpus(nano: i64) -> String {
     let sign = if nano < 0 { "-" } else { "" };
     let nano = nano.unsigned_abs();
     let fraction = format!("{:09}", nano % 1_000_000_000);
