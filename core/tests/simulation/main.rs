@@ -40,6 +40,7 @@ mod stacks;
 mod stalls;
 mod standalone;
 mod swarm;
+mod task_names;
 mod traffic;
 mod volumes;
 mod why;

@@ -18,7 +18,7 @@ use crate::run::scenario::{Claim, Expectation, When};
 use crate::run::simulation::{ExpectationOutcome, FailedLine, IdleFault, Judgement, Simulation};
 use crate::state::message::{CommandLine, Message, listed, problem as message, service as advice};
 use crate::state::model::{
-    Availability, Node, NodeState, Service, ServiceMode, SlotKey, Task, TaskState,
+    Availability, Node, NodeState, Service, ServiceMode, SlotKey, Task, TaskName, TaskState,
 };
 use crate::swarm::Swarm;
 
@@ -328,10 +328,7 @@ fn is_expected(judged: &[(&Expectation, &Judgement)], service: &str) -> bool {
     judged.iter().any(|(expectation, judgement)| {
         let is_about = match &expectation.claim {
             Claim::Service(claim) => claim.service == service && claim.counts_tasks(),
-            Claim::Task(claim) => {
-                let of = claim.task.rsplit_once('.').map(|(of, _)| of);
-                of == Some(service)
-            }
+            Claim::Task(claim) => TaskName::parse(&claim.task).service == service,
             _ => false,
         };
         is_about && expectation.when == When::End && judgement.outcome == ExpectationOutcome::Holds

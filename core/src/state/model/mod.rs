@@ -14,6 +14,7 @@ mod resources;
 mod runtime;
 mod service;
 mod task;
+mod task_name;
 mod text;
 mod volume;
 
@@ -43,6 +44,7 @@ pub use service::{
     ServiceMode, ServiceSpec, TaskSpec, UpdateConfig, UpdateOrder, UpdateState, UpdateStatus,
 };
 pub use task::{ContainerStatus, JobIteration, SlotKey, Task, TaskState, TaskStatus};
+pub(crate) use task_name::TaskName;
 pub use text::Text;
 pub use volume::{
     LocalVolume, Volume, VolumeAccess, VolumeAttachment, VolumeAvailability, VolumePublishState,

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     DriverConfig, Endpoint, GenericResource, Meta, NetworkAttachment, Node, PortConfig,
-    PublishMode, Service, TaskSpec, Text, Version, VolumeAttachment,
+    PublishMode, Service, TaskName, TaskSpec, Text, Version, VolumeAttachment,
 };
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
@@ -108,10 +108,15 @@ impl Task {
     pub fn name_in(&self, service: Option<&Service>, node: Option<&Node>) -> String {
         let has_slot = service.is_some_and(|service| !service.spec.mode.is_of_nodes());
         let service = service.map_or("?", Service::name);
-        match (self.slot, node) {
-            (0, Some(node)) if !has_slot => format!("{service}.{}", node.hostname()),
-            (slot, _) => format!("{service}.{slot}"),
+        let slot_or_node = match (self.slot, node) {
+            (0, Some(node)) if !has_slot => node.hostname(),
+            (slot, _) => &slot.to_string(),
+        };
+        TaskName {
+            service,
+            slot_or_node,
         }
+        .to_string()
     }
 
     /// The place of the task in its service.

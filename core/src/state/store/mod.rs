@@ -26,7 +26,8 @@ use crate::base::collections::{BTreeMap, BTreeSet, SortedList, StableSort as _, 
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
 use crate::state::model::{
-    Cluster, Config, JobIteration, Network, Node, Secret, Service, SlotKey, Task, Version, Volume,
+    Cluster, Config, JobIteration, Network, Node, Secret, Service, SlotKey, Task, TaskName,
+    Version, Volume,
 };
 use job_tasks::JobTasks;
 use table::ObjectTable;
@@ -168,6 +169,28 @@ impl Store {
         let service = task.service_id.and_then(|id| self.service(id));
         let node = task.node_id.and_then(|id| self.node(id));
         task.name_in(service.map(|own| &**own), node.map(|own| &**own))
+    }
+
+    /// The current and former tasks with a name.
+    pub(crate) fn tasks_named(&self, name: TaskName<'_>) -> impl Iterator<Item = &Arc<Task>> {
+        let service = self.service_by_name(name.service);
+        let (is_of_nodes, slot) = (
+            service.is_some_and(|it| it.spec.mode.is_of_nodes()),
+            name.slot(),
+        );
+        let tasks = service
+            .into_iter()
+            .flat_map(|it| self.tasks_of_service(it.id));
+        tasks.filter(move |task| {
+            match task
+                .node_id
+                .filter(|_| is_of_nodes)
+                .and_then(|id| self.node(id))
+            {
+                Some(node) => node.hostname() == name.slot_or_node,
+                None => Some(task.slot) == slot,
+            }
+        })
     }
 
     /// The number of tasks.

@@ -9,6 +9,7 @@ use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, Table, TestCase, text,
 };
 use crate::state::message::listed as enumerated;
+use crate::state::model::TaskName;
 
 /// The maximum number of rows of the timeline.
 const EVENTS_TOLD: usize = 60;
@@ -404,7 +405,7 @@ fn cases(plan: &DeploymentPlan) -> Vec<TestCase> {
         let short = short.map(|one| format!("{} of {} run: {}", one.running, one.wanted, one.why));
         let failures: Vec<String> = unplaced.chain(short).collect();
         let urgent = plan.risks.iter().filter(|risk| {
-            let of_service = risk.subject == *name || risk.subject.starts_with(&format!("{name}."));
+            let of_service = TaskName::parse(&risk.subject).service == name;
             risk.is_new && of_service && risk.kind <= RiskKind::NodeLoss
         });
         let urgent: Vec<String> = urgent.map(|risk| risk.text.clone()).collect();

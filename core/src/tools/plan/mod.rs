@@ -42,11 +42,10 @@ use crate::run::report::stalls::{self, StallKind};
 use crate::run::report::timeline::{self, TimelineEntry};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
-use crate::shell::HostShells;
-use crate::shell::quoted;
+use crate::shell::{HostShells, quoted};
 use crate::state::context::{Context, Record, RecordKind};
 use crate::state::message::{Message, joined, placement, risk as message};
-use crate::state::model::{Service, ServiceMode, Task, TaskState};
+use crate::state::model::{Service, ServiceMode, Task, TaskName, TaskState};
 use crate::state::registry::image_of;
 use crate::state::store::Store;
 use crate::swarm::Swarm;
@@ -216,8 +215,7 @@ pub struct Shortfall {
 impl Unplaced {
     /// The name of its service.
     pub fn service(&self) -> &str {
-        let name = self.task.rsplit_once('.');
-        name.map_or(&self.task, |(service, _)| service)
+        TaskName::parse(&self.task).service
     }
 }
 
@@ -433,7 +431,7 @@ fn with_remedies(
 ) -> Vec<Unplaced> {
     let mut last: Option<(String, Vec<Message>, bool)> = None;
     for one in &mut waiting {
-        let service = one.task.rsplit_once('.').map_or("", |(service, _)| service);
+        let service = one.service();
         if last.as_ref().is_none_or(|(known, ..)| known != service) {
             let subject = simulation.find_task(&one.task);
             let asked = subject.and_then(|subject| simulation.explain(subject.task));

@@ -15,7 +15,7 @@ use crate::state::context::Context;
 use crate::state::message::{Message, risk as message};
 use crate::state::model::{
     Availability, Mount, MountType, Node, NodeRole, NodeState, PublishMode, RestartCondition,
-    Service, ServiceMode, TaskState, UpdateOrder,
+    Service, ServiceMode, TaskName, TaskState, UpdateOrder,
 };
 
 /// A kind of risk, the worst first.
@@ -191,7 +191,7 @@ fn node_losses(risks: &mut Vec<Risk>, losses: &[Loss]) {
         .collect();
     for loss in losses {
         let is_told = |task: &str| {
-            let service = task.rsplit_once('.').map_or(task, |(service, _)| service);
+            let service = TaskName::parse(task).service;
             bound
                 .iter()
                 .any(|(one, node)| one == service && *node == loss.node)

@@ -11,7 +11,7 @@ use crate::run::scenario::{
 use crate::run::simulation::stage::Stage;
 use crate::shell::quoted;
 use crate::state::message::{Message, expect as message};
-use crate::state::model::{Mount, Service, Task, TaskState};
+use crate::state::model::{Mount, Service, Task, TaskName, TaskState};
 use crate::state::registry::familiar;
 use crate::state::store::Store;
 use crate::swarm::Swarm;
@@ -246,14 +246,7 @@ pub(in crate::run::simulation) fn newest_task<'s>(
     store: &'s Store,
     name: &str,
 ) -> Option<&'s Arc<Task>> {
-    let (service, place) = name.rsplit_once('.')?;
-    let service = store.service_by_name(service)?;
-    let tasks = store
-        .tasks_of_service(service.id)
-        .filter(|task| match place.parse::<u64>() {
-            Ok(slot) => task.slot == slot,
-            Err(_) => task.slot == 0 && is_on(store, task, place),
-        });
+    let tasks = store.tasks_named(TaskName::parse(name));
     tasks.max_by_key(|task| task.id)
 }
 

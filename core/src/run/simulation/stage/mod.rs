@@ -27,7 +27,7 @@ use crate::run::scenario::{Action, Scenario, Step};
 use crate::shell::Line;
 use crate::state::context::{Event, Record, RecordKind};
 use crate::state::message::Message;
-use crate::state::model::{Task, TaskState, Version};
+use crate::state::model::{TaskName, TaskState, Version};
 use crate::swarm::Swarm;
 use pending_lines::PendingLine;
 pub use scripts::ContainerShell;
@@ -260,17 +260,9 @@ impl Stage {
     /// (`web.worker1`).
     fn running_task(&self, name: &str) -> Option<(NodeId, TaskId)> {
         let store = &self.swarm.kernel.store;
-        let (service, place) = name.split_once('.')?;
-        let service = store.service_by_name(service)?.id;
-        let slot = place.parse().ok().filter(|slot| *slot != 0);
-        let node = self.machines.node_by_name(place);
-        let is_there = |task: &Task| match (slot, task.slot) {
-            (_, 0) => task.node_id.is_some() && task.node_id == node,
-            (slot, own) => slot == Some(own),
-        };
-        let tasks = store.tasks_of_service(service);
-        let task = tasks
-            .filter(|task| task.status.state == TaskState::Running && is_there(task))
+        let task = store
+            .tasks_named(TaskName::parse(name))
+            .filter(|task| task.status.state == TaskState::Running)
             .max_by_key(|task| (task.is_wanted(), task.id))?;
         Some((task.node_id?, task.id))
     }

@@ -14,7 +14,7 @@ use crate::docker::cli::print::natural;
 use crate::run::report::timeline::{EntryKind, Piece, TimelineEntry, together};
 use crate::run::scenario::Scenario;
 use crate::state::context::{Record, RecordKind};
-use crate::state::model::{TaskState, Version};
+use crate::state::model::{TaskName, TaskState, Version};
 use crate::state::store::{Change, Delta};
 
 /// The maximum number of open sequences. An event after so many differences is not the first one.
@@ -292,9 +292,9 @@ impl Alignment {
             EventSubject::Service(_) | EventSubject::Volume(_) => have_made(subject),
             EventSubject::Node(name) => have_node(name),
             EventSubject::Task(task) | EventSubject::Place(task) => {
-                let (service, slot) = task.name.split_once('.').unwrap_or((&task.name, ""));
-                let service = EventSubject::Service(service.to_owned());
-                have_made(&service) && (slot.parse::<u64>().is_ok() || have_node(slot))
+                let name = TaskName::parse(&task.name);
+                let service = EventSubject::Service(name.service.to_owned());
+                have_made(&service) && (name.slot().is_some() || have_node(name.slot_or_node))
             }
             EventSubject::Done(..) | EventSubject::Failure(_) | EventSubject::Managers => true,
         }
