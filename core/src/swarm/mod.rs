@@ -22,6 +22,7 @@ mod membership;
 mod planes;
 mod remotes;
 mod roles;
+mod service_status;
 mod sessions;
 mod split;
 mod write_lock;
@@ -29,6 +30,7 @@ mod write_lock;
 pub(crate) use adoption::OldTask;
 pub use invariants::Violation;
 pub use leader::Leader;
+pub(crate) use service_status::ServiceStatus;
 use sessions::{Direction, Sessions};
 use write_lock::WriteLock;
 

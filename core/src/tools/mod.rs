@@ -2,7 +2,7 @@
 //! for tests.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`, `run`.
-//! Modules, each using only those before it: `explore`, `plan`, `import`, `lab`, `course`,
+//! Modules, each using only those before it: `explore`, `rehearse`, `plan`, `import`, `lab`, `course`,
 //! `maintenance`, `sizing`, `playground_schema`, `strategies`.
 
 pub(crate) mod course;
@@ -13,6 +13,7 @@ pub(crate) mod maintenance;
 pub(crate) mod plan;
 #[cfg(feature = "schema")]
 pub mod playground_schema;
+mod rehearse;
 pub(crate) mod sizing;
 #[cfg(feature = "proptest")]
 pub(crate) mod strategies;

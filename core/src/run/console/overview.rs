@@ -10,6 +10,7 @@ use crate::run::report::stalls;
 use crate::run::report::view::raft_table;
 use crate::state::model::{Node, ServiceMode, Task, TaskState};
 use crate::state::store::Store;
+use crate::swarm::ServiceStatus;
 
 /// The maximum number of rows of an overview; docker's tables have all rows.
 const ROW_COUNT_MAX: usize = 200;
@@ -40,15 +41,17 @@ impl Console {
         let store = self.store();
         let mut text = String::new();
         for service in store.services().take(ROW_COUNT_MAX) {
-            let running = store
-                .tasks_of_service(service.id)
-                .filter(|task| is_wanted(task) && task.status.state == TaskState::Running)
-                .count();
-            let wanted = match service.spec.mode {
-                ServiceMode::Replicated { replicas } => format!("{running}/{replicas}"),
-                mode => format!("{running} ({})", mode.as_str()),
-            };
-            let _ = writeln!(text, "service {:<20} {wanted} running", service.name());
+            let status = ServiceStatus::of(self.state.simulation.swarm(), service);
+            let (name, present, wanted) = (service.name(), status.present(), status.wanted);
+            let what = if status.is_job { "complete" } else { "running" };
+            let _ = write!(text, "service {name:<20} {present}/{wanted} {what}");
+            if !matches!(service.spec.mode, ServiceMode::Replicated { .. }) {
+                let _ = write!(text, " ({})", service.spec.mode.as_str());
+            }
+            if status.outdated > 0 {
+                let _ = write!(text, ", {} outdated", status.outdated);
+            }
+            text.push('\n');
         }
         for node in store.nodes().take(ROW_COUNT_MAX) {
             let tasks = store.tasks_of_node(node.id);
@@ -96,25 +99,10 @@ impl ConsoleState {
     pub(super) fn stalls(&self) -> String {
         stalls::render(&stalls::of(&self.simulation))
     }
-
-    /// Whether every service has all its tasks running.
-    pub(super) fn is_converged(&self) -> bool {
-        let store = &self.simulation.swarm().kernel.store;
-        let runs = |task: &Task| task.status.state == TaskState::Running;
-        store
-            .tasks()
-            .filter(|task| is_wanted(task))
-            .all(|task| runs(task))
-            && store.services().all(|service| match service.spec.mode {
-                ServiceMode::Replicated { replicas } => {
-                    let tasks = store.tasks_of_service(service.id);
-                    tasks.filter(|task| is_wanted(task)).count() as u64 == replicas
-                }
-                _ => true,
-            })
-    }
 }
 
+/// Whether a task is to run. That of a job stays wanted after it has ended.
 fn is_wanted(task: &Task) -> bool {
     task.desired_state <= TaskState::Running
+        || task.is_wanted() && task.status.state <= TaskState::Running
 }

@@ -6,6 +6,7 @@
 use super::Console;
 use crate::base::time::SimTime;
 use crate::run::scenario::Scenario;
+use crate::run::simulation::{Halt, RunLimit};
 
 /// The state after [`Console::look_ahead`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,21 +35,24 @@ impl Console {
         let simulation = &mut self.state.simulation;
         self.state.is_free = false;
         let last = simulation.last_moment();
-        let stop = simulation.moment().events.saturating_add(events);
-        loop {
-            if simulation.is_quiet() && simulation.next_at().is_none_or(|at| at > last) {
+        let bounds = RunLimit {
+            until: limit,
+            events: simulation.moment().events.saturating_add(events),
+        };
+        let halt = simulation.run_while(bounds, |run| {
+            !run.is_quiet() || run.next_at().is_some_and(|at| at <= last)
+        });
+        match halt {
+            Halt::Condition => {
                 simulation.run_until(last);
                 simulation.finish();
-                return Ahead::Quiet;
+                Ahead::Quiet
             }
-            if simulation.next_at().is_none_or(|at| at > limit) {
+            Halt::Idle | Halt::TimeLimit => {
                 simulation.run_until(limit);
-                return Ahead::Limit;
+                Ahead::Limit
             }
-            if simulation.moment().events >= stop {
-                return Ahead::More;
-            }
-            simulation.step();
+            Halt::EventLimit => Ahead::More,
         }
     }
 

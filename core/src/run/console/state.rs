@@ -13,7 +13,7 @@ use crate::run::report::problems::{self, Problem};
 use crate::run::report::stalls::{self, StallKind};
 use crate::run::report::timeline;
 use crate::run::scenario::{Action, Scenario, Step};
-use crate::run::simulation::{Options, Simulation};
+use crate::run::simulation::{ConvergenceWatch, Halt, Options, RunLimit, Simulation};
 use crate::shell::Line;
 use crate::state::context::{Record, RecordKind};
 
@@ -133,10 +133,8 @@ impl ConsoleState {
             state.reported_count = state.simulation.record_count();
         };
         let reason = self.advance_with(moment, &mut |state| {
-            if state.simulation.record_count() > state.reported_count + UNREPORTED_RECORDS_MAX {
-                catch_up(state);
-                state.simulation.shed_records();
-            }
+            catch_up(state);
+            state.simulation.shed_records();
         });
         catch_up(self);
         lines.extend(
@@ -150,27 +148,21 @@ impl ConsoleState {
     fn advance_with(
         &mut self,
         moment: SimTime,
-        after_step: &mut dyn FnMut(&mut Self),
+        on_many_records: &mut dyn FnMut(&mut Self),
     ) -> StopReason {
-        let limit = self.simulation.moment().events + EVENTS_PER_LINE_MAX;
-        let inputs = self.simulation.inputs().count();
-        let mut last = (moment <= self.now() && !self.is_free).then(|| self.now());
-        while let Some(at) = self.simulation.next_at().filter(|&at| at <= moment) {
-            let is_interrupted = self.interrupter.take();
-            if is_interrupted || self.simulation.moment().events >= limit {
-                self.is_free = false;
-                return if is_interrupted {
-                    StopReason::Interrupted
-                } else {
-                    StopReason::TooLong
-                };
+        let (limit, inputs) = (self.limit(moment), self.simulation.input_count());
+        loop {
+            let most = self.simulation.record_count() + UNREPORTED_RECORDS_MAX;
+            match self.run_while(limit, |run| run.record_count() <= most) {
+                None => return StopReason::Interrupted,
+                Some(Halt::EventLimit) => return StopReason::TooLong,
+                Some(Halt::Condition) => on_many_records(self),
+                Some(Halt::Idle | Halt::TimeLimit) => break,
             }
-            self.simulation.step();
-            after_step(self);
-            last = Some(at);
         }
+        let is_free = self.is_free || self.now() != moment;
         self.simulation.run_until(moment);
-        self.is_free = last != Some(moment) && inputs == self.simulation.inputs().count();
+        self.is_free = is_free && inputs == self.simulation.input_count();
         StopReason::Arrived
     }
 
@@ -205,8 +197,16 @@ impl ConsoleState {
 
     /// Runs until every service has converged. False if nothing more happens or an hour passes before that.
     pub(crate) fn converge(&mut self) -> bool {
-        self.step_until(|state| state.is_converged() || state.simulation.is_settled());
-        self.is_converged()
+        self.run_to_convergence().0
+    }
+
+    fn run_to_convergence(&mut self) -> (bool, StopReason) {
+        let mut watch = ConvergenceWatch::default();
+        let reason = self.step_until(|run| watch.has_converged(run) || run.is_settled());
+        (
+            ConvergenceWatch::default().has_converged(&self.simulation),
+            reason,
+        )
     }
 
     /// Runs a line until it returns.
@@ -229,54 +229,17 @@ impl ConsoleState {
 
     /// Runs until a process ends. Gives its output since a record.
     fn await_end(&mut self, node: &str, process: u32, first: usize) -> LineOutput {
-        let began = self.now();
-        let limit = began + RUN_NS_MAX;
-        let events = self.simulation.moment().events + EVENTS_PER_LINE_MAX;
-        let has_more = |simulation: &Simulation| {
-            simulation.moment().events < events
-                && simulation.next_at().is_some_and(|at| at <= limit)
-        };
-        let mut enough = None;
-        let mut why = String::new();
-        while self.simulation.is_waiting(process) {
-            let next = self.simulation.next_at();
-            let is_followed = self.simulation.follows_output(process);
-            enough = is_followed.then(|| enough.unwrap_or_else(|| self.now() + FOLLOW_NS));
-            why = if self.interrupter.take() {
-                "^C\n".to_owned()
-            } else if let (Some(enough), Some(next)) = (enough, next) {
-                if next <= enough {
-                    self.simulation.step();
-                    continue;
-                }
-                format!(
-                    "(Ctrl-C after {}: it goes on)\n",
-                    format_duration(FOLLOW_NS)
-                )
-            } else if self.simulation.is_settled() {
-                let mut stalls = stalls::of(&self.simulation);
-                stalls.retain(|stall| stall.kind != StallKind::Line);
-                let stalls = stalls::render(&stalls);
-                format!("(Ctrl-C: nothing more would happen by itself)\n{stalls}")
-            } else if !has_more(&self.simulation) {
-                self.give_up(began)
-            } else {
-                self.simulation.step();
-                continue;
-            };
+        let mut typed = LineOutput::default();
+        if let Some(note) = self.wait_for(process) {
+            typed.is_stuck = !self.simulation.follows_output(process);
+            typed.note = note;
             self.find_free_moment();
             // It may have returned in the meantime.
             if self.simulation.is_waiting(process) {
                 let node = node.to_owned();
                 self.simulation.act(Action::Interrupt { node });
             }
-            break;
         }
-        let mut typed = LineOutput {
-            is_stuck: !why.is_empty() && enough.is_none(),
-            note: why,
-            ..LineOutput::default()
-        };
         let (records, first) = self.simulation.records_from(first);
         for record in &records[first..] {
             match &record.what {
@@ -301,6 +264,34 @@ impl ConsoleState {
         }
         self.answered.insert(process);
         typed
+    }
+
+    /// Runs while a process waits. If it has to be interrupted, says why.
+    fn wait_for(&mut self, process: u32) -> Option<String> {
+        let began = self.now();
+        let mut shown_until = None;
+        let halt = self.run_while(self.limit(began + RUN_NS_MAX), |run| {
+            let until = shown_until.unwrap_or(run.moment().time + FOLLOW_NS);
+            shown_until = run.follows_output(process).then_some(until);
+            run.is_waiting(process)
+                && match shown_until.zip(run.next_at()) {
+                    Some((until, next)) => next <= until,
+                    None => !run.is_settled(),
+                }
+        });
+        self.simulation.is_waiting(process).then(|| match halt {
+            None => "^C\n".to_owned(),
+            Some(halt) if halt.is_cut_short() => self.give_up(began),
+            Some(_) if shown_until.is_some() && self.simulation.next_at().is_some() => {
+                follow_note()
+            }
+            Some(_) => {
+                let mut stalls = stalls::of(&self.simulation);
+                stalls.retain(|stall| stall.kind != StallKind::Line);
+                let stalls = stalls::render(&stalls);
+                format!("(Ctrl-C: nothing more would happen by itself)\n{stalls}")
+            }
+        })
     }
 
     /// Says why a command has not returned within the limits of a line. If it waits for a service whose tasks
@@ -367,10 +358,9 @@ impl ConsoleState {
         let goal = rest.strip_prefix("until").unwrap_or(rest).trim();
         match goal {
             "converged" => {
-                let is_over = |state: &Self| state.is_converged() || state.simulation.is_settled();
-                let reason = self.step_until(is_over);
+                let (is_converged, reason) = self.run_to_convergence();
                 let mut text = self.new_events();
-                text.push_str(match (self.is_converged(), reason) {
+                text.push_str(match (is_converged, reason) {
                     (true, _) => "converged\n",
                     (false, StopReason::Arrived) => {
                         "not converged, and nothing is left to happen\n"
@@ -380,8 +370,14 @@ impl ConsoleState {
                         "not converged, and it goes on; `run until converged` goes on, too\n"
                     }
                 });
-                if reason == StopReason::Arrived && !self.is_converged() {
-                    text.push_str(&self.stalls());
+                if reason == StopReason::Arrived && !is_converged {
+                    let stalls = self.stalls();
+                    if stalls.is_empty() {
+                        for problem in problems::of_unconverged(&self.simulation) {
+                            let _ = writeln!(text, "! {problem}");
+                        }
+                    }
+                    text.push_str(&stalls);
                 }
                 Ok(text)
             }
@@ -412,22 +408,36 @@ impl ConsoleState {
 
     /// Runs until the condition holds or nothing is left to do. There is a limit, because a service whose
     /// containers keep ending never settles.
-    fn step_until(&mut self, is_so: impl Fn(&Self) -> bool) -> StopReason {
-        let events = self.simulation.moment().events + EVENTS_PER_LINE_MAX;
-        let limit = self.now() + RUN_NS_MAX;
-        while !is_so(self) && !self.simulation.is_quiet() {
-            if self.interrupter.take() {
-                return StopReason::Interrupted;
-            }
-            if self.simulation.moment().events >= events
-                || self.simulation.next_at().is_none_or(|at| at > limit)
-            {
-                return StopReason::TooLong;
-            }
-            self.simulation.step();
-            self.is_free = false;
+    fn step_until(&mut self, mut is_so: impl FnMut(&Simulation) -> bool) -> StopReason {
+        let limit = self.limit(self.now() + RUN_NS_MAX);
+        match self.run_while(limit, |run| !is_so(run) && !run.is_quiet()) {
+            None => StopReason::Interrupted,
+            Some(halt) if halt.is_cut_short() => StopReason::TooLong,
+            Some(_) => StopReason::Arrived,
         }
-        StopReason::Arrived
+    }
+
+    /// The limit of a line that starts now.
+    fn limit(&self, until: SimTime) -> RunLimit {
+        let events = self.simulation.moment().events + EVENTS_PER_LINE_MAX;
+        RunLimit { until, events }
+    }
+
+    /// Runs while a condition holds. None if it is interrupted.
+    fn run_while(
+        &mut self,
+        limit: RunLimit,
+        mut condition: impl FnMut(&mut Simulation) -> bool,
+    ) -> Option<Halt> {
+        let (before, mut is_interrupted) = (self.simulation.moment(), false);
+        let halt = self.simulation.run_while(limit, |run| {
+            let goes_on = condition(run);
+            let has_more = run.next_at().is_some_and(|at| at <= limit.until);
+            is_interrupted = goes_on && has_more && self.interrupter.take();
+            goes_on && !is_interrupted
+        });
+        self.is_free &= self.simulation.moment() == before;
+        (!is_interrupted).then_some(halt)
     }
 
     pub(super) fn go_on(&mut self, moment: SimTime) -> String {
@@ -519,4 +529,12 @@ impl ConsoleState {
         }
         scenario
     }
+}
+
+/// The note under output that was followed for a while.
+pub(super) fn follow_note() -> String {
+    format!(
+        "(Ctrl-C after {}: it goes on)\n",
+        format_duration(FOLLOW_NS)
+    )
 }

@@ -8,19 +8,17 @@ use std::fmt;
 use serde::{Serialize, Serializer};
 
 use super::outcome::Expected;
+use super::stalls;
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::time::MILLISECOND;
 use crate::base::units::Duration;
 use crate::docker::cli::Failure;
 use crate::manager::orchestrator::constraint_enforcer::ERR_REJECTED;
-use crate::manager::orchestrator::task::{node_meets, parse_constraints};
 use crate::run::scenario::{Claim, Expectation, When};
 use crate::run::simulation::{ExpectationOutcome, FailedLine, IdleFault, Judgement, Simulation};
 use crate::state::message::{CommandLine, Message, listed, problem as message, service as advice};
-use crate::state::model::{
-    Availability, Node, NodeState, Service, ServiceMode, SlotKey, Task, TaskName, TaskState,
-};
-use crate::swarm::Swarm;
+use crate::state::model::{Service, SlotKey, Task, TaskName, TaskState};
+use crate::swarm::{ServiceStatus, Swarm};
 
 /// The number of failed attempts in a slot that count as a loop.
 const LOOP_COUNT_MIN: usize = 3;
@@ -323,6 +321,39 @@ pub fn of(simulation: &Simulation, expectations: &[Expectation]) -> Vec<Problem>
         .collect()
 }
 
+/// The reason for a task that the managers count as running, although it is not.
+const DEAD: &str = "its container no longer runs";
+
+/// Why services have not converged: their problems, and updates that are not complete.
+pub(crate) fn of_unconverged(simulation: &Simulation) -> Vec<Problem> {
+    let mut problems = of(simulation, &[]);
+    problems.retain(|one| matches!(one, Problem::Short(_) | Problem::Loop(_)));
+    let swarm = simulation.swarm();
+    for service in swarm.kernel.store.services() {
+        let status = ServiceStatus::of(swarm, service);
+        if status.present() >= status.wanted && !status.is_converged() {
+            let mut reasons = vec![format!(
+                "its update is not complete: {} outdated",
+                status.outdated
+            )];
+            reasons.extend(
+                stalls::of_service(swarm, service)
+                    .into_iter()
+                    .map(|stall| stall.what),
+            );
+            problems.push(Problem::Short(ShortService {
+                service: service.name().to_owned(),
+                running: status.running,
+                wanted: status.wanted,
+                is_job: status.is_job,
+                reasons,
+                is_expected: false,
+            }));
+        }
+    }
+    problems
+}
+
 /// Whether an expectation about a service or its tasks at the end of the run holds.
 fn is_expected(judged: &[(&Expectation, &Judgement)], service: &str) -> bool {
     judged.iter().any(|(expectation, judgement)| {
@@ -354,46 +385,6 @@ impl<'s> ProblemFinder<'s> {
         }
     }
 
-    /// The number of nodes on which a global service wants a task.
-    fn node_count(&self) -> u64 {
-        let constraints = parse_constraints(&self.service.spec.task.placement.constraints);
-        let ids = &self.swarm.kernel.ids;
-        let fits = |node: &Node| {
-            node.status.state != NodeState::Down
-                && node.spec.availability == Availability::Active
-                && node_meets(&constraints, node, ids)
-        };
-        let nodes = self.swarm.kernel.store.nodes();
-        nodes.filter(|node| fits(node)).count() as u64
-    }
-
-    /// The numbers of running (for a job, complete) and wanted tasks.
-    fn counts(&self) -> (u64, u64) {
-        let iteration = self.service.job_status.map(|status| status.iteration);
-        let count = |is_counted: &dyn Fn(&Task) -> bool| {
-            let tasks = self.tasks.iter();
-            tasks.filter(|task| is_counted(task)).count() as u64
-        };
-        let running = || {
-            count(&|task| {
-                task.status.state == TaskState::Running && task.desired_state <= TaskState::Running
-            })
-        };
-        let complete = || {
-            count(&|task| {
-                task.status.state == TaskState::Complete && task.job_iteration == iteration
-            })
-        };
-        match self.service.spec.mode {
-            ServiceMode::Replicated { replicas } => (running(), replicas),
-            ServiceMode::Global => (running(), self.node_count()),
-            ServiceMode::ReplicatedJob {
-                total_completions, ..
-            } => (complete(), total_completions),
-            ServiceMode::GlobalJob => (complete(), self.node_count()),
-        }
-    }
-
     /// The tasks of each slot, or of each node for a global service, the newest first.
     fn places(&self) -> Vec<Vec<&'s Task>> {
         let mut places: BTreeMap<SlotKey, Vec<&Task>> = BTreeMap::new();
@@ -414,7 +405,8 @@ impl<'s> ProblemFinder<'s> {
     /// Reports missing tasks with their reasons. Reasons of tasks in `loops` are left out, because the
     /// loops have them.
     fn short(&self, loops: &[RestartLoop]) -> Option<ShortService> {
-        let (running, wanted) = self.counts();
+        let status = ServiceStatus::of(self.swarm, self.service);
+        let (running, wanted) = (status.present(), status.wanted);
         if running >= wanted {
             return None;
         }
@@ -428,6 +420,10 @@ impl<'s> ProblemFinder<'s> {
                 newest.status.state,
                 TaskState::Running | TaskState::Complete
             );
+            if newest.status.state == TaskState::Running && !self.swarm.is_alive(newest) {
+                reasons.entry(DEAD.to_owned()).or_default().push(name);
+                continue;
+            }
             if is_there || loops.iter().any(|one| one.tasks.contains(&name)) {
                 continue;
             }

@@ -243,12 +243,7 @@ impl<'s> StallFinder<'s> {
     /// Finds updates that cannot continue or that stopped early. Returns the tasks that an update in
     /// progress waits for.
     fn find_updates(&mut self) -> Vec<TaskId> {
-        let leader = &self.swarm.leader;
-        let updates = match self.service.spec.mode {
-            ServiceMode::Global => leader.global.as_ref().map(|part| &part.updates),
-            _ => leader.replicated.as_ref().map(|part| &part.updates),
-        };
-        let Some(updates) = updates else {
+        let Some(updates) = self.swarm.updates(self.service) else {
             return Vec::new();
         };
         let Some(awaited) = updates.awaited(self.service.id) else {

@@ -292,10 +292,7 @@ fn of_service(simulation: &Simulation, service: &Service) -> ServiceView {
         wanted += 1;
         if task.status.state == TaskState::Running {
             running += 1;
-            let has_power = task.node_id.is_some_and(|node| swarm.has_power(node));
-            let container = swarm.container(task.id);
-            let runs = container.is_some_and(|container| container.runs_at(swarm.kernel.now));
-            alive += u64::from(has_power && runs);
+            alive += u64::from(swarm.is_alive(task));
         }
     }
     let ports = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);

@@ -4,10 +4,12 @@
 //! by event, seek to any moment, fork, execute commands at any time, and explain placements.
 
 mod ask;
+mod convergence;
 mod existing;
 mod expectations;
 mod explain;
 mod files;
+mod limit;
 mod lines;
 mod machines;
 mod membership;
@@ -27,13 +29,14 @@ use crate::base::time::{HOUR, SimTime};
 use crate::docker::http::{Request, Response};
 use crate::run::scenario::{Action, Scenario, Step};
 use crate::shell::Line;
-use crate::state::context::Amendment;
-use crate::state::context::{Choices, Record, Ties};
+use crate::state::context::{Amendment, Choices, Record, Ties};
 use crate::swarm::Swarm;
 
+pub(crate) use convergence::ConvergenceWatch;
 pub use expectations::{ExpectationOutcome, Judgement};
 pub use explain::Subject;
 pub use files::{bring_files, missing_files};
+pub(crate) use limit::{Halt, RunLimit};
 pub use lines::{FailedLine, IdleFault};
 pub(crate) use prepared::Prepared;
 pub(crate) use setup::{BUILT_IN, STORAGE};
@@ -195,13 +198,6 @@ impl Simulation {
         self.history.run_until(moment);
     }
 
-    /// Runs to just before a moment: none of its events has happened yet.
-    pub(crate) fn run_up_to(&mut self, moment: SimTime) {
-        while self.next_at().is_some_and(|at| at < moment) {
-            self.history.step();
-        }
-    }
-
     /// Adds future steps, as if the scenario had contained them from the start, and changes the end
     /// of the run.
     pub(crate) fn add_steps(&mut self, steps: Vec<Step>, until: Option<SimTime>) {
@@ -221,24 +217,18 @@ impl Simulation {
     /// Like [`Self::run_to_end`], but processes at most `count` events. None if the run is not
     /// over.
     pub fn run_events(&mut self, count: u64) -> Option<End> {
-        let limit = self
-            .until
-            .unwrap_or_else(|| self.last_moment() + OVERTIME_NS);
-        let pause = self.moment().events.saturating_add(count);
-        let end = loop {
-            if self.until.is_none() && self.is_quiet() {
-                break End::Quiet;
-            }
-            let events = self.moment().events;
-            match self.next_at() {
-                None if self.until.is_some() => break End::Until,
-                None => break End::Quiet,
-                Some(at) if at > limit && self.until.is_some() => break End::Until,
-                Some(at) if at > limit => break End::Overtime,
-                Some(_) if events >= EVENT_COUNT_MAX => break End::TooManyEvents,
-                Some(_) if events >= pause => return None,
-                Some(_) => self.history.step(),
-            };
+        let limit = RunLimit {
+            until: self
+                .until
+                .unwrap_or_else(|| self.last_moment() + OVERTIME_NS),
+            events: EVENT_COUNT_MAX.min(self.moment().events.saturating_add(count)),
+        };
+        let end = match self.run_while(limit, |run| run.until.is_some() || !run.is_quiet()) {
+            Halt::EventLimit if self.moment().events < EVENT_COUNT_MAX => return None,
+            Halt::EventLimit => End::TooManyEvents,
+            _ if self.until.is_some() => End::Until,
+            Halt::TimeLimit => End::Overtime,
+            Halt::Condition | Halt::Idle => End::Quiet,
         };
         if let (End::Until, Some(until)) = (end, self.until) {
             self.history.run_until(until);
@@ -289,6 +279,11 @@ impl Simulation {
             }
             Input::Interrupt { .. } | Input::Add(_) | Input::Finish => None,
         })
+    }
+
+    /// The number of inputs so far.
+    pub(crate) fn input_count(&self) -> usize {
+        self.history.inputs().len()
     }
 
     /// Sends a request to the engine of a machine and returns its process number.

@@ -10,10 +10,9 @@ use crate::base::ids::TaskId;
 use crate::base::time::SimTime;
 use crate::docker::cli::print::natural;
 use crate::run::console::Console;
-use crate::run::report::picture;
-use crate::run::report::problems::{self, Problem};
 use crate::run::report::timeline::{self, TimelineEntry};
 use crate::run::report::why::{self, Why};
+use crate::run::report::{picture, problems};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{FailedLine, Simulation};
 use crate::state::model::{Service, SlotKey, TaskState};
@@ -113,7 +112,8 @@ impl Session {
         self.console.state_mut().go_to_moment(moment);
     }
 
-    /// Advances the time until every service has all its tasks. The error lists those that do not converge.
+    /// Advances the time until every service has converged: all its containers run, no update is left to do,
+    /// and a job has completed. The error lists the services that do not get there.
     pub fn converge(&mut self) -> Result<(), Error> {
         // Steps that are due now, as at the start, may create the services to wait for.
         let now = SimTime(self.now_ns());
@@ -121,9 +121,9 @@ impl Session {
         if self.console.state_mut().converge() {
             return Ok(());
         }
-        let problems = problems::of(self.simulation(), &[]).into_iter();
-        let of_services = |one: &Problem| matches!(one, Problem::Short(_) | Problem::Loop(_));
-        Err(Error::NotConverged(problems.filter(of_services).collect()))
+        Err(Error::NotConverged(problems::of_unconverged(
+            self.simulation(),
+        )))
     }
 
     /// Injects a fault, or ends one. A fault without effect is an error, such as the crash of a node that has

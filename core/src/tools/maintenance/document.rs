@@ -27,6 +27,7 @@ pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     section("Does not recover", lasting(maintenance));
     section("Without a running task for a while", unserved(maintenance));
     section("Fewer tasks than before for a while", short(maintenance));
+    section("Not known", cut_short(maintenance));
     let until = SimTime(maintenance.began_at.as_nanos() + maintenance.duration_ns);
     let chart = Chart::of(&maintenance.services, maintenance.began_at, until);
     if !chart.lines.is_empty() {
@@ -82,6 +83,20 @@ fn turns(maintenance: &Maintenance) -> Table {
         table.row(cells);
     }
     table
+}
+
+/// The turns in which the rehearsal stopped waiting.
+fn cut_short(maintenance: &Maintenance) -> Vec<ListItem> {
+    let turns = maintenance.nodes.iter().filter(|turn| turn.is_cut_short);
+    let nodes: Vec<&str> = turns.map(|turn| turn.node.as_str()).collect();
+    if nodes.is_empty() {
+        return Vec::new();
+    }
+    let text = format!(
+        "how long the turns of {} take: the cluster was still busy when the rehearsal went on",
+        nodes.join(", ")
+    );
+    vec![ListItem::judged(Rating::Warning, text)]
 }
 
 /// What an operator has to prevent before the maintenance.

@@ -128,6 +128,8 @@ pub struct NodeMaintenance {
     pub refusals: Vec<String>,
     /// Whether the node is ready again at the end of its turn.
     pub is_back: bool,
+    /// Whether the rehearsal went on before the cluster had settled, because that took too long.
+    pub is_cut_short: bool,
 }
 
 /// The managers that are left while one of them is away.

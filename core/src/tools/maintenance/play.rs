@@ -8,11 +8,12 @@ use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::run::report::availability::AvailabilityWatch;
 use crate::run::report::traffic;
 use crate::run::scenario::Action;
-use crate::run::simulation::Simulation;
+use crate::run::simulation::{Halt, RunLimit, Simulation};
 use crate::shell::quoted;
 use crate::state::message::Message;
 use crate::state::model::{Availability, Node, NodeRole, NodeState, TaskState};
-use crate::tools::plan::{self, Interruption, Majority, Unplaced};
+use crate::tools::plan::{self, Interruption};
+use crate::tools::rehearse::{self, Majority, Unplaced};
 
 /// How long an operator waits for the cluster to settle after each change.
 const PATIENCE_NS: u64 = 15 * MINUTE;
@@ -35,7 +36,7 @@ impl Rehearsal {
             } else {
                 PATIENCE_NS
             },
-            waited_before: plan::unplaced(self.simulation.swarm(), None),
+            waited_before: rehearse::unplaced(self.simulation.swarm(), None),
         };
         let began_at = run.now();
         let nodes = nodes.iter().filter_map(|node| run.maintain(node, began_at));
@@ -88,31 +89,30 @@ impl MaintenanceRun {
         self.of_turn.begin_anew(from);
         let running_before = self.running_on(id);
         self.set_availability(name, Availability::Drain);
-        self.settle();
+        let drain = self.wait(Simulation::is_settled);
         let drained_at = self.now();
         let moved_tasks = running_before.saturating_sub(self.running_on(id));
-        let mut unplaced = plan::unplaced(self.simulation.swarm(), None);
-        unplaced.retain(|one| {
-            self.waited_before
-                .iter()
-                .all(|known| known.task != one.task)
-        });
+        let unplaced = rehearse::newly_unplaced(self.simulation.swarm(), &self.waited_before);
         let managers = (role == NodeRole::Manager).then(|| {
-            let majority = Majority::of(&self.simulation.swarm().kernel);
+            let majority = Majority::without(&self.simulation.swarm().kernel, &[name]);
             Managers {
-                reachable: majority.alive.saturating_sub(1),
+                reachable: majority.alive,
                 quorum: majority.quorum,
             }
         });
         self.reboot(name);
-        let is_back = self.wait(|run| {
-            // Without a leader, the store still shows the state from before.
-            let has_leader = run.simulation.swarm().kernel.raft.leader().is_some();
-            let node = run.node(|node| node.id == id);
-            has_leader && node.is_some_and(|node| node.status.state == NodeState::Ready)
-        });
+        let is_back = Halt::Condition
+            == self.wait(|run| {
+                let context = &run.swarm().kernel;
+                // Without a leader, the store still shows the state from before.
+                context.raft.leader().is_some()
+                    && context
+                        .store
+                        .node(id)
+                        .is_some_and(|node| node.status.state == NodeState::Ready)
+            });
         self.set_availability(name, availability);
-        self.settle();
+        let recovery = self.wait(Simulation::is_settled);
         let now = self.now();
         let services = self.of_turn.services(now).into_iter();
         let interruptions = services.filter_map(Interruption::of).collect();
@@ -132,6 +132,7 @@ impl MaintenanceRun {
             managers,
             refusals: refusals.map(ToString::to_string).collect(),
             is_back,
+            is_cut_short: drain.is_cut_short() || recovery.is_cut_short(),
         })
     }
 
@@ -189,22 +190,12 @@ impl MaintenanceRun {
         self.see_records();
     }
 
-    /// Waits until nothing changes any more.
-    fn settle(&mut self) {
-        self.wait(|run| run.simulation.is_settled());
-    }
-
-    /// Waits for something to happen. False if it takes too long.
-    fn wait(&mut self, has_happened: impl Fn(&Self) -> bool) -> bool {
-        let limit = self.now() + self.patience_ns;
-        while !has_happened(self) {
-            if self.simulation.next_at().is_none_or(|at| at > limit) {
-                return false;
-            }
-            self.simulation.step();
-            self.see_records();
-        }
-        true
+    /// Waits for something to happen, as long as an operator would.
+    fn wait(&mut self, has_happened: impl Fn(&Simulation) -> bool) -> Halt {
+        let limit = RunLimit::until(self.now() + self.patience_ns);
+        let halt = self.simulation.run_while(limit, |run| !has_happened(run));
+        self.see_records();
+        halt
     }
 
     fn see_records(&mut self) {

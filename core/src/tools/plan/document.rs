@@ -52,6 +52,11 @@ pub fn document(plan: &DeploymentPlan) -> Document {
         section("Cannot be placed", unplaced(plan));
         section("Lack tasks", short(plan));
         section("Fewer tasks than before for a while", interruptions(plan));
+        let unknown = plan
+            .unknown
+            .iter()
+            .map(|what| ListItem::judged(Rating::Warning, what.clone()));
+        section("Not known", unknown.collect());
         let (new, known): (Vec<&Risk>, Vec<&Risk>) =
             plan.risks.iter().partition(|risk| risk.is_new);
         section("Risks", risks(&new));

@@ -1,10 +1,11 @@
 //! Tasks that fail during a deployment.
 
-use super::{Shortfall, belongs, counts};
+use super::{Shortfall, belongs};
 use crate::base::time::SimTime;
 use crate::state::message::{Message, joined, placement, service};
 use crate::state::model::{Service, TaskState, UpdateState};
 use crate::state::store::Store;
+use crate::swarm::{ServiceStatus, Swarm};
 
 /// The error of the task of a service that failed last.
 pub(super) fn last_error(store: &Store, service: &Service) -> Option<Message> {
@@ -18,10 +19,11 @@ pub(super) fn last_error(store: &Store, service: &Service) -> Option<Message> {
 /// Adds the services that were rolled back. They have all their tasks, but none of the new version.
 pub(super) fn with_rollbacks(
     mut short: Vec<Shortfall>,
-    store: &Store,
+    swarm: &Swarm,
     stack: &str,
     begun_at: SimTime,
 ) -> Vec<Shortfall> {
+    let store = &swarm.kernel.store;
     for own in store
         .services()
         .filter(|it| belongs(&it.spec.annotations.labels, stack))
@@ -40,7 +42,7 @@ pub(super) fn with_rollbacks(
             short.push(Shortfall {
                 service: own.name().to_owned(),
                 running: 0,
-                wanted: counts(store, own).1,
+                wanted: ServiceStatus::of(swarm, own).wanted,
                 why: message
                     .as_ref()
                     .map(ToString::to_string)

@@ -5,18 +5,15 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use super::{Unplaced, belongs, unplaced};
-use crate::base::time::MINUTE;
+use crate::base::collections::StableSort as _;
 use crate::run::report::rooms::NodeCapacity;
-use crate::run::scenario::Action;
 use crate::run::simulation::Simulation;
-use crate::state::context::Context;
-use crate::state::model::{Availability, Node, NodeRole, NodeState, TaskState};
+use crate::state::model::{Availability, Node, NodeState, TaskState};
 use crate::state::store::Store;
+use crate::tools::rehearse::{Aftermath, lose, newly_unplaced};
 
-/// How long each fork runs: the node is marked DOWN after 15 s, then its tasks are replaced.
-const LOSS_WATCH_NS: u64 = 3 * MINUTE;
-/// The maximum number of nodes. If there are more, no loss is simulated.
-const NODES_TRIED_MAX: usize = 60;
+/// The maximum number of nodes whose loss is simulated. Each costs a copy of the cluster.
+const NODES_TRIED_MAX: usize = 200;
 
 /// The state after a node has failed and its tasks were replaced.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -32,42 +29,43 @@ pub struct Loss {
     pub unplaced: Vec<Unplaced>,
 }
 
-/// Crashes each node in turn and lists the tasks that fit on no other one. Managers that the quorum
-/// needs are skipped: without it no task is replaced at all.
-pub(super) fn losses(simulation: &Simulation) -> Vec<Loss> {
+/// Loses each node in turn and lists the tasks that fit on no other one, and what was not tried. Managers
+/// that the quorum needs have no entry: that is a risk of its own.
+pub(super) fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
     let store = &simulation.swarm().kernel.store;
-    let majority = Majority::of(&simulation.swarm().kernel);
-    let nodes: Vec<String> = store
+    let running_on = |node: &Node| {
+        store
+            .tasks_of_node(node.id)
+            .filter(|task| task.status.state == TaskState::Running)
+            .count()
+    };
+    let ready = store
         .nodes()
-        .filter(|node| {
-            let mut tasks = store.tasks_of_node(node.id);
-            node.status.state == NodeState::Ready
-                && tasks.any(|task| task.status.state == TaskState::Running)
-                && (node.role == NodeRole::Worker || majority.alive > majority.quorum)
-        })
-        .map(|node| node.hostname().to_owned())
-        .collect();
+        .filter(|node| node.status.state == NodeState::Ready);
+    let mut nodes: Vec<&Arc<Node>> = ready.filter(|node| running_on(node) > 0).collect();
+    let (mut losses, mut unknown) = (Vec::new(), Vec::new());
     if nodes.len() > NODES_TRIED_MAX {
-        return Vec::new();
+        unknown.push(format!("what the loss of {} of {} nodes does: only the {NODES_TRIED_MAX} with the most tasks were tried", nodes.len() - NODES_TRIED_MAX, nodes.len()));
+        nodes.order_by_key(|node| std::cmp::Reverse(running_on(node)));
+        nodes.truncate(NODES_TRIED_MAX);
     }
     let waiting_before = unplaced(simulation.swarm(), None);
-    let is_new = |one: &Unplaced| waiting_before.iter().all(|other| other.task != one.task);
-    let lose = |node: String| {
-        let mut fork = simulation.fork();
-        let until = fork.moment().time + LOSS_WATCH_NS;
-        fork.act(Action::Crash { node: node.clone() });
-        fork.run_until(until);
-        let store = &fork.swarm().kernel.store;
-        let (cpu_left_nano, memory_left_bytes) = left(store);
-        let unplaced = unplaced(fork.swarm(), None).into_iter().filter(is_new);
-        Loss {
-            node,
-            cpu_left_nano,
-            memory_left_bytes,
-            unplaced: unplaced.collect(),
+    for node in nodes.into_iter().map(|node| node.hostname()) {
+        match lose(simulation, &[node]) {
+            Aftermath::Replaced(fork) => {
+                let (cpu_left_nano, memory_left_bytes) = left(&fork.swarm().kernel.store);
+                losses.push(Loss {
+                    node: node.to_owned(),
+                    cpu_left_nano,
+                    memory_left_bytes,
+                    unplaced: newly_unplaced(fork.swarm(), &waiting_before),
+                });
+            }
+            Aftermath::NoQuorum(_) => {}
+            Aftermath::Unknown(why) => unknown.push(format!("what the loss of {node} does: {why}")),
         }
-    };
-    nodes.into_iter().map(lose).collect()
+    }
+    (losses, unknown)
 }
 
 /// The losses without tasks of other stacks that fitted on no other node before the deployment either.
@@ -108,28 +106,4 @@ fn left(store: &Store) -> (i64, i64) {
             memory_bytes.saturating_add(room.memory_free_bytes()),
         )
     })
-}
-
-/// The numbers of managers: reachable, needed for the quorum, and in total.
-pub(crate) struct Majority {
-    pub(crate) alive: usize,
-    pub(crate) quorum: usize,
-    pub(crate) all: usize,
-}
-
-impl Majority {
-    pub(crate) fn of(context: &Context) -> Self {
-        let nodes = context.store.nodes();
-        let managers = nodes.filter(|node| node.role == NodeRole::Manager);
-        let (mut alive, mut all) = (0, 0);
-        for manager in managers {
-            all += 1;
-            alive += usize::from(manager.status.state == NodeState::Ready);
-        }
-        Self {
-            alive,
-            quorum: all / 2 + 1,
-            all,
-        }
-    }
 }

@@ -20,19 +20,18 @@ mod values;
 
 use serde::Serialize;
 
+pub use super::rehearse::Unplaced;
 pub use assume_nodes::assume_nodes;
 pub use changes::{ChangeKind, Field, ObjectChange};
 pub use document::{document, render};
 pub use external::assume_external;
 pub use losses::Loss;
-pub(crate) use losses::Majority;
 pub use rehearsal::rehearsal;
 pub(crate) use risks::possible_nodes;
 pub use risks::{Risk, RiskKind};
 
 use crate::base::collections::StableSort as _;
 use crate::base::time::{MINUTE, SimTime};
-use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose::{self, Purpose};
 use crate::manager::scheduler::explain::remedy::Remedy;
 use crate::run::report::availability::{Availability, AvailabilityWatch};
@@ -41,14 +40,15 @@ use crate::run::report::picture;
 use crate::run::report::stalls::{self, StallKind};
 use crate::run::report::timeline::{self, TimelineEntry};
 use crate::run::scenario::Scenario;
-use crate::run::simulation::Simulation;
+use crate::run::simulation::{RunLimit, Simulation};
 use crate::shell::{HostShells, quoted};
 use crate::state::context::{Context, Record, RecordKind};
 use crate::state::message::{Message, joined, placement, risk as message};
-use crate::state::model::{Service, ServiceMode, Task, TaskName, TaskState};
+use crate::state::model::Service;
 use crate::state::registry::image_of;
 use crate::state::store::Store;
-use crate::swarm::Swarm;
+use crate::swarm::{ServiceStatus, Swarm};
+use crate::tools::rehearse::{belongs, unplaced};
 
 /// How long the cluster is simulated after the deployment.
 pub const WATCH_NS: u64 = 15 * MINUTE;
@@ -143,9 +143,11 @@ pub struct DeploymentPlan {
     /// Whether anything in the cluster reserves CPU or memory.
     #[serde(skip)]
     reserves: bool,
-    /// The effect of losing each node that runs tasks. Not simulated for managers that the quorum needs,
-    /// and for no node if there are too many.
+    /// The effect of losing each node that runs tasks. Not simulated for managers that the quorum needs.
     pub losses: Vec<Loss>,
+    /// What the plan cannot tell because a limit has cut the simulation short, one line each.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unknown: Vec<String>,
 }
 
 /// An entry of the timeline.
@@ -157,24 +159,6 @@ pub struct PlanEvent {
     pub after_ns: u64,
     /// The event in words.
     pub text: String,
-}
-
-/// A task that fits on no node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Unplaced {
-    /// The name of the task: `shop_web.3`.
-    pub task: String,
-    /// The reason, in docker's words.
-    pub why: String,
-    /// Whether it already waited before the deployment.
-    pub waits_already: bool,
-    /// Whether it may fit all the same: it lacks only what others hold where they were guessed to run.
-    pub may_fit: bool,
-    /// Changes that would each place the task.
-    pub remedies: Vec<String>,
-    /// `remedies` as data.
-    pub messages: Vec<Message>,
 }
 
 /// A service that has fewer tasks than before for a while.
@@ -210,13 +194,6 @@ pub struct Shortfall {
     pub message: Option<Message>,
     /// `way_out` as data.
     pub remedy: Option<Message>,
-}
-
-impl Unplaced {
-    /// The name of its service.
-    pub fn service(&self) -> &str {
-        TaskName::parse(&self.task).service
-    }
 }
 
 impl Interruption {
@@ -285,8 +262,9 @@ pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Deployment)
     let changes = changes::between(&before, &fork.swarm().kernel, stack);
     let settled_at = run(&mut fork);
     let context = &fork.swarm().kernel;
-    let known_losses = losses::losses(simulation);
-    let losses = losses::losses(&fork);
+    let (known_losses, _) = losses::losses(simulation);
+    let (losses, mut unknown) = losses::losses(&fork);
+    unknown.extend(unfinished_jobs(fork.swarm(), stack));
     let told = losses::of_interest(&context.store, &losses, &known_losses, stack);
     let mut risks = risks::find(context, &told, stack);
     let told = losses::of_interest(&before, &known_losses, &known_losses, stack);
@@ -357,11 +335,17 @@ pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Deployment)
         interruptions: interruptions(&fork, first),
         unplaced: with_remedies(&fork, waiting, guessed_placement),
         guessed_placement,
-        short: failures::with_rollbacks(short(fork.swarm(), Some(stack)), store, stack, begun_at),
+        short: failures::with_rollbacks(
+            short(fork.swarm(), Some(stack)),
+            fork.swarm(),
+            stack,
+            begun_at,
+        ),
         risks,
         picture: picture::svg(&fork, scenario),
         reserves: reserves(store),
         losses,
+        unknown,
     }
 }
 
@@ -478,17 +462,30 @@ fn said(records: &[Record], told: &str) -> (Option<String>, Vec<String>) {
 
 /// Runs until the swarm settles, and returns when that was.
 fn run(simulation: &mut Simulation) -> Option<SimTime> {
-    let limit = simulation.moment().time + WATCH_NS;
-    loop {
-        if simulation.is_quiet() {
-            return Some(simulation.moment().time);
-        }
-        match simulation.next_at() {
-            Some(at) if at <= limit => simulation.step(),
-            Some(_) => return None,
-            None => return Some(simulation.moment().time),
-        };
-    }
+    let limit = RunLimit::until(simulation.moment().time + WATCH_NS);
+    let halt = simulation.run_while(limit, |run| !run.is_quiet());
+    (!halt.is_cut_short()).then(|| simulation.moment().time)
+}
+
+/// A line for each job of a stack that has started and not ended. The image decides whether it ever does.
+fn unfinished_jobs(swarm: &Swarm, stack: &str) -> Vec<String> {
+    let own = swarm
+        .kernel
+        .store
+        .services()
+        .filter(|service| belongs(&service.spec.annotations.labels, stack));
+    let unfinished = own.filter(|service| {
+        let status = ServiceStatus::of(swarm, service);
+        status.is_job && status.running > 0
+    });
+    unfinished
+        .map(|job| {
+            format!(
+                "whether the job {} completes: it still runs when the simulation ends",
+                job.name()
+            )
+        })
+        .collect()
 }
 
 fn moments(lines: &[TimelineEntry], begun_at: SimTime) -> Vec<PlanEvent> {
@@ -501,31 +498,6 @@ fn moments(lines: &[TimelineEntry], begun_at: SimTime) -> Vec<PlanEvent> {
         .collect()
 }
 
-/// Whether something belongs to a stack.
-fn belongs(labels: &crate::state::model::Labels, stack: &str) -> bool {
-    labels
-        .get(LABEL_NAMESPACE)
-        .is_some_and(|name| name == stack)
-}
-
-/// Tasks that wait for a node, of one stack or of all services.
-pub(crate) fn unplaced(swarm: &Swarm, stack: Option<&str>) -> Vec<Unplaced> {
-    let services = swarm.kernel.store.services();
-    let services = services.filter(|service| {
-        stack.is_none_or(|stack| belongs(&service.spec.annotations.labels, stack))
-    });
-    let waiting = services.flat_map(|service| stalls::unplaced(swarm, service));
-    let waiting = waiting.map(|(task, why)| Unplaced {
-        task,
-        why,
-        waits_already: false,
-        may_fit: false,
-        remedies: Vec::new(),
-        messages: Vec::new(),
-    });
-    waiting.collect()
-}
-
 /// Services with fewer tasks than they want, each with what it waits for. If it waits for nothing, its
 /// tasks fail repeatedly or are slow to start.
 pub(crate) fn short(swarm: &Swarm, stack: Option<&str>) -> Vec<Shortfall> {
@@ -534,7 +506,8 @@ pub(crate) fn short(swarm: &Swarm, stack: Option<&str>) -> Vec<Shortfall> {
         if stack.is_some_and(|stack| !belongs(&service.spec.annotations.labels, stack)) {
             continue;
         }
-        let (running, wanted) = counts(&swarm.kernel.store, service);
+        let status = ServiceStatus::of(swarm, service);
+        let (running, wanted) = (status.started(), status.wanted);
         let short = |message: Option<Message>, remedy: Option<Message>| {
             let text = |message: &Option<Message>| {
                 let text = message.as_ref().map(ToString::to_string);
@@ -556,8 +529,7 @@ pub(crate) fn short(swarm: &Swarm, stack: Option<&str>) -> Vec<Shortfall> {
             .update_status
             .as_ref()
             .is_some_and(|it| it.state == crate::state::model::UpdateState::Paused);
-        // A global service wants no task where its restart policy has given up.
-        let lacks_tasks = running + unplaced < wanted.max(1);
+        let lacks_tasks = running + unplaced < wanted;
         let error =
             failures::last_error(&swarm.kernel.store, service).filter(|_| lacks_tasks || is_paused);
         let mut stalls = stalls::of_service(swarm, service);
@@ -574,26 +546,4 @@ pub(crate) fn short(swarm: &Swarm, stack: Option<&str>) -> Vec<Shortfall> {
         }
     }
     found
-}
-
-/// The number of tasks of a service that run or are complete, and the number that it wants.
-fn counts(store: &Store, service: &Service) -> (u64, u64) {
-    let count = |is_meant: &dyn Fn(&Task) -> bool| {
-        let tasks = store.tasks_of_service(service.id);
-        tasks.filter(|task| is_meant(task)).count() as u64
-    };
-    let runs = |task: &Task| task.status.state == TaskState::Running && task.is_wanted();
-    let is_done =
-        |task: &Task| matches!(task.status.state, TaskState::Running | TaskState::Complete);
-    match service.spec.mode {
-        ServiceMode::Replicated { replicas } => (count(&runs), replicas),
-        ServiceMode::Global => (count(&runs), count(&Task::is_wanted)),
-        ServiceMode::ReplicatedJob {
-            total_completions, ..
-        } => (count(&is_done), total_completions),
-        ServiceMode::GlobalJob => {
-            let is_meant = |task: &Task| is_done(task) || task.is_wanted();
-            (count(&is_done), count(&is_meant))
-        }
-    }
 }

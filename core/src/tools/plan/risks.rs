@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::belongs;
-use super::losses::{Loss, Majority};
+use super::losses::Loss;
 use crate::base::collections::StableSort as _;
 use crate::base::time::format_duration;
 use crate::base::units::Duration;
@@ -17,6 +17,7 @@ use crate::state::model::{
     Availability, Mount, MountType, Node, NodeRole, NodeState, PublishMode, RestartCondition,
     Service, ServiceMode, TaskName, TaskState, UpdateOrder,
 };
+use crate::tools::rehearse::Majority;
 
 /// A kind of risk, the worst first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

@@ -50,6 +50,13 @@ pub enum Error {
     },
     /// No node has this label.
     UnknownLabel(String),
+    /// A limit has stopped the simulation of a failure before its effect was known.
+    CutShort {
+        /// The node or zone that fails.
+        lost: String,
+        /// The limit.
+        why: String,
+    },
 }
 
 impl std::fmt::Display for Error {
@@ -58,6 +65,9 @@ impl std::fmt::Display for Error {
             Self::Scenario(diagnostics) => write!(f, "{diagnostics}"),
             Self::Refused { stack, error } => {
                 write!(f, "docker refuses the stack {stack}: {error}")
+            }
+            Self::CutShort { lost, why } => {
+                write!(f, "cannot tell what the loss of {lost} does: {why}")
             }
             Self::UnknownLabel(label) => write!(
                 f,

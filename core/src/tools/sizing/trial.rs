@@ -3,16 +3,14 @@
 use super::cluster::{Grown, ResizableCluster};
 use super::{Error, Lose, Obstacle};
 use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
-use crate::base::time::{MINUTE, SECOND, SimTime};
+use crate::base::time::{SECOND, SimTime};
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::scenario::{Action, Step};
 use crate::run::simulation::{Options, Simulation};
-use crate::state::model::{Node, NodeRole, NodeState};
-use crate::tools::plan::{self, Deployment, Majority, Unplaced};
+use crate::state::model::{Node, NodeState};
+use crate::tools::plan::{self, Deployment};
+use crate::tools::rehearse::{self, Aftermath, Majority, Unplaced};
 
-/// How long after a failure tasks are looked for: a node is marked DOWN after 15 s, then its tasks are
-/// replaced.
-const LOSS_WATCH_NS: u64 = 3 * MINUTE;
 /// At most this many tasks are explained.
 const OBSTACLE_COUNT_MAX: usize = 5;
 
@@ -55,38 +53,41 @@ impl SizeTrial {
             if !trial.holds() {
                 break;
             }
-            trial.lose(&simulation, &name, &nodes, bound);
+            trial.lose(&simulation, &name, &nodes, bound)?;
         }
         Ok(trial)
     }
 
-    fn lose(&mut self, simulation: &Simulation, name: &str, nodes: &[String], bound: &Bound) {
-        let mut fork = simulation.fork();
-        let until = fork.moment().time + LOSS_WATCH_NS;
-        for node in nodes {
-            fork.act(Action::Crash { node: node.clone() });
+    fn lose(
+        &mut self,
+        simulation: &Simulation,
+        name: &str,
+        nodes: &[String],
+        bound: &Bound,
+    ) -> Result<(), Error> {
+        let nodes: Vec<&str> = nodes.iter().map(String::as_str).collect();
+        match rehearse::lose(simulation, &nodes) {
+            Aftermath::Replaced(fork) => self.look(&fork, Some(name), |service| bound.has(service)),
+            Aftermath::NoQuorum(Majority { alive, quorum, all }) => {
+                let why = format!(
+                    "{alive} of {all} managers are left and {quorum} must agree, so no task is replaced"
+                );
+                self.unavoidable.push(Obstacle {
+                    lost: Some(name.to_owned()),
+                    subject: QUORUM.to_owned(),
+                    why,
+                    remedy: (nodes.len() > 1)
+                        .then(|| "spread the managers over three zones".to_owned()),
+                });
+            }
+            Aftermath::Unknown(why) => {
+                return Err(Error::CutShort {
+                    lost: name.to_owned(),
+                    why,
+                });
+            }
         }
-        fork.run_until(until);
-        let majority = Majority::of(&fork.swarm().kernel);
-        let lost_managers = simulation.swarm().kernel.store.nodes().filter(|node| {
-            node.role == NodeRole::Manager && nodes.iter().any(|name| name == node.hostname())
-        });
-        // Without a leader the store still counts the lost managers as reachable.
-        let left = majority.all - lost_managers.count();
-        if left < majority.quorum {
-            let quorum = majority.quorum;
-            self.unavoidable.push(Obstacle {
-                lost: Some(name.to_owned()),
-                subject: QUORUM.to_owned(),
-                why: format!(
-                    "{left} of {} managers are left and {quorum} must agree, so no task is replaced",
-                    majority.all
-                ),
-                remedy: Some("spread the managers over three zones".to_owned()).filter(|_| nodes.len() > 1),
-            });
-            return;
-        }
-        self.look(&fork, Some(name), |service| bound.has(service));
+        Ok(())
     }
 
     /// Adds the tasks that fit on no node.
@@ -96,7 +97,7 @@ impl SizeTrial {
         lost: Option<&str>,
         is_unavoidable: impl Fn(&str) -> bool,
     ) {
-        let waiting = plan::unplaced(simulation.swarm(), None);
+        let waiting = rehearse::unplaced(simulation.swarm(), None);
         let (unavoidable, waiting): (Vec<_>, Vec<_>) = waiting
             .into_iter()
             .partition(|one| is_unavoidable(one.service()));

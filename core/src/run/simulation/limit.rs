@@ -1,0 +1,70 @@
+//! Runs a simulation while a condition holds, within limits.
+
+use super::Simulation;
+use crate::base::time::SimTime;
+
+/// How far a simulation may run.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct RunLimit {
+    /// No later event is processed.
+    pub(crate) until: SimTime,
+    /// The number of events since the start at which it stops.
+    pub(crate) events: u64,
+}
+
+/// Why a simulation has stopped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Halt {
+    /// The condition no longer holds.
+    Condition,
+    /// No event is left.
+    Idle,
+    /// The next event is after [`RunLimit::until`].
+    TimeLimit,
+    /// It has reached [`RunLimit::events`].
+    EventLimit,
+}
+
+impl RunLimit {
+    /// Any number of events, up to a time.
+    pub(crate) const fn until(until: SimTime) -> Self {
+        Self {
+            until,
+            events: u64::MAX,
+        }
+    }
+}
+
+impl Halt {
+    /// Whether a limit has stopped it, so that nobody knows how it would have gone on.
+    pub(crate) const fn is_cut_short(self) -> bool {
+        matches!(self, Self::TimeLimit | Self::EventLimit)
+    }
+}
+
+impl Simulation {
+    /// Processes events while a condition holds. It is asked before the first event and after each, and may
+    /// take records. The clock stays at the last event.
+    pub(crate) fn run_while(
+        &mut self,
+        limit: RunLimit,
+        mut condition: impl FnMut(&mut Self) -> bool,
+    ) -> Halt {
+        while condition(self) {
+            match self.next_at() {
+                None => return Halt::Idle,
+                Some(at) if at > limit.until => return Halt::TimeLimit,
+                Some(_) if self.moment().events >= limit.events => return Halt::EventLimit,
+                Some(_) => self.step(),
+            };
+        }
+        Halt::Condition
+    }
+
+    /// Runs to just before a moment: none of its events has happened yet.
+    pub(crate) fn run_up_to(&mut self, moment: SimTime) {
+        if let Some(before) = moment.0.checked_sub(1) {
+            self.run_while(RunLimit::until(SimTime(before)), |_| true);
+        }
+    }
+}

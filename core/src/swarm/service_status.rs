@@ -1,0 +1,156 @@
+//! Whether a service has its tasks: the one answer that reports, plans and waits use.
+//!
+//! It looks at the containers, because the managers count the tasks of a dead node as running until its
+//! heartbeat times out. `docker service ls` keeps docker's own count.
+
+use super::Swarm;
+use crate::manager::orchestrator::dirty::is_task_dirty;
+use crate::manager::orchestrator::task::{is_invalid_node, node_meets, parse_constraints};
+use crate::manager::orchestrator::update::UpdateSupervisor;
+use crate::state::model::{Availability, Node, Service, ServiceMode, SlotKey, Task, TaskState};
+
+/// The tasks of a service at a moment. For a job, only its current iteration counts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct ServiceStatus {
+    pub(crate) is_job: bool,
+    /// Its replicas, its total completions, or the nodes on which it is to have a task.
+    pub(crate) wanted: u64,
+    /// Tasks that are to run, that the managers see running, and whose containers do run.
+    pub(crate) running: u64,
+    /// The tasks of a job that have completed.
+    pub(crate) completed: u64,
+    /// Running tasks that an update has yet to replace.
+    pub(crate) outdated: u64,
+    /// Whether an update or a rollback is in progress, its monitoring included.
+    pub(crate) is_updating: bool,
+    /// Whether these numbers may change without any new cause: a task is still stopping, or runs on a node
+    /// that has lost its connection to the leader.
+    pub(crate) is_in_flux: bool,
+}
+
+impl ServiceStatus {
+    pub(crate) fn of(swarm: &Swarm, service: &Service) -> Self {
+        let (store, mode) = (&swarm.kernel.store, service.spec.mode);
+        let mut status = Self {
+            is_job: mode.is_job(),
+            wanted: wanted(swarm, service),
+            is_updating: swarm
+                .updates(service)
+                .is_some_and(|it| it.awaited(service.id).is_some()),
+            ..Self::default()
+        };
+        for task in store
+            .tasks_of_service(service.id)
+            .filter(|task| is_current(service, task))
+        {
+            match task.status.state {
+                TaskState::Complete => status.completed += u64::from(is_completion(service, task)),
+                TaskState::Running if swarm.is_alive(task) => {
+                    let is_heard = task.node_id.is_some_and(|node| swarm.has_session(node));
+                    if task.is_wanted() {
+                        status.running += 1;
+                        status.outdated += u64::from(is_outdated(swarm, service, task));
+                    }
+                    // The managers have already replaced an unwanted task that they do not hear from.
+                    status.is_in_flux |= task.is_wanted() != is_heard;
+                }
+                _ => {}
+            }
+        }
+        status
+    }
+
+    /// The tasks that count towards `wanted`: the running ones, or the completed ones of a job.
+    pub(crate) const fn present(self) -> u64 {
+        if self.is_job {
+            self.completed
+        } else {
+            self.running
+        }
+    }
+
+    /// The tasks that run or have completed.
+    pub(crate) const fn started(self) -> u64 {
+        self.running + self.completed
+    }
+
+    /// Whether it has all its tasks, of its current spec.
+    pub(crate) const fn is_converged(self) -> bool {
+        self.present() >= self.wanted && self.outdated == 0 && !self.is_updating
+    }
+}
+
+fn is_current(service: &Service, task: &Task) -> bool {
+    !service.spec.mode.is_job() || task.job_iteration == service.job_status.map(|it| it.iteration)
+}
+
+fn is_completion(service: &Service, task: &Task) -> bool {
+    service.spec.mode.is_job() && task.status.state == TaskState::Complete
+}
+
+fn is_outdated(swarm: &Swarm, service: &Service, task: &Task) -> bool {
+    let context = &swarm.kernel;
+    let is_updated = match service.spec.mode {
+        ServiceMode::Replicated { .. } => true,
+        // An update leaves the tasks of a global service on paused nodes alone.
+        ServiceMode::Global => (task.node_id.and_then(|id| context.store.node(id)))
+            .is_some_and(|node| node.spec.availability != Availability::Pause),
+        ServiceMode::ReplicatedJob { .. } | ServiceMode::GlobalJob => false,
+    };
+    is_updated && is_task_dirty(&context.store, &context.ids, service, task)
+}
+
+fn wanted(swarm: &Swarm, service: &Service) -> u64 {
+    let is_job = match service.spec.mode {
+        ServiceMode::Replicated { replicas } => return replicas,
+        ServiceMode::ReplicatedJob {
+            total_completions, ..
+        } => return total_completions,
+        mode => mode.is_job(),
+    };
+    let (store, ids) = (&swarm.kernel.store, &swarm.kernel.ids);
+    let constraints = parse_constraints(&service.spec.task.placement.constraints);
+    let tasks = || {
+        store
+            .tasks_of_service(service.id)
+            .filter(|task| is_current(service, task))
+    };
+    let has_begun = is_job && tasks().next().is_some();
+    let awaits_task = |node: &Node| {
+        let own = || {
+            store
+                .tasks_of_slot(service.id, SlotKey::Node(node.id))
+                .filter(|task| is_current(service, task))
+        };
+        let is_active = node.spec.availability == Availability::Active;
+        if has_begun {
+            // A job does not follow nodes that come later.
+            own().any(|task| is_active || task.is_wanted())
+                && !own().any(|task| is_completion(service, task))
+        } else {
+            // A paused node keeps its task, and gets no new one.
+            is_active || own().any(|task| task.is_wanted())
+        }
+    };
+    let nodes = store.nodes().filter(|node| {
+        !is_invalid_node(Some(node)) && node_meets(&constraints, node, ids) && awaits_task(node)
+    });
+    (nodes.count() + tasks().filter(|task| is_completion(service, task)).count()) as u64
+}
+
+impl Swarm {
+    /// Whether the container of a task runs, whatever the managers know.
+    pub(crate) fn is_alive(&self, task: &Task) -> bool {
+        let container = self.cluster().container_of(task);
+        container.is_some_and(|container| container.runs_at(self.kernel.now))
+            && task.node_id.is_some_and(|node| self.has_power(node))
+    }
+
+    /// The part of the leader that updates a service.
+    pub(crate) fn updates(&self, service: &Service) -> Option<&UpdateSupervisor> {
+        match service.spec.mode {
+            ServiceMode::Global => self.leader.global.as_ref().map(|part| &part.updates),
+            _ => self.leader.replicated.as_ref().map(|part| &part.updates),
+        }
+    }
+}
