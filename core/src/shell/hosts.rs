@@ -70,9 +70,14 @@ impl HostShells {
 
     /// Selects a host, and takes shell and standard input from a call.
     pub fn call(&mut self, hostname: &str, call: &Call) {
-        self.stand_at(hostname);
-        self.shell = call.shell.clone();
+        self.stand_in(hostname, &call.shell);
         self.input.clone_from(&call.input);
+    }
+
+    /// Selects a host, and a shell that runs there.
+    pub(crate) fn stand_in(&mut self, hostname: &str, shell: &Shell) {
+        self.stand_at(hostname);
+        self.shell = shell.clone();
     }
 
     /// The hostname of the current host.

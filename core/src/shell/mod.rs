@@ -32,3 +32,6 @@ pub use state::Shell;
 pub use words::{is_script, quoted, split};
 
 pub use crate::compat::paths::in_shell::*;
+
+/// The exit code after Ctrl-C: 128 and the number of the signal.
+pub(crate) const INTERRUPTED: u8 = 130;

@@ -11,6 +11,7 @@ mod commands;
 mod comparisons;
 mod containers;
 mod convergence;
+mod curl;
 mod engine_model;
 mod engines;
 mod expectations;

@@ -12,15 +12,13 @@ use std::sync::Arc;
 use crate::base::ids::NodeId;
 use crate::docker::cli::swarm::SwarmCommand;
 use crate::docker::cli::{self, CommandOutput, DockerCommand};
-use crate::docker::daemon::engine;
 use crate::docker::daemon::needs::{self, Needs};
-use crate::docker::daemon::{Execution, ask_network, run};
-use crate::docker::http::{Request, TimedResponse};
-use crate::docker::http::{RequestTarget, Response, is_asked};
+use crate::docker::daemon::{Execution, ask_network, engine, run};
+use crate::docker::http::{Request, RequestTarget, Response, TimedResponse};
+use crate::docker::net_tools::fetch::curl::SocketCurl;
 use crate::docker::server;
 use crate::manager::control::{ControlError, Refusal};
-use crate::shell::HostShells;
-use crate::shell::{self, Outside};
+use crate::shell::{self, HostShells, Outside};
 use crate::swarm::Swarm;
 
 /// A program that a shell calls at a machine, with its arguments parsed.
@@ -30,8 +28,10 @@ pub enum ParsedCall {
     Docker(Arc<DockerCommand>, Arc<shell::Call>),
     /// A request to the Engine API.
     Request(Arc<Request>),
-    /// `curl` with such a request, and whether it prints the headers of the response.
+    /// Such a request, and whether the headers of the response are printed.
     Curl(Arc<Request>, bool),
+    /// `curl` with such a request.
+    SocketCurl(Arc<SocketCurl>),
     /// An error that docker or curl report before they send anything.
     Refused(Arc<CommandOutput>),
     /// Any other program.
@@ -48,12 +48,10 @@ impl ParsedCall {
                 Err(outcome) => refused(outcome),
             };
         }
-        let words: Vec<&str> = program.words.iter().map(String::as_str).collect();
-        if is_asked(&words) {
-            return match Request::read(&words[1..]) {
-                Ok((request, shows_head)) => Self::Curl(Arc::new(request), shows_head),
-                Err(outcome) => refused(outcome),
-            };
+        if program.program == Some(Outside::Curl)
+            && let Some(curl) = SocketCurl::parse(program.words.get(1..).unwrap_or_default())
+        {
+            return curl.map_or_else(refused, |curl| Self::SocketCurl(Arc::new(curl)));
         }
         Self::Program(Arc::new(program))
     }
@@ -71,6 +69,7 @@ impl ParsedCall {
         match self {
             Self::Docker(command, _) => needs::of_command(command),
             Self::Request(request) | Self::Curl(request, _) => needs::of_request(request),
+            Self::SocketCurl(curl) => needs::of_request(&curl.request),
             Self::Refused(_) | Self::Program(_) => Needs::Nothing,
         }
     }
@@ -114,6 +113,7 @@ impl ParsedCall {
     pub fn request(&self) -> Option<&Arc<Request>> {
         match self {
             Self::Request(request) | Self::Curl(request, _) => Some(request),
+            Self::SocketCurl(curl) => Some(&curl.request),
             _ => None,
         }
     }
@@ -138,6 +138,7 @@ impl ParsedCall {
             Self::Request(request) | Self::Curl(request, _) => {
                 self.answer(server::ask(swarm, at, request))
             }
+            Self::SocketCurl(curl) => self.answer(server::ask(swarm, at, &curl.request)),
             Self::Refused(outcome) => CommandOutput::clone(outcome).into(),
             Self::Program(program) => ask_network(swarm, at, None, program),
         }
@@ -149,14 +150,17 @@ impl ParsedCall {
             Self::Docker(command, _) if let DockerCommand::Info(format) = &**command => {
                 engine::leaderless_info(swarm, at, format, &error).into()
             }
-            Self::Request(request) | Self::Curl(request, _)
-                if RequestTarget::read(&request.target).path() == ["info"] =>
+            _ if self
+                .request()
+                .is_some_and(|it| RequestTarget::read(&it.target).path() == ["info"]) =>
             {
                 let info = engine::leaderless_api_info(swarm, at, &error);
                 self.answer(Response::json(200, &info))
             }
             Self::Docker(command, _) => needs::unavailable_to(command, error).into(),
-            Self::Request(_) | Self::Curl(..) => self.answer(Refusal::from(error)),
+            Self::Request(_) | Self::Curl(..) | Self::SocketCurl(_) => {
+                self.answer(Refusal::from(error))
+            }
             Self::Refused(outcome) => CommandOutput::clone(outcome).into(),
             Self::Program(_) => CommandOutput::from(error).into(),
         }
@@ -165,8 +169,11 @@ impl ParsedCall {
     /// The answer to a request, with the text that the program prints.
     pub fn answer(&self, answer: impl Into<TimedResponse>) -> Execution {
         let answer = answer.into();
-        let shows_head = !matches!(self, Self::Curl(_, false));
-        let printed = CommandOutput::printed(answer.response.text(shows_head));
+        let head = match self {
+            Self::Curl(_, false) => String::new(),
+            _ => answer.response.head(),
+        };
+        let printed = CommandOutput::printed(head + &answer.response.body);
         Execution::Answered(answer, printed)
     }
 }

@@ -1,4 +1,4 @@
-//! Requests as `curl` commands, and responses as `curl` prints them.
+//! Requests to the Engine API and their responses, as values and in the form of `curl`.
 
 mod target;
 
@@ -9,8 +9,7 @@ use std::fmt::Write as _;
 use serde::Serialize;
 
 use crate::base::time::SimTime;
-use crate::docker::cli::print;
-use crate::docker::cli::{CLIENT_VERSION, CommandOutput};
+use crate::docker::cli::{CLIENT_VERSION, print};
 use crate::manager::control::Refusal;
 use crate::shell::quoted;
 use crate::state::api::{AuthConfig, ErrorResponse, from_body, to_base64};
@@ -18,14 +17,11 @@ use crate::state::api::{AuthConfig, ErrorResponse, from_body, to_base64};
 /// The newest supported version of the API.
 pub(super) const VERSION: (u32, u32) = (1, 50);
 /// The path of the engine's socket.
-const SOCKET: &str = "/var/run/docker.sock";
-const OPTION: &str = "--unix-socket";
+pub(super) const SOCKET: &str = "/var/run/docker.sock";
 const JSON: &str = "application/json";
 const TEXT: &str = "text/plain; charset=utf-8";
 /// What stands for the credentials of a client.
 const ANY_LOGIN: &str = r#"{"password":"-"}"#;
-/// The content type that curl sends by default.
-const FORM: &str = "application/x-www-form-urlencoded";
 
 /// A request to the Engine API.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -82,7 +78,7 @@ impl Request {
 
     /// The `curl` command that sends it, for scenario files.
     pub fn to_line(&self) -> String {
-        let mut line = format!("curl -si {OPTION} {SOCKET}");
+        let mut line = format!("curl -si --unix-socket {SOCKET}");
         match self.method.as_str() {
             "GET" => {}
             "HEAD" => line.push_str(" --head"),
@@ -91,9 +87,14 @@ impl Request {
             }
         }
         if !self.body.is_empty() {
+            let data = if self.body.starts_with('@') {
+                "--data-raw"
+            } else {
+                "-d"
+            };
             let _ = write!(
                 line,
-                " -H 'Content-Type: {}' -d {}",
+                " -H 'Content-Type: {}' {data} {}",
                 self.content_type,
                 quoted(&self.body)
             );
@@ -105,73 +106,6 @@ impl Request {
         let address = format!("http://localhost{}", self.target);
         let _ = write!(line, " {}", quoted(&address));
         line
-    }
-
-    /// Parses a `curl` command. Returns the request, and whether to print the headers of the response.
-    pub(super) fn read(words: &[&str]) -> Result<(Self, bool), CommandOutput> {
-        let mut request = Self {
-            method: String::new(),
-            target: String::new(),
-            content_type: FORM.to_owned(),
-            body: String::new(),
-            login: None,
-        };
-        let (mut shows_head, mut words) = (false, words.iter().copied());
-        let missing = |option: &str| {
-            CommandOutput::refused(format!("curl: option {option}: requires parameter"))
-                .with_exit_code(2)
-        };
-        while let Some(word) = words.next() {
-            let mut value = || words.next().ok_or_else(|| missing(word));
-            match word {
-                OPTION => {
-                    let socket = value()?;
-                    if socket != SOCKET {
-                        let text = format!("curl: (7) Couldn't connect to server: {socket}");
-                        return Err(CommandOutput::refused(text).with_exit_code(7));
-                    }
-                }
-                "-X" | "--request" => value()?.clone_into(&mut request.method),
-                "-d" | "--data" | "--data-raw" => value()?.clone_into(&mut request.body),
-                "-H" | "--header" => {
-                    let (name, value) = value()?.split_once(':').unwrap_or_default();
-                    if name.eq_ignore_ascii_case("content-type") {
-                        value.trim().clone_into(&mut request.content_type);
-                    } else if name.eq_ignore_ascii_case("x-registry-auth") {
-                        request.set_registry_auth(value);
-                    }
-                }
-                "-I" | "--head" => {
-                    shows_head = true;
-                    "HEAD".clone_into(&mut request.method);
-                }
-                "-i" | "--include" | "-si" | "-is" => shows_head = true,
-                "-s" | "--silent" | "-S" | "--show-error" | "-sS" | "-g" | "--globoff" | "-sg" => {}
-                option if option.starts_with('-') => {
-                    return Err(CommandOutput::not_simulated(format!(
-                        "curl {option} is not simulated at the socket of an engine"
-                    )));
-                }
-                address => {
-                    let rest = address.split_once("://").map_or(address, |(_, rest)| rest);
-                    let path = rest.find('/').map_or("/", |slash| &rest[slash..]);
-                    path.clone_into(&mut request.target);
-                }
-            }
-        }
-        if request.target.is_empty() {
-            let hint = "curl: (3) URL using bad/illegal format or missing URL";
-            return Err(CommandOutput::refused(hint).with_exit_code(3));
-        }
-        if request.method.is_empty() {
-            let method = if request.body.is_empty() {
-                "GET"
-            } else {
-                "POST"
-            };
-            method.clone_into(&mut request.method);
-        }
-        Ok((request, shows_head))
     }
 }
 
@@ -198,11 +132,8 @@ impl Response {
         }
     }
 
-    /// The response as curl prints it.
-    pub(super) fn text(&self, shows_head: bool) -> String {
-        if !shows_head {
-            return self.body.clone();
-        }
+    /// The status line and the headers, with the empty line after them.
+    pub(super) fn head(&self) -> String {
         let reason = match self.status {
             200 => "OK",
             201 => "Created",
@@ -224,7 +155,7 @@ impl Response {
         for (name, value) in headers() {
             let _ = write!(text, "{name}: {value}\r\n");
         }
-        text + "\r\n" + &self.body
+        text + "\r\n"
     }
 }
 
@@ -237,11 +168,6 @@ pub fn headers() -> [(&'static str, String); 4] {
         ("Ostype", "linux".to_owned()),
         ("Server", format!("Docker/{CLIENT_VERSION} (linux)")),
     ]
-}
-
-/// Whether a command line is a `curl` request to the socket of an engine.
-pub(super) fn is_asked(words: &[&str]) -> bool {
-    words.first() == Some(&"curl") && words.contains(&OPTION)
 }
 
 /// A response, and when it is sent.

@@ -33,17 +33,24 @@ impl Page {
         }
     }
 
+    /// The status line and the one header that is simulated, with the empty line after them.
+    pub(super) fn head(&self) -> String {
+        let (status, reason, length) = (self.status, self.reason(), self.body.len());
+        format!("HTTP/1.1 {status} {reason}\r\nContent-Length: {length}\r\n\r\n")
+    }
+
     /// The HTTP reason phrase.
     pub(super) fn reason(&self) -> &'static str {
         match self.status {
             404 => "Not Found",
+            405 => "Not Allowed",
             _ => "OK",
         }
     }
 }
 
 /// The response of a container: the one in the scenario, or else the page that its image is known for.
-pub(super) fn served(swarm: &Swarm, task: TaskId, path: &str) -> Page {
+pub(super) fn served(swarm: &Swarm, task: TaskId, path: &str, is_read: bool) -> Page {
     let stored = swarm.task_of(task);
     let declared = stored
         .and_then(|task| crate::state::registry::image_of(&swarm.kernel.settings, &task.spec));
@@ -67,6 +74,10 @@ pub(super) fn served(swarm: &Swarm, task: TaskId, path: &str) -> Page {
                 path.to_owned()
             };
             match read(swarm, task, &format!("{NGINX_ROOT}{name}")) {
+                Some(_) if !is_read => Page {
+                    status: 405,
+                    ..Page::found(NGINX_NOT_FOUND.replace("404 Not Found", "405 Not Allowed"))
+                },
                 Some(file) => Page::found(file.as_ref()),
                 None => Page {
                     status: 404,

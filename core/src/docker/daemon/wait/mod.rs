@@ -30,6 +30,7 @@ use crate::docker::net_tools::fetch::HttpClient;
 use crate::docker::net_tools::ping::Ping;
 use crate::docker::wait_step::WaitStep;
 use crate::manager::orchestrator::dirty::is_task_dirty;
+use crate::shell::INTERRUPTED;
 use crate::state::context::Context;
 use crate::state::model::{
     NodeState, Service, ServiceMode, Task, TaskState, UpdateState, UpdateStatus,
@@ -281,8 +282,6 @@ impl Wait {
 
     /// Ctrl-C ends the wait, not the operation. Returns the exit code.
     pub fn interrupt(&mut self) -> u8 {
-        /// 128 and the number of the signal.
-        const INTERRUPTED: u8 = 130;
         match &mut self.0 {
             WaitKind::Convergence(wait) => {
                 wait.interrupt();

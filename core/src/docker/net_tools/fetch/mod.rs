@@ -53,6 +53,8 @@ struct Fetch {
     connect_ns: u64,
     /// Whether it tries the other addresses of a name after a failure.
     tries_all: bool,
+    /// Whether its method is GET or HEAD.
+    is_read: bool,
     began_at: SimTime,
     /// The addresses left to try, starting with the current one.
     addresses: VecDeque<(Ipv4Addr, Owner)>,
@@ -127,6 +129,7 @@ impl Fetch {
             max_ns,
             connect_ns,
             tries_all: true,
+            is_read: true,
             began_at: swarm.kernel.now,
             addresses: VecDeque::new(),
             state: FetchState::Begins,
@@ -249,7 +252,7 @@ impl Fetch {
         let node = stored.and_then(|task| task.node_id);
         let is_up = node.is_some_and(|node| swarm.has_power(node));
         if now >= done_at && cuts_at >= done_at {
-            let mut page = served(swarm, task, &self.url.path);
+            let mut page = served(swarm, task, &self.url.path, self.is_read);
             if image.is_some_and(|image| image.serving.answer.is_some()) {
                 let source = self.source.map(|address| address.to_string());
                 page.body = page

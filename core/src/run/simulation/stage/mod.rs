@@ -343,6 +343,9 @@ impl Stage {
     pub(super) fn outcome_of(&mut self, process: u32, execution: Execution) -> CommandOutput {
         match execution {
             Execution::Answered(answer, printed) => {
+                let printed = self
+                    .finish_curl(process, Some(&answer.response))
+                    .unwrap_or(printed);
                 let last = process.saturating_sub(ANSWERS_MAX);
                 self.answers.retain(|&process, _| process > last);
                 self.answers.insert(process, Arc::new(answer.response));
@@ -611,6 +614,7 @@ impl World for Stage {
                 }
             }
             Event::PollProcess { process } => {
+                self.time_out_curl(process);
                 if let Some(terminal) = self.terminals.get_mut(&process) {
                     terminal.alarm = None;
                     self.poll(process);

@@ -35,7 +35,7 @@ const STOPPING: &str = "connection error: desc = \"transport: Error while dialin
 /// A command that waits for a manager.
 #[derive(Clone, Debug)]
 pub(super) struct PendingLine {
-    node: NodeId,
+    pub(super) node: NodeId,
     line: Arc<str>,
     call: ParsedCall,
     started_at: SimTime,
@@ -370,12 +370,18 @@ impl Stage {
         self.finish_line(process, &pending, &route);
     }
 
-    fn give_up(&mut self, process: u32, pending: &PendingLine, error: ControlError) {
-        self.pending_lines.remove(&process);
-        if pending.stuck_at.is_some() {
-            let line = (pending.node, pending.call.clone());
-            self.lost_lines.insert(process, line);
+    /// Nobody waits for a call any more. A write that has reached the leader may still be committed.
+    pub(super) fn abandon_call(&mut self, process: u32) {
+        if let Some(pending) = self.pending_lines.remove(&process)
+            && pending.stuck_at.is_some()
+        {
+            self.lost_lines
+                .insert(process, (pending.node, pending.call));
         }
+    }
+
+    fn give_up(&mut self, process: u32, pending: &PendingLine, error: ControlError) {
+        self.abandon_call(process);
         let outcome = self.outcome_of(
             process,
             pending.call.unavailable(&self.swarm, pending.node, error),

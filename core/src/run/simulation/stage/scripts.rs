@@ -8,13 +8,16 @@ use std::sync::Arc;
 
 use super::{Launch, Stage};
 use crate::base::ids::TaskId;
+use crate::base::time::SimTime;
 use crate::docker::call::ParsedCall;
 use crate::docker::cli::{CommandOutput, Failure};
 use crate::docker::container_fs;
 use crate::docker::daemon::{self, ContainerProcess, Execution, NO_NODE, Wait};
+use crate::docker::http::Response;
+use crate::node::mesh::Asker;
 use crate::run::simulation::machines::Machine;
 use crate::shell::{self, Line, Printed, Process, ProcessStep, Shell};
-use crate::state::context::RecordKind;
+use crate::state::context::{Event, RecordKind};
 
 /// A running script.
 #[derive(Clone, Debug)]
@@ -26,6 +29,8 @@ pub(super) struct RunningScript {
     shells: Vec<RunningShell>,
     /// The last program that was called.
     called: Option<ParsedCall>,
+    /// When that was.
+    called_at: SimTime,
     /// The result of the last program, if the shell has not processed it yet.
     returned: Option<CommandOutput>,
     /// Files that its docker commands tried to read and that do not exist.
@@ -107,6 +112,7 @@ impl Stage {
             text: Arc::clone(line.text()),
             shells: vec![shell],
             called: None,
+            called_at: self.swarm.kernel.now,
             returned: None,
             missing_files: Vec::new(),
             is_busy: false,
@@ -186,9 +192,10 @@ impl Stage {
                 let CommandOutput { stdout, stderr, .. } = &outcome;
                 let code = outcome.exit_code;
                 shell.process.resume(&mut files, stdout, stderr, code);
+                let called = line.called.take();
                 if code != 0
                     && outcome.failure == Failure::Mistake
-                    && let Some(call) = line.called.take()
+                    && let Some(call) = &called
                 {
                     let missing = call.missing_files(&self.swarm.kernel.client, hostname);
                     line.missing_files.extend(missing);
@@ -298,6 +305,7 @@ impl Stage {
         };
         if let Some(line) = self.scripts.get_mut(&process) {
             line.called = Some(call.clone());
+            line.called_at = self.swarm.kernel.now;
         }
         match call {
             // There is no engine in a container.
@@ -315,6 +323,59 @@ impl Stage {
             }
             call => self.call(process, machine, &text, &call),
         }
+        if let Some(at) = self.curl_deadline(process) {
+            self.swarm
+                .kernel
+                .queue
+                .push(at, Event::PollProcess { process });
+        }
+    }
+
+    /// When the `curl` of a script stops waiting for the engine.
+    fn curl_deadline(&self, process: u32) -> Option<SimTime> {
+        let line = self.scripts.get(&process)?;
+        match &line.called {
+            Some(ParsedCall::SocketCurl(curl)) if self.is_waiting(process) => {
+                Some(line.called_at + curl.timeout_ns()?)
+            }
+            _ => None,
+        }
+    }
+
+    /// Ends a `curl` that has waited for the engine as long as it may.
+    pub(super) fn time_out_curl(&mut self, process: u32) {
+        if self
+            .curl_deadline(process)
+            .is_some_and(|at| at <= self.swarm.kernel.now)
+        {
+            self.hang_up(process);
+            let printed = self.finish_curl(process, None).unwrap_or_default();
+            self.end(process, &printed);
+        }
+    }
+
+    /// What a script prints for the engine's response, or for the lack of one, if it has called `curl`.
+    pub(super) fn finish_curl(
+        &mut self,
+        process: u32,
+        response: Option<&Response>,
+    ) -> Option<CommandOutput> {
+        let line = self.scripts.get(&process)?;
+        let (Some(ParsedCall::SocketCurl(curl)), Some(caller)) = (&line.called, line.shells.last())
+        else {
+            return None;
+        };
+        let asker = Asker {
+            node: self.machines.node(line.machine).unwrap_or(NO_NODE),
+            container: caller.container,
+        };
+        let context = &mut self.swarm.kernel;
+        context.client.stand_in(
+            &self.machines.setup(line.machine).name,
+            caller.process.shell(),
+        );
+        let elapsed_ns = context.now.since(line.called_at);
+        Some(curl.finish(&mut self.swarm, asker, response, elapsed_ns))
     }
 
     /// Starts a program in a container; the script waits for it.

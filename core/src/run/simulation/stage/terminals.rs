@@ -11,6 +11,7 @@ use crate::docker::call::ParsedCall;
 use crate::docker::cli::CommandOutput;
 use crate::docker::daemon::{Execution, NO_NODE, POLL_INTERVAL_NS, Wait};
 use crate::run::simulation::machines::Machine;
+use crate::shell::INTERRUPTED;
 use crate::state::context::{Context, Event};
 use crate::state::message;
 use crate::state::model::{Availability, NodeRole, Version};
@@ -116,10 +117,17 @@ impl Terminal {
 impl Stage {
     /// Sends Ctrl-C to the newest running command on a node.
     pub(super) fn interrupt_at(&mut self, name: &str) {
-        let node = self.node_by_name(name);
-        let mut terminals = self.terminals.iter().rev();
-        let newest = terminals.find(|(_, terminal)| terminal.node == node.unwrap_or(NO_NODE));
-        match newest.map(|(&process, _)| process) {
+        let node = self.node_by_name(name).unwrap_or(NO_NODE);
+        let blocked = self
+            .terminals
+            .iter()
+            .map(|(&process, it)| (process, it.node));
+        let pending = self
+            .pending_lines
+            .iter()
+            .map(|(&process, it)| (process, it.node));
+        let own = blocked.chain(pending).filter(|&(_, at)| at == node);
+        match own.map(|(process, _)| process).max() {
             Some(process) => self.interrupt(process),
             None => self.note_fault(message::fault::no_line_waits(name)),
         }
@@ -127,19 +135,33 @@ impl Stage {
 
     /// Sends Ctrl-C to a command: the current wait prints its last message, the others are dropped.
     pub(super) fn interrupt(&mut self, process: u32) {
-        let Some(mut terminal) = self.terminals.remove(&process) else {
+        if !self.is_waiting(process) {
             return;
-        };
-        self.lines.interrupt(process);
-        match terminal.ending.take().and_then(|ending| ending.then) {
-            Some(end) => drop(self.unattended.insert(process, end)),
-            None => terminal.look_again(&mut self.swarm.kernel, process, None, false),
         }
+        self.lines.interrupt(process);
+        let Some(mut terminal) = self.hang_up(process) else {
+            return self.interrupt_line(
+                process,
+                &CommandOutput::default().with_exit_code(INTERRUPTED),
+            );
+        };
         if let Some(wait) = terminal.waits.front_mut() {
             terminal.printed.exit_code = wait.interrupt();
             wait.forward_interrupt(&mut self.swarm);
         }
         self.interrupt_line(process, &terminal.into_shown());
+    }
+
+    /// The program of a command stops waiting. What the engine has begun for it goes on. Returns its
+    /// terminal, unless it still waited for the engine or a manager to take its call.
+    pub(super) fn hang_up(&mut self, process: u32) -> Option<Terminal> {
+        self.abandon_call(process);
+        let mut terminal = self.terminals.remove(&process)?;
+        match terminal.ending.take().and_then(|ending| ending.then) {
+            Some(end) => drop(self.unattended.insert(process, end)),
+            None => terminal.look_again(&mut self.swarm.kernel, process, None, false),
+        }
+        Some(terminal)
     }
 
     /// Brings standalone containers up to date, and wakes the commands that follow them.
