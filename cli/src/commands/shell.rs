@@ -104,6 +104,9 @@ pub(super) fn enter(
     let mut out = output::stdout(Color::Auto);
     bring_files(console, line);
     let mut answer = console.type_line(line);
+    // What the line has printed before it asks for a file or ends the session.
+    output::write_shown(&mut out, &std::mem::take(&mut answer.text))?;
+    out.flush()?;
     match answer.request.take() {
         None => {}
         Some(CallerRequest::Exit) => return Ok(Next::Exit),
@@ -184,7 +187,8 @@ fn transcribe(mut console: Console, guide: &mut impl Guide, strict: bool) -> io:
 /// here-document.
 fn is_open(line: &str) -> bool {
     line.ends_with('\\')
-        || (shell::is_script(line) && shell::parse(line).is_err_and(|error| error.is_incomplete))
+        || ((shell::is_script(line) || line.contains(['|', '&', ';']))
+            && shell::parse(line).is_err_and(|error| error.is_incomplete))
 }
 
 fn prompt(console: &Console, pending: &str) -> String {

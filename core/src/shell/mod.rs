@@ -7,6 +7,7 @@
 //! May use: `base`.
 
 mod arithmetic;
+mod callees;
 mod expand;
 mod files;
 mod hosts;
@@ -16,6 +17,7 @@ mod paste;
 mod pattern;
 mod process;
 mod programs;
+pub(crate) mod replay;
 mod state;
 pub mod syntax;
 mod words;

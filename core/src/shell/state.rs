@@ -17,7 +17,7 @@ pub struct Shell {
     /// Whether it is bash, which knows `{1..3}` and `{a,b}`.
     pub is_bash: bool,
     /// `set -e`
-    pub(super) exits_on_error: bool,
+    pub(crate) exits_on_error: bool,
     /// Whether a `trap` makes SIGTERM end it.
     pub hears_sigterm: bool,
     /// The user, optionally with a group; none for root.
@@ -106,8 +106,13 @@ impl Shell {
         exported.map(|(name, own)| (name.as_str(), &*own.value))
     }
 
+    /// Whether both have the same variables and directory.
+    pub(crate) fn has_same_state(&self, other: &Self) -> bool {
+        self.variables == other.variables && self.directory == other.directory
+    }
+
     /// The state that a new shell inherits.
-    pub(super) fn inherited(&self, arguments: Vec<String>) -> Self {
+    pub(crate) fn inherited(&self, arguments: Vec<String>) -> Self {
         let mut variables = Arc::clone(&self.variables);
         if variables.values().any(|own| !own.is_exported) {
             Arc::make_mut(&mut variables).retain(|_, own| own.is_exported);

@@ -28,6 +28,11 @@ impl Swarm {
         Some(act(&mut self.kernel, self.agents.standalones.get_mut(id)?))
     }
 
+    /// A number that changes with the store and with standalone containers.
+    pub(crate) fn revision(&self) -> u64 {
+        self.commit_count() + self.standalones().revision
+    }
+
     /// The task that describes a container of either kind.
     pub(crate) fn task_of(&self, container: TaskId) -> Option<&Arc<Task>> {
         self.cluster().task(container)

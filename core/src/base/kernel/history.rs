@@ -45,6 +45,13 @@ pub struct Moment {
     pub events: u64,
 }
 
+/// An exact point of a run: a moment, and the number of inputs applied by then.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct HistoryPosition {
+    moment: Moment,
+    inputs: usize,
+}
+
 /// Maximum number of snapshots.
 const SNAPSHOT_COUNT_MAX: usize = 128;
 /// Maximum number of snapshots that are left when records are shed.
@@ -53,6 +60,8 @@ const SHED_SNAPSHOT_COUNT_MAX: usize = 16;
 const SNAPSHOT_INTERVAL_EVENTS: u64 = 32;
 /// Copying this many objects costs about as much as processing one event.
 const WEIGHT_PER_EVENT: u64 = 4;
+/// Replaying an input costs about as much as this many events.
+const EVENTS_PER_INPUT: u64 = 16;
 /// Number of snapshots left when seeking back, each halving the distance to the target.
 const SEEK_SNAPSHOT_COUNT: usize = 4;
 
@@ -262,9 +271,44 @@ impl<W: World> History<W> {
         self.world.apply(input);
         self.inputs_applied += 1;
         self.collect_records();
-        if self.interval_events < u64::MAX {
+        // A large world is copied only when a replay from the last snapshot would cost more.
+        let replay_events = self.snapshots.last().map_or(0, |last| {
+            (self.inputs_applied - last.inputs) as u64 * EVENTS_PER_INPUT
+                + (self.events - last.events)
+        });
+        if self.interval_events < u64::MAX
+            && replay_events >= self.world.weight() / WEIGHT_PER_EVENT
+        {
             self.take_snapshot();
         }
+    }
+
+    /// The current point of the run.
+    pub(crate) fn position(&self) -> HistoryPosition {
+        HistoryPosition {
+            moment: self.moment(),
+            inputs: self.inputs_applied,
+        }
+    }
+
+    /// Whether inputs follow the current moment, as after seeking back.
+    pub(crate) fn has_later_inputs(&self) -> bool {
+        self.inputs_applied < self.inputs.len()
+    }
+
+    /// Goes back to a point that the run has passed, and discards what came after it.
+    pub(crate) fn rewind(&mut self, HistoryPosition { moment, inputs }: HistoryPosition) {
+        let found = self.snapshots.iter().rposition(|copy| {
+            copy.inputs <= inputs && copy.events <= moment.events && copy.world.now() <= moment.time
+        });
+        self.inputs.truncate(inputs);
+        self.restore(found.unwrap_or(0));
+        while self.events < moment.events && self.step() {}
+        self.replay_inputs(moment.time);
+        if self.world.now() < moment.time {
+            self.world.wait_until(moment.time);
+        }
+        self.forget_ahead();
     }
 
     /// Goes to an earlier or later moment, after all of its events.
@@ -397,7 +441,8 @@ impl<W: World> History<W> {
         }
     }
 
-    fn forget_ahead(&mut self) {
+    /// Discards everything known about the future.
+    pub(crate) fn forget_ahead(&mut self) {
         let here = (self.world.now(), self.events, self.inputs_applied);
         self.snapshots
             .retain(|copy| (copy.world.now(), copy.events, copy.inputs) <= here);

@@ -9,6 +9,7 @@ mod history;
 mod queue;
 mod trace;
 
+pub(crate) use history::HistoryPosition;
 pub use history::{History, Moment, World};
 pub use queue::{EventQueue, ReservedPositions, Timer};
 pub use trace::{Encode, Encoder, Fingerprint, Record, Trace};

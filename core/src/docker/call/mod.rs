@@ -3,6 +3,7 @@
 
 mod files;
 mod host;
+mod read_only;
 
 pub use files::files_of;
 pub use host::{EngineHandle, run_at_engine};

@@ -37,6 +37,8 @@ pub(crate) struct Standalones {
     count: u32,
     /// Whether something was changed since waiting commands were last woken.
     pub(crate) has_changed: bool,
+    /// The number of changes so far.
+    pub(crate) revision: u64,
 }
 
 impl Standalones {
@@ -56,6 +58,7 @@ impl Standalones {
     pub(crate) fn get_mut(&mut self, id: TaskId) -> Option<&mut Standalone> {
         let found = self.present.get_mut(&id)?;
         self.has_changed = true;
+        self.revision += 1;
         Some(Arc::make_mut(found))
     }
 
@@ -70,11 +73,13 @@ impl Standalones {
 
     pub(crate) fn insert(&mut self, container: Standalone) {
         self.has_changed = true;
+        self.revision += 1;
         self.present.insert(container.task.id, Arc::new(container));
     }
 
     pub(crate) fn remove(&mut self, id: TaskId, now: SimTime) {
         self.has_changed = true;
+        self.revision += 1;
         self.removed
             .extend(self.present.remove(&id).map(|it| (now, it)));
         if self.removed.len() > REMOVED_COUNT_MAX {

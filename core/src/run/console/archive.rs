@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use super::Console;
 use super::state::ConsoleState;
-use crate::shell::{Line, quoted};
-use crate::shell::{absolute, directory};
+use crate::shell::replay::literal;
+use crate::shell::{Line, absolute, directory, quoted};
 
 const STAGING: &str = "/run/docker-cp";
 /// The words of one command are limited to a megabyte.
@@ -61,17 +61,11 @@ impl Console {
         commands.dedup_by(|a, b| a == b && a.starts_with("mkdir"));
         let target = quoted(&format!("{container}:{path}"));
         commands.push(format!("docker cp {STAGING}/. {target} && rm -r {STAGING}"));
-        let mut changed = self.state.clone();
-        run(&mut changed, node, commands.join(" && "))?;
-        let before = std::mem::replace(&mut self.state, changed);
-        self.remember(before);
-        Ok(())
+        self.undoable(|console| {
+            run(&mut console.state, node, commands.join(" && "))
+                .inspect_err(|_| console.restart_step())
+        })
     }
-}
-
-/// Quotes a text so that placeholders such as `{token:worker}` stay as they are.
-fn literal(text: &str) -> String {
-    text.split_inclusive('{').map(quoted).collect()
 }
 
 fn run(state: &mut ConsoleState, node: &str, line: String) -> Result<(), String> {

@@ -35,7 +35,11 @@ impl Console {
     pub fn ask(&mut self, node: &str, request: &Request) -> Result<(Response, u64), String> {
         if !request.is_read_only() {
             // The swarm has already advanced while this request ran.
-            return Ok((self.undoable(|state| state.ask(node, request))?, 0));
+            return self.undoable(|console| {
+                let response = console.state.ask(node, request)?;
+                console.steps.has_changed = response.status < 400;
+                Ok((response, 0))
+            });
         }
         let simulation = &self.state.simulation;
         if let Some(at) = simulation.answers_at_once(node, request) {
@@ -74,7 +78,7 @@ impl Console {
             let input = quoted(&input.replace('\n', "\\n"));
             line = format!("printf {input} | {}", line.replacen("exec", "exec -i", 1));
         }
-        let typed = self.undoable(|state| state.enter(node, Line::new(line)));
+        let typed = self.undoable(|console| console.state.enter(node, Line::new(line)));
         ExecOutput {
             stdout: typed.stdout,
             stderr: typed.stderr + &typed.note,

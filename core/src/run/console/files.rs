@@ -8,8 +8,7 @@ use std::sync::Arc;
 
 use super::{Console, commands_of};
 use crate::docker::call::files_of;
-use crate::shell::quoted;
-use crate::shell::{HostShells, WORKING_DIRECTORY};
+use crate::shell::{WORKING_DIRECTORY, quoted};
 
 impl Console {
     /// The files that a line reads, named relative to where it is typed. Files that a stack file refers
@@ -18,9 +17,9 @@ impl Console {
         let commands = commands_of(line.trim().into()).into_iter();
         let files = commands.flat_map(|(_, command)| match self.addressed(command.text()) {
             (node, text) if text.len() < command.text().len() => {
-                files_of(&text.into(), &self.client_at(node))
+                files_of(&text.into(), &self.state.host(node))
             }
-            (node, _) => files_of(&command, &self.client_at(node)),
+            (node, _) => files_of(&command, &self.state.host(node)),
         });
         files.collect()
     }
@@ -29,7 +28,7 @@ impl Console {
     pub fn bring(&mut self, line: &str, name: &str, content: &str) {
         let node = self.addressed(line.trim()).0.to_owned();
         let place = (node, name.to_owned());
-        let client = self.client_at(&place.0);
+        let client = self.state.host(&place.0);
         let there = client.read(name).ok();
         let is_own = there.is_none() || there == self.state.brought.get(&place);
         if !is_own || there.is_some_and(|there| **there == *content) || name.contains(['\'', '"']) {
@@ -45,7 +44,7 @@ impl Console {
 
     /// The files at the current node, named relative to its current directory.
     pub fn files(&self) -> Vec<(String, Arc<str>)> {
-        let client = self.client_at(&self.state.node);
+        let client = self.state.host(&self.state.node);
         let short = |name: &str| {
             let inside = name.strip_prefix(WORKING_DIRECTORY);
             let inside = inside.and_then(|rest| rest.strip_prefix('/'));
@@ -68,18 +67,11 @@ impl Console {
         {
             return false;
         }
-        let before = self.state.clone();
         let node = self.state.node.clone();
         let write = format!("printf %s {} > {name}", quoted(content));
-        let (_, exit_code) = self.state.docker(&node, write.as_str().into());
-        self.remember(before);
+        let (_, exit_code) =
+            self.undoable(|console| console.state.docker(&node, write.as_str().into()));
         exit_code == 0
-    }
-
-    fn client_at(&self, node: &str) -> HostShells {
-        let mut client = self.state.simulation.swarm().kernel.client.clone();
-        client.stand_at(node);
-        client
     }
 
     /// The node of a line, and the line without `@NODE`.

@@ -19,9 +19,12 @@ mod files;
 mod overview;
 mod play;
 mod ports;
+mod programs;
+mod script;
 pub(crate) mod state;
 #[cfg(test)]
 mod tests;
+mod undo;
 mod words;
 
 pub use beginning::beginning;
@@ -31,20 +34,18 @@ pub use play::Ahead;
 pub use ports::PublishedPort;
 pub use state::Interrupter;
 
-use crate::base::diagnostic::{Diagnostics, nearest};
+use std::sync::Arc;
+
+use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::{SimTime, parse_duration};
-use crate::docker::cli;
-use crate::run::report::why;
-use crate::run::scenario::{Operand, Scenario, Verb};
+use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
-use crate::shell::syntax::ListOperator;
-use crate::shell::{self, Line, is_script};
+use crate::shell::syntax::{ListOperator, Script};
+use crate::shell::{Line, is_script};
 use container::Inside;
 use state::ConsoleState;
-
-/// The maximum number of undo steps.
-const UNDO_COUNT_MAX: usize = 64;
+use undo::UndoSteps;
 
 /// The answer to a line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -82,22 +83,14 @@ pub enum CallerRequest {
     Exit,
 }
 
-/// The file name after `save` and `load`, with or without quotes.
-fn file_name(text: &str) -> String {
-    let words = shell::split(text).unwrap_or_default();
-    match words.as_slice() {
-        [name] => name.clone(),
-        _ => text.to_owned(),
-    }
-}
-
 /// A swarm in which lines are typed.
 #[derive(Clone, Debug)]
 pub struct Console {
     state: ConsoleState,
     interrupter: Interrupter,
-    undo: Vec<ConsoleState>,
-    redo: Vec<ConsoleState>,
+    steps: UndoSteps,
+    /// The exit code of the last command: `$?`.
+    exit_code: u8,
     inside: Option<Inside>,
 }
 
@@ -112,8 +105,8 @@ impl Console {
         Ok(Self {
             state,
             interrupter,
-            undo: Vec::new(),
-            redo: Vec::new(),
+            steps: UndoSteps::default(),
+            exit_code: 0,
             inside: None,
         })
     }
@@ -175,8 +168,11 @@ impl Console {
             exit_code = 1;
             commands.clear();
         }
+        let mut has_failed = false;
         for (joint, command) in commands {
+            let follows_failure = std::mem::take(&mut has_failed);
             match joint {
+                ListOperator::Then if follows_failure && self.shell().exits_on_error => break,
                 ListOperator::And if exit_code != 0 => continue,
                 ListOperator::Or if exit_code == 0 => continue,
                 _ => {}
@@ -185,7 +181,8 @@ impl Console {
                 .answer(&command, &mut request)
                 .unwrap_or_else(|refusal| (format!("{refusal}\n"), 1));
             text.push_str(&more);
-            exit_code = code;
+            has_failed = code != 0;
+            (exit_code, self.exit_code) = (code, code);
         }
         Answer {
             text,
@@ -203,8 +200,8 @@ impl Console {
             .and_then(|(scenario, _)| ConsoleState::new(scenario, self.interrupter()));
         let (text, exit_code) = match loaded {
             Ok(state) => {
-                let before = std::mem::replace(&mut self.state, state);
-                self.remember(before);
+                self.undoable(|console| console.replace_state(state));
+                self.inside = None;
                 let title = self.state.scenario.title.as_deref().unwrap_or(name);
                 let steps = self.state.scenario.steps.len();
                 let next = if steps == 0 {
@@ -225,212 +222,85 @@ impl Console {
         }
     }
 
+    /// Runs a command: in the container, on a machine, or in the console if it needs the programs of that.
     fn answer(
         &mut self,
         typed: &Line,
         request: &mut Option<CallerRequest>,
     ) -> Result<(String, u8), String> {
         let line = &**typed.text();
-        if line.is_empty() || line.starts_with('#') {
+        if line.lines().all(|it| it.trim_start().starts_with('#')) {
             return Ok((String::new(), 0));
         }
-        if let Some(answer) = self.answer_inside(line) {
+        if self.is_inside()
+            && let Some(answer) = self.undoable(|console| console.answer_inside(line))
+        {
             return Ok(answer);
-        }
-        // The user is root.
-        let line = line.strip_prefix("sudo ").map_or(line, str::trim_start);
-        if let Some(rest) = line.strip_prefix('@') {
-            let (node, rest) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
-            let node = self.known_node(node)?;
-            let rest = rest.trim();
-            if rest.is_empty() {
-                self.state.node = node;
-                return Ok((String::new(), 0));
-            }
-            if words::is_own(rest.split_whitespace().next().unwrap_or_default()) {
-                return Err("after `@NODE` comes a command of its shell".to_owned());
-            }
-            return self.docker(&node, rest.into());
         }
         let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let rest = rest.trim();
-        if !words::is_own(word) && is_script(line) {
-            let node = self.state.node.clone();
-            let is_whole = line.len() == typed.text().len();
-            let line = if is_whole { typed.clone() } else { line.into() };
-            return self.docker(&node, line);
-        }
-        self.word(word, rest, request).map(|text| (text, 0))
-    }
-
-    fn word(&mut self, word: &str, rest: &str, request: &mut Option<CallerRequest>) -> Said {
-        match word {
-            "on" => {
-                self.state.node = self.known_node(rest)?;
-                Ok(String::new())
+        match word.strip_prefix('@') {
+            // The rest of the pipeline is for the shell of that node, which also expands it.
+            Some(node) if !rest.is_empty() && !node.contains(['$', '"', '\'']) => {
+                let node = self.known_node(node)?;
+                if words::is_own(rest.split_whitespace().next().unwrap_or_default()) {
+                    return Err("after `@NODE` comes a command of its shell".to_owned());
+                }
+                let line = Line::new(rest);
+                script_of(&line)?;
+                self.state.hand_over_shell(&node);
+                Ok(self.undoable(|console| console.run_at(&node, line)))
             }
-            "tick" => self.moving(|state| state.tick(rest)),
-            "run" => self.moving(|state| state.run(rest)),
-            "goto" => self.moving(|state| state.go_to(rest)),
-            "undo" => Self::turn_back(&mut self.state, &mut self.undo, &mut self.redo, "undo"),
-            "redo" => Self::turn_back(&mut self.state, &mut self.redo, &mut self.undo, "redo"),
-            "status" => Ok(self.status()),
-            "tasks" => Ok(self.tasks()),
-            "events" => Ok(self.state.new_events()),
-            "timeline" => Ok(self.state.all_events()),
-            "explain" => self.explain(rest),
-            "raft" => Ok(self.raft()),
-            "save" | "save!" | "load" if rest.is_empty() => {
-                Err(format!("{word} what? {word} FILE"))
+            // The user is root.
+            None if word == "sudo" && !rest.is_empty() && !rest.starts_with("sudo") => {
+                self.answer(&rest.into(), request)
             }
-            "save" | "save!" => {
-                let path = rest.strip_prefix("--force ").map(str::trim_start);
-                *request = Some(CallerRequest::Save {
-                    path: file_name(path.unwrap_or(rest)),
-                    text: self.scenario().to_yaml(),
-                    overwrites: path.is_some() || word == "save!",
-                });
-                Ok(String::new())
+            None if word == "exit" => self.run_program(word, rest, request).map(|text| (text, 0)),
+            None if !is_script(line)
+                && !words::is_own(word)
+                && !word.starts_with(['#', '"'])
+                && !names_own_program(typed) =>
+            {
+                Err(programs::unknown(word))
             }
-            "load" => {
-                let path = file_name(rest);
-                *request = Some(CallerRequest::Load { path });
-                Ok(String::new())
-            }
-            "seed" => self.seed(rest),
-            "help" => help(rest),
-            "exit" | "quit" => {
-                *request = Some(CallerRequest::Exit);
-                Ok(String::new())
-            }
-            _ => match Verb::find(word) {
-                Some(verb) => self.act(verb, rest),
-                None => Err(unknown(word)),
-            },
+            _ => self.run_here(typed, request),
         }
     }
 
-    /// Runs a line in the shell of a node and waits until it returns.
-    fn docker(&mut self, node: &str, line: Line) -> Result<(String, u8), String> {
-        // A scenario with such a line is invalid, so the session could not be saved.
-        if let Err(error) = line.script() {
-            return Err(format!("this line cannot be read: {error}"));
+    /// Runs a line in the shell of the current node.
+    fn run_here(
+        &mut self,
+        line: &Line,
+        request: &mut Option<CallerRequest>,
+    ) -> Result<(String, u8), String> {
+        let (script, node) = (script_of(line)?, self.state.node.clone());
+        // The machine does not know how the last program of the console has ended.
+        let needs_exit_code =
+            line.text().contains("$?") && self.state.host(&node).shell().status != self.exit_code;
+        if names_own_program(line) || needs_exit_code {
+            return Ok(self.undoable(|console| console.run_script(script, request)));
         }
-        let answer = self.undoable(|state| state.docker(node, line));
+        self.state.hand_over_shell(&node);
+        Ok(self.undoable(|console| {
+            let answer = console.run_at(&node, line.clone());
+            if !console
+                .simulation()
+                .unknown_programs()
+                .any(words::is_program)
+            {
+                return answer;
+            }
+            // Only running it has shown that it needs the console, as with `xargs crash`.
+            console.restart_step();
+            console.run_script(script, request)
+        }))
+    }
+
+    /// Runs a line on a machine and waits until it returns.
+    fn run_at(&mut self, node: &str, line: Line) -> (String, u8) {
+        let answer = self.state.docker(node, line);
         self.look_inside(node);
-        Ok(answer)
-    }
-
-    /// Runs something that can be undone if it changes the swarm.
-    fn undoable<T>(&mut self, act: impl FnOnce(&mut ConsoleState) -> T) -> T {
-        let before = self.state.clone();
-        let result = act(&mut self.state);
-        let version = |state: &ConsoleState| state.simulation.swarm().commit_count();
-        if version(&before) != version(&self.state) {
-            self.remember(before);
-        }
-        result
-    }
-
-    /// Runs an action, such as a fault.
-    fn act(&mut self, verb: &Verb, rest: &str) -> Said {
-        let mut words = verb.words(rest, |letter| letter == ',' || letter.is_whitespace());
-        if words.is_empty() && verb.operand == Operand::Terminal {
-            words.push(self.state.node.clone());
-        }
-        let action = verb.action(words.clone())?;
-        for name in verb.nodes(&words) {
-            self.known_node(name)?;
-        }
-        self.moving(|state| {
-            state.find_free_moment();
-            state.simulation.act(action);
-            Ok(state.new_events())
-        })
-    }
-
-    /// Runs something that may advance time, so that it can be undone.
-    fn moving(&mut self, act: impl FnOnce(&mut ConsoleState) -> Said) -> Said {
-        let before = self.state.clone();
-        let said = act(&mut self.state);
-        if before.simulation.fingerprint() != self.fingerprint()
-            || before.simulation.moment() != self.state.simulation.moment()
-        {
-            self.remember(before);
-        }
-        said
-    }
-
-    fn remember(&mut self, before: ConsoleState) {
-        if self.undo.len() == UNDO_COUNT_MAX {
-            self.undo.remove(0);
-        }
-        self.undo.push(before);
-        self.redo.clear();
-    }
-
-    fn turn_back(
-        state: &mut ConsoleState,
-        from: &mut Vec<ConsoleState>,
-        to: &mut Vec<ConsoleState>,
-        word: &str,
-    ) -> Said {
-        let earlier = from
-            .pop()
-            .ok_or_else(|| format!("there is nothing to {word}"))?;
-        let now = earlier.simulation.moment().time;
-        to.push(std::mem::replace(state, earlier));
-        Ok(format!("at {}\n", short(now)))
-    }
-
-    fn explain(&self, rest: &str) -> Said {
-        let words: Vec<&str> = rest.split_whitespace().collect();
-        let (task, at) = match words.as_slice() {
-            [task] => (*task, None),
-            [task, "at", at] => (*task, Some(moment(at)?)),
-            _ => return Err("usage: explain web.3 [at 30s]".to_owned()),
-        };
-        let mut past = None;
-        if let Some(at) = at {
-            if at > self.now() {
-                return Err(format!("{} has not come yet", short(at)));
-            }
-            let past = past.insert(self.state.simulation.fork());
-            past.seek(at);
-        }
-        let run = past.as_ref().unwrap_or(&self.state.simulation);
-        why::ask(run, task).map(|why| why::render(&why))
-    }
-
-    fn seed(&mut self, rest: &str) -> Said {
-        if rest.is_empty() {
-            return Ok(format!("{}\n", self.state.scenario.seed));
-        }
-        let seed = rest
-            .parse()
-            .map_err(|_| format!("`{rest}` is no seed: a whole number is"))?;
-        let mut scenario = Scenario::clone(&self.state.scenario);
-        scenario.seed = seed;
-        let state = ConsoleState::new(scenario, self.interrupter())
-            .map_err(|_| "this cannot be played".to_owned())?;
-        let before = std::mem::replace(&mut self.state, state);
-        self.remember(before);
-        Ok(format!("begun anew with seed {seed}\n"))
-    }
-
-    fn known_node(&self, name: &str) -> Result<String, String> {
-        let names = self.node_names();
-        if names.iter().any(|known| known == name) {
-            return Ok(name.to_owned());
-        }
-        let hint = nearest(name, names.iter().map(String::as_str));
-        // A similar name, or else one that ends with the given one.
-        let hint = hint.or_else(|| {
-            let mut names = names.iter().map(String::as_str);
-            names.find(|known| known.ends_with(name))
-        });
-        let hint = hint.map_or_else(String::new, |near| format!("; did you mean {near}?"));
-        Err(format!("there is no node called {name:?}{hint}"))
+        answer
     }
 }
 
@@ -447,50 +317,24 @@ fn short(at: SimTime) -> String {
     format!("{}s", digits.trim_end_matches('0').trim_end_matches('.'))
 }
 
-/// The commands of a line, each with the operator before it. A line without console commands stays whole:
-/// the machine's shell runs it.
+/// The script of a line. A scenario with a syntax error is invalid, so a session must not contain one.
+fn script_of(line: &Line) -> Result<&Arc<Script>, String> {
+    line.script()
+        .map_err(|error| format!("this line cannot be read: {error}"))
+}
+
+fn names_own_program(line: &Line) -> bool {
+    line.script()
+        .is_ok_and(|script| script.names_program(words::is_program))
+}
+
+/// The commands of a line, each with the operator before it, so that those for a machine are saved as they
+/// were typed. A line without programs of the console stays whole.
 fn commands_of(line: Line) -> Vec<(ListOperator, Line)> {
-    let is_own = |line: &Line| {
-        let word = line.text().split_whitespace().next().unwrap_or_default();
-        word.starts_with('@') || words::is_own(word)
-    };
     let commands = line.pipelines();
-    if commands.iter().any(|(_, command)| is_own(command)) {
+    if names_own_program(&line) || commands.iter().any(|(_, it)| words::asks_caller(it.text())) {
         commands
     } else {
         vec![(ListOperator::Then, line)]
     }
-}
-
-fn unknown(word: &str) -> String {
-    let root = cli::tree::ROOT.children.iter();
-    if root.clone().any(|child| child.name == word) {
-        return format!("unknown word {word:?}; did you mean `docker {word}`?");
-    }
-    if word == "docker-compose" {
-        return "a swarm runs stacks: `docker stack deploy -c FILE STACK`".to_owned();
-    }
-    let words: Vec<String> = words::words().map(|word| word.name).collect();
-    let programs = shell::PROGRAMS.iter().map(|program| program.name);
-    let near = nearest(word, words.iter().map(String::as_str).chain(programs));
-    match near {
-        Some(near) => format!("unknown word {word:?}; did you mean `{near}`?"),
-        None => format!("unknown word {word:?}; `help` lists what can be typed"),
-    }
-}
-
-fn help(rest: &str) -> Said {
-    if rest.is_empty() {
-        return Ok(words::words().map(|word| word.row()).collect());
-    }
-    if rest == "docker" || rest.starts_with("docker ") {
-        return Ok(format!("`{rest} --help` is docker's own help\n"));
-    }
-    if let Some(program) = shell::find(rest) {
-        let usage = format!("{} {}", program.name, program.usage);
-        return Ok(format!("  {usage:<30}  {}\n", program.about));
-    }
-    words::find(rest)
-        .map(|word| word.row())
-        .ok_or_else(|| unknown(rest))
 }

@@ -22,6 +22,9 @@ pub enum Ahead {
 impl Console {
     /// Seeks to a moment, earlier or later.
     pub fn stand_at(&mut self, moment: SimTime) {
+        if moment < self.now() {
+            self.detach_steps();
+        }
         if moment != self.now() {
             self.state.simulation.seek(moment);
             self.state.is_free = false;
@@ -59,10 +62,5 @@ impl Console {
     /// The scenario without the typed commands.
     pub fn script(&self) -> &Scenario {
         &self.state.scenario
-    }
-
-    /// The numbers of possible undo and redo steps.
-    pub fn undo_counts(&self) -> (usize, usize) {
-        (self.undo.len(), self.redo.len())
     }
 }

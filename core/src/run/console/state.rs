@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::{Said, moment, short};
-use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
+use crate::base::collections::{BTreeMap, BTreeSet, FlatSet, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{HOUR, MILLISECOND, SECOND, SimTime, format_duration};
 use crate::docker::http::{Request, Response};
@@ -14,11 +14,11 @@ use crate::run::report::stalls::{self, StallKind};
 use crate::run::report::timeline;
 use crate::run::scenario::{Action, Scenario, Step};
 use crate::run::simulation::{ConvergenceWatch, Halt, Options, RunLimit, Simulation};
-use crate::shell::Line;
+use crate::shell::{HostShells, Line, Shell, replay};
 use crate::state::context::{Record, RecordKind};
 
 /// The maximum number of events for one line.
-const EVENTS_PER_LINE_MAX: u64 = 1_000_000;
+pub(super) const EVENTS_PER_LINE_MAX: u64 = 1_000_000;
 /// A line that lets time pass sheds the records once it has this many.
 const UNREPORTED_RECORDS_MAX: usize = 20_000;
 /// The maximum simulated time for one line.
@@ -26,7 +26,7 @@ const RUN_NS_MAX: u64 = HOUR;
 /// How long a command waits for a service whose tasks keep ending: about three attempts.
 const RESTART_LOOP_NS: u64 = 15 * SECOND;
 /// How long followed output is shown.
-const FOLLOW_NS: u64 = 10 * SECOND;
+pub(super) const FOLLOW_NS: u64 = 10 * SECOND;
 
 /// Interrupts a line from another thread, as Ctrl-C does.
 #[derive(Clone, Debug, Default)]
@@ -44,7 +44,7 @@ impl Interrupter {
     }
 
     /// Whether it was pressed since the last call.
-    fn take(&self) -> bool {
+    pub(super) fn take(&self) -> bool {
         self.0.swap(false, Ordering::Relaxed)
     }
 }
@@ -65,7 +65,7 @@ pub(crate) struct LineOutput {
 
 /// How a run ended.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum StopReason {
+pub(super) enum StopReason {
     Arrived,
     Interrupted,
     TooLong,
@@ -83,9 +83,14 @@ pub(crate) struct ConsoleState {
     /// The number of records that were reported.
     pub(super) reported_count: usize,
     /// The processes whose output was already shown.
-    pub(super) answered: BTreeSet<u32>,
+    pub(super) answered: FlatSet<u32>,
     /// Files that the caller provided, by node and name.
     pub(super) brought: Arc<BTreeMap<(String, String), Arc<str>>>,
+    /// By node: its shell as a script of the console has left it. The machine gets it with its next line, so
+    /// that a loop over console commands takes no more moments than these.
+    pub(super) shells: BTreeMap<String, Shell>,
+    /// Whether Ctrl-C has stopped something since this was last cleared.
+    pub(super) was_interrupted: bool,
 }
 
 impl ConsoleState {
@@ -99,8 +104,10 @@ impl ConsoleState {
             interrupter,
             is_free: true,
             reported_count,
-            answered: BTreeSet::new(),
+            answered: FlatSet::new(),
             brought: Arc::default(),
+            shells: BTreeMap::new(),
+            was_interrupted: false,
         })
     }
 
@@ -109,7 +116,7 @@ impl ConsoleState {
     }
 
     /// Runs until a moment, within the limits of one line.
-    fn advance(&mut self, moment: SimTime) -> StopReason {
+    pub(super) fn advance(&mut self, moment: SimTime) -> StopReason {
         self.advance_with(moment, &mut |_| {})
     }
 
@@ -168,7 +175,7 @@ impl ConsoleState {
 
     /// Advances to a moment at which nothing else happens, and discards the future.
     pub(super) fn find_free_moment(&mut self) {
-        self.simulation = self.simulation.fork();
+        self.simulation.forget_ahead();
         while !self.is_free || self.simulation.next_at() == Some(self.now()) {
             let next = SimTime((self.now().0 / MILLISECOND + 1).saturating_mul(MILLISECOND));
             if next <= self.now() || self.advance(next) == StopReason::TooLong {
@@ -180,8 +187,28 @@ impl ConsoleState {
 
     /// Runs a line until it returns. Gives its output and exit code.
     pub(super) fn docker(&mut self, node: &str, line: Line) -> (String, u8) {
+        self.hand_over_shell(node);
         let typed = self.enter(node, line);
         (typed.shown + &typed.note, typed.exit_code)
+    }
+
+    /// Gives a machine the variables that scripts of the console have set.
+    pub(super) fn hand_over_shell(&mut self, node: &str) {
+        if self.simulation.is_up(node)
+            && let Some(shell) = self.shells.remove(node)
+        {
+            let changes = replay::shell_changes(self.host(node).shell(), &shell);
+            if !changes.is_empty() {
+                self.enter(node, Line::new(changes.join("; ")));
+            }
+        }
+    }
+
+    /// The files and the shell of a machine.
+    pub(super) fn host(&self, node: &str) -> HostShells {
+        let mut hosts = self.simulation.swarm().kernel.client.clone();
+        hosts.stand_at(node);
+        hosts
     }
 
     /// Applies an action at the next free moment.
@@ -437,6 +464,7 @@ impl ConsoleState {
             goes_on && !is_interrupted
         });
         self.is_free &= self.simulation.moment() == before;
+        self.was_interrupted |= is_interrupted;
         (!is_interrupted).then_some(halt)
     }
 
@@ -471,6 +499,7 @@ impl ConsoleState {
             return Ok(self.go_on(at));
         }
         self.simulation.seek(at);
+        self.shells.clear();
         self.is_free = false;
         self.reported_count = self.simulation.record_count();
         Ok(String::new())

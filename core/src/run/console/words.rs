@@ -2,6 +2,7 @@
 //! scenario.
 
 use crate::run::scenario::Verb;
+use crate::shell;
 
 /// A command of the console.
 #[derive(Clone, Debug)]
@@ -100,7 +101,29 @@ impl ConsoleWord {
     }
 }
 
-/// Whether a name is a command of the console and not of the machine's shell.
+/// Whether a name is a program that only the console has, or `@NODE`.
+pub(super) fn is_program(name: &str) -> bool {
+    let mut names = SHELL
+        .iter()
+        .chain(SESSION)
+        .filter_map(|(usage, _)| usage.split(' ').next());
+    shell::find(name).is_none()
+        && (name.starts_with('@')
+            || name == "save!"
+            || names.any(|it| it == name)
+            || Verb::find(name).is_some())
+}
+
+/// The same, or `exit`, which leaves the console unless it is inside a compound command.
 pub(super) fn is_own(name: &str) -> bool {
-    name != "docker" && find(name).is_some()
+    name == "exit" || is_program(name)
+}
+
+/// Whether a call replaces the state of the console.
+pub(super) fn travels(words: &[String]) -> bool {
+    match words {
+        [name, ..] if ["undo", "redo", "goto"].contains(&name.as_str()) => true,
+        [name, _] => name == "seed",
+        _ => false,
+    }
 }

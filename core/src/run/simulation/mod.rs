@@ -24,7 +24,7 @@ use serde::Serialize;
 
 use crate::base::diagnostic::Diagnostics;
 use crate::base::ids::NodeId;
-use crate::base::kernel::{Fingerprint, History, Moment, World as _};
+use crate::base::kernel::{Fingerprint, History, HistoryPosition, Moment, World as _};
 use crate::base::time::{HOUR, SimTime};
 use crate::docker::http::{Request, Response};
 use crate::run::scenario::{Action, Scenario, Step};
@@ -279,6 +279,37 @@ impl Simulation {
             }
             Input::Interrupt { .. } | Input::Add(_) | Input::Finish => None,
         })
+    }
+
+    /// The current point of the run.
+    pub(crate) fn position(&self) -> HistoryPosition {
+        self.history.position()
+    }
+
+    /// Whether inputs follow the current moment, as after seeking back.
+    pub(crate) fn has_later_inputs(&self) -> bool {
+        self.history.has_later_inputs()
+    }
+
+    /// Goes back to a point that the run has passed, and discards what came after it.
+    pub(crate) fn rewind(&mut self, position: HistoryPosition) {
+        self.history.rewind(position);
+    }
+
+    /// Discards everything known about the future.
+    pub(crate) fn forget_ahead(&mut self) {
+        self.history.forget_ahead();
+    }
+
+    /// Whether a machine runs the commands that are typed at it.
+    pub(crate) fn is_up(&self, machine: &str) -> bool {
+        let node = self.history.world().machines.node_by_name(machine);
+        node.is_none_or(|node| self.swarm().is_up(node))
+    }
+
+    /// The programs that the last typed command has called on its machine, and that do not exist there.
+    pub(crate) fn unknown_programs(&self) -> impl Iterator<Item = &str> {
+        self.history.world().lines.unknown_programs()
     }
 
     /// The number of inputs so far.

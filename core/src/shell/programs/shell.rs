@@ -64,6 +64,19 @@ pub(super) fn sleep(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn wait(io: &mut Io<'_>) -> u8 {
+    for job in io.arguments {
+        match job.parse::<u32>() {
+            // `$!` is always 1.
+            Ok(1) => {}
+            Ok(_) => return 127,
+            Err(_) if matches!(job.as_str(), "%1" | "%%" | "%+" | "-n") => {}
+            Err(_) => {
+                return io.refuse(format!(
+                    "`{job}` is not a process ID; `sleep` lets time pass"
+                ));
+            }
+        }
+    }
     io.next = Some(ShellEffect::Wait);
     0
 }

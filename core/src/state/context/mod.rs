@@ -73,6 +73,9 @@ pub struct Context {
     pub client: HostShells,
     /// Whether the standard output of the current command goes nowhere.
     pub(crate) discards_output: bool,
+    /// Counts what commands change on purpose: in the swarm, an engine, a file or a shell. It tells `undo`
+    /// which commands only looked.
+    pub(crate) edit_count: u64,
     /// Decisions taken from a recording, if the run follows one.
     pub followed: Option<Replay>,
 }
@@ -117,6 +120,7 @@ impl Context {
             changed: Changed::default(),
             client: HostShells::default(),
             discards_output: false,
+            edit_count: 0,
             followed: settings.choices.clone().map(Replay::new),
             settings: Arc::new(settings),
         }

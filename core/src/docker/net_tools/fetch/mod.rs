@@ -324,12 +324,13 @@ fn seconds(text: &str) -> Option<u64> {
 /// Writes a file where the program runs: in its container or on its machine.
 fn write_file(swarm: &mut Swarm, asker: Asker, name: &str, content: &str) -> Result<(), String> {
     match asker.container {
-        _ if name == "/dev/null" => {}
+        _ if name == "/dev/null" => return Ok(()),
         Some(task) => {
             let name = absolute("/", name);
             container_fs::write(swarm, task, &name, content.into())?;
         }
         None => swarm.kernel.client.write(name, content),
     }
+    swarm.kernel.edit_count += 1;
     Ok(())
 }

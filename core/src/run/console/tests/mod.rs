@@ -1,6 +1,8 @@
 //! Lines in, transcripts out; and properties that hold for any lines.
 
 mod lines;
+mod scripts;
+mod undo;
 
 use std::fmt::Write as _;
 
@@ -33,9 +35,9 @@ fn check(lines: &str, expected: &Expect) {
 #[test]
 fn names_are_separated_as_scenarios_separate_them() {
     check(
-        "partition zone=a,<\nmute ,\npartition worker1,worker2\ncrash orker1\ncrash r1",
+        "partition 'zone=a,<'\nmute ,\npartition worker1,worker2\ncrash orker1\ncrash r1",
         &expect![[r#"
-            [0s] manager1$ partition zone=a,<
+            [0s] manager1$ partition 'zone=a,<'
             there is no node called "<"
             [1]
             [0s] manager1$ mute ,
@@ -604,9 +606,9 @@ mod properties {
         fn undo_restores(lines in prop::collection::vec(line(), 1..8)) {
             let mut console = console();
             for line in lines.iter().filter(|line| !matches!(line.as_str(), "undo" | "redo")) {
-                let (before, depth) = (console.fingerprint(), console.undo.len());
+                let (before, depth) = (console.fingerprint(), console.undo_counts().0);
                 console.type_line(line);
-                if console.undo.len() > depth {
+                if console.undo_counts().0 > depth {
                     let after = console.fingerprint();
                     console.type_line("undo");
                     prop_assert_eq!(console.fingerprint(), before);

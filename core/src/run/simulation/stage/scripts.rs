@@ -31,6 +31,8 @@ pub(super) struct RunningScript {
     called: Option<ParsedCall>,
     /// When that was.
     called_at: SimTime,
+    /// The revision of the swarm right before that.
+    called_revision: u64,
     /// The result of the last program, if the shell has not processed it yet.
     returned: Option<CommandOutput>,
     /// Files that its docker commands tried to read and that do not exist.
@@ -112,6 +114,7 @@ impl Stage {
             text: Arc::clone(line.text()),
             shells: vec![shell],
             called: None,
+            called_revision: 0,
             called_at: self.swarm.kernel.now,
             returned: None,
             missing_files: Vec::new(),
@@ -193,6 +196,12 @@ impl Stage {
                 let code = outcome.exit_code;
                 shell.process.resume(&mut files, stdout, stderr, code);
                 let called = line.called.take();
+                // A command that fails may have done a part of its work.
+                let had_effect = code == 0
+                    || !stdout.is_empty()
+                    || line.called_revision != self.swarm.revision();
+                let is_edit = had_effect && called.as_ref().is_some_and(|it| !it.is_read_only());
+                self.swarm.kernel.edit_count += u64::from(is_edit);
                 if code != 0
                     && outcome.failure == Failure::Mistake
                     && let Some(call) = &called
@@ -207,6 +216,7 @@ impl Stage {
             }
             let mut step = shell.process.next(&mut files, now.0);
             if !files.is_same(&before) {
+                self.swarm.kernel.edit_count += 1;
                 match shell.container {
                     Some(task) => {
                         if let Err(why) =
@@ -235,6 +245,7 @@ impl Stage {
                 ProcessStep::Ended => self.shell_ends(process),
                 ProcessStep::Run(program) => self.run_program(process, container, program),
                 ProcessStep::Sleep(ns) => {
+                    self.swarm.kernel.edit_count += 1;
                     let until = ns.map(|ns| now + ns);
                     self.hold(process, Wait::sleep(until));
                 }
@@ -270,6 +281,7 @@ impl Stage {
                     .filter(|name| client.read(name).is_err())
                     .cloned(),
             );
+            self.swarm.kernel.edit_count += u64::from(!client.shell().has_same_state(&shell));
             client.keep_shell(shell);
             self.scripts.remove(&process);
             return self.exit(process, &printed.with_exit_code(exit_code), missing_files);
@@ -299,12 +311,16 @@ impl Stage {
             return;
         };
         let (machine, text) = (line.machine, Arc::clone(&line.text));
+        if let (None, None, Some(name)) = (container, program.program, program.words.first()) {
+            self.lines.note_unknown_program(process, name);
+        }
         let call = match self.step.and_then(|index| self.steps.get(index)) {
             Some(step) => step.call(program),
             None => ParsedCall::of(program),
         };
         if let Some(line) = self.scripts.get_mut(&process) {
             line.called = Some(call.clone());
+            line.called_revision = self.swarm.revision();
             line.called_at = self.swarm.kernel.now;
         }
         match call {

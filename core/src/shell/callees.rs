@@ -1,0 +1,44 @@
+//! Finds the programs that a script names, without running it.
+
+use super::syntax::{Command, CommandKind, PartKind, Script, Word};
+
+impl Script {
+    /// Whether the first word of a command, at any depth, begins with a text that passes a test. Programs
+    /// that a variable, `xargs` or another script names are not found.
+    pub(crate) fn names_program(&self, is_meant: fn(&str) -> bool) -> bool {
+        let mut commands = self.items.iter().flat_map(|item| item.commands.iter());
+        commands.any(|command| command.names_program(is_meant))
+    }
+}
+
+impl Command {
+    fn names_program(&self, is_meant: fn(&str) -> bool) -> bool {
+        let in_script = |script: &Script| script.names_program(is_meant);
+        let in_word = |word: &Word| {
+            word.parts
+                .iter()
+                .any(|part| matches!(&part.kind, PartKind::Command(it) if in_script(it)))
+        };
+        match &self.kind {
+            CommandKind::Simple { assignments, words } => {
+                let start = words.first().and_then(|word| word.parts.first());
+                start.is_some_and(|it| matches!(&it.kind, PartKind::Text(text) if is_meant(text)))
+                    || words
+                        .iter()
+                        .chain(assignments.iter().map(|(_, it)| it))
+                        .any(in_word)
+            }
+            CommandKind::Group(body) | CommandKind::Subshell(body) => in_script(body),
+            CommandKind::If(branches) => branches
+                .iter()
+                .any(|(condition, body)| in_script(condition) || in_script(body)),
+            CommandKind::While {
+                condition, body, ..
+            } => in_script(condition) || in_script(body),
+            CommandKind::For { words, body, .. } => words.iter().any(in_word) || in_script(body),
+            CommandKind::Case { word, arms } => {
+                in_word(word) || arms.iter().any(|(_, body)| in_script(body))
+            }
+        }
+    }
+}
