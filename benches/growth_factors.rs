@@ -154,6 +154,14 @@ const KINDS: &[Kind] = &[
         },
     },
     Kind {
+        name: "containers of docker run",
+        size: 100,
+        scenario: |size| {
+            let line = format!("for i in $(seq {size}); do docker run -d app; done");
+            file(2, "24h", "", &at(1, &line))
+        },
+    },
+    Kind {
         name: "drained tasks",
         size: 1_000,
         scenario: |size| {

@@ -41,14 +41,18 @@ impl Swarm {
     /// All containers of an engine.
     pub(crate) fn containers(&self, at: NodeId) -> impl Iterator<Item = ContainerOf<'_>> {
         let host = &self.kernel.machine(at).hostname;
+        let others = self.standalones().iter().filter(move |it| it.host == *host);
+        self.task_containers(at).chain(others.map(Standalone::view))
+    }
+
+    /// The containers of an engine that belong to tasks.
+    pub(crate) fn task_containers(&self, at: NodeId) -> impl Iterator<Item = ContainerOf<'_>> {
         let of_tasks = self
             .agent(at)
             .into_iter()
             .flat_map(|it| it.containers().chain(it.lingering(self.kernel.now)));
         // A task's container becomes a standalone one when a command starts it again.
-        let of_tasks = of_tasks.filter(|of| self.standalones().get(of.task).is_none());
-        let others = self.standalones().iter().filter(move |it| it.host == *host);
-        of_tasks.chain(others.map(Standalone::view))
+        of_tasks.filter(|of| self.standalones().get(of.task).is_none())
     }
 
     /// The most recently removed containers of an engine, with the time.

@@ -487,6 +487,6 @@ impl World for Swarm {
 
     fn weight(&self) -> u64 {
         let store = &self.kernel.store;
-        (store.task_count() + store.node_count()) as u64
+        (store.task_count() + store.node_count() + self.standalones().len()) as u64
     }
 }

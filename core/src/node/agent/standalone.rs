@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use super::container::StopRequest;
 use super::{Container, ContainerEvent, ContainerOf, container_id, health, hostname_of, timing};
-use crate::base::collections::{BTreeMap, VecDeque};
+use crate::base::collections::{BTreeMap, FlatSet, VecDeque};
 use crate::base::ids::TaskId;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::state::api::ContainerSettings;
@@ -33,6 +33,12 @@ const STABLE_NS: u64 = 10 * SECOND;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Standalones {
     present: BTreeMap<TaskId, Arc<Standalone>>,
+    /// Those by `HOST/NAME`.
+    by_name: BTreeMap<Arc<str>, TaskId>,
+    /// Those by the ID that users see.
+    by_id: BTreeMap<Arc<str>, TaskId>,
+    /// The containers that were changed since the supervisor last took them.
+    pub(crate) touched: FlatSet<TaskId>,
     removed: VecDeque<(SimTime, Arc<Standalone>)>,
     count: u32,
     /// Whether something was changed since waiting commands were last woken.
@@ -56,14 +62,38 @@ impl Standalones {
     }
 
     pub(crate) fn get_mut(&mut self, id: TaskId) -> Option<&mut Standalone> {
-        let found = self.present.get_mut(&id)?;
+        self.get(id)?;
+        self.touch(id);
+        self.present.get_mut(&id).map(Arc::make_mut)
+    }
+
+    fn touch(&mut self, id: TaskId) {
         self.has_changed = true;
         self.revision += 1;
-        Some(Arc::make_mut(found))
+        self.touched.insert(id);
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Standalone> {
         self.present.values().map(|it| &**it)
+    }
+
+    /// The container of a machine with a name.
+    pub(crate) fn named(&self, host: &str, name: &str) -> Option<&Standalone> {
+        self.get(*self.by_name.get(&name_key(host, name))?)
+    }
+
+    /// The containers whose IDs begin with a text.
+    pub(crate) fn with_id_prefix<'s>(
+        &'s self,
+        prefix: &str,
+    ) -> impl Iterator<Item = &'s Standalone> {
+        let from = self.by_id.range(Arc::<str>::from(prefix)..);
+        from.take_while(move |(id, _)| id.starts_with(prefix))
+            .filter_map(|(_, &id)| self.get(id))
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.present.len()
     }
 
     /// The most recently removed containers, with the time.
@@ -72,20 +102,42 @@ impl Standalones {
     }
 
     pub(crate) fn insert(&mut self, container: Standalone) {
-        self.has_changed = true;
-        self.revision += 1;
-        self.present.insert(container.task.id, Arc::new(container));
+        let id = container.task.id;
+        self.take(id);
+        self.by_name
+            .insert(name_key(&container.host, &container.name), id);
+        self.by_id.insert(Arc::clone(&container.id), id);
+        self.present.insert(id, Arc::new(container));
+    }
+
+    pub(crate) fn rename(&mut self, id: TaskId, name: String) {
+        if let Some(it) = self.take(id) {
+            self.insert(Standalone {
+                name,
+                ..Arc::unwrap_or_clone(it)
+            });
+        }
+    }
+
+    fn take(&mut self, id: TaskId) -> Option<Arc<Standalone>> {
+        self.touch(id);
+        let it = self.present.remove(&id)?;
+        self.by_name.remove(&name_key(&it.host, &it.name));
+        self.by_id.remove(&it.id);
+        Some(it)
     }
 
     pub(crate) fn remove(&mut self, id: TaskId, now: SimTime) {
-        self.has_changed = true;
-        self.revision += 1;
-        self.removed
-            .extend(self.present.remove(&id).map(|it| (now, it)));
+        let taken = self.take(id);
+        self.removed.extend(taken.map(|it| (now, it)));
         if self.removed.len() > REMOVED_COUNT_MAX {
             self.removed.pop_front();
         }
     }
+}
+
+fn name_key(host: &str, name: &str) -> Arc<str> {
+    format!("{host}/{name}").into()
 }
 
 /// A container that no task manages.
@@ -95,6 +147,9 @@ pub(crate) struct Standalone {
     pub(crate) task: Arc<Task>,
     /// The hostname of its machine.
     pub(crate) host: String,
+    /// Its ID as users see it.
+    pub(crate) id: Arc<str>,
+    /// Changed only by [`Standalones::rename`].
     pub(crate) name: String,
     pub(crate) settings: ContainerSettings,
     /// Its current or last run.
@@ -164,15 +219,16 @@ impl Standalone {
         host: String,
         name: String,
         settings: ContainerSettings,
-        now: SimTime,
+        context: &Context,
     ) -> Self {
         Self {
+            id: container_id(context.settings.seed, task.id).into(),
             task: Arc::new(task),
             host,
             name,
             settings,
             container: Container {
-                created_at: now,
+                created_at: context.now,
                 ..Container::default()
             },
             phase: Phase::Idle,
@@ -218,7 +274,7 @@ impl Standalone {
             .flat_map(|it| it.aliases.clone());
         let id = self.task.id;
         let own = [
-            container_id(seed, id)[..12].to_owned(),
+            self.id[..12].to_owned(),
             hostname_of(&self.task.spec, seed, id),
         ];
         let mut names = vec![self.name.clone()];

@@ -66,19 +66,22 @@ impl HostPorts {
     ) -> Result<Vec<BoundPort>, String> {
         let unused = MachinePorts::default();
         let machine = self.0.get(host).unwrap_or(&unused);
-        let mut taken: BTreeMap<(PortProtocol, u32), Vec<Option<IpAddr>>> = BTreeMap::new();
-        for BoundPort { port, address } in machine.held.iter().map(|(_, it)| it).chain(busy) {
-            taken
-                .entry((port.protocol, port.published_port))
-                .or_default()
-                .push(*address);
-        }
-        let (mut last, mut bound) = (machine.last.clone(), wanted.to_vec());
-        for BoundPort { port, address } in &mut bound {
+        let (mut last, mut bound) = (machine.last.clone(), Vec::with_capacity(wanted.len()));
+        for &BoundPort { mut port, address } in wanted {
             let is_free = |number: &u32| {
-                let mut others = taken.get(&(port.protocol, *number)).into_iter().flatten();
+                let taken = machine
+                    .held
+                    .iter()
+                    .map(|(_, it)| it)
+                    .chain(busy)
+                    .chain(&bound);
+                let mut others = taken
+                    .filter(|it| {
+                        (it.port.published_port, it.port.protocol) == (*number, port.protocol)
+                    })
+                    .map(|it| it.address);
                 others.all(|other| {
-                    other.zip(*address).is_some_and(|(a, b)| {
+                    other.zip(address).is_some_and(|(a, b)| {
                         a.is_ipv4() != b.is_ipv4()
                             || a != b && !a.is_unspecified() && !b.is_unspecified()
                     })
@@ -98,10 +101,7 @@ impl HostPorts {
                 ));
             }
             port.published_port = number;
-            taken
-                .entry((port.protocol, number))
-                .or_default()
-                .push(*address);
+            bound.push(BoundPort { port, address });
         }
         Ok(bound)
     }

@@ -101,7 +101,7 @@ impl Attachment {
             agents.flat_map(|(node, agent)| agent.containers().map(move |of| (node, of)));
         let mut all = swarm
             .standalones()
-            .iter()
+            .with_id_prefix(id)
             .map(|it| (NO_NODE, it.view()))
             .chain(of_tasks);
         let (node, of) = all.find(|(_, of)| id_of(swarm, of) == id)?;

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use super::{endpoints, find, id_of, mounts, name_of, ports};
+use super::{endpoints, find, id_of, mounts, named, ports};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::docker::daemon::image;
@@ -68,7 +68,7 @@ pub(in crate::docker) fn create(
         .first_nodes
         .entry(host.clone())
         .or_insert(at);
-    let mut it = Standalone::new(task, host, name, settings, swarm.kernel.now);
+    let mut it = Standalone::new(task, host, name, settings, &swarm.kernel);
     it.container.image = Some(Arc::clone(&image.digest));
     swarm.standalones_mut().insert(it);
     Ok(id)
@@ -124,10 +124,7 @@ fn free_name(swarm: &Swarm, at: NodeId, text: &str) -> Result<String, Refusal> {
             "Invalid container name ({text}), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed"
         )));
     }
-    let Some(other) = swarm
-        .containers(at)
-        .find(|of| name_of(swarm, at, of) == name)
-    else {
+    let Some(other) = named(swarm, at, name) else {
         return Ok(name.to_owned());
     };
     let message = format!(
@@ -174,12 +171,13 @@ pub(in crate::docker) fn rename(
             format!("Error when allocating new name: {}", why.message),
         )
     })?;
-    swarm.with_standalone(found.task.id, |context, it| {
+    let id = found.task.id;
+    swarm.standalones_mut().rename(id, name);
+    swarm.with_standalone(id, |context, it| {
         let endpoints = context.hosts.endpoints.iter_mut();
         for endpoint in endpoints.filter(|endpoint| endpoint.container == it.task.id) {
-            endpoint.name.clone_from(&name);
+            endpoint.name.clone_from(&it.name);
         }
-        it.name = name;
         it.note(context.now, ContainerEvent::Renamed);
     });
     Ok(())

@@ -22,7 +22,7 @@ use crate::swarm::Swarm;
 /// The name of a network that is given by name or id.
 fn name_of(context: &Context, at: NodeId, text: &str) -> String {
     let text = if text == "default" { "bridge" } else { text };
-    let known = network::shown(context, at, text).map(|it| it.name);
+    let known = network::name_of(context, at, text);
     let known = known.or_else(|_| store::network(context, text).map(|it| it.name().to_owned()));
     known.unwrap_or_else(|_| text.to_owned())
 }
@@ -221,16 +221,16 @@ fn address<'r>(
         let Ok(subnet) = range.subnet.parse::<Cidr>() else {
             continue;
         };
-        let is_free = |address: &Ipv4Addr| {
-            ![subnet.address, subnet.last()].contains(address)
-                && range.gateway.parse() != Ok(*address)
-                && taken.iter().all(|it| it.address != *address)
-        };
+        let reserved = [
+            subnet.address,
+            subnet.last(),
+            range.gateway.parse().unwrap_or(subnet.address),
+        ];
+        let used = || taken.iter().map(|it| it.address).chain(reserved);
         let pool: Cidr = range.range.parse().unwrap_or(subnet);
-        let mut pool = pool.address..=pool.last();
         let found = match wanted.parse::<Ipv4Addr>() {
             Ok(address) if !subnet.contains(address) => None,
-            Ok(address) if is_free(&address) => Some(address),
+            Ok(address) if used().all(|it| it != address) => Some(address),
             Ok(_) => {
                 return Err(Refusal::new(
                     GrpcCode::PermissionDenied,
@@ -240,8 +240,7 @@ fn address<'r>(
             Err(_) if !wanted.is_empty() => {
                 return Err(Refusal::invalid(format!("invalid IPv4 address: {wanted}")));
             }
-            Err(_) if from_top => pool.rfind(is_free),
-            Err(_) => pool.find(is_free),
+            Err(_) => first_free(pool, used(), from_top),
         };
         if let Some(address) = found {
             return Ok(Some((Cidr { address, ..subnet }, &range.gateway)));
@@ -252,6 +251,34 @@ fn address<'r>(
         _ => Err(Refusal::invalid(format!(
             "no configured subnet contains IP address {wanted}"
         ))),
+    }
+}
+
+/// The lowest or the highest address of a pool that is not in use.
+fn first_free(
+    pool: Cidr,
+    used: impl Iterator<Item = Ipv4Addr> + Clone,
+    from_top: bool,
+) -> Option<Ipv4Addr> {
+    let (low, high) = (pool.address.to_bits(), pool.last().to_bits());
+    // With N addresses in use, one of the first N + 1 is free.
+    let mut is_used = vec![false; used.clone().count() + 1];
+    for address in used.map(Ipv4Addr::to_bits) {
+        let offset = if from_top {
+            high.wrapping_sub(address)
+        } else {
+            address.wrapping_sub(low)
+        };
+        if let Some(flag) = is_used.get_mut(offset as usize) {
+            *flag = true;
+        }
+    }
+    let offset = is_used.iter().position(|is_used| !is_used)?;
+    let mut pool = pool.address..=pool.last();
+    if from_top {
+        pool.nth_back(offset)
+    } else {
+        pool.nth(offset)
     }
 }
 

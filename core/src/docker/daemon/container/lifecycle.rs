@@ -16,8 +16,7 @@ use crate::node::agent::{
     ContainerOf, KILL, KILLED, Phase, Standalone, is_endless, script_of, signal_number,
 };
 use crate::state::context::Context;
-use crate::state::engine::BoundPort;
-use crate::state::engine::check_start;
+use crate::state::engine::{BoundPort, check_start};
 use crate::state::model::{MountType, Task};
 use crate::swarm::Swarm;
 
@@ -107,7 +106,7 @@ fn as_standalone(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> Result<Stan
         context.machine(at).hostname.clone(),
         inspect::settings_of(swarm, at, of),
     );
-    let mut it = Standalone::new(task, host, name_of(swarm, at, of), settings, context.now);
+    let mut it = Standalone::new(task, host, name_of(swarm, at, of), settings, context);
     it.settings
         .networks
         .entry(it.settings.host.network_mode.clone())

@@ -28,7 +28,7 @@ use crate::base::time::SimTime;
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::{ContainerCommand, ContainerRm};
 use crate::manager::control::Refusal;
-use crate::node::agent::{ContainerOf, container_id};
+use crate::node::agent::{ContainerOf, Standalone, container_id};
 use crate::state::naming::container_name;
 use crate::swarm::Swarm;
 
@@ -147,6 +147,18 @@ pub(super) fn id_of(swarm: &Swarm, of: &ContainerOf<'_>) -> String {
     container_id(swarm.kernel.settings.seed, of.task)
 }
 
+/// The container of an engine with a name.
+fn named<'s>(swarm: &'s Swarm, at: NodeId, name: &str) -> Option<ContainerOf<'s>> {
+    let standalone = swarm
+        .standalones()
+        .named(&swarm.kernel.machine(at).hostname, name);
+    standalone.map(Standalone::view).or_else(|| {
+        swarm
+            .task_containers(at)
+            .find(|of| name_of(swarm, at, of) == name)
+    })
+}
+
 /// Finds a container by id, name or id prefix.
 pub(in crate::docker) fn find<'s>(
     swarm: &'s Swarm,
@@ -158,15 +170,18 @@ pub(in crate::docker) fn find<'s>(
     if name.is_empty() {
         return Err(missing());
     }
-    let named = swarm
-        .containers(at)
-        .find(|of| name_of(swarm, at, of) == name);
-    if let Some(of) = named {
+    if let Some(of) = named(swarm, at, name) {
         return Ok(of);
     }
+    let host = &swarm.kernel.machine(at).hostname;
+    let others = swarm
+        .standalones()
+        .with_id_prefix(text)
+        .filter(|it| it.host == *host);
     let mut found = swarm
-        .containers(at)
-        .filter(|of| id_of(swarm, of).starts_with(text));
+        .task_containers(at)
+        .filter(|of| id_of(swarm, of).starts_with(text))
+        .chain(others.map(Standalone::view));
     match (found.next(), found.next()) {
         (Some(of), None) => Ok(of),
         (Some(_), Some(_)) => Err(Refusal::invalid(format!(

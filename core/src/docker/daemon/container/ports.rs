@@ -80,11 +80,14 @@ pub(super) fn plan(
             });
         }
     }
+    if wanted.is_empty() {
+        return Ok(Vec::new());
+    }
     // A container that is restarted gives up its own ports first.
     let mut table = swarm.kernel.ports.clone();
     table.hold(&it.host, it.task.id, Vec::new());
     let others = swarm
-        .containers(it.task.node_id.unwrap_or(NO_NODE))
+        .task_containers(it.task.node_id.unwrap_or(NO_NODE))
         .filter(|of| of.task != it.task.id && of.container.runs_at(swarm.kernel.now));
     let ports = others
         .flat_map(|of| of.ports)

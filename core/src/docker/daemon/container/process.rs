@@ -66,6 +66,11 @@ impl MainProcess {
         matches!(self, Self::Script(script) if script.steps > STEPS_MAX)
     }
 
+    /// Whether it waits for the network, on which any event can have an effect.
+    pub(super) fn awaits_network(&self) -> bool {
+        matches!(self, Self::Script(script) if script.returned.is_some())
+    }
+
     /// Runs until it has to wait. Returns when it goes on by itself.
     pub(super) fn run(&mut self, swarm: &mut Swarm, id: TaskId) -> Option<SimTime> {
         let now = swarm.kernel.now;

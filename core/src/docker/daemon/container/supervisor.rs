@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::lifecycle::{destroy, launch, release, stop_settings};
 use super::process::MainProcess;
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{BTreeMap, BTreeSet, FlatMap, FlatSet};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::kernel::Timer;
 use crate::base::time::SimTime;
@@ -16,10 +16,17 @@ use crate::node::agent::{Agent, ContainerEvent, EngineState, Phase, UNSEEN};
 use crate::state::context::Event;
 use crate::swarm::Swarm;
 
-/// Runs the standalone containers of all machines.
+/// Runs the standalone containers of all machines. After an event it looks only at those that the event
+/// can concern.
 #[derive(Clone, Debug, Default)]
 pub struct Supervisor {
     watched: BTreeMap<TaskId, SupervisedContainer>,
+    /// Their timers, by time.
+    alarms: BTreeSet<(SimTime, TaskId)>,
+    /// Those that depend on more than their own state and timer.
+    polled: FlatSet<TaskId>,
+    /// The machines with containers: their node and the state of their engine at the last look.
+    machines: FlatMap<String, (NodeId, EngineState)>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -39,10 +46,8 @@ impl Supervisor {
 
     /// Does everything that is due. `node_of` gives the current node of a machine.
     pub fn advance(&mut self, swarm: &mut Swarm, node_of: &dyn Fn(&str) -> Option<NodeId>) {
-        for it in swarm.standalones().iter() {
-            self.watched.entry(it.task.id).or_default();
-        }
-        self.watched.retain(|&id, watched| {
+        for id in self.take_due(swarm, node_of) {
+            let watched = self.watched.entry(id).or_default();
             let plane = swarm.plane();
             let next = watched.step(swarm, id, node_of);
             swarm.enter(plane);
@@ -53,9 +58,11 @@ impl Supervisor {
             {
                 let queue = &mut swarm.kernel.queue;
                 if let Some((timer, _)) = watched.timer {
+                    self.alarms.remove(&(timer.at(), id));
                     queue.cancel(timer);
                 }
                 watched.timer = next.map(|(at, is_awaited)| {
+                    self.alarms.insert((at, id));
                     let timer = if is_awaited {
                         queue.push(at, Event::ContainerStep)
                     } else {
@@ -64,9 +71,58 @@ impl Supervisor {
                     (timer, is_awaited)
                 });
             }
-            swarm.standalones().get(id).is_some()
-        });
+            let Some(it) = swarm.standalones().get(id) else {
+                self.watched.remove(&id);
+                continue;
+            };
+            if it.was_task()
+                || watched
+                    .process
+                    .as_ref()
+                    .is_some_and(MainProcess::awaits_network)
+            {
+                self.polled.insert(id);
+            }
+            if !self.machines.contains_key(&it.host) {
+                self.machines
+                    .insert(it.host.clone(), machine(swarm, node_of(&it.host)));
+            }
+        }
     }
+
+    /// The containers that may have something to do, in order of creation.
+    fn take_due(
+        &mut self,
+        swarm: &mut Swarm,
+        node_of: &dyn Fn(&str) -> Option<NodeId>,
+    ) -> FlatSet<TaskId> {
+        let mut due = std::mem::take(&mut self.polled);
+        due.extend(std::mem::take(&mut swarm.standalones_mut().touched));
+        let alarms = self
+            .alarms
+            .iter()
+            .take_while(|(at, _)| *at <= swarm.kernel.now);
+        due.extend(alarms.map(|&(_, id)| id));
+        for (host, known) in &mut self.machines {
+            let now = machine(swarm, node_of(host));
+            if std::mem::replace(known, now) != now {
+                let own = swarm.standalones().iter().filter(|it| it.host == *host);
+                due.extend(own.map(|it| it.task.id));
+            }
+        }
+        due
+    }
+}
+
+/// The node of a machine, and the state of its engine.
+fn machine(swarm: &Swarm, node: Option<NodeId>) -> (NodeId, EngineState) {
+    let node = node.unwrap_or(NO_NODE);
+    (
+        node,
+        swarm
+            .agent(node)
+            .map_or(EngineState::Runs, Agent::engine_state),
+    )
 }
 
 impl SupervisedContainer {

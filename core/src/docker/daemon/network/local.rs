@@ -100,7 +100,7 @@ fn built_in(context: &Context, at: NodeId, host: &str) -> [LocalNetwork; 4] {
     })
 }
 
-/// The local networks of a machine.
+/// The local networks of a machine, without their containers.
 pub(in crate::docker::daemon) fn all(context: &Context, at: NodeId, host: &str) -> Vec<Shown> {
     let created = context
         .hosts
@@ -117,7 +117,6 @@ pub(in crate::docker::daemon) fn all(context: &Context, at: NodeId, host: &str) 
                      spec,
                      created_at,
                  }| Shown {
-        containers: Some(endpoints(context, host, &id)),
         id,
         name: spec.annotations.name,
         created: created_at,

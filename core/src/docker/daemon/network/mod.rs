@@ -28,12 +28,13 @@ use crate::state::api::{
     ConfigFrom, EndpointResource, IpamInspect, IpamRange, NetworkInspect as Shown, Peer,
 };
 use crate::state::context::Context;
-use crate::state::engine::is_predefined_network as is_predefined;
+use crate::state::engine::is_predefined_network;
 use crate::state::model::{
     Labels, Network, NetworkAttachmentConfig, NetworkSpec, Node, NodeRole, OVERLAY, Task, TaskState,
 };
 use crate::state::naming;
 use crate::state::network::ipv6;
+use is_predefined_network as is_predefined;
 
 /// A network as a node knows it.
 struct KnownNetwork {
@@ -164,6 +165,26 @@ pub(in crate::docker) fn shown(
         (known.shown.id.as_str(), known.shown.name.as_str())
     })
     .map(|known| known.shown.clone())
+}
+
+/// The name of that network. A text that is a name needs no list of containers.
+pub(super) fn name_of(context: &Context, at: NodeId, text: &str) -> Result<String, Refusal> {
+    let mut own = context
+        .hosts
+        .networks
+        .get(&context.machine(at).hostname)
+        .into_iter()
+        .flatten();
+    if is_predefined_network(text)
+        || own.any(|it| it.spec.annotations.name == text)
+        || context
+            .store
+            .networks_by_name(text)
+            .any(|it| it.name() == text)
+    {
+        return Ok(text.to_owned());
+    }
+    shown(context, at, text).map(|it| it.name)
 }
 
 fn wrong_filter(filters: &[ListFilter]) -> Option<Refusal> {
@@ -348,11 +369,16 @@ fn is_manager(context: &Context, at: NodeId) -> bool {
 
 /// Every network that the engine of a node knows.
 fn known(context: &Context, at: NodeId) -> Vec<KnownNetwork> {
-    let own = local::all(context, at, &context.machine(at).hostname).into_iter();
-    let own = own.map(|shown| KnownNetwork {
-        shown,
-        network: None,
-    });
+    let host = &context.machine(at).hostname;
+    let own = local::all(context, at, host)
+        .into_iter()
+        .map(|shown| KnownNetwork {
+            shown: Shown {
+                containers: Some(local::endpoints(context, host, &shown.id)),
+                ..shown
+            },
+            network: None,
+        });
     let sees_all = is_manager(context, at);
     let networks = of_swarm(context, at).into_iter();
     let of_swarm = networks.filter(|network| !network.is_predefined());
