@@ -21,7 +21,6 @@ pub mod play;
 mod probes;
 pub mod programs;
 mod recording;
-pub mod shell;
 pub mod stories;
 pub mod texts;
 mod wording;
@@ -120,9 +119,7 @@ pub fn judge(recording: &Recording) -> Verdict {
 fn missing(recording: &Recording) -> Option<&'static str> {
     let mut steps = recording.steps.iter();
     steps.find_map(|step| match step {
-        Step::Command { line, shell, .. } => {
-            (*shell && !shell::understands(line)).then_some("a shell")
-        }
+        Step::Command { .. } => None,
         Step::Fault { fault, .. } => match fault.as_str() {
             "power-off" | "daemon-kill" | "daemon-stop" | "daemon-start" | "link-down"
             | "link-up" | "probe" => None,

@@ -20,7 +20,7 @@ use super::programs::images;
 use super::recording::{
     NodeChange, RecordedTask, Recording, ServiceChange, Step, TaskChange, UpdateStatus,
 };
-use super::{by_hand, join, losses, probes, shell};
+use super::{by_hand, join, losses, probes};
 
 /// The model may take this much longer than the recording to settle.
 const PATIENCE_S: f64 = 6.0;
@@ -92,7 +92,7 @@ pub fn scenario(recording: &Recording) -> Scenario {
         seed: 1,
         nodes,
         images: images(),
-        files: shell::files(recording),
+        files: recording.files.clone().into_iter().collect(),
         ..Scenario::default()
     }
 }
@@ -215,7 +215,10 @@ fn act(recording: &Recording, simulation: &mut Simulation, step: &Step) -> Typed
             line,
             shell: true,
             ..
-        } => shell::run(simulation, on, line),
+        } => {
+            // Each recorded line had a shell of its own, so `cd` lasts for one line.
+            Typed::Process(simulation.type_line(on, &format!("( {line} )")))
+        }
         Step::Command { on, line, .. } => Typed::Process(simulation.type_line(on, line)),
         Step::Fault { fault, nodes, .. } => {
             for node in nodes {
@@ -337,7 +340,7 @@ impl Played {
 }
 
 /// The output so far of the command that was typed last.
-pub(super) fn answer_of(simulation: &Simulation, process: u32) -> Answer {
+fn answer_of(simulation: &Simulation, process: u32) -> Answer {
     let mut reader = Reader::default();
     let records = simulation.records().iter().rev();
     let is_other = |what: &RecordKind| match what {
