@@ -86,7 +86,7 @@ pub(crate) fn run<B: Batch>(
     let mut written = Ok(());
     let journal = parts.resume.as_ref().map(|path| {
         Journal::open(path, |record| {
-            see(cursor.read(batch, record)?);
+            see(cursor.resume(batch, record)?);
             if written.is_ok() {
                 written = write(record);
             }
@@ -95,6 +95,9 @@ pub(crate) fn run<B: Batch>(
     });
     let mut journal = journal.transpose()?;
     written?;
+    if let Some(warning) = cursor.warning() {
+        complain!("warning: {warning}");
+    }
     let mut done = cursor.position();
     let work = Work {
         batch,

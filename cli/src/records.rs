@@ -5,6 +5,7 @@ use std::fs::{File, TryLockError};
 use std::io::{self, BufRead, BufReader, BufWriter, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 
+use crate::output::complain;
 use swarmlab_core::explore::batch::{Header, Merge};
 
 use crate::files::{self, explained};
@@ -128,6 +129,9 @@ pub fn merge(paths: &[PathBuf]) -> io::Result<impl Iterator<Item = io::Result<St
             writeln!(copy, "{record}").map_err(at_copy)?;
             offset += length as u64;
         }
+    }
+    if let Some(warning) = merge.warning() {
+        complain!("warning: {warning}");
     }
     let places = merge
         .finish()

@@ -88,6 +88,8 @@ def collect(
         closing(engine(recipe, batch)) as workers,
         closing(_native.Results(batch, resume)) as results,
     ):
+        if warning := results.warning():
+            warnings.warn(warning, stacklevel=4)
         start, size = results.count(), 1
         try:
             while results.count() < total:

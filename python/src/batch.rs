@@ -178,6 +178,17 @@ impl Results {
         Ok(())
     }
 
+    /// Reads a record of the file, which an earlier version may have begun.
+    fn resume(&mut self, record: &str) -> Result<(), String> {
+        match &self.runs {
+            Runs::Sweep(pool) => self
+                .summaries
+                .push(self.cursor.resume(&pool.batch, record)?),
+            Runs::Check(pool) => self.verdicts.push(self.cursor.resume(&pool.batch, record)?),
+        }
+        Ok(())
+    }
+
     fn sweep(&self) -> PyResult<&Sweep> {
         match &self.runs {
             Runs::Sweep(pool) => Ok(pool.batch.sweep()),
@@ -198,10 +209,14 @@ impl Results {
             verdicts: Vec::new(),
         };
         if let Some(path) = resume {
-            let journal = py.detach(|| Journal::open(&path, |record| results.read(record)));
+            let journal = py.detach(|| Journal::open(&path, |record| results.resume(record)));
             results.journal = Some(journal.map_err(error::of_records)?);
         }
         Ok(results)
+    }
+
+    fn warning(&self) -> Option<String> {
+        self.cursor.warning()
     }
 
     const fn count(&self) -> usize {

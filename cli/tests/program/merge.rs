@@ -204,3 +204,30 @@ fn runs_are_streamed_and_survive_ctrl_c() {
         "{stderr}"
     );
 }
+
+#[test]
+fn a_file_of_the_first_version_is_finished_with_a_warning() {
+    for (command, old) in [
+        (SWEEP, include_str!("stored/sweep-0.1.0.jsonl")),
+        (CHECK, include_str!("stored/check-0.1.0.jsonl")),
+    ] {
+        let folder = Folder::new();
+        folder.write("1", old);
+        let (_, warning, code) = folder.run(command, "--shard 1/2 --resume 1");
+        assert!(
+            code != Some(2)
+                && warning.contains("2 of 2 stored runs were simulated by version 0.1.0"),
+            "{warning}"
+        );
+        assert!(folder.read("1").starts_with(old));
+
+        folder.run(command, "--shard 2/2 --resume 2");
+        let (all, warning, _) = folder.run("merge", "1 2");
+        assert!(warning.contains("mixes two models"), "{warning}");
+        folder.write("all", all);
+        let (report, warning, _) = folder.run(command, "--resume all");
+        assert!(warning.contains("mixes two models"), "{warning}");
+        assert_eq!(report, folder.run(command, "").0);
+        assert_eq!(folder.run(command, "--seed 9 --resume all").2, Some(2));
+    }
+}

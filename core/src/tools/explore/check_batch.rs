@@ -1,8 +1,9 @@
 //! The cases of a check as a batch.
 
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
-use super::batch::{Batch, BatchInput, Header, Invalid, from_line, to_line};
+use super::batch::{Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line};
 use super::check::{Case, Check, CheckPlayer, Search, Violations};
 use super::findings::Findings;
 use super::requirement::{Cost, Requirement};
@@ -13,7 +14,7 @@ use crate::state::message::Message;
 /// The runs of a check, by seed and then by the time of their first fault.
 #[derive(Clone, Debug)]
 pub struct CheckBatch {
-    id: String,
+    ids: BatchIds,
     check: Check,
     /// The index of the case of each run.
     order: Vec<usize>,
@@ -23,15 +24,20 @@ pub struct CheckBatch {
 struct CheckRecord<'c> {
     #[serde(flatten)]
     header: Header,
+    /// `batch` without the version of swarmlab.
+    job: &'c str,
     #[serde(flatten)]
     case: &'c Case,
     broken: Vec<StoredViolation<&'c Requirement, &'c Message>>,
 }
 
-/// The part of a record that the batch does not know already.
+/// What is read of a record. Another version may derive other cases and requirements from a scenario, so
+/// both are compared.
 #[derive(Deserialize)]
 struct StoredCheckRun {
-    broken: Vec<StoredViolation<serde::de::IgnoredAny, Message>>,
+    run: usize,
+    faults: Value,
+    broken: Vec<StoredViolation<Value, Message>>,
 }
 
 /// A violated requirement: written from references, read as values.
@@ -54,7 +60,7 @@ impl CheckBatch {
     ) -> Result<Self, Diagnostics> {
         let check = Check::new(scenario, input.options, search)?;
         Ok(Self {
-            id: input.id(&serde_json::json!({ "check": search })),
+            ids: input.ids(&json!({ "check": search })),
             order: check.play_order(),
             check,
         })
@@ -80,7 +86,11 @@ impl Batch for CheckBatch {
     type Summary = Violations;
 
     fn id(&self) -> &str {
-        &self.id
+        &self.ids.batch
+    }
+
+    fn job_id(&self) -> &str {
+        &self.ids.job
     }
 
     fn run_count(&self) -> usize {
@@ -105,6 +115,7 @@ impl Batch for CheckBatch {
             });
             records.push_str(&to_line(&CheckRecord {
                 header: Header::of(self, number),
+                job: self.job_id(),
                 case,
                 broken: broken.collect(),
             }));
@@ -113,9 +124,24 @@ impl Batch for CheckBatch {
     }
 
     fn read(&self, record: &str) -> Result<Violations, String> {
-        let StoredCheckRun { broken } = from_line(record)?;
+        let StoredCheckRun {
+            run,
+            faults,
+            broken,
+        } = from_line(record)?;
+        let case = self.order.get(run).map(|&case| &self.check.cases[case]);
+        if case.is_none_or(|case| json!(case.faults) != faults) {
+            return Err(format!(
+                "run {run} has other faults in this check: start a new file"
+            ));
+        }
         let broken = broken.into_iter().map(|one| {
-            if one.index >= self.check.promises.len() {
+            if self
+                .check
+                .promises
+                .get(one.index)
+                .is_none_or(|it| json!(it.promise) != one.promise)
+            {
                 return Err(format!("there is no requirement {}", one.index));
             }
             Ok((one.index, Cost::new(one.size, one.message, one.remedy)))

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::record::{Header, WHAT_DIFFERS, from_line};
+use super::record::{RunOrigin, WHAT_DIFFERS, from_line};
 use crate::base::collections::BTreeMap;
 
 /// An error names this many missing runs.
@@ -11,14 +11,17 @@ const NAMED_COUNT_MAX: usize = 5;
 /// Orders the records of one batch. It keeps where each record is (`P`), not the record itself.
 #[derive(Debug)]
 pub struct Merge<P> {
-    first: Option<(Header, P)>,
+    first: Option<(RunOrigin, P)>,
     runs: BTreeMap<usize, (blake3::Hash, P)>,
+    /// The first run that another version has simulated than the first one.
+    foreign: Option<P>,
 }
 
 impl<P> Default for Merge<P> {
     fn default() -> Self {
         Self {
             first: None,
+            foreign: None,
             runs: BTreeMap::new(),
         }
     }
@@ -27,22 +30,21 @@ impl<P> Default for Merge<P> {
 impl<P: Clone + fmt::Display> Merge<P> {
     /// Adds a record, in any order. A run may come twice if both records are equal.
     pub fn add(&mut self, record: &str, place: P) -> Result<(), String> {
-        let header: Header = from_line(record)?;
+        let header: RunOrigin = from_line(record)?;
         let (first, first_place) = self
             .first
             .get_or_insert_with(|| (header.clone(), place.clone()));
-        let Header {
-            batch,
-            run,
-            run_count,
-        } = header;
-        if batch != first.batch || run_count != first.run_count {
+        let RunOrigin { run, run_count, .. } = header;
+        if header.job() != first.job() || run_count != first.run_count {
             return Err(format!(
                 "this run is from another batch than {first_place}: {WHAT_DIFFERS}"
             ));
         }
         if run >= run_count {
             return Err(format!("a batch of {run_count} runs has no run {run}"));
+        }
+        if header.batch != first.batch {
+            self.foreign.get_or_insert_with(|| place.clone());
         }
         let hash = blake3::hash(record.as_bytes());
         let (known, known_place) = self.runs.entry(run).or_insert((hash, place));
@@ -55,9 +57,17 @@ impl<P: Clone + fmt::Display> Merge<P> {
         Ok(())
     }
 
+    /// What to tell the user if the runs come from several versions of swarmlab.
+    pub fn warning(&self) -> Option<String> {
+        let ((_, first), other) = self.first.as_ref().zip(self.foreign.as_ref())?;
+        Some(format!(
+            "different versions of swarmlab simulated {first} and {other}: the result mixes two models"
+        ))
+    }
+
     /// The places of all records in the order of their runs. It is an error if a run is missing.
     pub fn finish(self) -> Result<impl Iterator<Item = P>, String> {
-        let (Header { run_count, .. }, _) = self.first.ok_or("there are no runs to merge")?;
+        let (RunOrigin { run_count, .. }, _) = self.first.ok_or("there are no runs to merge")?;
         let missing_count = run_count - self.runs.len();
         if missing_count > 0 {
             let missing = (0..run_count).filter(|run| !self.runs.contains_key(run));

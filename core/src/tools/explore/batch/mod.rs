@@ -21,6 +21,16 @@ use crate::run::simulation::Options;
 /// The maximum number of runs in a batch.
 pub const RUN_COUNT_MAX: usize = 100_000_000;
 
+/// The first version that wrote records. They have no key `job`, so its batch ids serve as the job ids.
+const FIRST_VERSION: &str = "0.1.0";
+
+/// The values of [`Batch::id`] and [`Batch::job_id`].
+#[derive(Clone, Debug)]
+pub(super) struct BatchIds {
+    pub(super) batch: String,
+    pub(super) job: String,
+}
+
 /// Independent runs, numbered from 0.
 pub trait Batch: Sync {
     /// What a thread keeps from run to run. It is fastest if the numbers ascend.
@@ -30,6 +40,11 @@ pub trait Batch: Sync {
 
     /// A hash of everything that the results depend on.
     fn id(&self) -> &str;
+
+    /// The same without the version of swarmlab, so that another version can finish the batch.
+    fn job_id(&self) -> &str {
+        self.id()
+    }
 
     /// The number of runs.
     fn run_count(&self) -> usize;
@@ -97,24 +112,29 @@ impl BatchInput {
         Ok(scenario)
     }
 
-    /// The id of a batch with this input and these parameters. The path of the scenario is not part of
+    /// The ids of a batch with this input and these parameters. The path of the scenario is not part of
     /// it, since it differs between machines.
-    pub(super) fn id(&self, parameters: &serde_json::Value) -> String {
+    pub(super) fn ids(&self, parameters: &serde_json::Value) -> BatchIds {
         let settings: Vec<String> = self.settings.iter().map(ToString::to_string).collect();
         let Options {
             seed, ties, until, ..
         } = self.options;
-        let version = env!("CARGO_PKG_VERSION");
-        let all = (
-            version,
-            &self.text,
-            settings,
-            &self.files,
-            seed,
-            ties,
-            until,
-            parameters,
-        );
-        blake3::hash(to_line(&all).as_bytes()).to_hex()[..16].to_owned()
+        let hash = |version: &str| {
+            let all = (
+                version,
+                &self.text,
+                &settings,
+                &self.files,
+                seed,
+                ties,
+                until,
+                parameters,
+            );
+            blake3::hash(to_line(&all).as_bytes()).to_hex()[..16].to_owned()
+        };
+        BatchIds {
+            batch: hash(env!("CARGO_PKG_VERSION")),
+            job: hash(FIRST_VERSION),
+        }
     }
 }

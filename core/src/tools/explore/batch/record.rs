@@ -3,12 +3,11 @@
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::{Batch, Shard};
+use super::{Batch, FIRST_VERSION, Shard};
 use crate::base::escape;
 
 /// Why the ids of two batches differ.
-pub(super) const WHAT_DIFFERS: &str =
-    "the scenario, its files, the options or the version of swarmlab differ";
+pub(super) const WHAT_DIFFERS: &str = "the scenario, its files or the options differ";
 
 /// The first keys of every record.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -44,6 +43,22 @@ impl Header {
     }
 }
 
+/// The keys of a record that say where it belongs.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(expecting = "an object")]
+pub(super) struct RunOrigin {
+    pub(super) batch: String,
+    job: Option<String>,
+    pub(super) run: usize,
+    pub(super) run_count: usize,
+}
+
+impl RunOrigin {
+    pub(super) fn job(&self) -> &str {
+        self.job.as_deref().unwrap_or(&self.batch)
+    }
+}
+
 /// A value as a line of JSON. It is safe for terminals, so files and standard output get the same bytes.
 pub(in crate::tools::explore) fn to_line(value: &impl Serialize) -> String {
     let mut line = serde_json::to_string(value).expect("plain data");
@@ -68,12 +83,18 @@ pub(in crate::tools::explore) fn from_line<T: DeserializeOwned>(record: &str) ->
 pub struct Cursor {
     shard: Shard,
     position: usize,
+    /// How many of the records are from other versions, and how many of those from the first.
+    foreign_counts: (usize, usize),
 }
 
 impl Cursor {
     /// Starts at the first run of a shard.
     pub const fn new(shard: Shard) -> Self {
-        Self { shard, position: 0 }
+        Self {
+            shard,
+            position: 0,
+            foreign_counts: (0, 0),
+        }
     }
 
     /// The number of records that were read.
@@ -81,11 +102,45 @@ impl Cursor {
         self.position
     }
 
+    /// What to tell the user if [`Self::resume`] has read runs of another version of swarmlab.
+    pub fn warning(self) -> Option<String> {
+        let (count, by_first) = self.foreign_counts;
+        let version = if count == by_first {
+            format!("version {FIRST_VERSION}")
+        } else {
+            "another version".to_owned()
+        };
+        let (all, own) = (self.position, env!("CARGO_PKG_VERSION"));
+        (count > 0).then(|| format!("{count} of {all} stored runs were simulated by {version} of swarmlab, and this is {own}: the \
+                 result mixes two models. Use a new file to simulate all runs again"))
+    }
+
     /// Reads a record. It is an error if that is not the next run of this batch.
     pub fn read<B: Batch>(&mut self, batch: &B, record: &str) -> Result<B::Summary, String> {
-        let Header { batch: id, run, .. } = from_line(record)?;
-        if id != batch.id() {
+        self.read_from(batch, record, false)
+    }
+
+    /// Like [`Self::read`], but also takes a run that another version has simulated. Show
+    /// [`Self::warning`] afterwards.
+    pub fn resume<B: Batch>(&mut self, batch: &B, record: &str) -> Result<B::Summary, String> {
+        self.read_from(batch, record, true)
+    }
+
+    fn read_from<B: Batch>(
+        &mut self,
+        batch: &B,
+        record: &str,
+        any_version: bool,
+    ) -> Result<B::Summary, String> {
+        let origin: RunOrigin = from_line(record)?;
+        let (run, is_foreign) = (origin.run, origin.batch != batch.id());
+        if is_foreign && origin.job() != batch.job_id() {
             return Err(format!("this run is from another batch: {WHAT_DIFFERS}"));
+        }
+        if is_foreign && (!any_version || origin.run_count != batch.run_count()) {
+            return Err(
+                "this run is from another batch: the version of swarmlab differs".to_owned(),
+            );
         }
         let next = self.shard.number(self.position);
         if next >= batch.run_count() {
@@ -102,6 +157,8 @@ impl Cursor {
         }
         let summary = batch.read(record)?;
         self.position += 1;
+        self.foreign_counts.0 += usize::from(is_foreign);
+        self.foreign_counts.1 += usize::from(is_foreign && origin.job.is_none());
         Ok(summary)
     }
 }

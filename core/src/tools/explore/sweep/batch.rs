@@ -8,12 +8,14 @@ use crate::run::report::outcome::Outcome;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Prepared;
 use crate::state::context::Ties;
-use crate::tools::explore::batch::{Batch, BatchInput, Header, Invalid, from_line, to_line};
+use crate::tools::explore::batch::{
+    Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line,
+};
 
 /// The runs of a sweep: variant by variant, seed by seed.
 #[derive(Clone, Debug)]
 pub struct SweepBatch {
-    id: String,
+    ids: BatchIds,
     input: BatchInput,
     sweep: Sweep,
     /// The values of each variation as JSON.
@@ -34,6 +36,8 @@ pub struct SweepPlayer(Option<(usize, Scenario, Prepared)>);
 pub struct SweepRecord<'r> {
     #[serde(flatten)]
     header: Header,
+    /// `batch` without the version of swarmlab.
+    job: &'r str,
     /// The values of the parameters, by name.
     values: Map<String, Value>,
     /// The seed.
@@ -59,7 +63,7 @@ impl SweepBatch {
             .map(|one| (&one.name, &one.values))
             .collect();
         Self {
-            id: input.id(&serde_json::json!({ "sweep": (named, sweep.seeds) })),
+            ids: input.ids(&serde_json::json!({ "sweep": (named, sweep.seeds) })),
             values: variations.map(Variation::json_values).collect(),
             input,
             sweep,
@@ -77,7 +81,11 @@ impl Batch for SweepBatch {
     type Summary = Summary;
 
     fn id(&self) -> &str {
-        &self.id
+        &self.ids.batch
+    }
+
+    fn job_id(&self) -> &str {
+        &self.ids.job
     }
 
     fn run_count(&self) -> usize {
@@ -118,6 +126,7 @@ impl Batch for SweepBatch {
                 values.map(|((one, index), values)| (one.name.clone(), values[index].clone()));
             records.push_str(&to_line(&SweepRecord {
                 header: Header::of(self, number),
+                job: self.job_id(),
                 values: values.collect(),
                 seed,
                 outcome: &outcome,
