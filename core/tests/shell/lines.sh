@@ -271,4 +271,4 @@ echo abc | cat -n
 : ; echo $?
 X=a; { X=b; echo $X; } | cat; echo $X
 X=2; X=1 true; sh -c 'echo [$X]'
-HOME=/tmp; echo ~ ~/a "~"; cd; pwd; mkdir -p x; cd x; cd - > f; wc -l < f; rm -r f x
+(HOME=/srv; echo ~ ~/a "~"); mkdir home; HOME=$(pwd)/home; cd; basename $(pwd); mkdir -p x; cd x; cd - > f; wc -l < f; rm -r f x
