@@ -33,14 +33,19 @@ impl<'s> MeshView<'s> {
     /// The endpoints of standalone containers in the networks of a container.
     fn neighbours(self, id: TaskId) -> impl Iterator<Item = &'s LocalEndpoint> {
         let context = self.context;
-        context.hosts.endpoints.iter().filter(move |other| {
-            let mut overlays = self.task(id).into_iter().flat_map(|task| &task.networks);
-            context
-                .hosts
-                .endpoints_of(id)
-                .any(|own| own.network_id == other.network_id)
-                || overlays.any(|own| context.ids.text(own.network.id) == other.network_id)
-        })
+        let local = context
+            .hosts
+            .endpoints_of(id)
+            .map(|own| own.network_id.clone());
+        let overlays = self.task(id).into_iter().flat_map(|task| &task.networks);
+        let networks: Vec<String> = local
+            .chain(overlays.map(|own| context.ids.text(own.network.id)))
+            .collect();
+        context
+            .hosts
+            .endpoints
+            .iter()
+            .filter(move |other| networks.contains(&other.network_id))
     }
 
     /// The names that the `--link` flags of a container give to a neighbour.
@@ -74,10 +79,16 @@ impl<'s> MeshView<'s> {
         let mut entries: Vec<(String, String)> = extra
             .map(|(address, names)| (address.replace("host-gateway", &gateway), names.to_owned()))
             .collect();
-        for other in self
-            .neighbours(id)
-            .filter(|other| other.network == "bridge")
-        {
+        let bridge = self
+            .agents
+            .standalones
+            .get(id)
+            .and_then(|it| it.settings.networks.get("bridge"));
+        let linked = bridge
+            .filter(|it| !it.links.is_empty())
+            .into_iter()
+            .flat_map(|_| self.neighbours(id));
+        for other in linked.filter(|other| other.network == "bridge") {
             let entry = |alias| {
                 Some((
                     other.address?.address.to_string(),
