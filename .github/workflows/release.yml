@@ -57,7 +57,7 @@ jobs:
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
       - run: cargo xtask dist --only native
       - run: target/release/swarmlab run --quiet scenarios/first-cluster.yaml
-      - run: pipx run maturin build --release --locked --manifest-path python/Cargo.toml --out target/dist
+      - run: pipx run maturin build --profile wheel --locked --manifest-path python/Cargo.toml --out target/dist
       - uses: actions/upload-artifact@v4
         with:
           name: release-${{ matrix.os }}

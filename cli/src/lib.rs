@@ -33,6 +33,9 @@ use clap::{CommandFactory as _, Parser as _};
 use clap_complete::CompleteEnv;
 
 use args::{Arguments, Command};
+#[cfg(feature = "schema")]
+#[doc(hidden)]
+pub use commands::schema::derive_schemas;
 use exit_code::ExitCode;
 use output::complain;
 

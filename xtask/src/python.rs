@@ -25,7 +25,7 @@ pub fn check() -> anyhow::Result<String> {
         let lints =
             scope.spawn(move || lines.try_for_each(|line| process::run(&mut tool(line)).map(drop)));
         let mut build = install::unoptimised(tool(
-            "maturin build --locked --compression-method stored --out",
+            "maturin build --profile dev --locked --compression-method stored --out",
         ));
         process::run(build.arg(outside.path()))?;
         lints.join().ok().context("the lints panicked")?

@@ -3,7 +3,6 @@
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use schemars::JsonSchema;
 use serde::Serialize;
 use swarmlab_core::explore::compare::{self, Both, Comparing, Comparison};
 use swarmlab_core::report::problems::Problem;
@@ -94,8 +93,9 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
 }
 
 /// A comparison as JSON.
-#[derive(Serialize, JsonSchema)]
-#[schemars(rename = "Compare")]
+#[derive(Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Compare"))]
 pub(crate) struct Record<'c> {
     #[serde(flatten)]
     comparison: &'c Comparison,

@@ -6,19 +6,16 @@ use std::io::{self, Write};
 use std::path::Path;
 
 use anstyle::{AnsiColor, Style};
-use schemars::JsonSchema;
 use serde::Serialize;
 use swarmlab_core::report::availability::{self, AvailabilityWatch};
 use swarmlab_core::report::document::wrapped;
-use swarmlab_core::report::json;
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::report::outcome_document::{self, Story};
-use swarmlab_core::report::picture;
 use swarmlab_core::report::problems::Problem;
 use swarmlab_core::report::timeline::{EntryKind, TimelineBuilder, TimelineEntry};
-use swarmlab_core::report::traffic;
 use swarmlab_core::report::view::{RaftView, raft, raft_table};
 use swarmlab_core::report::what_if::{self, Cases};
+use swarmlab_core::report::{json, picture, traffic};
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::simulation::{End, Simulation};
 use swarmlab_core::time::SimTime;
@@ -272,8 +269,9 @@ fn draw(pictures: &[Picture], scenario: &Scenario, simulation: &Simulation) -> i
 }
 
 /// The result of a run as JSON.
-#[derive(Serialize, JsonSchema)]
-#[schemars(rename = "Run")]
+#[derive(Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Run"))]
 pub(crate) struct Record<'r> {
     #[serde(flatten)]
     outcome: &'r Outcome,

@@ -1,32 +1,56 @@
 //! `swarmlab schema`
+//!
+//! It prints files that `cargo xtask generate` has written, so that an install does not compile the code
+//! that derives them.
 
 use std::io::{self, Write as _};
 
-use swarmlab_core::course::marks::Mark;
-use swarmlab_core::explore::findings::Findings;
-use swarmlab_core::maintenance::Maintenance;
-use swarmlab_core::report::schema;
-use swarmlab_core::report::why::Why;
-use swarmlab_core::sizing::Sizing;
-use swarmlab_core::{plan, scenario};
-
-use super::{compare, run, sweep};
 use crate::args::{Schema, SchemaOf};
 use crate::exit_code::ExitCode;
 
 pub(crate) fn run(arguments: &Schema) -> io::Result<ExitCode> {
     let schema = match arguments.of {
-        SchemaOf::Scenario => scenario::json_schema(),
-        SchemaOf::Run => schema::of::<run::Record<'_>>("swarmlab run"),
-        SchemaOf::Plan => plan::json_schema(),
-        SchemaOf::Maintain => schema::of::<Maintenance>("swarmlab maintain"),
-        SchemaOf::Size => schema::of::<Sizing>("swarmlab size"),
-        SchemaOf::Check => schema::of::<Findings>("swarmlab check"),
-        SchemaOf::Sweep => schema::of::<sweep::Record<'_>>("swarmlab sweep"),
-        SchemaOf::Explain => schema::of::<Why>("swarmlab explain"),
-        SchemaOf::Compare => schema::of::<compare::Record<'_>>("swarmlab compare"),
-        SchemaOf::Mark => schema::of::<Vec<Mark>>("swarmlab mark"),
+        SchemaOf::Scenario => include_str!("../../schemas/scenario.json"),
+        SchemaOf::Run => include_str!("../../schemas/run.json"),
+        SchemaOf::Plan => include_str!("../../schemas/plan.json"),
+        SchemaOf::Maintain => include_str!("../../schemas/maintain.json"),
+        SchemaOf::Size => include_str!("../../schemas/size.json"),
+        SchemaOf::Check => include_str!("../../schemas/check.json"),
+        SchemaOf::Sweep => include_str!("../../schemas/sweep.json"),
+        SchemaOf::Explain => include_str!("../../schemas/explain.json"),
+        SchemaOf::Compare => include_str!("../../schemas/compare.json"),
+        SchemaOf::Mark => include_str!("../../schemas/mark.json"),
     };
-    writeln!(io::stdout(), "{schema:#}")?;
+    io::stdout().write_all(schema.as_bytes())?;
     Ok(ExitCode::Ok)
+}
+
+/// All schemas by name, derived from the types that are read and written.
+#[cfg(feature = "schema")]
+pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
+    use swarmlab_core::course::marks::Mark;
+    use swarmlab_core::explore::findings::Findings;
+    use swarmlab_core::maintenance::Maintenance;
+    use swarmlab_core::report::schema;
+    use swarmlab_core::report::why::Why;
+    use swarmlab_core::sizing::Sizing;
+    use swarmlab_core::{plan, scenario};
+
+    use super::{compare, run, sweep};
+
+    vec![
+        ("scenario", scenario::json_schema()),
+        ("run", schema::of::<run::Record<'_>>("swarmlab run")),
+        ("plan", plan::json_schema()),
+        ("maintain", schema::of::<Maintenance>("swarmlab maintain")),
+        ("size", schema::of::<Sizing>("swarmlab size")),
+        ("check", schema::of::<Findings>("swarmlab check")),
+        ("sweep", schema::of::<sweep::Record<'_>>("swarmlab sweep")),
+        ("explain", schema::of::<Why>("swarmlab explain")),
+        (
+            "compare",
+            schema::of::<compare::Record<'_>>("swarmlab compare"),
+        ),
+        ("mark", schema::of::<Vec<Mark>>("swarmlab mark")),
+    ]
 }

@@ -3,7 +3,6 @@
 use std::io::{self, Write};
 
 use anstyle::{AnsiColor, Style};
-use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -114,8 +113,9 @@ fn write_mistakes(out: &mut impl Write, runs: &[Summary]) -> io::Result<()> {
 }
 
 /// A sweep as JSON.
-#[derive(Serialize, JsonSchema)]
-#[schemars(rename = "Sweep")]
+#[derive(Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Sweep"))]
 pub(crate) struct Record<'s> {
     /// The version of this format.
     schema_version: u32,
@@ -126,12 +126,13 @@ pub(crate) struct Record<'s> {
     /// The parameters with their values.
     variations: Vec<Varied<'s>>,
     /// The runs.
-    #[schemars(with = "Vec<sweep::Record<'s>>")]
+    #[cfg_attr(feature = "schema", schemars(with = "Vec<sweep::SweepRecord<'s>>"))]
     runs: Vec<&'s RawValue>,
 }
 
 /// A parameter.
-#[derive(Serialize, JsonSchema)]
+#[derive(Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 struct Varied<'s> {
     /// Its name.
     name: &'s str,

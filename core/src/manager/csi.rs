@@ -9,7 +9,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::ids::VolumeId;
 use crate::base::kernel::Timer;
 use crate::state::context::{Context, Event};
@@ -21,7 +21,7 @@ use crate::state::store::{Change, Delta, Store};
 #[derive(Clone, Debug, Default)]
 pub struct VolumeManager {
     /// The end of the operation for each volume.
-    busy: BTreeMap<VolumeId, Timer>,
+    busy: FlatMap<VolumeId, Timer>,
 }
 
 impl VolumeManager {

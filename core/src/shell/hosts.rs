@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::shell::{Call, Files, Shell, absolute};
 
 /// The initial directory of every shell, which is also the home directory.
@@ -26,7 +26,7 @@ pub struct HostShells {
     /// The initial state of every host.
     first: HostState,
     /// Hosts on which a command has run, by hostname.
-    machines: Arc<BTreeMap<Arc<str>, HostState>>,
+    machines: Arc<FlatMap<Arc<str>, HostState>>,
     /// The shell that called the current program.
     shell: Shell,
     /// Its standard input.

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 
 /// Variables, working directory, arguments and the last exit code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shell {
-    variables: Arc<BTreeMap<String, Variable>>,
+    variables: Arc<FlatMap<String, Variable>>,
     /// The working directory.
     pub directory: Arc<str>,
     /// `$?`

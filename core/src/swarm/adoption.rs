@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::{Leader, Swarm};
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::manager::orchestrator::task::new_task;
 use crate::manager::scheduler::generic;
@@ -72,7 +72,7 @@ impl Swarm {
 
     /// Puts tasks on their nodes.
     fn start_old(&mut self, mut tasks: Vec<Task>) {
-        let mut free: BTreeMap<NodeId, Vec<GenericResource>> = BTreeMap::new();
+        let mut free: FlatMap<NodeId, Vec<GenericResource>> = FlatMap::new();
         for task in &mut tasks {
             let Some(node) = task.node_id else { continue };
             let wanted = &task.spec.resources.reservations.generic;

@@ -13,8 +13,7 @@ use crate::manager::orchestrator::update::UpdateSupervisor;
 use crate::manager::orchestrator::{constraint_enforcer, volume_enforcer};
 use crate::manager::scheduler::Scheduler;
 use crate::state::context::{Context, Event};
-use crate::state::engine::Assignments;
-use crate::state::engine::StatusReport;
+use crate::state::engine::{Assignments, StatusReport};
 use crate::state::store::Commit;
 
 /// The leader's components; each is absent if the run disables it. As upstream, everything they

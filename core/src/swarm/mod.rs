@@ -36,7 +36,7 @@ use write_lock::WriteLock;
 
 use std::convert::Infallible;
 
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{BTreeSet, FlatMap};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::kernel::{Fingerprint, Timer, World};
 use crate::base::time::SimTime;
@@ -66,11 +66,11 @@ pub struct Swarm {
     /// Serializes the leader's writes.
     write_lock: WriteLock,
     /// Snapshots of the store that partitioned managers answer from.
-    copies: BTreeMap<MemberId, Store>,
+    copies: FlatMap<MemberId, Store>,
     sessions: Sessions,
     /// Nodes whose processes are suspended, and the agent steps that wait for them to resume.
     frozen: BTreeSet<NodeId>,
-    frozen_steps: BTreeMap<NodeId, Vec<Event>>,
+    frozen_steps: FlatMap<NodeId, Vec<Event>>,
     /// Awaited writes that have been committed.
     written: Vec<u64>,
     /// Nodes whose managers are waiting to join the Raft group.
@@ -80,7 +80,7 @@ pub struct Swarm {
     /// The validity periods of certificates: the current one and earlier ones.
     signer: Signer,
     /// When nodes received certificates during a root rotation.
-    signed_at: BTreeMap<NodeId, SimTime>,
+    signed_at: FlatMap<NodeId, SimTime>,
     /// The other swarms on the same machines.
     planes: planes::Planes,
 }
@@ -95,15 +95,15 @@ impl Swarm {
             agents: Agents::default(),
             acting: None,
             write_lock: WriteLock::default(),
-            copies: BTreeMap::new(),
+            copies: FlatMap::new(),
             sessions: Sessions::default(),
             frozen: BTreeSet::new(),
-            frozen_steps: BTreeMap::new(),
+            frozen_steps: FlatMap::new(),
             written: Vec::new(),
             joining: BTreeSet::new(),
             certificate_check: None,
             signer: Signer::default(),
-            signed_at: BTreeMap::new(),
+            signed_at: FlatMap::new(),
             planes: planes::Planes::default(),
         }
     }

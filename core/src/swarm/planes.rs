@@ -13,7 +13,7 @@ use std::net::Ipv4Addr;
 
 use super::membership::successor;
 use super::{Leader, Sessions, Swarm, WriteLock};
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{BTreeSet, FlatMap};
 use crate::base::ids::NodeId;
 use crate::base::kernel::Timer;
 use crate::node::mesh::{Asker, Owner};
@@ -48,7 +48,7 @@ impl PlaneId {
 pub(super) struct Planes {
     pub(super) others: Vec<Plane>,
     /// Nodes that are not listed belong to the first plane.
-    homes: BTreeMap<NodeId, PlaneId>,
+    homes: FlatMap<NodeId, PlaneId>,
     followed: PlaneId,
 }
 
@@ -63,7 +63,7 @@ pub(super) struct Plane {
     leader: Leader,
     acting: Option<MemberId>,
     write_lock: WriteLock,
-    copies: BTreeMap<MemberId, Store>,
+    copies: FlatMap<MemberId, Store>,
     sessions: Sessions,
     written: Vec<u64>,
     joining: BTreeSet<NodeId>,
@@ -198,7 +198,7 @@ impl Swarm {
             leader: Leader::none(),
             acting: None,
             write_lock: WriteLock::default(),
-            copies: BTreeMap::new(),
+            copies: FlatMap::new(),
             sessions: Sessions::default(),
             written: Vec::new(),
             joining: BTreeSet::new(),

@@ -14,7 +14,7 @@
 
 use super::Swarm;
 use super::remotes::Remotes;
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{BTreeSet, CollectTree as _, FlatMap};
 use crate::base::ids::NodeId;
 use crate::base::kernel::Timer;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
@@ -47,11 +47,11 @@ enum AgentSession {
 /// The sessions of all nodes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sessions {
-    of: BTreeMap<NodeId, AgentSession>,
+    of: FlatMap<NodeId, AgentSession>,
     /// The manager weights of nodes that have had a session break.
-    remotes: BTreeMap<NodeId, Remotes>,
+    remotes: FlatMap<NodeId, Remotes>,
     /// When the last message on a slow link arrives, per direction. Messages keep their order.
-    on_the_way: BTreeMap<(NodeId, Direction), SimTime>,
+    on_the_way: FlatMap<(NodeId, Direction), SimTime>,
 }
 
 /// The direction of a message.
@@ -230,7 +230,7 @@ impl Swarm {
     }
 
     fn manager_hosts(&self) -> BTreeSet<NodeId> {
-        self.kernel.raft.hosts().collect()
+        self.kernel.raft.hosts().collect_tree()
     }
 
     /// The time lost on an attempt with a manager that cannot help: a timeout if it does not

@@ -56,7 +56,7 @@ impl Page {
 pub fn pages() -> Vec<Page> {
     let schema = swarmlab_core::scenario::json_schema();
     let types = swarmlab_core::playground_schema::json_schema();
-    vec![
+    let mut pages = vec![
         Page::new("scenario.schema.json", format!("{schema:#}\n")),
         Page::new(
             "plan.schema.json",
@@ -65,7 +65,14 @@ pub fn pages() -> Vec<Page> {
         Page::new("docs/scenario.md", scenario_page::text(&schema)),
         Page::new("docs/diagnostics.md", diagnostics_page::text()),
         Page::new("wasm/playground/src/core.ts", typescript::text(&types)),
-    ]
+    ];
+    for (name, schema) in swarmlab::derive_schemas() {
+        pages.push(Page::new(
+            &format!("cli/schemas/{name}.json"),
+            format!("{schema:#}\n"),
+        ));
+    }
+    pages
 }
 
 /// Fails with the names of all files that are out of date.

@@ -2,7 +2,8 @@
 //!
 //! - [`BTreeMap`] and [`BTreeSet`] are the default. Natively, they are the standard library's.
 //! - [`FlatMap`] and [`FlatSet`] are sorted lists. Use them for what is small and touched by every
-//!   event: creating, iterating and dropping a tree is slow even if it is empty.
+//!   event: creating, iterating and dropping a tree is slow even if it is empty. They also suit what has
+//!   at most an entry per node or service: each kind of tree is some 7,000 lines for LLVM to optimise.
 //! - [`SortedList`] and [`DenseMap`] hold the largest sets of tasks.
 //!
 //! In WebAssembly, the trees are flat too, and all types share one sort function: the copies of the
@@ -28,3 +29,16 @@ pub use std::collections::{BTreeMap, BTreeSet};
 pub use std::collections::{BinaryHeap, VecDeque, binary_heap};
 #[cfg(target_family = "wasm")]
 pub use {FlatMap as BTreeMap, FlatSet as BTreeSet};
+
+/// Collects into a tree.
+pub(crate) trait CollectTree: Iterator + Sized {
+    /// Like `collect`, by insertion. For a tree, `collect` compiles a sort and a bulk load for each type of
+    /// iterator.
+    fn collect_tree<C: Default + Extend<Self::Item>>(self) -> C {
+        let mut tree = C::default();
+        tree.extend(self);
+        tree
+    }
+}
+
+impl<I: Iterator> CollectTree for I {}

@@ -1,4 +1,7 @@
-//! Stable sorting, with one shared implementation for all types in WebAssembly.
+//! Stable sorting, with one implementation for all types and comparisons.
+//!
+//! The standard library's sort is compiled anew for each closure, which costs build time and, in
+//! WebAssembly, bytes. Only `order` uses it, natively: the scheduler sorts its long lists that way.
 //!
 //! Results only depend on the input, because all sorts are stable.
 
@@ -18,31 +21,16 @@ pub trait StableSort<T> {
     fn order_by_key<K: Ord>(&mut self, key: impl FnMut(&T) -> K);
 }
 
-#[cfg(not(target_family = "wasm"))]
 impl<T> StableSort<T> for [T] {
     fn order(&mut self)
     where
         T: Ord,
     {
-        self.sort();
-    }
-
-    fn order_by(&mut self, compare: impl FnMut(&T, &T) -> Ordering) {
-        self.sort_by(compare);
-    }
-
-    fn order_by_key<K: Ord>(&mut self, key: impl FnMut(&T) -> K) {
-        self.sort_by_key(key);
-    }
-}
-
-#[cfg(target_family = "wasm")]
-impl<T> StableSort<T> for [T] {
-    fn order(&mut self)
-    where
-        T: Ord,
-    {
-        order_by(self, T::cmp);
+        if cfg!(target_family = "wasm") {
+            order_by(self, T::cmp);
+        } else {
+            self.sort();
+        }
     }
 
     fn order_by(&mut self, compare: impl FnMut(&T, &T) -> Ordering) {
@@ -55,8 +43,10 @@ impl<T> StableSort<T> for [T] {
 }
 
 /// Sorts indices instead of elements, so that the code is shared by all types.
-#[cfg(any(test, target_family = "wasm"))]
 pub(super) fn order_by<T>(list: &mut [T], mut compare: impl FnMut(&T, &T) -> Ordering) {
+    if list.is_sorted_by(|a, b| compare(a, b).is_le()) {
+        return;
+    }
     let mut from = places(list.len(), &mut |a, b| {
         compare(&list[a as usize], &list[b as usize])
     });
@@ -75,7 +65,6 @@ pub(super) fn order_by<T>(list: &mut [T], mut compare: impl FnMut(&T, &T) -> Ord
 }
 
 /// The indices of the list in sorted order.
-#[cfg(any(test, target_family = "wasm"))]
 fn places(count: usize, compare: &mut dyn FnMut(u32, u32) -> Ordering) -> Vec<u32> {
     let mut places: Vec<u32> = (0..u32::try_from(count).unwrap_or(u32::MAX)).collect();
     places.sort_by(|&a, &b| compare(a, b));

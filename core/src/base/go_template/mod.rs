@@ -11,7 +11,7 @@ pub(crate) mod fields;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use fields::{RAW, SPEC_CONTEXT, field, nil};
 
 /// What most commands say before the error of a template.
@@ -474,7 +474,7 @@ impl PipeStage {
         };
         let mut json = root?;
         for name in path {
-            let fields: BTreeMap<String, &RawValue> = serde_json::from_str(json).ok()?;
+            let fields: FlatMap<String, &RawValue> = serde_json::from_str(json).ok()?;
             json = fields.get(name)?.get();
         }
         Some(json.to_owned())

@@ -7,7 +7,7 @@ use saphyr_parser::{Event, Parser, ScalarStyle as EventStyle, Span as EventSpan,
 
 use super::place::ScalarStyle;
 use super::tree::{MapEntry, NodeId, YamlDocument, YamlKind, YamlNode};
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, SourceText};
 
 /// Limits on the size of a document.
@@ -330,7 +330,7 @@ impl TreeBuilder<'_> {
             seen.insert(name, key);
             entries.push(MapEntry { key, value });
         }
-        let mut names: BTreeSet<&str> = seen.into_keys().collect();
+        let mut names: BTreeSet<&str> = seen.into_keys().collect_tree();
         for value in merges {
             let sources = match &self.nodes[value as usize].kind {
                 YamlKind::List(ids) => ids.as_slice(),

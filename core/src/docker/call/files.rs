@@ -13,8 +13,9 @@ use crate::docker::cli::data_object::DataCommand;
 use crate::docker::cli::service::ServiceCommand;
 use crate::docker::cli::stack::StackCommand;
 use crate::docker::compose;
-use crate::shell::{HostShells, WORKING_DIRECTORY, absolute, directory};
-use crate::shell::{Line, Process, ProcessStep};
+use crate::shell::{
+    HostShells, Line, Process, ProcessStep, WORKING_DIRECTORY, absolute, directory,
+};
 
 /// The maximum number of steps of the dry run that finds the files of a line.
 const STEPS_MAX: usize = 200;

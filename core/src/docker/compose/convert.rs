@@ -11,7 +11,7 @@ use super::error::{ConvertError, StackError, undefined};
 use super::normal::pairs;
 use super::types::{Objects, ServiceConfig, StackConfig, is_external};
 use super::value::{ComposeEntry, ComposeNode, ComposeValue};
-use crate::base::collections::{BTreeSet, StableSort as _};
+use crate::base::collections::{BTreeSet, CollectTree as _, StableSort as _};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::cli::values::{parse_cpus, with_default_tag};
 use crate::state::api::Signed;
@@ -570,7 +570,7 @@ fn capabilities(add: &[String], drop: &[String]) -> (Vec<String>, Vec<String>) {
                 upper if upper == ALL || upper.starts_with("CAP_") => upper,
                 upper => format!("CAP_{upper}"),
             })
-            .collect()
+            .collect_tree()
     };
     let one_for_all = |names: BTreeSet<String>| -> Vec<String> {
         if names.contains(ALL) {

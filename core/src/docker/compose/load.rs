@@ -17,7 +17,7 @@ use super::template::substitute;
 use super::types::{ServiceConfig, StackConfig, is_external};
 use super::value::{ComposeEntry, ComposeNode, ComposeValue};
 use super::volume;
-use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, StableSort as _};
 use crate::base::diagnostic::Span;
 use crate::manager::control::is_image_reference;
 use crate::shell::{HostShells, WORKING_DIRECTORY, absolute, directory};
@@ -299,7 +299,7 @@ fn environment(
         };
         (name, value)
     });
-    Ok(all.collect())
+    Ok(all.collect_tree())
 }
 
 /// Lines of `KEY=VALUE` (docker/cli `opts/file.go`).

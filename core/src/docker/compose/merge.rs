@@ -9,7 +9,7 @@ use super::schema::{Map, Others, Schema};
 use super::types::StackConfig;
 use super::value::{ComposeEntry, ComposeNode, ComposeValue};
 use super::yaml::order_names;
-use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _};
 
 /// Merges a file over those before it.
 pub(super) fn merge(base: &mut StackConfig, over: StackConfig) -> Result<(), StackError> {
@@ -179,7 +179,7 @@ fn one_a_key(base: &mut ComposeNode, over: ComposeNode, key: &str) {
     };
     let all = std::mem::take(items).into_iter().chain(more);
     let sort_key = |item: &ComposeNode| (item.at(key).int().unwrap_or_default(), item.text_of(key));
-    let all: BTreeMap<(i64, String), ComposeNode> =
+    let all: FlatMap<(i64, String), ComposeNode> =
         all.map(|item| (sort_key(&item), item)).collect();
     *items = all.into_values().collect();
 }

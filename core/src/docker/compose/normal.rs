@@ -12,7 +12,7 @@ use super::schema::{Map, Others, PrintRule, Schema};
 use super::value::{ComposeEntry, ComposeNode, ComposeValue, resolve, to_int};
 use super::volume;
 use super::yaml::order_names;
-use crate::base::collections::StableSort as _;
+use crate::base::collections::{CollectTree as _, StableSort as _};
 use crate::base::diagnostic::Span;
 use crate::base::time::format_duration;
 use crate::docker::cli::values;
@@ -443,7 +443,7 @@ pub(super) fn mapping<const N: usize>(entries: [(&str, ComposeValue); N]) -> Com
 /// A mapping sorted by name. Of entries with the same name, the last one wins.
 pub(super) fn named(entries: impl IntoIterator<Item = (String, ComposeValue)>) -> ComposeValue {
     let entries: crate::base::collections::BTreeMap<String, ComposeValue> =
-        entries.into_iter().collect();
+        entries.into_iter().collect_tree();
     let entries = entries.into_iter();
     let mut entries: Vec<ComposeEntry> = entries
         .map(|(name, data)| ComposeEntry::new(&name, ComposeNode::new(data)))

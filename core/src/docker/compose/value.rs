@@ -9,7 +9,7 @@
 use super::normal::order;
 use super::schema::Map;
 use super::timestamp::Timestamp;
-use crate::base::collections::StableSort as _;
+use crate::base::collections::{CollectTree as _, StableSort as _};
 use crate::base::diagnostic::Span;
 use crate::base::time::parse_duration;
 use crate::state::model::Labels;
@@ -162,7 +162,7 @@ impl ComposeNode {
         let entries = self.at(key).entries().iter();
         entries
             .map(|entry| (entry.key.clone(), entry.value.printed().unwrap_or_default()))
-            .collect()
+            .collect_tree()
     }
 
     /// The value of an integer.

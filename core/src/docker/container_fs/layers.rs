@@ -7,10 +7,9 @@
 use std::fmt::Write as _;
 
 use super::first_files;
-use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::TaskId;
-use crate::shell::Files;
-use crate::shell::{absolute, directory};
+use crate::shell::{Files, absolute, directory};
 use crate::state::api::{self, FileChange};
 use crate::state::engine::is_predefined_network;
 use crate::state::model::MountType;
@@ -212,7 +211,7 @@ pub fn set_container_files(swarm: &mut Swarm, id: TaskId, files: &Files) -> Resu
 /// What a container has changed in its own layer.
 pub(in crate::docker) fn changes(swarm: &Swarm, id: TaskId) -> Vec<FileChange> {
     let (before, after) = (first_files(swarm, id), own_layer(swarm, id));
-    let mut kinds = BTreeMap::new();
+    let mut kinds = FlatMap::new();
     for name in differing(&before, &after) {
         let mut path = name.trim_end_matches('/');
         while path.len() > 1 {

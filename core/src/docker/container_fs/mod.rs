@@ -12,8 +12,7 @@ use std::sync::Arc;
 
 use crate::base::ids::{ObjectId, TaskId};
 use crate::node::agent::hostname_of;
-use crate::shell::Files;
-use crate::shell::absolute;
+use crate::shell::{Files, absolute};
 use crate::state::model::TaskSpec;
 use crate::state::registry::familiar;
 use crate::state::template::spec_on_node;

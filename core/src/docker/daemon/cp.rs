@@ -10,8 +10,7 @@ use crate::base::ids::NodeId;
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::container_fs::{container_files, set_container_files};
-use crate::shell::Files;
-use crate::shell::absolute;
+use crate::shell::{Files, absolute};
 use crate::swarm::Swarm;
 
 pub(super) fn cp(swarm: &mut Swarm, at: NodeId, matches: &Matches) -> CommandOutput {

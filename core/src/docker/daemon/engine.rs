@@ -8,6 +8,7 @@
 use serde::Serialize;
 
 use super::inspect::{manager_address, tls};
+use crate::base::collections::CollectTree as _;
 use crate::base::ids::{NodeId, engine_id};
 use crate::docker::cli::print::{
     self, EngineInfo, LocalState, ServerVersion, SwarmInfo, SwarmManagerInfo,
@@ -177,7 +178,7 @@ fn version_of_server(server: ServerVersion) -> api::Version {
     let engine = api::ComponentVersion {
         name: "Engine".to_owned(),
         version: server.version.clone(),
-        details: details.into_iter().map(text).collect(),
+        details: details.into_iter().map(text).collect_tree(),
     };
     let components = server
         .components
@@ -187,7 +188,7 @@ fn version_of_server(server: ServerVersion) -> api::Version {
             version: component.version.clone(),
             details: [text(("GitCommit", &component.git_commit))]
                 .into_iter()
-                .collect(),
+                .collect_tree(),
         });
     api::Version {
         platform: api::Platform::default(),

@@ -9,7 +9,7 @@
 
 use super::wait::Wait;
 use super::{Execution, find};
-use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
 use crate::docker::cli::CommandOutput;
@@ -77,7 +77,7 @@ impl Follow {
         }
         self.told_until = now;
         lines.order();
-        let mut sources = BTreeMap::new();
+        let mut sources = FlatMap::new();
         for (at, _, task, line) in lines {
             let text = self
                 .layout
@@ -92,7 +92,7 @@ impl Layout {
     fn line(
         &self,
         context: &Context,
-        sources: &mut BTreeMap<TaskId, LogSource>,
+        sources: &mut FlatMap<TaskId, LogSource>,
         task: TaskId,
         at: SimTime,
         line: &str,
@@ -269,7 +269,7 @@ fn past(
     tail: Option<usize>,
 ) -> String {
     let mut text = String::new();
-    let mut sources = BTreeMap::new();
+    let mut sources = FlatMap::new();
     for (node, task) in places(&swarm.kernel, target) {
         let Some(output) = ContainerOutput::of(swarm, node, task) else {
             continue;
@@ -322,7 +322,7 @@ fn missing(swarm: &Swarm, target: LogTarget) -> Option<String> {
             .collect(),
         LogTarget::Task(task) => store.task(task).map(|task| &**task).into_iter().collect(),
     };
-    let nodes: crate::base::collections::BTreeSet<NodeId> =
+    let nodes: crate::base::collections::FlatSet<NodeId> =
         tasks.iter().filter_map(|task| task.node_id).collect();
     let is_silent = |node: &NodeId| {
         let known = store.node(*node);

@@ -1,7 +1,6 @@
 //! Runs programs that use the network, on machines and in containers.
 
-use super::Execution;
-use super::Wait;
+use super::{Execution, Wait};
 use crate::base::ids::{NodeId, TaskId};
 use crate::docker::cli::CommandOutput;
 use crate::docker::net_tools::fetch::{curl, wget};

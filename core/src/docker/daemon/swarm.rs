@@ -4,11 +4,10 @@
 //! in `simulation::membership`, because they concern machines.
 
 use crate::base::ids::NodeId;
-use crate::docker::cli::CommandOutput;
-use crate::docker::cli::print;
 use crate::docker::cli::swarm::{
     SwarmCa, SwarmCommand, SwarmJoinToken, SwarmUnlockKey, SwarmUpdate,
 };
+use crate::docker::cli::{CommandOutput, print};
 use crate::manager::control::{self, Rotation};
 use crate::state::ca;
 use crate::state::context::Context;

@@ -12,10 +12,9 @@ use crate::docker::daemon::{
 };
 use crate::docker::http::{Request, RequestTarget, Response, TimedResponse};
 use crate::manager::control::DataObject;
-use crate::state::api;
-use crate::state::ca;
 use crate::state::context::Context;
 use crate::state::model::{Config, NodeDescription, NodeRole, Secret, Service};
+use crate::state::{api, ca};
 use crate::swarm::Swarm;
 
 /// The content type of logs of several containers.

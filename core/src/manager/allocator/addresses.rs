@@ -7,7 +7,7 @@ use std::net::Ipv4Addr;
 
 use super::ranges::Ranges;
 use super::serial::Serial;
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::ids::NetworkId;
 use crate::state::model::{Cidr, Founding, IpamConfig, Labels, Network};
 
@@ -27,7 +27,7 @@ pub(super) const VXLAN_OPTION: &str = "com.docker.network.driver.overlay.vxlanid
 #[derive(Clone, Debug)]
 pub(super) struct Addresses {
     founding: Founding,
-    networks: BTreeMap<NetworkId, Allocated>,
+    networks: FlatMap<NetworkId, Allocated>,
     /// The subnets of all networks.
     subnets: Ranges,
     vxlans: Serial,
@@ -88,7 +88,7 @@ impl Addresses {
     pub(super) fn new(founding: &Founding) -> Self {
         Self {
             founding: founding.clone(),
-            networks: BTreeMap::new(),
+            networks: FlatMap::new(),
             subnets: Ranges::default(),
             vxlans: Serial::new(VXLAN_FIRST, VXLAN_LAST),
         }

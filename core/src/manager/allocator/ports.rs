@@ -4,7 +4,7 @@
 //! chosen by the manager come from a range of their own, in sequence.
 
 use super::serial::Serial;
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::state::model::{Endpoint, EndpointSpec, PortConfig, PortProtocol, PublishMode};
 
 const DYNAMIC_FIRST: u32 = 30_000;
@@ -13,7 +13,7 @@ const DYNAMIC_LAST: u32 = 32_767;
 /// The ports in use.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ports {
-    spaces: BTreeMap<PortProtocol, Serial>,
+    spaces: FlatMap<PortProtocol, Serial>,
 }
 
 impl Ports {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{Allocator, write};
-use crate::base::collections::BTreeSet;
+use crate::base::collections::FlatSet;
 use crate::base::ids::{NetworkId, ServiceId};
 use crate::state::context::Context;
 use crate::state::model::{
@@ -203,7 +203,7 @@ fn mode(spec: Option<&EndpointSpec>) -> EndpointMode {
 fn are_given(spec: &EndpointSpec, endpoint: &Endpoint) -> bool {
     let key = |port: &PortConfig| (port.protocol, port.target_port, port.publish_mode);
     let given = endpoint.ports.iter();
-    let given: BTreeSet<_> = given
+    let given: FlatSet<_> = given
         .flat_map(|port| [(key(port), port.published_port), (key(port), 0)])
         .collect();
     spec.ports.len() == endpoint.ports.len()

@@ -6,7 +6,7 @@
 //! networks before the full one, and so advance the next free address there.
 
 use super::addresses::Addresses;
-use crate::base::collections::{BTreeMap, BTreeSet, SortedList};
+use crate::base::collections::{BTreeSet, FlatMap, SortedList};
 use crate::base::ids::{NetworkId, ServiceId, TaskId};
 use crate::state::model::{Task, Version};
 use crate::state::store::Store;
@@ -53,7 +53,7 @@ impl AllocationObstacle {
 pub(super) struct Waiting {
     /// Tasks to try at the next commit.
     hopeful: SortedList<WaitingKey>,
-    blocked: BTreeMap<AllocationObstacle, BTreeSet<WaitingKey>>,
+    blocked: FlatMap<AllocationObstacle, BTreeSet<WaitingKey>>,
 }
 
 impl Waiting {

@@ -9,7 +9,7 @@
 use std::sync::Arc;
 
 use super::error::{ControlError, GrpcCode};
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::ids::{ConfigId, ObjectId, SecretId};
 use crate::state::context::Context;
 use crate::state::model::{
@@ -266,7 +266,7 @@ pub(super) fn check_targets(spec: &TaskSpec) -> Result<(), ControlError> {
 
 fn targets<T: DataObject>(spec: &TaskSpec) -> Result<(), ControlError> {
     let word = T::WORD;
-    let mut taken: BTreeMap<&str, &str> = BTreeMap::new();
+    let mut taken: FlatMap<&str, &str> = FlatMap::new();
     for reference in T::references(spec) {
         if reference.id.is_none() || reference.source.is_empty() {
             return Err(ControlError::invalid(format!("malformed {word} reference")));

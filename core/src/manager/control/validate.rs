@@ -3,7 +3,7 @@
 use super::data_object;
 use super::error::{ControlError, GrpcCode};
 use super::image::is_reference;
-use crate::base::collections::BTreeSet;
+use crate::base::collections::FlatSet;
 use crate::base::ids::IdTexts;
 use crate::base::time::MILLISECOND;
 use crate::state::constraint;
@@ -124,7 +124,7 @@ fn container(spec: &TaskSpec) -> Result<(), ControlError> {
         );
         return Err(ControlError::invalid(message));
     }
-    let mut targets = BTreeSet::new();
+    let mut targets = FlatSet::new();
     for mount in &container.mounts {
         if !targets.insert(&mount.target) {
             let message = format!("ContainerSpec: duplicate mount point: {}", mount.target);
@@ -164,7 +164,7 @@ fn endpoint(spec: &EndpointSpec) -> Result<(), ControlError> {
             "EndpointSpec: port published with ingress mode can't be used with dnsrr mode";
         return Err(ControlError::invalid(message));
     }
-    let mut published = BTreeSet::new();
+    let mut published = FlatSet::new();
     for port in spec.ports.iter().filter(|port| port.published_port != 0) {
         if !published.insert((port.published_port, port.protocol)) {
             return Err(ControlError::invalid(

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::{BTreeSet, SortedList, StableSort as _};
+use crate::base::collections::{BTreeSet, CollectTree as _, SortedList, StableSort as _};
 use crate::base::ids::{ServiceId, TaskId};
 use crate::base::kernel::Timer;
 use crate::base::time::MILLISECOND;
@@ -45,7 +45,7 @@ impl TaskReaper {
         let mut reaper = Self::default();
         let tasks = context.store.tasks();
         let gone = tasks.filter(|task| is_removable(task) || is_orphan(task));
-        reaper.cleanup = gone.map(|task| task.id).collect();
+        reaper.cleanup = gone.map(|task| task.id).collect_tree();
         reaper.clean(context);
         reaper
     }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::tree::DecisionTree;
 use super::view::SchedulerView;
-use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::{NodeId, TaskId};
 use crate::state::context::Replay;
 use crate::state::model::{NodeState, Task};
@@ -17,11 +17,11 @@ use crate::state::model::{NodeState, Task};
 /// The recorded placement of a group.
 #[derive(Clone, Debug)]
 pub(super) struct RecordedTies {
-    nodes: BTreeMap<TaskId, NodeId>,
+    nodes: FlatMap<TaskId, NodeId>,
     /// The number of tasks that each node got.
-    counts: BTreeMap<NodeId, i64>,
+    counts: FlatMap<NodeId, i64>,
     /// The number of tasks that the nodes of each leaf got.
-    by_leaf: BTreeMap<usize, i64>,
+    by_leaf: FlatMap<usize, i64>,
 }
 
 impl RecordedTies {
@@ -31,7 +31,7 @@ impl RecordedTies {
         nodes: &[NodeId],
         members: &[Arc<Task>],
     ) -> Self {
-        let ids: BTreeMap<&str, NodeId> = nodes
+        let ids: FlatMap<&str, NodeId> = nodes
             .iter()
             .filter_map(|&node| view.node(node))
             // A machine that rejoined has two nodes with the same name; only one is ready.
@@ -39,9 +39,9 @@ impl RecordedTies {
             .map(|info| (info.node.hostname(), info.node.id))
             .collect();
         let mut recorded_ties = Self {
-            nodes: BTreeMap::new(),
-            counts: BTreeMap::new(),
-            by_leaf: BTreeMap::new(),
+            nodes: FlatMap::new(),
+            counts: FlatMap::new(),
+            by_leaf: FlatMap::new(),
         };
         for member in members {
             let choice = followed.of(member.id);
@@ -65,7 +65,7 @@ impl RecordedTies {
         place: impl Fn(NodeId) -> Option<(L, u32)>,
     ) {
         let count = |node: &NodeId| self.counts.get(node).copied().unwrap_or(0);
-        let mut equals: BTreeMap<(L, u32), Vec<NodeId>> = BTreeMap::new();
+        let mut equals: FlatMap<(L, u32), Vec<NodeId>> = FlatMap::new();
         for &node in &*nodes {
             if let Some(place) = place(node) {
                 equals.entry(place).or_default().push(node);
@@ -145,9 +145,9 @@ mod tests {
         for (nodes, expected) in cases {
             let ids = || (0..nodes.len()).map(NodeId::from_index);
             let ties = RecordedTies {
-                nodes: BTreeMap::new(),
+                nodes: FlatMap::new(),
                 counts: ids().zip(nodes.iter().map(|(_, gets)| *gets)).collect(),
-                by_leaf: BTreeMap::new(),
+                by_leaf: FlatMap::new(),
             };
             let mut ranked: Vec<NodeId> = ids().collect();
             ties.rank(&mut ranked, |node| Some(((), nodes[node.index()].0?)));

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use super::counts::CountsByNode;
 use super::generic;
 use super::volumes::VolumeSet;
-use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _, VecDeque};
+use crate::base::collections::{BTreeMap, BTreeSet, FlatMap, StableSort as _, VecDeque};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{MINUTE, SimTime};
 use crate::state::model::{
@@ -35,7 +35,7 @@ pub struct SchedulerView {
     entries_made: u32,
     known: Vec<KnownTask>,
     active_by_service: BTreeMap<Option<ServiceId>, CountsByNode>,
-    failures: BTreeMap<FailureKey, BTreeMap<NodeId, VecDeque<SimTime>>>,
+    failures: FlatMap<FailureKey, FlatMap<NodeId, VecDeque<SimTime>>>,
     volumes: VolumeSet,
     /// Incremented by everything that can change the result of a filter.
     pub(super) revision: u64,

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::{NodeId, TaskId, VolumeId};
 use crate::state::model::{
     Labels, Mount, MountType, Node, Task, Volume, VolumeAttachment, VolumeAvailability,
@@ -18,19 +18,19 @@ const GROUP_PREFIX: &str = "group:";
 /// The volumes that their plugins have created.
 #[derive(Clone, Debug, Default)]
 pub struct VolumeSet {
-    volumes: BTreeMap<VolumeId, VolumeInfo>,
-    by_name: BTreeMap<String, VolumeId>,
-    by_group: BTreeMap<String, BTreeSet<VolumeId>>,
+    volumes: FlatMap<VolumeId, VolumeInfo>,
+    by_name: FlatMap<String, VolumeId>,
+    by_group: FlatMap<String, FlatSet<VolumeId>>,
 }
 
 #[derive(Clone, Debug)]
 struct VolumeInfo {
     /// The volume when it was added; later versions are ignored, as upstream.
     volume: Arc<Volume>,
-    users: BTreeMap<TaskId, User>,
+    users: FlatMap<TaskId, User>,
     /// Users by node. As upstream, a task that mounts a volume twice is added twice but removed
     /// once.
-    users_by_node: BTreeMap<NodeId, u32>,
+    users_by_node: FlatMap<NodeId, u32>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -54,7 +54,7 @@ impl VolumeSet {
                 .insert(volume.id);
             let volume = Arc::clone(volume);
             let id = volume.id;
-            let (users, users_by_node) = (BTreeMap::new(), BTreeMap::new());
+            let (users, users_by_node) = (FlatMap::new(), FlatMap::new());
             self.volumes.insert(
                 id,
                 VolumeInfo {

@@ -10,7 +10,7 @@ use super::pause::Pause;
 use super::process::ProcessBehaviour;
 use super::signal::{KILL, TERM, signal_number};
 use super::timing;
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::ids::TaskId;
 use crate::base::rng::Stream;
 use crate::base::time::{SECOND, SimTime};
@@ -309,7 +309,7 @@ impl Container {
             return Vec::new();
         };
         let ended_at = self.end.map_or(now, |(at, _)| at.min(now));
-        let mut lines: BTreeMap<(SimTime, usize), String> = BTreeMap::new();
+        let mut lines: FlatMap<(SimTime, usize), String> = FlatMap::new();
         for (index, output) in output.iter().enumerate() {
             let first = started_at + output.after.0;
             if first > ended_at {

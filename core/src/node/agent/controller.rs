@@ -4,10 +4,7 @@
 //! volumes.
 
 use super::container::{Container, StopRequest, UNSEEN};
-use super::health;
-use super::timing;
-use super::{ContainerOf, EngineEnd};
-use super::{pull, use_image, volume};
+use super::{ContainerOf, EngineEnd, health, pull, timing, use_image, volume};
 use crate::base::ids::{NodeId, ServiceId, TaskId, engine_id};
 use crate::base::time::{SECOND, SimTime};
 use crate::state::context::Context;

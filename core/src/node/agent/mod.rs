@@ -42,19 +42,18 @@ use timing::boot_ns;
 pub use volume::LOCAL;
 pub(crate) use volume::check_path;
 
-use crate::state::engine::{BoundPort, StatusReport};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
+use crate::state::engine::{BoundPort, StatusReport, signal};
 use crate::state::registry::familiar;
 
 use std::sync::Arc;
 
 use task_manager::TaskManager;
 
-use crate::base::collections::{BTreeMap, BTreeSet};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::kernel::Timer;
 use crate::base::time::SimTime;
 use crate::state::context::{Context, Event};
-use crate::state::engine::signal;
 use crate::state::model::{ContainerStatus, NodeState, PortConfig, Task, TaskSpec, TaskState};
 
 /// The agent of a node, with the engine and machine that it runs on.
@@ -221,7 +220,7 @@ impl Agent {
 
     /// Drops all tasks that are not listed. The first assignment set of a session is complete.
     pub fn keep_only(&mut self, context: &mut Context, tasks: &[Arc<Task>]) {
-        let kept: BTreeSet<TaskId> = tasks.iter().map(|task| task.id).collect();
+        let kept: BTreeSet<TaskId> = tasks.iter().map(|task| task.id).collect_tree();
         let gone = self.tasks.keys().filter(|id| !kept.contains(id));
         for task in gone.copied().collect::<Vec<_>>() {
             self.withdraw(context, task);

@@ -16,8 +16,7 @@ use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::{MILLISECOND, SECOND};
 use crate::base::units::Duration;
 use crate::state::context::{Context, Event, Settings};
-use crate::state::engine::StatusReport;
-use crate::state::engine::{Behaviour, Health, Image};
+use crate::state::engine::{Behaviour, Health, Image, StatusReport};
 use crate::state::model::{Task, TaskSpec, TaskState};
 
 const NODE: NodeId = NodeId(0);

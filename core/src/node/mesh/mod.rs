@@ -18,7 +18,7 @@ mod table;
 pub use connect::{Asker, ConnectResult, Owner};
 pub use table::BackendTable;
 
-use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, StableSort as _};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::rng::Stream;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
@@ -280,8 +280,8 @@ pub(crate) fn refresh(table: &mut BackendTable, news: &[GossipUpdate], now: SimT
     let gone: BTreeSet<TaskId> = past()
         .filter(|(_, what, _)| *what == TableChange::Removed)
         .map(|&(.., task)| task)
-        .collect();
-    let known: BTreeSet<TaskId> = news.iter().map(|&(.., task)| task).collect();
+        .collect_tree();
+    let known: BTreeSet<TaskId> = news.iter().map(|&(.., task)| task).collect_tree();
     let forgotten: Vec<TaskId> = table.tasks().filter(|task| !known.contains(task)).collect();
     for task in forgotten {
         table.remove(task);

@@ -13,7 +13,7 @@
 use std::net::Ipv4Addr;
 
 use super::{DataPlane, GossipUpdate, MeshView, TableChange, is_known, news_at};
-use crate::base::collections::BTreeSet;
+use crate::base::collections::FlatSet;
 use crate::base::ids::{NetworkId, NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::node::agent::{container_id, hostname_of};
@@ -65,7 +65,7 @@ fn look_up(
     network: NetworkId,
     name: &str,
 ) -> Option<Vec<Ipv4Addr>> {
-    let mut found = BTreeSet::new();
+    let mut found = FlatSet::new();
     for service in cluster.context.store.services() {
         look_up_in(cluster, at, network, name, service, &mut found);
     }
@@ -78,7 +78,7 @@ fn look_up_in(
     network: NetworkId,
     name: &str,
     service: &Service,
-    found: &mut BTreeSet<Ipv4Addr>,
+    found: &mut FlatSet<Ipv4Addr>,
 ) {
     let context = cluster.context;
     let in_network = |task: &Task| {

@@ -324,7 +324,7 @@ impl Traffic {
         }
         match self.lead(&shot, number, now_ns, plant) {
             Leads::Refused => {
-                self.fail(&shot.because(Cause::NoTask), RequestResult::Refused, now_ns)
+                self.fail(&shot.because(Cause::NoTask), RequestResult::Refused, now_ns);
             }
             Leads::Nameless => {
                 self.fail(

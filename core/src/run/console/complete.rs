@@ -2,9 +2,8 @@
 
 use std::ops::Range;
 
-use super::Console;
-use super::words;
-use crate::base::collections::{BTreeSet, StableSort as _};
+use super::{Console, words};
+use crate::base::collections::{FlatSet, StableSort as _};
 use crate::docker::cli::flags::FlagKind;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::cli::tree::{CommandSpec, ROOT};
@@ -186,7 +185,7 @@ impl Console {
         choice.iter().map(|&word| word.to_owned()).collect()
     }
 
-    fn node_labels(&self) -> BTreeSet<(String, String)> {
+    fn node_labels(&self) -> FlatSet<(String, String)> {
         let nodes = self.state.simulation.swarm().kernel.store.nodes();
         let labels = nodes.flat_map(|node| node.spec.annotations.labels.clone());
         labels.collect()

@@ -1,7 +1,7 @@
 //! Published ports, as a real HTTP client outside of the swarm uses them.
 
 use super::Console;
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::shell::{Line, quoted};
 use crate::state::model::{NodeState, PortConfig, PortProtocol, PublishMode, TaskState};
 
@@ -18,7 +18,7 @@ impl Console {
     /// The published TCP ports, each with the name of its service or task, or the image of its container.
     pub fn published_ports(&self) -> Vec<(PublishedPort, String)> {
         let swarm = self.state.simulation.swarm();
-        let mut found = BTreeMap::new();
+        let mut found = FlatMap::new();
         for service in swarm.kernel.store.services() {
             let ports = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
             for port in ports

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::{Said, moment, short};
-use crate::base::collections::{BTreeMap, BTreeSet, FlatSet, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{HOUR, MILLISECOND, SECOND, SimTime, format_duration};
 use crate::docker::http::{Request, Response};
@@ -85,10 +85,10 @@ pub(crate) struct ConsoleState {
     /// The processes whose output was already shown.
     pub(super) answered: FlatSet<u32>,
     /// Files that the caller provided, by node and name.
-    pub(super) brought: Arc<BTreeMap<(String, String), Arc<str>>>,
+    pub(super) brought: Arc<FlatMap<(String, String), Arc<str>>>,
     /// By node: its shell as a script of the console has left it. The machine gets it with its next line, so
     /// that a loop over console commands takes no more moments than these.
-    pub(super) shells: BTreeMap<String, Shell>,
+    pub(super) shells: FlatMap<String, Shell>,
     /// Whether Ctrl-C has stopped something since this was last cleared.
     pub(super) was_interrupted: bool,
 }
@@ -106,7 +106,7 @@ impl ConsoleState {
             reported_count,
             answered: FlatSet::new(),
             brought: Arc::default(),
-            shells: BTreeMap::new(),
+            shells: FlatMap::new(),
             was_interrupted: false,
         })
     }
@@ -546,7 +546,7 @@ impl ConsoleState {
         // Each typed line has its own moment, which identifies it.
         let failed = self.simulation.failed_lines().iter();
         let failed = failed.filter(|failed| failed.line.is_none() && failed.failure.is_some());
-        let failed: BTreeSet<SimTime> = failed.map(|failed| failed.at_ns).collect();
+        let failed: FlatSet<SimTime> = failed.map(|failed| failed.at_ns).collect();
         let typed = self.simulation.inputs().map(|(at, action)| Step {
             fails: matches!(action, Action::Run { .. }) && failed.contains(&at),
             ..Step::new(at, action)

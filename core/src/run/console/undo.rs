@@ -11,7 +11,7 @@ use std::sync::Arc;
 use super::container::Inside;
 use super::state::ConsoleState;
 use super::{Console, Said, short};
-use crate::base::collections::{BTreeMap, FlatSet};
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::kernel::HistoryPosition;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
@@ -43,8 +43,8 @@ struct Bookmark {
     is_free: bool,
     reported_count: usize,
     answered: FlatSet<u32>,
-    brought: Arc<BTreeMap<(String, String), Arc<str>>>,
-    shells: BTreeMap<String, Shell>,
+    brought: Arc<FlatMap<(String, String), Arc<str>>>,
+    shells: FlatMap<String, Shell>,
     inside: Option<Inside>,
 }
 

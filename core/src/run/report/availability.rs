@@ -12,7 +12,7 @@ use std::fmt::{self, Write as _};
 
 use serde::Serialize;
 
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{BTreeMap, BTreeSet, FlatMap};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{MILLISECOND, SimTime, format_duration};
 use crate::run::simulation::Simulation;
@@ -178,7 +178,7 @@ struct ServiceCounts {
     mode: ServiceMode,
     running: u64,
     /// The number of wanted tasks of a global service, by node.
-    wanted_on: BTreeMap<NodeId, u64>,
+    wanted_on: FlatMap<NodeId, u64>,
     is_gone: bool,
     /// The baseline (see the module).
     due: u64,
@@ -343,7 +343,7 @@ impl ServiceCounts {
             name: service.name().to_owned(),
             mode: service.spec.mode,
             running: 0,
-            wanted_on: BTreeMap::new(),
+            wanted_on: FlatMap::new(),
             is_gone: false,
             due: 0,
             lowest: None,

@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::ids::{IdTexts, NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
@@ -167,12 +167,12 @@ pub fn render(life: &Life) -> String {
 /// The state of the swarm as far as the records have been read.
 #[derive(Default)]
 struct LifeReader {
-    nodes: BTreeMap<NodeId, Arc<Node>>,
-    services: BTreeMap<crate::base::ids::ServiceId, Arc<Service>>,
+    nodes: FlatMap<NodeId, Arc<Node>>,
+    services: FlatMap<crate::base::ids::ServiceId, Arc<Service>>,
     /// The requested task and the others of its slot or node.
-    place: BTreeMap<TaskId, Arc<Task>>,
+    place: FlatMap<TaskId, Arc<Task>>,
     /// All tasks, until the record that creates the requested one.
-    others: BTreeMap<TaskId, Arc<Task>>,
+    others: FlatMap<TaskId, Arc<Task>>,
     chapters: Vec<Chapter>,
     /// The index of the event in which the task ended by itself.
     ended_at: Option<usize>,

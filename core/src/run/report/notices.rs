@@ -7,7 +7,7 @@
 use serde::Serialize;
 
 use super::stalls::{self, Stall};
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::ids::NodeId;
 use crate::run::simulation::Simulation;
 use crate::state::message::{self, CommandLine, Message, cluster};
@@ -123,7 +123,7 @@ fn of_managers(swarm: &Swarm) -> Option<Notice> {
 /// Failing tasks, grouped by error. A task that runs after a single failure does not count.
 fn of_failures(swarm: &Swarm, service: &Service) -> Vec<Notice> {
     let store = &swarm.kernel.store;
-    let mut names: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    let mut names: FlatMap<&str, Vec<String>> = FlatMap::new();
     for task in store.tasks_of_service(service.id) {
         if !task.is_wanted() || task.status.state == TaskState::Pending {
             continue;

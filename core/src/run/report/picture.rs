@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use super::view::{self, NodeView};
-use crate::base::collections::BTreeSet;
+use crate::base::collections::FlatSet;
 use crate::base::escape;
 use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, SECOND, SimTime, format_duration};
@@ -69,7 +69,7 @@ pub fn svg(simulation: &Simulation, scenario: &Scenario) -> String {
         }
         top += row.iter().map(Card::height).max().unwrap_or(0) + GAP;
     }
-    let looks: BTreeSet<TaskStyle> = cards
+    let looks: FlatSet<TaskStyle> = cards
         .iter()
         .flat_map(|card| &card.tasks)
         .map(|task| task.look)
@@ -308,7 +308,7 @@ impl TaskStyle {
 }
 
 /// Draws the signs that the picture contains, and returns where they end.
-fn legend(out: &mut String, looks: &BTreeSet<TaskStyle>, width: usize, top: usize) -> usize {
+fn legend(out: &mut String, looks: &FlatSet<TaskStyle>, width: usize, top: usize) -> usize {
     let (mut left, mut top) = (MARGIN, top);
     for look in looks {
         let own = 20 + (look.name().len() + 2) * LETTER_WIDTH;

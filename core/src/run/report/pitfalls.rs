@@ -7,7 +7,7 @@
 //! Left out: what docker itself explains, such as a refused update of a config.
 
 use super::stalls::{Stall, StallKind, restart_supervisor};
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::time::SECOND;
 use crate::base::units::Duration;
 use crate::manager::orchestrator::restart::OLD_TASK_TIMEOUT_NS;
@@ -128,7 +128,7 @@ impl<'s> PitfallFinder<'s> {
         if starts_first || spec.mode.is_of_nodes() {
             return None;
         }
-        let mut last: BTreeMap<u64, &Task> = BTreeMap::new();
+        let mut last: FlatMap<u64, &Task> = FlatMap::new();
         for task in self.tasks() {
             let Some(before) = last.insert(task.slot, task) else {
                 continue;

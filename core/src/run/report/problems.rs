@@ -9,7 +9,7 @@ use serde::{Serialize, Serializer};
 
 use super::outcome::Expected;
 use super::stalls;
-use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::MILLISECOND;
 use crate::base::units::Duration;
 use crate::docker::cli::Failure;
@@ -387,7 +387,7 @@ impl<'s> ProblemFinder<'s> {
 
     /// The tasks of each slot, or of each node for a global service, the newest first.
     fn places(&self) -> Vec<Vec<&'s Task>> {
-        let mut places: BTreeMap<SlotKey, Vec<&Task>> = BTreeMap::new();
+        let mut places: FlatMap<SlotKey, Vec<&Task>> = FlatMap::new();
         for task in &self.tasks {
             places.entry(task.slot_key()).or_default().push(task);
         }
@@ -410,7 +410,7 @@ impl<'s> ProblemFinder<'s> {
         if running >= wanted {
             return None;
         }
-        let mut reasons: BTreeMap<String, Vec<String>> = BTreeMap::new();
+        let mut reasons: FlatMap<String, Vec<String>> = FlatMap::new();
         for place in self.places() {
             let Some(newest) = place.first() else {
                 continue;

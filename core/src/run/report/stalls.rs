@@ -16,7 +16,7 @@ use serde::Serialize;
 
 use super::life::restart_policy;
 use super::pitfalls;
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::{NodeId, TaskId};
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::manager::orchestrator::restart::RestartSupervisor;
@@ -333,7 +333,7 @@ impl<'s> StallFinder<'s> {
             _ => {}
         }
         // The orchestrator removes surplus tasks only after a change of the service.
-        let places: BTreeSet<(u64, Option<NodeId>)> = wanted
+        let places: FlatSet<(u64, Option<NodeId>)> = wanted
             .iter()
             .map(|task| (task.slot, task.node_id.filter(|_| task.slot == 0)))
             .collect();
@@ -385,7 +385,7 @@ impl<'s> StallFinder<'s> {
 
     /// Finds tasks that fit on no node, grouped by the scheduler's error.
     fn find_unplaced(&mut self, awaited: &[TaskId]) {
-        let mut by_reason: BTreeMap<(bool, &str), Vec<&Task>> = BTreeMap::new();
+        let mut by_reason: FlatMap<(bool, &str), Vec<&Task>> = FlatMap::new();
         let mut forgotten = Vec::new();
         for task in self.tasks.iter().copied() {
             match self.reason(task) {
@@ -436,7 +436,7 @@ impl<'s> StallFinder<'s> {
 
     /// The current task of each slot, or of each node for a global service; the last one if none is wanted.
     fn last_tasks(&self) -> Vec<&'s Task> {
-        let mut last: BTreeMap<SlotKey, &Task> = BTreeMap::new();
+        let mut last: FlatMap<SlotKey, &Task> = FlatMap::new();
         for task in self.tasks.iter().copied() {
             let key = match task
                 .node_id
@@ -510,7 +510,7 @@ impl<'s> StallFinder<'s> {
         self.tasks.retain(|task| task.job_iteration == iteration);
         let is_active = |task: &&Task| task.is_wanted() && task.status.state < TaskState::Complete;
         let active: Vec<&Task> = self.tasks.iter().copied().filter(is_active).collect();
-        let mut by_node: BTreeMap<&str, Vec<&Task>> = BTreeMap::new();
+        let mut by_node: FlatMap<&str, Vec<&Task>> = FlatMap::new();
         for task in &active {
             if let Some(hostname) = self.lost_node(task) {
                 by_node.entry(hostname).or_default().push(task);

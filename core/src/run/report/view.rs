@@ -8,7 +8,7 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use super::notices::{self, Notice};
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::MILLISECOND;
 use crate::docker::cli::print::ManagerStatus;
@@ -133,7 +133,7 @@ pub fn raft(context: &Context) -> BTreeMap<u32, RaftView> {
         };
         (standing.host.0, view)
     });
-    standings.collect()
+    standings.collect_tree()
 }
 
 /// The Raft state of the managers as a table.
@@ -189,7 +189,7 @@ pub fn view(simulation: &Simulation, scenario: &Scenario) -> View {
 /// The view without its nodes.
 pub(super) fn surroundings(simulation: &Simulation, scenario: &Scenario) -> View {
     let store = &simulation.swarm().kernel.store;
-    let joined: BTreeSet<&str> = store.nodes().map(|node| node.hostname()).collect();
+    let joined: BTreeSet<&str> = store.nodes().map(|node| node.hostname()).collect_tree();
     let machines = scenario.nodes.iter().map(|setup| &setup.name);
     let machines = machines.filter(|name| !joined.contains(name.as_str()));
     View {

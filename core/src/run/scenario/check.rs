@@ -2,7 +2,7 @@
 
 use super::NodeSetup;
 use super::time::Time;
-use crate::base::collections::BTreeSet;
+use crate::base::collections::{BTreeSet, CollectTree as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span, nearest, quoted_list};
 use crate::base::time::SimTime;
 use crate::base::yaml::NodeRef;
@@ -76,7 +76,7 @@ pub(super) struct DefinedNames {
 impl DefinedNames {
     pub(super) fn new(nodes: &[NodeSetup]) -> Self {
         Self {
-            nodes: nodes.iter().map(|node| node.name.clone()).collect(),
+            nodes: nodes.iter().map(|node| node.name.clone()).collect_tree(),
             first_manager: super::first_manager(nodes).to_owned(),
             clients: Vec::new(),
         }

@@ -10,7 +10,7 @@ use super::check::{Checker, DefinedNames};
 use super::expect::{self, Expectation};
 use super::step;
 use super::time::Time;
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::diagnostic::Code;
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
@@ -46,7 +46,7 @@ impl Translated {
 
 impl From<String> for Translated {
     fn from(text: String) -> Self {
-        Self([(ENGLISH.to_owned(), text)].into_iter().collect())
+        Self([(ENGLISH.to_owned(), text)].into_iter().collect_tree())
     }
 }
 

@@ -48,7 +48,7 @@ pub use setting::Setting;
 pub use step::Step;
 pub use timing::Timing;
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::base::time::SimTime;
 use crate::base::yaml::{NodeRef, YamlDocument};
@@ -402,7 +402,7 @@ fn raise(scenario: &Scenario) -> ScenarioFile {
             .images
             .iter()
             .map(|(name, image)| (name.clone(), image::raise(image)))
-            .collect(),
+            .collect_tree(),
         files: scenario.files.clone(),
         environment: scenario.environment.clone(),
         traffic: scenario

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::check::Checker;
 use super::{Existing, NodeSetup};
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 use crate::base::diagnostic::Code;
 use crate::base::yaml::NodeRef;
 use crate::state::model::ServiceMode;
@@ -106,9 +106,9 @@ pub(super) fn lower(
         .services
         .iter()
         .map(|placed| (placed.what.name.as_str(), placed.what.mode.to_model()))
-        .collect();
+        .collect_tree();
     let joined = nodes.iter().filter(|node| node.joined);
-    let hostnames: BTreeSet<&str> = joined.map(|node| node.name.as_str()).collect();
+    let hostnames: BTreeSet<&str> = joined.map(|node| node.name.as_str()).collect_tree();
     let mut tasks = Vec::new();
     // In the order of the services' names, so that a saved file gives the same run.
     for (service, own) in file {
@@ -170,7 +170,7 @@ pub(super) fn raise(existing: &Existing) -> Option<TasksFile> {
     let services = existing.services.iter();
     let modes: BTreeMap<&str, ServiceMode> = services
         .map(|placed| (placed.what.name.as_str(), placed.what.mode.to_model()))
-        .collect();
+        .collect_tree();
     let mut file = TasksFile::new();
     let mut next: BTreeMap<&str, u64> = BTreeMap::new();
     for task in tasks {

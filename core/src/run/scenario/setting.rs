@@ -6,7 +6,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use super::Scenario;
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, nearest, quoted_list};
 use crate::base::yaml::{NodeRef, YamlDocument, first_key};
 use crate::state::engine::ALL_OTHER_IMAGES;
@@ -121,7 +121,7 @@ fn variables(document: &YamlDocument<'_>, files: &BTreeMap<String, String>) -> B
         (!name.is_empty() && !name.starts_with(|first: char| first.is_ascii_digit()))
             .then_some(name)
     });
-    declared.chain(used).map(str::to_owned).collect()
+    declared.chain(used).map(str::to_owned).collect_tree()
 }
 
 /// Rejects an image that the scenario does not use, since the override would have no effect.

@@ -8,7 +8,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::run::scenario::NodeSetup;
@@ -63,7 +63,7 @@ impl Machines {
         let names = setups.iter().map(|setup| setup.name.clone());
         Self {
             states: states.collect(),
-            by_name: Arc::new(names.zip(0..).collect()),
+            by_name: Arc::new(names.zip(0..).collect_tree()),
             setups: setups.into(),
         }
     }

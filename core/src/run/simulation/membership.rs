@@ -9,16 +9,14 @@
 use std::sync::Arc;
 
 use super::machines::{Machine, Machines, SwarmMembership};
-use super::setup;
 use super::stage::{DeferredResult, JoinEnd, Launch, Stage};
-use super::unlock;
+use super::{setup, unlock};
 use crate::base::ids::NodeId;
 use crate::base::time::{SECOND, SimTime};
 use crate::docker::call;
 use crate::docker::call::{EngineHandle, ParsedCall};
-use crate::docker::cli::CommandOutput;
-use crate::docker::cli::print;
 use crate::docker::cli::swarm::{SwarmCommand, SwarmInit, SwarmJoin, SwarmLeave};
+use crate::docker::cli::{CommandOutput, print};
 use crate::docker::daemon::{self, Execution, MANAGER_PORT, Wait};
 use crate::docker::http::{Request, Response};
 use crate::docker::server::MembershipRequest;

@@ -2,11 +2,10 @@
 
 use std::sync::Arc;
 
-use super::existing;
 use super::machines::Machines;
 use super::prepared::{Prepared, StagedStep};
-use super::{Options, Stage};
-use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
+use super::{Options, Stage, existing};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, StableSort as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics};
 use crate::base::ids::NodeId;
 use crate::base::units::Duration;
@@ -72,7 +71,7 @@ pub(super) fn stage(
             .images
             .iter()
             .map(|(name, image)| (image_key(name, image), image.clone()))
-            .collect(),
+            .collect_tree(),
         choices,
         amendment: options.amendment,
         paths: paths(scenario),
@@ -137,7 +136,7 @@ fn old_tasks(
 ) -> Vec<OldTask> {
     let joined = scenario.nodes.iter().filter(|one| one.joined);
     let joined = joined.map(|setup| setup.name.as_str());
-    let hosts: BTreeMap<&str, NodeId> = joined.zip(nodes.iter().copied()).collect();
+    let hosts: BTreeMap<&str, NodeId> = joined.zip(nodes.iter().copied()).collect_tree();
     let old = tasks.iter().filter_map(|task| {
         Some(OldTask {
             service: store.service_by_name(&task.service)?.id,
@@ -231,7 +230,7 @@ pub(super) fn description(setup: &NodeSetup) -> NodeDescription {
             labels: setup.engine_labels.clone(),
             plugins,
         }),
-        csi_info: csi_info.collect(),
+        csi_info: csi_info.collect_tree(),
     }
 }
 

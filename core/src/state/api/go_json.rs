@@ -7,7 +7,7 @@
 use std::fmt;
 
 use serde::de::value::{MapDeserializer, SeqDeserializer};
-use serde::de::{self, DeserializeOwned, Deserializer, IntoDeserializer, Visitor};
+use serde::de::{self, DeserializeOwned, Deserializer, IntoDeserializer, Unexpected, Visitor};
 use serde::forward_to_deserialize_any;
 use serde_json::{Map, Value};
 
@@ -47,6 +47,9 @@ pub fn from_body<T: DeserializeOwned>(body: &str) -> Result<T, BodyError> {
 }
 
 /// A value that is decoded by Go's rules.
+///
+/// Its methods are compiled for every type of the API. So they call each method of a visitor with one type
+/// only, and leave the work to functions that are not generic.
 struct Go(Value);
 
 impl IntoDeserializer<'_, BodyError> for Go {
@@ -66,14 +69,15 @@ impl<'de> Deserializer<'de> for Go {
                 let mut items = SeqDeserializer::new(items.into_iter().map(Go));
                 visitor.visit_seq(&mut items)
             }
-            Value::Object(fields) => {
-                let fields = fields.into_iter().map(|(key, value)| (key, Go(value)));
-                visitor.visit_map(MapDeserializer::new(fields))
-            }
-            value => {
-                let read = value.deserialize_any(visitor);
-                read.map_err(|error| BodyError::Json(error.to_string()))
-            }
+            Value::Object(fields) => visitor.visit_map(entries(fields)),
+            Value::Null => visitor.visit_unit(),
+            Value::Bool(value) => visitor.visit_bool(value),
+            Value::String(text) => visitor.visit_string(text),
+            Value::Number(number) => match (number.as_u64(), number.as_i64()) {
+                (Some(whole), _) => visitor.visit_u64(whole),
+                (_, Some(whole)) => visitor.visit_i64(whole),
+                _ => visitor.visit_f64(number.as_f64().unwrap_or_default()),
+            },
         }
     }
 
@@ -100,27 +104,9 @@ impl<'de> Deserializer<'de> for Go {
         let given = match self.0 {
             Value::Null => Map::new(),
             Value::Object(given) => given,
-            _ => return self.deserialize_any(visitor),
+            other => return Err(wrong_type(&other, &visitor)),
         };
-        let mut fields = Map::new();
-        for (key, value) in given {
-            let is_meant = |field: &&&str| field.eq_ignore_ascii_case(&key);
-            let is_zero = value.is_null() || value == "";
-            if let Some(field) = known.iter().find(is_meant)
-                && !is_zero
-            {
-                fields.insert((*field).to_owned(), value);
-            }
-        }
-        if name == "UpdateConfig" {
-            // Without `Parallelism`, all tasks are updated at once. `Monitor: 0` means the default.
-            fields.entry("Parallelism").or_insert(Value::from(0));
-            if fields.get("Monitor").and_then(Value::as_u64) == Some(0) {
-                fields.remove("Monitor");
-            }
-        }
-        let fields = fields.into_iter().map(|(key, value)| (key, Go(value)));
-        visitor.visit_map(MapDeserializer::new(fields))
+        visitor.visit_map(entries(known_fields(name, known, given)))
     }
 
     fn deserialize_enum<V: Visitor<'de>>(
@@ -149,6 +135,46 @@ impl<'de> Deserializer<'de> for Go {
         bool i8 i16 i32 i64 i128 u8 u16 u32 u64 u128 f32 f64 char str bytes byte_buf unit
         unit_struct newtype_struct seq tuple tuple_struct map identifier ignored_any
     }
+}
+
+fn entries<'de>(fields: Map<String, Value>) -> impl de::MapAccess<'de, Error = BodyError> {
+    MapDeserializer::new(fields.into_iter().map(|(key, value)| (key, Go(value))))
+}
+
+/// The given values of the fields of a struct, under their exact names.
+fn known_fields(name: &str, known: &[&str], given: Map<String, Value>) -> Map<String, Value> {
+    let mut fields = Map::new();
+    for (key, value) in given {
+        let is_meant = |field: &&&str| field.eq_ignore_ascii_case(&key);
+        let is_zero = value.is_null() || value == "";
+        if let Some(field) = known.iter().find(is_meant)
+            && !is_zero
+        {
+            fields.insert((*field).to_owned(), value);
+        }
+    }
+    if name == "UpdateConfig" {
+        // Without `Parallelism`, all tasks are updated at once. `Monitor: 0` means the default.
+        fields.entry("Parallelism").or_insert(Value::from(0));
+        if fields.get("Monitor").and_then(Value::as_u64) == Some(0) {
+            fields.remove("Monitor");
+        }
+    }
+    fields
+}
+
+fn wrong_type(value: &Value, expected: &dyn de::Expected) -> BodyError {
+    let found = match value {
+        Value::Null => Unexpected::Unit,
+        Value::Bool(value) => Unexpected::Bool(*value),
+        Value::Number(number) => number
+            .as_i64()
+            .map_or(Unexpected::Other("number"), Unexpected::Signed),
+        Value::String(text) => Unexpected::Str(text),
+        Value::Array(_) => Unexpected::Seq,
+        Value::Object(_) => Unexpected::Map,
+    };
+    de::Error::invalid_type(found, expected)
 }
 
 /// The engine's error message for an unknown word.

@@ -11,7 +11,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::TaskId;
 use crate::base::time::SimTime;
 use crate::state::engine::Health;
@@ -21,15 +21,15 @@ use crate::state::store::{Change, Delta, Store};
 /// The decisions of a recorded swarm.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Choices {
-    tasks: BTreeMap<RecordedSlot, Vec<Arc<TaskChoice>>>,
+    tasks: FlatMap<RecordedSlot, Vec<Arc<TaskChoice>>>,
     /// When nodes were marked DOWN, by hostname, in order of time.
-    downs: BTreeMap<String, Vec<SimTime>>,
+    downs: FlatMap<String, Vec<SimTime>>,
     /// When nodes became READY by starting a session, by hostname, in order of time.
-    sessions: BTreeMap<String, Vec<SimTime>>,
+    sessions: FlatMap<String, Vec<SimTime>>,
     /// When leaders were elected, with their hostnames, in order of time.
     elections: Vec<(SimTime, String)>,
     /// Nodes that were promoted but never became managers, and went silent.
-    stuck: BTreeSet<String>,
+    stuck: FlatSet<String>,
 }
 
 /// A place in a service: the service name, and a slot number or hostname.
@@ -103,8 +103,8 @@ impl Choices {
 pub struct Replay {
     choices: Arc<Choices>,
     /// The number of tasks that each place has had so far.
-    counts: BTreeMap<RecordedSlot, usize>,
-    by_task: BTreeMap<TaskId, Arc<TaskChoice>>,
+    counts: FlatMap<RecordedSlot, usize>,
+    by_task: FlatMap<TaskId, Arc<TaskChoice>>,
 }
 
 impl Replay {
@@ -112,8 +112,8 @@ impl Replay {
     pub(super) fn new(choices: Arc<Choices>) -> Self {
         Self {
             choices,
-            counts: BTreeMap::new(),
-            by_task: BTreeMap::new(),
+            counts: FlatMap::new(),
+            by_task: FlatMap::new(),
         }
     }
 

@@ -9,7 +9,7 @@
 //! Not modelled: checks that depend on the files of an image, and the rules of Windows engines.
 
 use super::signal::signal_number;
-use crate::base::collections::BTreeSet;
+use crate::base::collections::FlatSet;
 use crate::shell::absolute;
 use crate::state::model::{
     DriverConfig, Mount, MountType, NetworkAttachment, NodeDescription, TaskSpec,
@@ -115,7 +115,7 @@ pub fn check_create(spec: &TaskSpec, machine: &NodeDescription) -> Result<(), St
     }
     limits(spec, machine)?;
     spec.log_driver.as_deref().map_or(Ok(()), log_options)?;
-    let mut targets = BTreeSet::new();
+    let mut targets = FlatSet::new();
     for mount in &container.mounts {
         if !targets.insert(absolute("/", &mount.target)) {
             return Err(format!("Duplicate mount point: {}", mount.target));

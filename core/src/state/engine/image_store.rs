@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::Image;
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 use crate::base::ids::engine_id;
 use crate::base::time::SimTime;
 
@@ -65,7 +65,7 @@ impl LocalImage {
         let by_digest = format!("{}@{}", split_name(name).0, content.digest);
         Self {
             content,
-            names: [name.to_owned(), by_digest].into_iter().collect(),
+            names: [name.to_owned(), by_digest].into_iter().collect_tree(),
             size_bytes: declared.and_then(|it| it.size).map_or(0, |size| size.0),
         }
     }

@@ -5,7 +5,7 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::ids::TaskId;
 use crate::state::model::{PortConfig, PortProtocol};
 
@@ -33,14 +33,14 @@ impl From<PortConfig> for BoundPort {
 
 /// The ports of all machines that are not held by tasks, by hostname.
 #[derive(Clone, Debug, Default)]
-pub struct HostPorts(BTreeMap<String, MachinePorts>);
+pub struct HostPorts(FlatMap<String, MachinePorts>);
 
 #[derive(Clone, Debug, Default)]
 struct MachinePorts {
     /// Ports with their standalone container; none for those that the scenario takes.
     held: Vec<(Option<TaskId>, BoundPort)>,
     /// The ephemeral port that was bound last.
-    last: BTreeMap<PortProtocol, u32>,
+    last: FlatMap<PortProtocol, u32>,
 }
 
 impl HostPorts {

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{BTreeSet, FlatMap};
 use crate::base::ids::TaskId;
 use crate::state::model::{JobIteration, SlotKey, Task, TaskState};
 
@@ -14,9 +14,9 @@ use crate::state::model::{JobIteration, SlotKey, Task, TaskState};
 pub(super) struct JobTasks {
     /// Tasks that should run or have to be replaced.
     pub(super) open: BTreeSet<(SlotKey, TaskId)>,
-    done: BTreeMap<JobIteration, CompletedTasks>,
+    done: FlatMap<JobIteration, CompletedTasks>,
     /// Tasks that have failed, were replaced, and are kept.
-    replaced: BTreeMap<JobIteration, BTreeSet<TaskId>>,
+    replaced: FlatMap<JobIteration, BTreeSet<TaskId>>,
 }
 
 /// The completed tasks of one iteration.

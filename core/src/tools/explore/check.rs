@@ -11,7 +11,7 @@ use super::fault::{Kind, TimedFault};
 use super::findings::Findings;
 use super::requirement::{Cost, Judged, Requirement, requirements};
 use super::undisturbed;
-use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::problems::{Problem, ProblemSeverity};
@@ -276,7 +276,7 @@ impl Check {
 pub struct CheckPlayer {
     undisturbed: Option<BranchPoint>,
     /// The requirements that parts of combinations violate. Many combinations share a part.
-    parts: BTreeMap<Case, Vec<usize>>,
+    parts: FlatMap<Case, Vec<usize>>,
 }
 
 /// The run without faults, just before a moment.
@@ -318,7 +318,7 @@ impl CheckPlayer {
             .map_or(SimTime::ZERO, |fault| fault.at_ns);
         let known = self.undisturbed.take();
         if known.as_ref().is_some_and(|known| known.seed != case.seed) {
-            self.parts = BTreeMap::new();
+            self.parts = FlatMap::new();
         }
         let known = known.filter(|known| known.seed == case.seed && known.before <= first);
         let mut run =

@@ -6,7 +6,7 @@ use super::check::Case as Run;
 use super::fault::{Kind, Mishap, Target};
 use super::findings::{Finding, Findings, Way};
 use super::requirement::{Cost, Requirement};
-use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::time::{briefly, format_duration};
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, TestCase,
@@ -84,7 +84,7 @@ struct FaultEffect<'f> {
     /// The worst case.
     cost: &'f Cost,
     worst: &'f Run,
-    kinds: BTreeSet<Kind>,
+    kinds: FlatSet<Kind>,
 }
 
 impl<'f> FaultEffect<'f> {
@@ -163,7 +163,7 @@ impl EffectGroup<'_> {
                 .iter()
                 .filter(|effect| heading(effect.promise) == kind);
             let texts: Vec<String> = alike.clone().map(FaultEffect::text).collect();
-            let kinds: BTreeSet<Kind> = alike.flat_map(|effect| &effect.kinds).copied().collect();
+            let kinds: FlatSet<Kind> = alike.flat_map(|effect| &effect.kinds).copied().collect();
             let mut line = format!("{kind}: {}", listed(&texts));
             if matches!(self.cause, FailingPart::Node(_)) {
                 let kinds: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
@@ -177,7 +177,7 @@ impl EffectGroup<'_> {
 
 /// The violations by cause, the worst first.
 fn groups(findings: &Findings) -> Vec<EffectGroup<'_>> {
-    let mut groups: BTreeMap<FailingPart<'_>, BTreeMap<usize, FaultEffect<'_>>> = BTreeMap::new();
+    let mut groups: FlatMap<FailingPart<'_>, FlatMap<usize, FaultEffect<'_>>> = FlatMap::new();
     for (number, finding) in findings.promises.iter().enumerate() {
         // What is violated without any failure is not the fault of one.
         let calm = finding.ways.iter().find(|way| way.mishaps.is_empty());
@@ -191,7 +191,7 @@ fn groups(findings: &Findings) -> Vec<EffectGroup<'_>> {
                 promise: &finding.promise,
                 cost: &way.cost,
                 worst: &way.worst,
-                kinds: BTreeSet::new(),
+                kinds: FlatSet::new(),
             });
             effect.add(way);
         }

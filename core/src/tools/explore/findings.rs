@@ -8,7 +8,7 @@ use super::check::{Case, Check, Violations};
 use super::document::{Extent, document};
 use super::fault::{Kind, Mishap};
 use super::requirement::{Cost, Requirement};
-use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::units::Duration;
 use crate::run::report::document::text;
 use crate::run::report::problems::Problem;
@@ -73,8 +73,8 @@ pub struct Way {
 
 impl Findings {
     pub(super) fn new(check: Check, verdicts: Vec<Violations>) -> Self {
-        let mut broken: Vec<BTreeMap<Vec<&Mishap>, Broken>> = Vec::new();
-        broken.resize_with(check.promises.len(), BTreeMap::new);
+        let mut broken: Vec<FlatMap<Vec<&Mishap>, Broken>> = Vec::new();
+        broken.resize_with(check.promises.len(), FlatMap::new);
         for (case, verdict) in check.cases.iter().zip(verdicts) {
             for (promise, cost) in verdict {
                 let ways = broken[promise].entry(mishaps(case));
@@ -89,7 +89,7 @@ impl Findings {
                 }
             }
         }
-        let mut tried: BTreeMap<Vec<&Mishap>, Vec<&Case>> = BTreeMap::new();
+        let mut tried: FlatMap<Vec<&Mishap>, Vec<&Case>> = FlatMap::new();
         for case in &check.cases {
             tried.entry(mishaps(case)).or_default().push(case);
         }

@@ -1,6 +1,6 @@
 //! Builds the scenario from the objects of the inputs.
 
-use crate::base::collections::BTreeSet;
+use crate::base::collections::{BTreeSet, CollectTree as _, StableSort as _};
 
 use serde::Deserialize;
 
@@ -67,7 +67,7 @@ pub(super) fn assemble(
         let spec = spec.and_then(|spec| reader.decode(&spec, Some(&[])));
         existing.secrets.extend(spec.map(placed));
     }
-    let known: BTreeSet<String> = ids.networks.values().cloned().collect();
+    let known: BTreeSet<String> = ids.networks.values().cloned().collect_tree();
     for part in of(InspectedKind::Service) {
         let spec = service::read(reader, &part, &mut ids);
         existing.services.extend(spec.map(placed));
@@ -119,14 +119,14 @@ fn nodes(
 ) {
     let mut read: Vec<(&InputPart, Inspected)> = Vec::new();
     for part in parts {
-        if let Some(node) = reader.decode::<Inspected>(part, None)
+        if let Some(node) = reader.pick::<Inspected>(part)
             && read.iter().all(|(_, other)| other.id != node.id)
         {
             read.push((part, node));
         }
     }
     // Commands run on the first manager by default. Make that the leader.
-    read.sort_by_key(|(_, node)| !node.leads());
+    read.order_by_key(|(_, node)| !node.leads());
     let (mut names, mut addresses) = (BTreeSet::new(), BTreeSet::new());
     for (part, node) in read {
         let mut setup = node.setup();
@@ -165,7 +165,7 @@ fn nodes(
 
 fn info(scenario: &mut Scenario, reader: &mut InspectReader<'_>, parts: &[InputPart]) {
     for part in parts {
-        let Some(info) = reader.decode::<InspectedInfo>(part, None) else {
+        let Some(info) = reader.pick::<InspectedInfo>(part) else {
             continue;
         };
         if let Some(cluster) = &info.swarm.cluster {
@@ -202,7 +202,7 @@ fn network(
     part: &InputPart,
     ids: &mut Ids,
 ) {
-    let Some(head) = reader.decode::<NetworkHead>(part, None) else {
+    let Some(head) = reader.pick::<NetworkHead>(part) else {
         return;
     };
     let is_predefined = ["bridge", "host", "none", "docker_gwbridge"].contains(&head.name.as_str());

@@ -2,6 +2,7 @@
 
 use serde::Deserialize;
 
+use crate::base::collections::{CollectTree as _, StableSort as _};
 use crate::run::scenario::NodeSetup;
 use crate::run::simulation::{BUILT_IN, STORAGE};
 use crate::state::model::{
@@ -177,7 +178,7 @@ impl Inspected {
                 });
             }
         }
-        all.sort_by(|a, b| a.kind().cmp(b.kind()));
+        all.order_by(|a, b| a.kind().cmp(b.kind()));
         all
     }
 
@@ -267,7 +268,7 @@ impl InspectedInfo {
             engine_labels: labels
                 .filter_map(|label| label.split_once('='))
                 .map(|(key, value)| (key.to_owned(), value.to_owned()))
-                .collect(),
+                .collect_tree(),
             cpu_nano: self.cpus.saturating_mul(1_000_000_000),
             memory_bytes: self.mem_total,
             platform: Platform {

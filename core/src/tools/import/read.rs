@@ -194,6 +194,14 @@ impl<'a> InspectReader<'a> {
             ));
     }
 
+    /// Decodes the keys of a part that a type has, and ignores the others. The JSON reader is tried first,
+    /// because it is faster; only `decode` can say where an error is.
+    pub(super) fn pick<T: DeserializeOwned>(&mut self, part: &InputPart) -> Option<T> {
+        serde_json::from_str(self.text(part))
+            .ok()
+            .or_else(|| self.decode(part, None))
+    }
+
     /// Decodes a part. Unknown keys are left out. Those with a value are reported, except the top-level keys
     /// in `passed`; without `passed`, none are reported.
     pub(super) fn decode<T: DeserializeOwned>(
@@ -202,11 +210,6 @@ impl<'a> InspectReader<'a> {
         passed: Option<&[&str]>,
     ) -> Option<T> {
         let text = self.text(part);
-        if passed.is_none()
-            && let Ok(value) = serde_json::from_str(text)
-        {
-            return Some(value);
-        }
         let mut diagnostics = Diagnostics::new();
         let escapes = Escapes::of(text);
         let (value, unknown) = match YamlDocument::parse(&escapes.text) {

@@ -5,7 +5,7 @@
 //! names of their options, ports, amounts, times), values that reveal nothing (`true`, numbers of at most
 //! three digits), and common label keys (`zone`).
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{FlatMap, StableSort as _};
 
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose::LABEL_IMAGE;
@@ -34,7 +34,7 @@ pub(super) fn redact(scenario: &mut Scenario) {
     // Longer names first: `shop_eu_web` may belong to the stack `shop_eu`, not `shop`.
     words
         .stacks
-        .sort_by_key(|name| std::cmp::Reverse(name.len()));
+        .order_by_key(|name| std::cmp::Reverse(name.len()));
     for (index, node) in scenario.nodes.iter_mut().enumerate() {
         node.name = words.word("node", &node.name);
         let address = crate::run::scenario::default_address(index);
@@ -103,10 +103,10 @@ fn hide_subnet(range: &mut IpamRange) -> bool {
 #[derive(Default)]
 struct Words {
     /// By kind and original word.
-    known: BTreeMap<(&'static str, String), String>,
-    counts: BTreeMap<&'static str, u32>,
+    known: FlatMap<(&'static str, String), String>,
+    counts: FlatMap<&'static str, u32>,
     stacks: Vec<String>,
-    addresses: BTreeMap<String, String>,
+    addresses: FlatMap<String, String>,
 }
 
 impl Words {

@@ -1,6 +1,6 @@
 //! Services: removes what the engine and the registry added to the spec, and replaces ids with names.
 
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{FlatMap, FlatSet};
 
 use super::read::{InputPart, InspectReader};
 use crate::base::time::SECOND;
@@ -10,12 +10,12 @@ use crate::state::constraint::{Constraint, Operator};
 /// The names of objects by id.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ids {
-    pub(super) networks: BTreeMap<String, String>,
-    pub(super) nodes: BTreeMap<String, String>,
+    pub(super) networks: FlatMap<String, String>,
+    pub(super) nodes: FlatMap<String, String>,
     /// The names of the nodes that are down.
-    pub(super) down_nodes: BTreeSet<String>,
+    pub(super) down_nodes: FlatSet<String>,
     /// The names of services. Those that are left out have none.
-    pub(super) services: BTreeMap<String, Option<String>>,
+    pub(super) services: FlatMap<String, Option<String>>,
 }
 
 /// The default that `inspect` shows for services that set no grace period.

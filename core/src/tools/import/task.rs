@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use super::read::{InputPart, InspectReader};
 use super::service::Ids;
-use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::run::scenario::{Existing, ExistingTask};
 use crate::state::model::{ServiceMode, TaskState};
 
@@ -58,20 +58,20 @@ pub(super) fn read(
         return;
     }
     let services = existing.services.iter();
-    let modes: BTreeMap<&str, ServiceMode> = services
+    let modes: FlatMap<&str, ServiceMode> = services
         .map(|placed| (placed.what.name.as_str(), placed.what.mode.to_model()))
         .collect();
-    let mut latest: BTreeMap<String, u64> = BTreeMap::new();
+    let mut latest: FlatMap<String, u64> = FlatMap::new();
     let mut read = Vec::new();
     for part in parts {
-        let Some(task) = reader.decode::<TaskRead>(part, None) else {
+        let Some(task) = reader.pick::<TaskRead>(part) else {
             continue;
         };
         let iteration = latest.entry(task.service.clone()).or_default();
         *iteration = task.job_iteration.index.max(*iteration);
         read.push((part, task));
     }
-    let mut kept: BTreeMap<(&str, u64, &str), (&InputPart, &TaskRead)> = BTreeMap::new();
+    let mut kept: FlatMap<(&str, u64, &str), (&InputPart, &TaskRead)> = FlatMap::new();
     for (part, task) in &read {
         let Some(known) = ids.services.get(&task.service) else {
             if task.is_live() {
@@ -118,7 +118,7 @@ pub(super) fn read(
             }
         }
     }
-    let mut unready: BTreeSet<&str> = BTreeSet::new();
+    let mut unready: FlatSet<&str> = FlatSet::new();
     let mut tasks = Vec::new();
     for ((service, slot, _), (part, task)) in kept {
         if task.status.state < TaskState::Running && unready.insert(service) {

@@ -2,7 +2,7 @@
 
 use super::play::command;
 use super::{Maintenance, NodeMaintenance};
-use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::{SECOND, SimTime, format_duration};
 use crate::run::report::document::{
     Chart, Document, DocumentPart, ListItem, Rating, Table, TestCase,
@@ -140,7 +140,7 @@ fn lasting(maintenance: &Maintenance) -> Vec<ListItem> {
 
 /// Services without a running task, with the nodes that are away meanwhile.
 fn unserved(maintenance: &Maintenance) -> Vec<ListItem> {
-    let mut services: BTreeMap<&str, Vec<(&NodeMaintenance, u64)>> = BTreeMap::default();
+    let mut services: FlatMap<&str, Vec<(&NodeMaintenance, u64)>> = FlatMap::default();
     for turn in &maintenance.nodes {
         for one in turn.interruptions.iter().filter(|one| one.running == 0) {
             services
@@ -176,7 +176,7 @@ fn unserved(maintenance: &Maintenance) -> Vec<ListItem> {
 
 /// Services with fewer tasks than before that keep at least one.
 fn short(maintenance: &Maintenance) -> Vec<ListItem> {
-    let mut services: BTreeMap<&str, (u64, u64, u64)> = BTreeMap::default();
+    let mut services: FlatMap<&str, (u64, u64, u64)> = FlatMap::default();
     for turn in &maintenance.nodes {
         for one in turn.interruptions.iter().filter(|one| one.running > 0) {
             let lowest = services

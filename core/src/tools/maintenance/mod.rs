@@ -129,6 +129,7 @@ pub struct NodeMaintenance {
     /// Whether the node is ready again at the end of its turn.
     pub is_back: bool,
     /// Whether the rehearsal went on before the cluster had settled, because that took too long.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_cut_short: bool,
 }
 

@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::belongs;
-use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
 use crate::manager::control::DataObject;
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::state::api::ServiceSpec;
@@ -71,7 +71,7 @@ pub(super) fn between(before: &Store, context: &Context, stack: &str) -> Vec<Obj
         let own = store.networks();
         let own = own.filter(|network| belongs(&network.spec.annotations.labels, stack));
         own.map(|network| (network.name().to_owned(), network.spec.internal))
-            .collect()
+            .collect_tree()
     };
     sets(&mut changes, "network", &names(before), &names(after));
     let secrets = |store| labels::<Secret>(store, stack);
@@ -90,7 +90,7 @@ fn labels<T: DataObject>(
         .map(|object| object.annotations())
         .filter(|annotations| belongs(&annotations.labels, stack))
         .map(|annotations| (annotations.name.clone(), annotations.labels.clone()))
-        .collect()
+        .collect_tree()
 }
 
 fn simple(action: ChangeKind, kind: &'static str, name: &str) -> ObjectChange {
@@ -130,7 +130,7 @@ fn services(changes: &mut Vec<ObjectChange>, before: &Store, context: &Context, 
         let own = store.services();
         let own = own.filter(|service| belongs(&service.spec.annotations.labels, stack));
         own.map(|service| (service.name().to_owned(), Arc::clone(service)))
-            .collect()
+            .collect_tree()
     };
     let (old, new) = (of(before), of(&context.store));
     let mut names: Vec<&String> = old.keys().chain(new.keys()).collect();

@@ -36,9 +36,8 @@ use crate::docker::compose::{self, Purpose};
 use crate::manager::scheduler::explain::remedy::Remedy;
 use crate::run::report::availability::{Availability, AvailabilityWatch};
 use crate::run::report::document::FileLocation;
-use crate::run::report::picture;
 use crate::run::report::stalls::{self, StallKind};
-use crate::run::report::timeline::{self, TimelineEntry};
+use crate::run::report::{picture, timeline};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{RunLimit, Simulation};
 use crate::shell::{HostShells, quoted};
@@ -304,13 +303,6 @@ pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Deployment)
     for one in &mut waiting {
         one.waits_already = waited.iter().any(|other| other.task == one.task);
     }
-    let is_told = |record: &Record| {
-        !matches!(
-            record.what,
-            RecordKind::Command { .. } | RecordKind::Output { .. } | RecordKind::Exit { .. }
-        )
-    };
-    let lines = timeline::lines_since(fork.records(), first, is_told, store, scenario);
     DeploymentPlan {
         schema_version: SCHEMA_VERSION,
         stack: stack.clone(),
@@ -331,7 +323,7 @@ pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Deployment)
         warnings,
         changes,
         settled_after_ns: settled_at.map(|at| at.since(begun_at)),
-        timeline: moments(&lines, begun_at),
+        timeline: events(&fork, scenario, first, begun_at),
         interruptions: interruptions(&fork, first),
         unplaced: with_remedies(&fork, waiting, guessed_placement),
         guessed_placement,
@@ -488,7 +480,21 @@ fn unfinished_jobs(swarm: &Swarm, stack: &str) -> Vec<String> {
         .collect()
 }
 
-fn moments(lines: &[TimelineEntry], begun_at: SimTime) -> Vec<PlanEvent> {
+/// The events from a record on, without the command and its output.
+fn events(
+    fork: &Simulation,
+    scenario: &Scenario,
+    first: usize,
+    begun_at: SimTime,
+) -> Vec<PlanEvent> {
+    let store = &fork.swarm().kernel.store;
+    let is_told = |record: &Record| {
+        !matches!(
+            record.what,
+            RecordKind::Command { .. } | RecordKind::Output { .. } | RecordKind::Exit { .. }
+        )
+    };
+    let lines = timeline::lines_since(fork.records(), first, is_told, store, scenario);
     lines
         .iter()
         .map(|line| PlanEvent {

@@ -1,6 +1,7 @@
 //! The deployment as a scenario, for `check`, `sweep` and `compare`.
 
 use super::Deployment;
+use crate::base::collections::CollectTree as _;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::scenario::{Action, Scenario, Step};
 
@@ -35,7 +36,7 @@ pub fn rehearsal(
     let files = cluster.files.iter();
     scenario.files = files
         .map(|(name, text)| (called(name), text.clone()))
-        .collect();
+        .collect_tree();
     let question = Deployment {
         files: question.files.iter().map(called).collect(),
         ..question.clone()
@@ -56,6 +57,6 @@ pub fn rehearsal(
     scenario.environment = variables
         .into_iter()
         .filter(|(name, _)| is_named(name))
-        .collect();
+        .collect_tree();
     scenario
 }

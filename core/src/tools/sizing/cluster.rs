@@ -1,6 +1,6 @@
 //! Clusters of any number of workers.
 
-use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::run::scenario::{NodeSetup, Scenario, default_address};
 use crate::shell::HostShells;
 use crate::state::model::{Labels, NodeRole};
@@ -42,8 +42,8 @@ impl ResizableCluster {
 
     /// Sorts the workers, so that those that are removed first are last: nodes that no service is bound to
     /// and that have the labels of others.
-    pub(super) fn sort_workers(&mut self, needed: &BTreeSet<String>) {
-        let mut seen: BTreeMap<Labels, usize> = BTreeMap::default();
+    pub(super) fn sort_workers(&mut self, needed: &FlatSet<String>) {
+        let mut seen: FlatMap<Labels, usize> = FlatMap::default();
         let mut rank = |node: &NodeSetup| {
             let twins = seen.entry(node.labels.clone()).or_default();
             *twins += 1;
@@ -75,13 +75,13 @@ impl ResizableCluster {
         let workers: Vec<NodeSetup> = self.workers().cloned().collect();
         scenario.nodes.retain(|node| node.role == NodeRole::Manager);
         scenario.nodes.extend(workers.iter().take(count).cloned());
-        let mut names: BTreeSet<String> = scenario
+        let mut names: FlatSet<String> = scenario
             .nodes
             .iter()
             .map(|node| node.name.clone())
             .collect();
         let own = own_labels(&workers);
-        let mut added = BTreeSet::default();
+        let mut added = FlatSet::default();
         for index in workers.len()..count {
             let Some(model) = workers.get(index % workers.len().max(1)) else {
                 break;
@@ -124,7 +124,7 @@ impl ResizableCluster {
                 }
             }
         }
-        let names: BTreeSet<&String> = scenario.nodes.iter().map(|node| &node.name).collect();
+        let names: FlatSet<&String> = scenario.nodes.iter().map(|node| &node.name).collect();
         added.retain(|name| names.contains(name));
         Grown {
             scenario,
@@ -140,12 +140,12 @@ pub(super) struct Grown {
     /// What is assumed about it.
     pub(super) assumed: Vec<String>,
     /// The workers that have no name or label of their own.
-    pub(super) added: BTreeSet<String>,
+    pub(super) added: FlatSet<String>,
 }
 
 /// Labels that only one of several workers has: they mark that node, not a kind of node.
-fn own_labels(workers: &[NodeSetup]) -> BTreeSet<(&String, &String)> {
-    let mut counts: BTreeMap<(&String, &String), u32> = BTreeMap::default();
+fn own_labels(workers: &[NodeSetup]) -> FlatSet<(&String, &String)> {
+    let mut counts: FlatMap<(&String, &String), u32> = FlatMap::default();
     for label in workers.iter().flat_map(|node| &node.labels) {
         *counts.entry(label).or_default() += 1;
     }

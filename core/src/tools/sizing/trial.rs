@@ -2,7 +2,7 @@
 
 use super::cluster::{Grown, ResizableCluster};
 use super::{Error, Lose, Obstacle};
-use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::time::{SECOND, SimTime};
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::scenario::{Action, Step};
@@ -114,7 +114,7 @@ impl SizeTrial {
             }
         };
         // The tasks of a service wait for the same reason.
-        let mut seen = BTreeSet::new();
+        let mut seen = FlatSet::new();
         let waiting = waiting.into_iter();
         let first = waiting.filter(|one| seen.insert(one.service().to_owned()));
         let first: Vec<Unplaced> = first.take(OBSTACLE_COUNT_MAX).collect();
@@ -134,9 +134,9 @@ impl SizeTrial {
 /// Services that constraints bind to nodes of which there is only one. More nodes do not help them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Bound {
-    services: BTreeSet<String>,
+    services: FlatSet<String>,
     /// The nodes that they need.
-    pub(super) nodes: BTreeSet<String>,
+    pub(super) nodes: FlatSet<String>,
 }
 
 impl Bound {
@@ -226,7 +226,7 @@ fn groups(simulation: &Simulation, lose: &Lose) -> Result<Vec<(String, Vec<Strin
             .map(|node| (name(node), vec![name(node)]))
             .collect()),
         Lose::Zone(label) => {
-            let mut zones: BTreeMap<String, Vec<String>> = BTreeMap::default();
+            let mut zones: FlatMap<String, Vec<String>> = FlatMap::default();
             for node in nodes {
                 if let Some(zone) = node.spec.annotations.labels.get(label) {
                     zones

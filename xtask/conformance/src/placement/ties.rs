@@ -10,10 +10,9 @@ use std::sync::Arc;
 use swarmlab_core::context::Context;
 use swarmlab_core::ids::{NodeId, ServiceId};
 use swarmlab_core::model::{Task, TaskState};
-use swarmlab_core::scheduler::Scheduler;
 use swarmlab_core::scheduler::filters::{FilterKind, Pipeline};
-use swarmlab_core::scheduler::generic;
 use swarmlab_core::scheduler::view::{NodeInfo, SchedulerView};
+use swarmlab_core::scheduler::{Scheduler, generic};
 
 use super::cluster::Cluster;
 use super::summary::{branch_value, effective_levels};

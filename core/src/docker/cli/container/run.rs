@@ -1,5 +1,6 @@
 //! `docker run` and `docker create` (docker/cli `cli/command/container/{opts,run,create}.go`).
 
+use crate::base::collections::CollectTree as _;
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::service::{health, key_values};
@@ -145,7 +146,7 @@ fn config(matches: &Matches) -> Result<ContainerConfig, CommandOutput> {
             anonymous
                 .into_iter()
                 .map(|path| (path, Nothing {}))
-                .collect()
+                .collect_tree()
         }),
         working_dir: matches.text_or_empty("workdir"),
         entrypoint: matches.text("entrypoint").into_iter().collect(),

@@ -4,6 +4,7 @@ use std::fmt::Write;
 
 use super::binary_size;
 use super::fields::significant;
+use crate::base::collections::CollectTree as _;
 use crate::base::time::{format_duration, human_age};
 use crate::state::model::{
     ContainerSpec, Labels, PortConfig, ResourceAmounts, ServiceMode, ServiceSpec, UpdateConfig,
@@ -206,7 +207,7 @@ fn container(text: &mut String, container: &ContainerSpec) {
                 format!("{}:{}", ulimit.soft, ulimit.hard),
             )
         })
-        .collect();
+        .collect_tree();
     pairs(text, "Ulimits", &ulimits, ": ");
     if !container.mounts.is_empty() {
         text.push_str("\nMounts:");

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::{BTreeSet, StableSort as _};
+use crate::base::collections::{BTreeSet, CollectTree as _, StableSort as _};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::values::{FlagValue, MountValue};
@@ -173,7 +173,7 @@ fn capabilities(matches: &Matches, container: &mut ContainerSpec) {
                 upper if upper == ALL || upper == RESET || upper.starts_with("CAP_") => upper,
                 upper => format!("CAP_{upper}"),
             })
-            .collect();
+            .collect_tree();
         if names.remove(RESET) {
             field.clear();
         }
@@ -314,7 +314,7 @@ pub(in crate::docker::cli) fn key_values(texts: &[String]) -> Labels {
         .iter()
         .map(|text| text.split_once('=').unwrap_or((text, "")))
         .map(|(key, value)| (key.to_owned(), value.to_owned()))
-        .collect()
+        .collect_tree()
 }
 
 /// The mounts of a flag; an unknown type is refused with the engine's message.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::create::references;
 use super::spec;
-use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::values::{FlagValue, generic_resources, with_default_tag};
@@ -38,7 +38,7 @@ pub struct ServiceUpdate {
     pub changes_image: bool,
     flags: Matches,
     /// The added networks as they were typed, by the name that the spec uses.
-    typed_networks: BTreeMap<String, String>,
+    typed_networks: FlatMap<String, String>,
 }
 
 impl ServiceUpdate {
@@ -52,7 +52,7 @@ impl ServiceUpdate {
             with_registry_auth: matches.flag("with-registry-auth"),
             changes_image: matches.changed("image"),
             flags: matches.clone(),
-            typed_networks: BTreeMap::new(),
+            typed_networks: FlatMap::new(),
         }
     }
 
@@ -203,7 +203,7 @@ fn name_of(variable: &str) -> &str {
 
 /// Removes, then adds. Upstream iterates over a map here, in random order; we sort by name.
 fn environment(flags: &Matches, env: &mut Vec<String>) {
-    let by_name = |variables: &[String]| -> BTreeMap<String, String> {
+    let by_name = |variables: &[String]| -> FlatMap<String, String> {
         variables
             .iter()
             .map(|variable| (name_of(variable).to_owned(), variable.clone()))
@@ -219,7 +219,7 @@ fn environment(flags: &Matches, env: &mut Vec<String>) {
 }
 
 fn mounts(flags: &Matches, mounts: &mut Vec<Mount>) -> Result<(), CommandOutput> {
-    let mut by_target: BTreeMap<String, Mount> = BTreeMap::new();
+    let mut by_target: FlatMap<String, Mount> = FlatMap::new();
     for mount in spec::mounts(flags, "mount-add")? {
         if by_target.insert(mount.target.clone(), mount).is_some() {
             return Err(CommandOutput::refused("duplicate mount target"));
@@ -313,7 +313,7 @@ fn placement(flags: &Matches, task: &mut TaskSpec) {
 /// Compares networks by name. The caller has resolved names and IDs before, so that both sides use the same.
 fn networks(
     flags: &Matches,
-    typed: &BTreeMap<String, String>,
+    typed: &FlatMap<String, String>,
     task: &mut TaskSpec,
 ) -> Result<(), CommandOutput> {
     if !flags.changed("network-add") && !flags.changed("network-rm") {

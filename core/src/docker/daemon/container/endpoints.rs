@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use super::create::find_standalone;
 use super::{find, id_of};
+use crate::base::collections::CollectTree as _;
 use crate::base::ids::{NodeId, engine_id};
 use crate::docker::daemon::{NO_NODE, find as store, network};
 use crate::manager::control::{GrpcCode, Refusal};
@@ -44,7 +45,7 @@ pub(super) fn normalize(
     };
     let named = |text: &str| name_of(&swarm.kernel, at, text);
     let given = std::mem::take(&mut settings.networks).into_iter();
-    settings.networks = given.map(|(text, it)| (named(&text), it)).collect();
+    settings.networks = given.map(|(text, it)| (named(&text), it)).collect_tree();
     if settings.networks.is_empty() || mode != "bridge" {
         settings.networks.entry(named(mode)).or_default();
     }

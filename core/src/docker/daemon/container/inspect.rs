@@ -5,11 +5,11 @@
 
 use super::ps::{health, state};
 use super::{find, id_of, labels_of, name_of, ports};
+use crate::base::collections::CollectTree as _;
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::{Inspect, ObjectType};
-use crate::docker::cli::print;
+use crate::docker::cli::{CommandOutput, print};
 use crate::docker::daemon::inspect::{api_node, api_task, finish};
 use crate::docker::daemon::network::endpoint_id;
 use crate::docker::daemon::{find as store, image, join, network, volume};
@@ -282,5 +282,5 @@ pub(super) fn networks(swarm: &Swarm, of: &ContainerOf<'_>) -> api::Networks {
             );
             Some((network.name().to_owned(), settings))
         })
-        .collect()
+        .collect_tree()
 }

@@ -4,7 +4,7 @@
 
 use std::net::IpAddr;
 
-use crate::base::collections::{BTreeSet, StableSort as _};
+use crate::base::collections::{FlatSet, StableSort as _};
 use crate::docker::daemon::NO_NODE;
 use crate::manager::control::{GrpcCode, Refusal};
 use crate::node::agent::{ContainerOf, Listening, Standalone};
@@ -47,12 +47,12 @@ pub(super) fn wanted(settings: &ContainerSettings) -> Result<Vec<Wanted>, String
 }
 
 /// The ports that a container exposes: by its settings, and by its image.
-fn exposed(context: &Context, of: &ContainerOf<'_>) -> BTreeSet<(u32, PortProtocol)> {
+fn exposed(context: &Context, of: &ContainerOf<'_>) -> FlatSet<(u32, PortProtocol)> {
     let keys = of
         .standalone
         .iter()
         .flat_map(|it| it.settings.config.exposed_ports.keys());
-    let mut ports: BTreeSet<_> = keys.filter_map(|key| parse_port_key(key)).collect();
+    let mut ports: FlatSet<_> = keys.filter_map(|key| parse_port_key(key)).collect();
     let mut image = TaskSpec::default();
     of.spec
         .container

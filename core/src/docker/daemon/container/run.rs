@@ -12,8 +12,7 @@ use crate::docker::daemon::service::complete_environment;
 use crate::docker::daemon::{ContainerProcess, Execution, Wait, container_shell, is_shell};
 use crate::manager::control::Refusal;
 use crate::node::agent::{container_id, script_of};
-use crate::shell::absolute;
-use crate::shell::{Files, Process};
+use crate::shell::{Files, Process, absolute};
 use crate::state::api::Input;
 use crate::swarm::Swarm;
 

@@ -4,7 +4,7 @@
 
 use std::net::Ipv4Addr;
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::ids::{NodeId, engine_id};
 use crate::docker::cli::network::check_ranges;
 use crate::docker::daemon::{NO_NODE, find};
@@ -80,7 +80,7 @@ fn built_in(context: &Context, at: NodeId, host: &str) -> [LocalNetwork; 4] {
             driver_options: options
                 .iter()
                 .map(|&(key, value)| (key.to_owned(), value.to_owned()))
-                .collect(),
+                .collect_tree(),
             ipam: ipam.into_iter().collect(),
             ..NetworkSpec::default()
         };
@@ -155,7 +155,7 @@ pub(super) fn endpoints(
             EndpointResource::new(it.name.clone(), it.id.clone(), it.address),
         )
     })
-    .collect()
+    .collect_tree()
 }
 
 /// The name of a local network that is not predefined, on the machine at which the current command runs.

@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use super::inspect::{finish, look_up};
 use super::{find, join, refuse_without_manager};
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::ids::{NetworkId, NodeId, engine_id};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::network::{
@@ -497,7 +497,7 @@ fn endpoints(
         &context.machine(at).hostname,
         &context.ids.text(network.id),
     );
-    tasks.chain(balancer).chain(standalone).collect()
+    tasks.chain(balancer).chain(standalone).collect_tree()
 }
 
 /// The id of a task's endpoint on a network.

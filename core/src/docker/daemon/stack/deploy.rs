@@ -10,7 +10,7 @@ use super::super::image::{Lookup, pin};
 use super::super::wait::Wait;
 use super::super::{Execution, find, join, network, refuse_without_manager};
 use super::{refused, services_of};
-use crate::base::collections::BTreeSet;
+use crate::base::collections::{BTreeSet, CollectTree as _};
 use crate::base::ids::{NodeId, ServiceId};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::stack::StackDeploy;
@@ -128,7 +128,7 @@ impl StackDeployer<'_> {
         let names = config.services.iter();
         let names: BTreeSet<String> = names
             .map(|service| scoped(self.stack, &service.name))
-            .collect();
+            .collect_tree();
         let gone: Vec<_> = services_of(self.context, self.stack)
             .into_iter()
             .filter(|service| !names.contains(service.name()))

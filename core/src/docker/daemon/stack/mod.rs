@@ -10,12 +10,11 @@ use std::sync::Arc;
 
 use super::tasks::{TaskFilters, task_row};
 use super::{Continuation, Execution, join, network, refuse_without_manager, service};
-use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::network::NetworkRm;
-use crate::docker::cli::print::natural;
-use crate::docker::cli::print::{self, StackRow};
+use crate::docker::cli::print::{self, StackRow, natural};
 use crate::docker::cli::stack::{LABEL_NAMESPACE, StackCommand, StackPs, StackServices};
 use crate::docker::compose::{self, Purpose, StackError};
 use crate::manager::control::{self, DataObject};
@@ -49,7 +48,7 @@ pub(super) fn run(context: &mut Context, at: NodeId, command: &StackCommand) -> 
     match command {
         StackCommand::Config(_) | StackCommand::Deploy(_) => CommandOutput::default().into(),
         StackCommand::Ls { format } => {
-            let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
+            let mut counts: FlatMap<&str, u64> = FlatMap::new();
             for service in context.store.services() {
                 let name = service.spec.annotations.labels.get(LABEL_NAMESPACE);
                 if let Some(name) = name {

@@ -10,8 +10,7 @@ use crate::base::ids::{NodeId, VolumeId};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::print::{self, AnyVolume, Format};
 use crate::docker::cli::volume::{ClusterVolume, VolumeCreate};
-use crate::manager::control;
-use crate::manager::csi;
+use crate::manager::{control, csi};
 use crate::state::context::Context;
 use crate::state::model::{
     Annotations, Meta, Volume, VolumeAccess, VolumeAvailability, VolumeScope, VolumeSharing,

@@ -5,7 +5,7 @@
 //! complete.
 
 use super::{BAR_COUNT_MAX, is_known, lowest, up_to_date_tasks};
-use crate::base::collections::BTreeSet;
+use crate::base::collections::{BTreeSet, CollectTree as _};
 use crate::base::ids::NodeId;
 use crate::docker::cli::print::{ProgressMessage, Screen};
 use crate::state::context::Context;
@@ -73,7 +73,7 @@ impl JobProgress {
                 let tasks = of_iteration(current.unwrap_or_default());
                 let nodes = self.nodes.get_or_insert_with(|| {
                     let tasks = of_iteration(current.unwrap_or_default());
-                    tasks.filter_map(|task| task.node_id).collect()
+                    tasks.filter_map(|task| task.node_id).collect_tree()
                 });
                 show_global(context, tasks, nodes, screen)
             }

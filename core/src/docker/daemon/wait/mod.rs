@@ -21,7 +21,7 @@ use roots::RootRotation;
 use super::container::attach::Attached;
 use super::events::EventWatch;
 use super::logs::Follow;
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::docker::cli::CommandOutput;
@@ -505,8 +505,8 @@ fn lowest<'t, P: Ord, K: Ord>(
     tasks: impl Iterator<Item = &'t Task>,
     place: impl Fn(&Task) -> P,
     key: impl Fn(&Task) -> K,
-) -> BTreeMap<P, &'t Task> {
-    let mut chosen: BTreeMap<P, &Task> = BTreeMap::new();
+) -> FlatMap<P, &'t Task> {
+    let mut chosen: FlatMap<P, &Task> = FlatMap::new();
     for task in tasks {
         let best = chosen.entry(place(task)).or_insert(task);
         if key(task) < key(best) {

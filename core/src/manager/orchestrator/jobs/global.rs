@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::{iteration, raise_desired_state, restart_tasks};
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::ids::{NodeId, TaskId};
 use crate::manager::orchestrator::restart::RestartSupervisor;
 use crate::manager::orchestrator::task::{
@@ -50,7 +50,7 @@ fn matching_nodes(context: &Context, service: &Service) -> Nodes {
 pub fn reconcile(context: &mut Context, restart: &mut RestartSupervisor, service: &Service) {
     let nodes = matching_nodes(context, service);
     let iteration = iteration(service);
-    let mut task_of_node: BTreeMap<NodeId, (TaskId, TaskState)> = BTreeMap::new();
+    let mut task_of_node: FlatMap<NodeId, (TaskId, TaskState)> = FlatMap::new();
     let (mut failed, mut outdated) = (Vec::new(), Vec::new());
     for task in context.store.tasks_of_global_job(service.id, iteration) {
         match task.job_iteration {

@@ -16,7 +16,7 @@ pub mod replicated;
 use super::restart::RestartSupervisor;
 use super::service::remove_tasks_of_service;
 use super::task_init::check_tasks;
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::ids::{ServiceId, TaskId};
 use crate::state::context::Context;
 use crate::state::model::{JobIteration, Service, ServiceMode, TaskState, Version};
@@ -28,7 +28,7 @@ pub struct JobsOrchestrator {
     /// Replaces tasks that failed.
     pub restart: RestartSupervisor,
     /// Replicated jobs that needed no changes at their last reconciliation, with its inputs.
-    settled: BTreeMap<ServiceId, Basis>,
+    settled: FlatMap<ServiceId, Basis>,
 }
 
 /// The inputs of a reconciliation: while they are unchanged, so is its result.

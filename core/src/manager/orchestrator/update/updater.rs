@@ -7,7 +7,7 @@ use super::UpdaterState;
 use super::order::{SlotOrder, hand_out_order};
 use super::status::{self, Consequence};
 use super::worker::{self, Worker};
-use crate::base::collections::{BTreeMap, BTreeSet, VecDeque};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, VecDeque};
 use crate::base::ids::{ServiceId, TaskId};
 use crate::base::kernel::{EventQueue, Timer};
 use crate::base::time::{SECOND, SimTime};
@@ -115,7 +115,7 @@ impl Updater {
             queue: dirty.into(),
             workers: vec![Worker::Idle; worker_count],
             busy_count: 0,
-            due: (0..worker_count).collect(),
+            due: (0..worker_count).collect_tree(),
             waiting: BTreeMap::new(),
             created: BTreeMap::new(),
             failure_count: 0,

@@ -5,7 +5,7 @@
 //! show where the loop stands.
 
 use super::{EntryKind, TimelineEntry};
-use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _, VecDeque};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _, VecDeque};
 use crate::base::ids::{ID_LENGTH, ServiceId};
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
@@ -37,7 +37,7 @@ type Held = (TimelineEntry, Repeat, Vec<String>);
 #[derive(Clone, Debug, Default)]
 pub(super) struct Fold {
     /// For each slot, how often its tasks have ended with each error; and whether the last end was a repeat.
-    slots: BTreeMap<(ServiceId, SlotKey), (BTreeMap<String, u64>, bool)>,
+    slots: FlatMap<(ServiceId, SlotKey), (FlatMap<String, u64>, bool)>,
     held: VecDeque<Held>,
     /// The number of dropped lines, with the times of the first and the last.
     dropped: Option<(u64, SimTime, SimTime)>,
@@ -49,7 +49,7 @@ pub(super) struct Fold {
 struct FoldedCount {
     what: Message,
     kind: EntryKind,
-    tasks: BTreeSet<String>,
+    tasks: FlatSet<String>,
     times: u64,
 }
 

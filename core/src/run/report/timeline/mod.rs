@@ -13,7 +13,7 @@ use std::borrow::Cow;
 use std::fmt::Write as _;
 
 use super::traffic::Spell;
-use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::docker::cli::print::natural;
@@ -186,11 +186,11 @@ pub struct TimelineBuilder<'s> {
     steps_noted: usize,
     lines: Vec<TimelineEntry>,
     /// Managers whose campaign has been reported since the last leader was elected.
-    campaigning: BTreeSet<NodeId>,
+    campaigning: FlatSet<NodeId>,
     /// Events that can still be merged with later ones.
     pending: Vec<Pending>,
     /// Periods of failing requests that are not over, by client number.
-    failing: BTreeMap<u32, Spell>,
+    failing: FlatMap<u32, Spell>,
     /// The time of the last record.
     now: SimTime,
     /// Present if restart loops are folded.
@@ -207,9 +207,9 @@ impl<'s> TimelineBuilder<'s> {
             names: ObjectNames::default(),
             steps_noted: 0,
             lines: Vec::new(),
-            campaigning: BTreeSet::new(),
+            campaigning: FlatSet::new(),
             pending: Vec::new(),
-            failing: BTreeMap::new(),
+            failing: FlatMap::new(),
             now: SimTime::ZERO,
             fold: None,
             swarm: None,
@@ -503,7 +503,7 @@ impl<'s> TimelineBuilder<'s> {
             Delta::Created(_) if at == SimTime::ZERO => {}
             Delta::Created(_) => self.push_message(at, EntryKind::Change, event::node_joined(name)),
             Delta::Deleted(_) => {
-                self.push_message(at, EntryKind::Trouble, event::node_removed(name))
+                self.push_message(at, EntryKind::Trouble, event::node_removed(name));
             }
             Delta::Updated { old, new } => {
                 if old.spec.availability != new.spec.availability {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::ids::{NodeId, ServiceId};
 use crate::state::context::{Record, RecordKind};
 use crate::state::model::{Node, Service, Task};
@@ -11,8 +11,8 @@ use crate::state::store::{Change, Delta, Store};
 /// The names of services and nodes, including removed ones.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ObjectNames {
-    services: BTreeMap<ServiceId, Arc<Service>>,
-    nodes: BTreeMap<NodeId, Arc<Node>>,
+    services: FlatMap<ServiceId, Arc<Service>>,
+    nodes: FlatMap<NodeId, Arc<Node>>,
 }
 
 impl ObjectNames {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::BTreeSet;
+use crate::base::collections::{BTreeSet, CollectTree as _};
 use crate::base::units::{Bytes, Cpus, Duration};
 use crate::node::agent::HealthState;
 use crate::run::scenario::{
@@ -118,7 +118,7 @@ fn look_at_properties(
         };
         let seen: BTreeSet<String> = running
             .map(|task| name(&task.spec.container.image))
-            .collect();
+            .collect_tree();
         let seen: Vec<String> = seen.into_iter().collect();
         report.text("image", seen == [name(image)], &seen.join(" "));
     }

@@ -1,6 +1,7 @@
 //! Faults: crashes, partitions, slow links and other actions on machines and the network.
 
 use super::Stage;
+use crate::base::collections::CollectTree as _;
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::units::Duration;
 use crate::node::agent::EngineEnd;
@@ -200,7 +201,10 @@ impl Stage {
     }
 
     fn partition(&mut self, names: &[String], one_way: bool) {
-        let nodes = names.iter().flat_map(|name| self.hosts_of(name)).collect();
+        let nodes = names
+            .iter()
+            .flat_map(|name| self.hosts_of(name))
+            .collect_tree();
         let partition = Partition {
             from: nodes,
             to: None,

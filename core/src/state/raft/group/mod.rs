@@ -14,7 +14,7 @@ use super::member::{Member, Role};
 use super::message::{Envelope, RaftMessage};
 use super::ticks::Ticks;
 use super::{ELECTION_TICKS, Index, MemberId, Surroundings, TICK_NS, Term};
-use crate::base::collections::{BTreeMap, BTreeSet, FlatMap, FlatSet, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::base::kernel::Timer;
 use crate::base::time::SimTime;
@@ -116,11 +116,11 @@ pub struct Group {
     told: FlatSet<MemberId>,
     member_count: u32,
     /// Broken connections.
-    pub(super) broken: BTreeMap<(MemberId, MemberId), BrokenConnection>,
+    pub(super) broken: FlatMap<(MemberId, MemberId), BrokenConnection>,
     /// The member whose view of the others is queried, if not the leader.
     pub(super) asked: Option<MemberId>,
     /// Connections over which nothing has been received yet.
-    fresh: BTreeSet<(MemberId, MemberId)>,
+    fresh: FlatSet<(MemberId, MemberId)>,
     /// Nodes whose manager is stopping in order to start a new cluster.
     stopping: FlatSet<NodeId>,
     news: Vec<RaftNews>,

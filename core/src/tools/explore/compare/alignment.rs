@@ -7,7 +7,7 @@
 
 use super::reason::DivergedTask;
 use super::{Both, Parting, WhichRun};
-use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _, VecDeque};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, StableSort as _, VecDeque};
 use crate::base::ids::{ID_LENGTH, TaskId};
 use crate::base::time::{MILLISECOND, SimTime};
 use crate::docker::cli::print::natural;
@@ -196,7 +196,7 @@ impl Alignment {
         scenarios: &Both<&Scenario>,
     ) -> FoundDifferences {
         let lone = std::mem::take(&mut self.open);
-        let own_lines: BTreeSet<String> = lone.keys().filter_map(EventSubject::line).collect();
+        let own_lines: BTreeSet<String> = lone.keys().filter_map(EventSubject::line).collect_tree();
         let waiting = self.seen.as_ref().map(Seen::waiting);
         let mut done = Vec::new();
         for (subject, mut sequence) in lone {
@@ -438,7 +438,7 @@ impl Seen {
         let tasks = self.tasks.iter().filter(|(_, known)| known.waits);
         tasks
             .map(|(&id, known)| (known.member.clone(), id))
-            .collect()
+            .collect_tree()
     }
 
     /// The events of a record that are compared.

@@ -8,7 +8,7 @@ use std::fmt::{self, Write as _};
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-use crate::base::collections::{BTreeMap, VecDeque};
+use crate::base::collections::{FlatMap, StableSort as _, VecDeque};
 use crate::base::time::{SimTime, format_duration};
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
@@ -186,7 +186,7 @@ impl Changes {
     }
 
     fn nodes(&mut self, a: &[NodeSetup], b: &[NodeSetup]) {
-        let by_name = |nodes| -> BTreeMap<&str, &NodeSetup> {
+        let by_name = |nodes| -> FlatMap<&str, &NodeSetup> {
             let nodes: &[NodeSetup] = nodes;
             nodes
                 .iter()
@@ -194,7 +194,7 @@ impl Changes {
                 .collect()
         };
         let (old, new) = (by_name(a), by_name(b));
-        let without = |all: &[NodeSetup], others: &BTreeMap<&str, &NodeSetup>| -> Vec<String> {
+        let without = |all: &[NodeSetup], others: &FlatMap<&str, &NodeSetup>| -> Vec<String> {
             let own = all.iter().map(|node| &node.name);
             own.filter(|name| !others.contains_key(name.as_str()))
                 .cloned()
@@ -220,12 +220,12 @@ impl Changes {
 
     fn steps(&mut self, a: &[StepText], b: &[StepText]) {
         let removed = beyond(a, b);
-        let mut by_words: BTreeMap<&str, VecDeque<&StepText>> = BTreeMap::new();
+        let mut by_words: FlatMap<&str, VecDeque<&StepText>> = FlatMap::new();
         for step in beyond(b, a) {
             by_words.entry(&step.1).or_default().push_back(step);
         }
         // The same step at another moment.
-        let mut moved: BTreeMap<i128, Vec<(&StepText, &StepText)>> = BTreeMap::new();
+        let mut moved: FlatMap<i128, Vec<(&StepText, &StepText)>> = FlatMap::new();
         let mut gone = Vec::new();
         for step in removed {
             let same = by_words.get_mut(step.1.as_str());
@@ -238,7 +238,7 @@ impl Changes {
             }
         }
         let mut new: Vec<&StepText> = by_words.into_values().flatten().collect();
-        new.sort_by_key(|step| step.0);
+        new.order_by_key(|step| step.0);
         // Another command at the same moment.
         for step in gone {
             let near = new.iter().position(|other| other.0 == step.0);
@@ -271,7 +271,7 @@ impl Changes {
 
 /// The steps of `all` that `others` lacks, or has less often.
 fn beyond<'d>(all: &'d [StepText], others: &[StepText]) -> Vec<&'d StepText> {
-    let mut counts: BTreeMap<&StepText, usize> = BTreeMap::new();
+    let mut counts: FlatMap<&StepText, usize> = FlatMap::new();
     for other in others {
         *counts.entry(other).or_default() += 1;
     }

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::{Both, FinishedRun};
-use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::{SECOND, briefly};
 use crate::base::units::Duration;
 use crate::docker::cli::print::natural;
@@ -74,12 +74,12 @@ pub(super) fn compare(ends: &Both<FinishedRun>) -> (Vec<Difference>, Vec<String>
 }
 
 /// The running tasks of each service, by node.
-type Places = BTreeMap<String, BTreeMap<String, u64>>;
+type Places = FlatMap<String, FlatMap<String, u64>>;
 
 fn places(simulation: &Simulation) -> Places {
     let store = &simulation.swarm().kernel.store;
     let services = store.services().map(|service| {
-        let mut nodes: BTreeMap<String, u64> = BTreeMap::new();
+        let mut nodes: FlatMap<String, u64> = FlatMap::new();
         let tasks = store.tasks_of_service(service.id);
         for task in tasks.filter(|task| task.status.state == TaskState::Running) {
             let node = task.node_id.filter(|_| task.is_wanted());
@@ -131,7 +131,7 @@ impl DifferenceRows {
 
     fn service(&mut self, name: &str, places: &Both<Places>, outcomes: &Both<&Outcome>) {
         let nodes = places.as_ref().map(|places| places.get(name));
-        let count = |nodes: Option<&BTreeMap<String, u64>>| match nodes {
+        let count = |nodes: Option<&FlatMap<String, u64>>| match nodes {
             Some(nodes) => message::value(&nodes.values().sum::<u64>().to_string()),
             None => nothing(),
         };
@@ -192,10 +192,10 @@ impl DifferenceRows {
 
     /// Adds the expectations that fail in only one run. A scenario may have the same one several times.
     fn expectations(&mut self, outcomes: &Both<&Outcome>) {
-        let mut judged: BTreeMap<(&str, usize), Both<Option<&Judgement>>> = BTreeMap::new();
+        let mut judged: FlatMap<(&str, usize), Both<Option<&Judgement>>> = FlatMap::new();
         let mut order = Vec::new();
         for (is_first, outcome) in [(true, outcomes.a), (false, outcomes.b)] {
-            let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+            let mut counts: FlatMap<&str, usize> = FlatMap::new();
             for one in &outcome.expectations {
                 let count = counts.entry(&one.claim).or_default();
                 let key = (one.claim.as_str(), *count);
@@ -257,7 +257,7 @@ impl DifferenceRows {
 }
 
 /// The nodes whose number of tasks differs from the other run: `worker1 2, worker3 1`.
-fn elsewhere(own: Option<&BTreeMap<String, u64>>, other: Option<&BTreeMap<String, u64>>) -> String {
+fn elsewhere(own: Option<&FlatMap<String, u64>>, other: Option<&FlatMap<String, u64>>) -> String {
     let own = own.into_iter().flatten();
     let moved = own.filter(|(node, count)| {
         let there = other.and_then(|other| other.get(*node));

@@ -36,7 +36,8 @@ pub struct SweepPlayer(Option<(usize, Scenario, Prepared)>);
 pub struct SweepRecord<'r> {
     #[serde(flatten)]
     header: Header,
-    /// `batch` without the version of swarmlab.
+    /// `batch` without the version of swarmlab. Version 0.1.0 did not write it.
+    #[serde(default, skip_serializing_if = "str::is_empty")]
     job: &'r str,
     /// The values of the parameters, by name.
     values: Map<String, Value>,

@@ -118,7 +118,7 @@ impl Summary {
 
 /// Each mistake once, in order of appearance, with the number of runs that have it.
 pub fn mistakes(runs: &[Summary]) -> Vec<(&Mistake, usize)> {
-    let mut indexes = crate::base::collections::BTreeMap::new();
+    let mut indexes = crate::base::collections::FlatMap::new();
     let mut counts = Vec::new();
     for mistake in runs.iter().flat_map(|run| &run.mistakes) {
         let index = *indexes.entry(mistake).or_insert_with(|| {

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use super::measure::{Measure, MeasuredValue, Metric, seconds};
 use super::verdict::shown;
 use super::{Summary, Sweep};
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::docker::cli::print::TextTable;
 use crate::run::report::document::wrap;
 
@@ -231,7 +231,7 @@ impl Sweep {
 }
 
 /// The expectations that fail somewhere, by line.
-fn failing(played: &[Summary]) -> BTreeMap<u32, &str> {
+fn failing(played: &[Summary]) -> FlatMap<u32, &str> {
     let failed = played.iter().flat_map(|run| &run.failed);
     failed
         .map(|(line, claim)| (*line, claim.as_str()))
@@ -239,7 +239,7 @@ fn failing(played: &[Summary]) -> BTreeMap<u32, &str> {
 }
 
 /// A column for each failing expectation, or one for all if there are many.
-fn failures(failing: &BTreeMap<u32, &str>, variants: &[&[Summary]]) -> Vec<Column> {
+fn failures(failing: &FlatMap<u32, &str>, variants: &[&[Summary]]) -> Vec<Column> {
     let count = |runs: &[Summary], line: u32| {
         let fails = |run: &&Summary| run.failed.iter().any(|(own, _)| *own == line);
         runs.iter().filter(fails).count()

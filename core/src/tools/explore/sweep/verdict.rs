@@ -1,7 +1,7 @@
 //! The sentence that says for which parameter values all expectations hold.
 
 use super::{Summary, Sweep, Variation};
-use crate::base::collections::BTreeSet;
+use crate::base::collections::FlatSet;
 
 impl Sweep {
     /// `Both expectations hold for REPLICAS 2 to 4.`; nothing if nothing is expected.
@@ -48,7 +48,7 @@ fn described(variations: &[Variation], is_meant: &[bool]) -> Vec<String> {
     let parts = is_meant.chunks(is_meant.len() / first.values.len());
     let parts: Vec<Vec<String>> = parts.map(|part| described(others, part)).collect();
     let mut lines = Vec::new();
-    let mut seen = BTreeSet::new();
+    let mut seen = FlatSet::new();
     for part in &parts {
         if !seen.insert(part) {
             continue;

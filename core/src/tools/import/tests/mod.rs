@@ -106,7 +106,7 @@ fn inspected(scenario: &Scenario, simulation: &Simulation) -> Vec<String> {
             match &record.what {
                 crate::state::context::RecordKind::Output { text: more, .. } => text += more,
                 crate::state::context::RecordKind::Exit { code, .. } => {
-                    assert_eq!(*code, 0, "{line}: {text}")
+                    assert_eq!(*code, 0, "{line}: {text}");
                 }
                 _ => {}
             }
