@@ -121,12 +121,12 @@ fn wrong_parts_are_refused_and_left_alone() {
     }
     expect![[r#"
         swarmlab: missing 3 of 6 runs (1, 3, 5): name the file of every shard, and finish interrupted ones with --resume
-        swarmlab: other:1: this run is from another batch than 1:1: the scenario, its files, the options or the version of swarmlab differ
+        swarmlab: other:1: this run is from another batch than 1:1: the scenario, its files or the options differ
         swarmlab: edited:1: run 0 differs from the same run at 1:1: a file was changed, or different builds of swarmlab wrote them
         swarmlab: torn:1: expected a run as `sweep` and `check` write it with --format jsonl: EOF while parsing a string at column 20
         swarmlab: there are no runs to merge
         swarmlab: 1:2: expected run 1, found run 2: resume with the shard that wrote the file, or put all shards together with `swarmlab merge`
-        swarmlab: 1:1: this run is from another batch: the scenario, its files, the options or the version of swarmlab differ
+        swarmlab: 1:1: this run is from another batch: the scenario, its files or the options differ
         swarmlab: notes:1: expected a run as `sweep` and `check` write it with --format jsonl: expected ident at column 2
         swarmlab: locked: another process is writing this file: give each shard its own
         swarmlab: .: only a regular file can be resumed

@@ -10,6 +10,7 @@ fn planned(workers: usize, heartbeat: &str, mode: &str) -> DeploymentPlan {
 steps: [{{at: 0s, run: docker swarm update --dispatcher-heartbeat {heartbeat}}}]
 files:
   s.yml: |
+    networks: {{default: {{ipam: {{config: [{{subnet: 10.9.0.0/16}}]}}}}}}
     services:
       web:
         image: app
