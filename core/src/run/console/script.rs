@@ -155,8 +155,10 @@ impl Console {
                 return self.type_call(&node, call, &call.words, &shell_changes(&from, &to));
             }
         };
+        let exit_code = u8::from(std::mem::take(&mut self.state.has_missed_goal));
+        let printed = |text| CommandOutput::printed(text).with_exit_code(exit_code);
         (
-            said.map_or_else(CommandOutput::refused, CommandOutput::printed),
+            said.map_or_else(CommandOutput::refused, printed),
             String::new(),
         )
     }

@@ -91,6 +91,8 @@ pub(crate) struct ConsoleState {
     pub(super) shells: FlatMap<String, Shell>,
     /// Whether Ctrl-C has stopped something since this was last cleared.
     pub(super) was_interrupted: bool,
+    /// Whether `run until converged` has ended without convergence since this was last cleared.
+    pub(super) has_missed_goal: bool,
 }
 
 impl ConsoleState {
@@ -108,6 +110,7 @@ impl ConsoleState {
             brought: Arc::default(),
             shells: FlatMap::new(),
             was_interrupted: false,
+            has_missed_goal: false,
         })
     }
 
@@ -386,6 +389,7 @@ impl ConsoleState {
         match goal {
             "converged" => {
                 let (is_converged, reason) = self.run_to_convergence();
+                self.has_missed_goal = !is_converged;
                 let mut text = self.new_events();
                 text.push_str(match (is_converged, reason) {
                     (true, _) => "converged\n",

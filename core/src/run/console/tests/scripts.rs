@@ -76,6 +76,41 @@ fn what_would_never_end_is_stopped() {
     check(
         "while true; do tick 1ms; done\nwatch seed\n{ save a; seed; }\nwait 30s\n\
          freeze worker1\n@worker1 docker ps\ntick 1s",
-        &expect![[""]],
+        &expect![[r#"
+            [0s] manager1$ while true; do tick 1ms; done
+            sh: stopped: more than 10000 calls or 1000000 events in one line
+            [1]
+            [10s] manager1$ watch seed
+            1
+            (Ctrl-C after 10s: it goes on)
+            [130]
+            [20s] manager1$ { save a; seed; }
+            sh: `save`, `load` and `quit` have to be the last call of a line
+            [1]
+            [20s] manager1$ wait 30s
+            wait: `30s` is not a process ID; `sleep` lets time pass
+            [2]
+            [20s] manager1$ freeze worker1
+              20.001s  ! the engine of worker1 is frozen
+            [20.001s] manager1$ @worker1 docker ps
+            (Ctrl-C: nothing more would happen by itself)
+            [130]
+            [29.987s] manager1$ tick 1s
+              29.936s  ! node worker1 is down: heartbeat failure
+        "#]],
     );
+}
+
+#[test]
+fn a_wait_that_does_not_converge_fails() {
+    let mut console = console();
+    console.type_line("docker service create -d --constraint node.hostname==worker1 app");
+    assert_eq!(console.type_line("run until converged").exit_code, 0);
+    assert_eq!(
+        console
+            .type_line("crash worker1; run until converged")
+            .exit_code,
+        1
+    );
+    assert_eq!(console.type_line("status").exit_code, 0);
 }
