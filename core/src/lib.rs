@@ -33,15 +33,15 @@ pub use base::{escape, time, units};
 #[doc(hidden)]
 pub use base::{ids, rng};
 #[cfg(feature = "schema")]
-pub use compat::paths::page;
+pub use compat::page;
 #[cfg(feature = "proptest")]
-pub use compat::paths::strategies;
+pub use compat::strategies;
 #[doc(hidden)]
-pub use compat::paths::{
+pub use compat::{
     agent, api, client, collections, console, control, engine, mesh, network, raft, stack, tally,
     terminal, traffic, yaml,
 };
-pub use compat::paths::{
+pub use compat::{
     context, course, diagnostic, explore, import, kernel, maintenance, message, model, plan,
     report, scenario, scheduler, sizing, store,
 };

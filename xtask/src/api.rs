@@ -62,7 +62,7 @@ pub fn check() -> anyhow::Result<String> {
         let breaks = compare::breaks(&released, &current, &changelog);
         anyhow::ensure!(
             breaks.is_empty(),
-            "{}\nThe API of {release} has to stay. Aliases belong in core/src/compat.",
+            "{}\nThe API of {release} has to stay. Aliases belong in core/src/compat.rs.",
             breaks.join("\n")
         );
         notes.push(format!("{} items of {release}", released.items.len()));

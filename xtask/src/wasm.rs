@@ -3,6 +3,10 @@
 //! Runs must not depend on the machine, so both have to produce the same fingerprints. That the
 //! core reads no clock and no entropy is verified on the module itself: WebAssembly can only access
 //! its imports, and their list is checked.
+//!
+//! The module is built in two files. `visit.mjs` records what a first visit needs, `split` puts those
+//! functions and their constants into the first file, and `order` puts similar functions side by side,
+//! which compresses better.
 
 mod constants;
 mod order;

@@ -16,4 +16,4 @@ pub(crate) mod net_tools;
 pub mod server;
 pub(crate) mod wait_step;
 
-pub use crate::compat::paths::in_docker::*;
+pub use crate::compat::in_docker::*;

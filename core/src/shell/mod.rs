@@ -33,7 +33,7 @@ pub use programs::{Outside, PROGRAMS, Program, find, not_found};
 pub use state::Shell;
 pub use words::{is_script, quoted, split};
 
-pub use crate::compat::paths::in_shell::*;
+pub use crate::compat::in_shell::*;
 
 /// The exit code after Ctrl-C: 128 and the number of the signal.
 pub(crate) const INTERRUPTED: u8 = 130;

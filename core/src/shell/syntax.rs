@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-pub use crate::compat::paths::in_shell_syntax::*;
+pub use crate::compat::in_shell_syntax::*;
 
 /// A list of commands: a typed line, the body of a loop, a whole file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -7,7 +7,9 @@
 //!
 //! The leader's components are one value built from the store; a leader election replaces it
 //! (`managers`). `write_lock` decides when they may write, `sessions` through which manager agents
-//! reach them.
+//! reach them. `adoption` lets a swarm start with tasks that run already. `planes` holds the control
+//! planes of further swarms, of which one is entered at a time, and `split` moves nodes between the halves
+//! of a split swarm.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`.
 

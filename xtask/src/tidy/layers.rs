@@ -70,9 +70,7 @@ impl Layers {
         }
         let is_allowed = |import: &Import| match &import.path[..] {
             // A module whose public path is its own has to export its aliases itself.
-            [folder, _, aliases, _] if folder == COMPAT => {
-                *aliases == format!("in_{}", own.join("_"))
-            }
+            [folder, aliases, _] if folder == COMPAT => *aliases == format!("in_{}", own.join("_")),
             [folder, module, ..] if folder == own[0] => {
                 own_position.is_none_or(|own| position(module).is_some_and(|used| used <= own))
             }
@@ -225,16 +223,8 @@ mod tests {
             ),
             ("node/agent.rs", "//! See [`crate::swarm`].", 0),
             ("node/agent/tests.rs", "use crate::swarm::Swarm;", 0),
-            (
-                "shell/mod.rs",
-                "pub use crate::compat::paths::in_shell::*;",
-                0,
-            ),
-            (
-                "shell/line.rs",
-                "use crate::compat::paths::kernel::What;",
-                1,
-            ),
+            ("shell/mod.rs", "pub use crate::compat::in_shell::*;", 0),
+            ("shell/line.rs", "use crate::compat::kernel::What;", 1),
             ("cellar.rs", "", 1),
         ];
         for (name, text, expected) in cases {

@@ -2,12 +2,8 @@
 
 use std::collections::BTreeMap;
 
-/// Folders whose types have given names: those of Docker's JSON and of the standard library, and aliases.
-const NAMED_ELSEWHERE: [&str; 3] = [
-    "core/src/base/collections/",
-    "core/src/compat/",
-    "core/src/state/api/",
-];
+/// Folders whose types have given names: those of Docker's JSON and of the standard library.
+const NAMED_ELSEWHERE: [&str; 2] = ["core/src/base/collections/", "core/src/state/api/"];
 /// Names with several definitions for one meaning.
 const SHARED: [&str; 4] = [
     // The error of its module, as in `io::Error`.

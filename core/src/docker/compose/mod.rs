@@ -1,7 +1,7 @@
 //! Stack files: compose 3.x as `docker stack` reads it.
 //!
 //! Upstream: docker/cli `cli/compose`. All of this happens in the client: [`load`] reads the files of the
-//! [`Client`](crate::shell::HostShells) into a [`StackConfig`]; [`networks`], [`secrets`], [`configs`] and
+//! [host](crate::shell::HostShells) into a [`StackConfig`]; [`networks`], [`secrets`], [`configs`] and
 //! [`service`] convert that to specs. [`crate::docker::daemon`] deploys them.
 //!
 //! A file is decoded (`input`) and parsed (`parse`), and stays a tree of values with their locations

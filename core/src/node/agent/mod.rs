@@ -2,8 +2,11 @@
 //!
 //! Upstream: `agent/worker.go`, and Docker's executor. `task_manager` moves a task through its
 //! states, `controller` does the engine's work, `container` holds the state of a container,
-//! `health` and `registry` compute when its health changes and which images exist, `timing` says
+//! `health` computes when its health changes, `pull` gets images, and `timing` says
 //! how long operations take.
+//!
+//! How a process ends and when its health changes is known when it starts, so probes and output are not
+//! events. `standalone` holds the containers without a service.
 
 mod command_line;
 mod container;

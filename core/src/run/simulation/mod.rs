@@ -2,6 +2,11 @@
 //!
 //! This is the entry point for the command line, the browser and tests. A simulation can run event
 //! by event, seek to any moment, fork, execute commands at any time, and explain placements.
+//!
+//! A `Stage` is a swarm with a scenario, and a simulation is the history of a stage. `machines` knows
+//! which node each machine is, and `membership` runs the commands that change that. `lines` records
+//! which commands failed and why. `ask` runs a command on a copy, so that expectations see what it
+//! would print. `prepared` holds what forks and seeds share.
 
 mod ask;
 mod convergence;

@@ -3,6 +3,8 @@
 //! Upstream: `ca/config.go` (join tokens), `ca/certificates.go` (root certificates),
 //! `manager/encryption/encryption.go` (unlock keys). The store only holds numbers for secrets and
 //! certificates; their texts are computed from the seed on demand, like those of IDs.
+//!
+//! Renewals of certificates have no visible effect, so they are computed (`expiry`), not simulated.
 
 mod expiry;
 mod root;

@@ -2,6 +2,9 @@
 //! the dispatcher.
 //!
 //! [`crate::node::agent`] implements the behaviour.
+//!
+//! `checks` is what an engine refuses, as pure functions. `ports`, `image_store` and `host` keep the
+//! ports, images and bridge networks of each machine.
 
 mod checks;
 mod host;

@@ -3,6 +3,9 @@
 //! The modules list the runs and evaluate their outcomes
 //! ([`Outcome`](crate::run::report::outcome::Outcome)). Each run depends on its scenario only, so callers can
 //! run them in parallel; the core has no threads.
+//!
+//! `check` injects faults, `sweep` varies parameters, `compare` finds where two runs diverge. `batch`
+//! numbers the runs, writes and reads their records, and merges shards.
 
 pub(crate) mod batch;
 mod cases;

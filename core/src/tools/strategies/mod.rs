@@ -1,43 +1,6 @@
 //! Random clusters, services, scenes and plans for property tests.
 //!
-//! Requires the feature `proptest`. Inputs come in three sizes: a single [`node`] or [`service`]; a
-//! [`Scene`], the state at one moment (a cluster, placed tasks, waiting tasks); and a [`Plan`], a
-//! sequence of steps (services are created, scaled and removed, nodes fail and recover). All of
-//! them are plain data with a readable `Debug` output, and shrink well.
-//!
-//! # Writing a property test
-//!
-//! Enable the feature in `Cargo.toml`:
-//!
-//! ```toml
-//! [dev-dependencies]
-//! proptest = { version = "1", default-features = false, features = ["std"] }
-//! swarmlab-core = { version = "0.1", features = ["proptest"] }
-//! ```
-//!
-//! Then state in a test what should always hold:
-//!
-//! ```
-//! use proptest::prelude::*;
-//! use swarmlab_core::context::Settings;
-//! use swarmlab_core::model::TaskState;
-//! use swarmlab_core::strategies;
-//!
-//! proptest!(ProptestConfig::with_cases(16), |(plan in strategies::plan())| {
-//!     let swarm = strategies::run(&plan, Settings::default());
-//!     for task in swarm.kernel.store.tasks() {
-//!         prop_assert!(task.status.state != TaskState::Running || task.node_id.is_some());
-//!     }
-//! });
-//! ```
-//!
-//! [`operations`] generates operators' commands: updates with all settings, rollbacks, global
-//! services, jobs, and drains in between. [`Plan::play`] runs a plan with docker commands, and
-//! [`Plan::to_scenario`] writes it as a scenario that `swarmlab run` replays with the same
-//! fingerprint: include it in assertion messages to inspect a failing case.
-//!
-//! [`plan_with`] takes strategies for nodes and services, so you can fix the cluster, for example,
-//! and randomize only the rest.
+//! `guide.md` is the documentation of the public module.
 
 mod command;
 mod describe;

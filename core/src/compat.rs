@@ -1,5 +1,11 @@
-//! The public modules that have aliases. Each exports the module of today, and the names that it had in
-//! a release.
+//! All aliases: the names that released versions had for items that have moved or were renamed.
+//!
+//! The core itself uses none of them. `cargo xtask test --only api` checks that none is missing.
+//!
+//! A renamed type of 0.1.0 is a re-export, because a type alias cannot stand in for it in `use Enum::*`.
+//! Rust cannot deprecate a re-export; the other aliases warn.
+//!
+//! Each public module here exports the module of today, and the names that it had in a release.
 
 #![expect(deprecated, reason = "deprecated functions are exported here")]
 
@@ -219,10 +225,8 @@ pub mod kernel {
     };
     #[doc(hidden)]
     pub use crate::state::raft::Elections;
-    #[doc(hidden)]
     #[deprecated(note = "use `context::Context`")]
     pub type Kernel = Context;
-    #[doc(hidden)]
     #[deprecated(note = "use `context::Streams`")]
     pub type Streams = crate::state::context::Streams;
 }
@@ -396,7 +400,6 @@ pub mod scheduler {
             #[doc(hidden)]
             pub use crate::compat::functions::cpus;
             pub use crate::manager::scheduler::explain::remedy::*;
-            #[doc(hidden)]
             #[deprecated(note = "use `scheduler::filters::AnyChange`")]
             pub type Change = crate::manager::scheduler::filters::AnyChange;
         }
@@ -480,6 +483,8 @@ pub mod store {
 }
 
 /// Random clusters, services, scenes and plans for property tests.
+///
+#[doc = include_str!("tools/strategies/guide.md")]
 #[cfg(feature = "proptest")]
 pub mod strategies {
     pub use crate::tools::strategies::*;
@@ -523,4 +528,170 @@ pub mod traffic {
 pub mod yaml {
     pub use crate::base::yaml::YamlDocument as Document;
     pub use crate::base::yaml::*;
+}
+
+/// Functions of the first release that have moved or have become methods.
+mod functions {
+    #![expect(missing_docs, reason = "each note names the documented item")]
+
+    use std::net::Ipv4Addr;
+
+    use crate::base::ids::TaskId;
+    use crate::docker::cli::tree::CommandSpec;
+    use crate::docker::cli::{self, CommandOutput, DockerCommand};
+    use crate::manager::scheduler::filters::{Mismatch, resource};
+    use crate::node::mesh::{Asker, ConnectResult, Owner};
+    use crate::shell::{self, SyntaxError};
+    use crate::swarm::Swarm;
+
+    #[deprecated(note = "use `shell::quoted`")]
+    pub fn quoted(word: &str) -> String {
+        shell::quoted(word)
+    }
+
+    #[deprecated(note = "use `shell::split`")]
+    pub fn split(line: &str) -> Result<Vec<String>, SyntaxError> {
+        shell::split(line)
+    }
+
+    #[deprecated(note = "use `shell::split` and `docker::cli::parse`")]
+    pub fn parse_line(line: &str) -> Result<DockerCommand, CommandOutput> {
+        cli::parse(&shell::split(line).map_err(|error| CommandOutput::refused(error.to_string()))?)
+    }
+
+    #[deprecated(note = "use `CommandSpec::help`")]
+    pub fn help(path: &str, spec: &CommandSpec) -> String {
+        spec.help(path)
+    }
+
+    #[deprecated(note = "use `CommandSpec::usage_line`")]
+    pub fn usage_line(path: &str, spec: &CommandSpec) -> String {
+        spec.usage_line(path)
+    }
+
+    #[deprecated(note = "use `DataPlane::echo`")]
+    pub fn echo(swarm: &mut Swarm, asker: Asker, to: Owner) -> Option<u64> {
+        swarm.data_plane().echo(asker, to)
+    }
+
+    #[deprecated(note = "use `DataPlane::find`")]
+    pub fn find(swarm: &mut Swarm, asker: Asker, host: &str) -> Vec<(Ipv4Addr, Owner)> {
+        swarm.data_plane().find(asker, host)
+    }
+
+    #[deprecated(note = "use `DataPlane::knock`")]
+    pub fn knock(
+        swarm: &mut Swarm,
+        asker: Asker,
+        to: Owner,
+        port: u32,
+        silent: &mut Option<TaskId>,
+    ) -> ConnectResult {
+        swarm.data_plane().knock(asker, to, port, silent)
+    }
+
+    #[deprecated(note = "use `DataPlane::resolve`")]
+    pub fn resolve(swarm: &mut Swarm, asker: TaskId, name: &str) -> Option<Vec<Ipv4Addr>> {
+        swarm.data_plane().resolve(asker, name)
+    }
+
+    #[deprecated(note = "use `units::Cpus`")]
+    pub fn cpus(nano: i64) -> String {
+        resource::cpus(nano)
+    }
+
+    #[deprecated(note = "use `Mismatch::message`")]
+    pub fn describe(finding: &Mismatch) -> String {
+        finding.to_string()
+    }
+}
+
+/// Former methods, variants and traits.
+#[doc(hidden)]
+mod members {
+    use crate::base::ids::NodeId;
+    use crate::base::kernel::{History, World};
+    use crate::base::yaml::NodeRef;
+    use crate::docker::http::Request;
+    use crate::manager::dispatcher::Dispatcher;
+    use crate::manager::scheduler::explain::remedy::Remedy;
+    use crate::shell::syntax::ListOperator;
+    use crate::state::context::{Context, Event};
+    use crate::state::raft::{Entry, Group, Member, MemberId, Surroundings};
+
+    #[expect(non_upper_case_globals, reason = "they were variants")]
+    impl ListOperator {
+        #[deprecated(note = "use `And`")]
+        pub const IfWell: Self = Self::And;
+        #[deprecated(note = "use `Or`")]
+        pub const IfNot: Self = Self::Or;
+    }
+
+    impl<W: World> History<W> {
+        #[deprecated(note = "use `without_snapshots`")]
+        pub fn straight(world: W) -> Self {
+            Self::without_snapshots(world)
+        }
+    }
+
+    impl Request {
+        #[deprecated(note = "use `is_read_only`")]
+        pub fn is_question(&self) -> bool {
+            self.is_read_only()
+        }
+    }
+
+    impl Dispatcher {
+        #[deprecated(note = "use `on_orphan_timeout`")]
+        pub fn on_lost_for_good(&mut self, context: &mut Context, node: NodeId) {
+            self.on_orphan_timeout(context, node);
+        }
+    }
+
+    impl Group {
+        #[deprecated(note = "use `force_new_cluster`")]
+        pub fn begin_anew(&mut self, host: NodeId, around: &mut Surroundings<'_, Event>) {
+            self.force_new_cluster(host, around);
+        }
+    }
+
+    impl Member {
+        #[deprecated(note = "use `send_new_entries`")]
+        pub fn send_news(&mut self, follower: MemberId) {
+            self.send_new_entries(follower);
+        }
+
+        #[deprecated(note = "use `note_in_sync`")]
+        pub fn note_in_step(&mut self, follower: MemberId) {
+            self.note_in_sync(follower);
+        }
+
+        #[deprecated(note = "use `lose_sync`")]
+        pub fn lose_step(&mut self, follower: MemberId) {
+            self.lose_sync(follower);
+        }
+
+        #[deprecated(note = "use `has_messages`")]
+        pub fn has_mail(&self) -> bool {
+            self.has_messages()
+        }
+
+        #[deprecated(note = "use `follow_in_sync`")]
+        pub fn follow_in_step(&mut self, entry: Entry) {
+            self.follow_in_sync(entry);
+        }
+    }
+
+    impl NodeRef<'_> {
+        #[deprecated(note = "use `entries`")]
+        pub fn is_mapping(self) -> bool {
+            self.is_map()
+        }
+    }
+
+    impl std::fmt::Display for Remedy {
+        fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+            self.message().fmt(f)
+        }
+    }
 }
