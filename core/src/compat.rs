@@ -8,6 +8,7 @@
 //! Each public module here exports the module of today, and the names that it had in a release.
 
 #![expect(deprecated, reason = "deprecated functions are exported here")]
+#![expect(missing_docs, reason = "each note names the documented item")]
 
 #[doc(hidden)]
 pub mod agent {
@@ -532,8 +533,6 @@ pub mod yaml {
 
 /// Functions of the first release that have moved or have become methods.
 mod functions {
-    #![expect(missing_docs, reason = "each note names the documented item")]
-
     use std::net::Ipv4Addr;
 
     use crate::base::ids::TaskId;
