@@ -29,7 +29,9 @@ pub(super) fn breaks(released: &Listing, current: &Listing, changelog: &str) -> 
         breaks.extend(found.iter().map(|what| format!("`{path}` {what}")));
     }
     for (path, item) in &current.items {
-        if !released.items.contains_key(path) && item.exhaustive.is_some() && !is(item, "trait") {
+        // Nobody writes a literal of a type that has no path.
+        let is_new = !released.items.contains_key(path) && !path.starts_with("_::");
+        if is_new && item.exhaustive.is_some() && !is(item, "trait") {
             breaks.push(format!(
                 "`{path}` is new: make it private or `#[non_exhaustive]`"
             ));
@@ -61,6 +63,13 @@ fn changes(path: &str, before: &Item, after: &Item, changelog: &str) -> Vec<Stri
     let is_built = BUILT_BY_CALLERS.contains(&path) || (has_default && !before.is_hidden);
     let type_name = path.rsplit("::").next().unwrap_or(path);
     for name in now.difference(names) {
+        // The fields of a new variant need no entry of their own.
+        if name
+            .split_once("::")
+            .is_some_and(|(variant, _)| !names.contains(variant))
+        {
+            continue;
+        }
         let entry = format!("{type_name}::{name}`");
         if is(before, "trait") {
             found.push(format!("requires `{name}`, which implementations lack"));

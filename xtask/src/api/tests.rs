@@ -77,6 +77,7 @@ fn compatible_changes_pass() {
         &[
             ("pub count", "pub notes: u8, pub count", ""),
             ("pub fn finish", "pub const fn finish", ""),
+            ("Quiet, ", "Quiet, Idle { since: u64 }, ", ""),
             ("fn step", "fn now() {} fn step", ""),
             ("pub enum", "#[non_exhaustive] pub enum New {} pub enum", ""),
             (
