@@ -4,7 +4,7 @@ use std::fmt;
 use std::time::Duration;
 
 use super::{Error, Fault, ReadFile};
-use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::base::diagnostic::nearest;
 use crate::base::ids::TaskId;
 use crate::base::time::SimTime;
@@ -67,7 +67,7 @@ impl Session {
     /// Runs a command on a node and waits until it returns.
     pub fn docker_at(&mut self, node: &str, line: &str) -> Result<Output, Error> {
         self.check_node(node)?;
-        let mut asked = FlatSet::new();
+        let mut asked = BTreeSet::new();
         // The files that a stack file refers to are known only after it has been read.
         while let Some(name) = self
             .console
@@ -148,7 +148,7 @@ impl Session {
     pub fn tasks(&self, service: &str) -> Result<Vec<Task>, Error> {
         let service = self.service(service)?;
         let store = &self.simulation().swarm().kernel.store;
-        let mut places: FlatSet<SlotKey> = FlatSet::new();
+        let mut places: BTreeSet<SlotKey> = BTreeSet::new();
         let mut tasks: Vec<_> = store.tasks_of_service(service.id).collect();
         tasks.order_by(|a, b| b.id.cmp(&a.id));
         tasks.retain(|task| {
