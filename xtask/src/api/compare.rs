@@ -29,7 +29,7 @@ pub(super) fn breaks(released: &Listing, current: &Listing, changelog: &str) -> 
         breaks.extend(found.iter().map(|what| format!("`{path}` {what}")));
     }
     for (path, item) in &current.items {
-        // Nobody writes a literal of a type that has no path.
+        // Callers cannot write a literal of a type that has no path.
         let is_new = !released.items.contains_key(path) && !path.starts_with("_::");
         if is_new && item.exhaustive.is_some() && !is(item, "trait") {
             breaks.push(format!(

@@ -36,7 +36,7 @@ impl RunLimit {
 }
 
 impl Halt {
-    /// Whether a limit has stopped it, so that nobody knows how it would have gone on.
+    /// Whether a limit has stopped it, so that its result is incomplete.
     pub(crate) const fn is_cut_short(self) -> bool {
         matches!(self, Self::TimeLimit | Self::EventLimit)
     }

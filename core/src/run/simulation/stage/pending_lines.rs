@@ -370,7 +370,7 @@ impl Stage {
         self.finish_line(process, &pending, &route);
     }
 
-    /// Nobody waits for a call any more. A write that has reached the leader may still be committed.
+    /// Drops a call whose client is gone. A write that has reached the leader may still be committed.
     pub(super) fn abandon_call(&mut self, process: u32) {
         if let Some(pending) = self.pending_lines.remove(&process)
             && pending.stuck_at.is_some()
