@@ -13,6 +13,8 @@ pub(crate) enum ExitCode {
     Input = 2,
     /// `plan --detailed-exitcode`: the plan has changes. The process exits with 2.
     Changes = 102,
+    /// The reader has left before there was a verdict. Shells report the same after SIGPIPE.
+    PipeClosed = 141,
 }
 
 impl From<ExitCode> for u8 {

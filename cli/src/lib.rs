@@ -49,7 +49,26 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> u8 {
         ExitCode::Input
     };
     let result = match parse(args) {
-        Ok(Some(arguments)) => dispatch(arguments),
+        Ok(Some(arguments)) => {
+            let only_prints = matches!(
+                arguments.command,
+                Command::Example(_)
+                    | Command::Diagnostic(_)
+                    | Command::Schema(_)
+                    | Command::Completions(_)
+                    | Command::Man(_)
+                    | Command::Import(_)
+                    | Command::Explain(_)
+            );
+            output::unless_closed(
+                dispatch(arguments),
+                if only_prints {
+                    ExitCode::Ok
+                } else {
+                    ExitCode::PipeClosed
+                },
+            )
+        }
         Ok(None) => Ok(ExitCode::Ok),
         Err(error) => {
             let is_mistake = error.use_stderr();
@@ -63,10 +82,8 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> u8 {
         }
     };
     // A host such as Python does not flush Rust's buffer when it exits.
-    match result.and_then(|code| io::stdout().flush().map(|()| code)) {
+    match result.and_then(|code| output::unless_closed(io::stdout().flush(), ()).map(|()| code)) {
         Ok(code) => code.into(),
-        // The reader closed the pipe, as `head` does: not a failure.
-        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => ExitCode::Ok.into(),
         Err(error) => {
             complain!("swarmlab: {error}");
             on_error.into()

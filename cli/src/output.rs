@@ -7,18 +7,21 @@ use std::io::{self, BufWriter, IsTerminal as _, Write};
 
 use anstream::AutoStream;
 use anstyle::{AnsiColor, Style};
+use std::time::{Duration, Instant};
 use swarmlab_core::diagnostic::Diagnostic;
 use swarmlab_core::escape;
+use swarmlab_core::lab::Assumption;
 use swarmlab_core::report::problems::{Problem, ProblemSeverity};
 
 use crate::args::Color;
 
 /// Standard output. The caller flushes when there is something to show.
 pub(crate) fn stdout(color: Color) -> impl Write {
-    TextOnly(BufWriter::new(AutoStream::new(
-        io::stdout(),
-        color.choice(),
-    )))
+    let inner = AutoStream::new(io::stdout(), color.choice());
+    TextOnly(BufWriter::new(UntilClosed {
+        inner,
+        closed_at: None,
+    }))
 }
 
 /// Writes a line to standard error: `complain!("swarmlab: {error}")`.
@@ -116,4 +119,58 @@ pub(crate) fn write_problem(out: &mut impl Write, problem: &Problem, text: &str)
         writeln!(out, "    {DIM}→ {remedy}{DIM:#}")?;
     }
     Ok(())
+}
+
+/// Writes assumptions, each with what replaces it by a fact.
+pub(crate) fn write_assumptions(out: &mut impl Write, assumed: &[Assumption]) -> io::Result<()> {
+    const DIM: Style = Style::new().dimmed();
+    assumed
+        .iter()
+        .try_for_each(|it| writeln!(out, "? assumed: {it}\n    {DIM}→ {}{DIM:#}", it.remedy))
+}
+
+/// The same on standard error, beside a format that has no place for them.
+pub(crate) fn complain_of_assumptions(assumed: &[Assumption]) {
+    for it in assumed {
+        complain!("assumed: {it} → {}", it.remedy);
+    }
+}
+
+/// Drops the output for a while once its reader has left, as `head` does. A short command still comes to its
+/// verdict, and a long one stops.
+struct UntilClosed<W: Write> {
+    inner: W,
+    closed_at: Option<Instant>,
+}
+
+impl<W: Write> UntilClosed<W> {
+    const GRACE: Duration = Duration::from_secs(2);
+
+    fn attempt<T>(&mut self, value: T, act: impl FnOnce(&mut W) -> io::Result<T>) -> io::Result<T> {
+        let result = act(&mut self.inner);
+        if result.is_err()
+            && self.closed_at.get_or_insert_with(Instant::now).elapsed() < Self::GRACE
+        {
+            return unless_closed(result, value);
+        }
+        result
+    }
+}
+
+impl<W: Write> Write for UntilClosed<W> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.attempt(bytes.len(), |inner| inner.write(bytes))
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.attempt((), W::flush)
+    }
+}
+
+/// Replaces the error of a closed pipe by a value.
+pub(crate) fn unless_closed<T>(result: io::Result<T>, value: T) -> io::Result<T> {
+    match result {
+        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(value),
+        result => result,
+    }
 }

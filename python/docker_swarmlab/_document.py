@@ -5,6 +5,8 @@ from html import escape
 from typing import Any, Literal
 
 from . import _native
+from ._frames import decode
+from .results import Verdict
 
 
 class Document:
@@ -19,6 +21,11 @@ class Document:
     def data(self) -> dict[str, Any]:
         """The whole result as plain data, with the keys of the program's JSON."""
         return dict(json.loads(self._core.json()))
+
+    @property
+    def verdict(self) -> Verdict:
+        """What failed, was not simulated, was cut short, and was assumed."""
+        return decode(Verdict, self.data()["verdict"])
 
     def __repr__(self) -> str:
         return self.render()

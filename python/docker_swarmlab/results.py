@@ -173,6 +173,30 @@ class Stall:
 
 
 @dataclass(frozen=True, slots=True)
+class Assumption:
+    """Something that the simulation took for granted, and the key that replaces it by a fact."""
+
+    kind: str
+    what: str
+    subjects: list[str]
+    remedy: str
+
+
+@dataclass(frozen=True, slots=True)
+class Verdict:
+    """Whether a result is good, and what that rests on. It is true if it passes."""
+
+    passes: bool
+    failed: list[str]
+    not_simulated: list[str]
+    cut_short: list[str]
+    assumed: Rows[Assumption]
+
+    def __bool__(self) -> bool:
+        return self.passes
+
+
+@dataclass(frozen=True, slots=True)
 class Outcome:
     """The result of a run. Equal fingerprints mean equal runs."""
 

@@ -11,6 +11,10 @@ run.runToEnd();
 assert.match(run.timeline(), /web/);
 assert.equal(run.fingerprint(), swarm.fingerprint());
 
+assert.match(run.verdict(), /"passes":true/);
+const mistyped = new Simulation("{cluster: {managers: 1}, steps: [{run: docker servce ls}]}");
+assert.match(mistyped.verdict(), /"passes":false/);
+
 assert.throws(() => new Simulation("clutser: {}"), /cluster/);
 // @ts-expect-error: times are BigInt, and the types say so.
 assert.throws(() => run.seekNs(5));

@@ -10,6 +10,7 @@ pub mod play;
 mod search;
 
 use swarmlab_core::diagnostic::Diagnostics;
+use swarmlab_core::lab::Outcome;
 use swarmlab_core::report::{availability, timeline, traffic};
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::scheduler::explain::text;
@@ -67,6 +68,14 @@ impl Simulation {
     #[wasm_bindgen(js_name = runToEnd)]
     pub fn run_to_end(&mut self) {
         self.simulation.run_to_end();
+    }
+
+    /// The verdict on the whole run, as the JSON of `{passes, failed, not_simulated, cut_short, assumed}`. A copy
+    /// runs to the end, so the current moment stays.
+    pub fn verdict(&self) -> String {
+        let mut copy = self.simulation.fork();
+        let end = copy.run_to_end();
+        play::text(&Outcome::of(&self.scenario, &copy, end, Vec::new(), Vec::new()).verdict)
     }
 
     /// Goes to an earlier or later moment.

@@ -50,6 +50,9 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
             complain!("swarmlab: without any failure: {problem}");
         }
     }
+    if !reports {
+        output::complain_of_assumptions(batch.check().assumed());
+    }
     let mut verdicts = Vec::new();
     let print: Sink<'_> = &mut output::write_document;
     let end = batch::run(&batch, parts, streams.then_some(print), |verdict| {
@@ -57,7 +60,9 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
         verdicts.extend(reports.then_some(verdict));
     })?;
     if reports {
-        write(&batch.findings(verdicts), arguments, color)?;
+        let findings = batch.findings(verdicts);
+        holds = findings.verdict.passes;
+        write(&findings, arguments, color)?;
     }
     Ok(if holds && matches!(end, End::Complete) {
         ExitCode::Ok

@@ -70,6 +70,12 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
         ExplainFormat::Text => {
             let names = names.as_ref().map(String::as_str);
             write!(out, "{}", compare::render(&comparison, names))?;
+            let Both { a, b } = comparison.verdicts.clone();
+            let mut assumed = a.assumed;
+            for it in b.assumed {
+                it.merge_into(&mut assumed);
+            }
+            output::write_assumptions(&mut out, &assumed)?;
         }
         ExplainFormat::Json => {
             let record = Record {

@@ -53,10 +53,6 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
             simulation.run_to_end();
         }
     }
-    // Warn about failed commands: the cluster may not be the one that the scenario describes.
-    for line in simulation.failed_lines() {
-        complain!("swarmlab: {name}: {line}", name = cluster_name(arguments));
-    }
     let mut plan = plan::plan(&simulation, &scenario, &question);
     plan.relative_to(&here);
     if let Some(path) = &arguments.save {
@@ -89,13 +85,6 @@ fn exit_code(plan: &DeploymentPlan, detailed: bool) -> ExitCode {
         ExitCode::Changes
     } else {
         ExitCode::Ok
-    }
-}
-
-fn cluster_name(arguments: &args::Plan) -> std::borrow::Cow<'_, str> {
-    match &arguments.against {
-        Some(path) => path.to_string_lossy(),
-        None => "--nodes".into(),
     }
 }
 

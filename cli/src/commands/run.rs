@@ -171,11 +171,13 @@ fn play(
     telling.tell(out, timeline_builder.finish())?;
     let services = watch.services(simulation.moment().time);
     let traffic = seconds.with_sums(&simulation);
+    let mut outcome = Outcome::of(&scenario, &simulation, end, services, traffic);
+    outcome.verdict = outcome.verdict_for(arguments.strict);
     let played = Played {
         path,
         title: scenario.title.as_deref(),
         simulation: &simulation,
-        outcome: Outcome::of(&scenario, &simulation, end, services, traffic),
+        outcome,
         what_if: what_if(arguments, &scenario),
     };
     match live {
@@ -202,7 +204,7 @@ fn play(
             report::print(out, &document, &data, format)?;
         }
     }
-    Ok(if played.outcome.succeeds(arguments.strict) {
+    Ok(if played.outcome.verdict.passes {
         ExitCode::Ok
     } else {
         ExitCode::Failed
@@ -394,10 +396,20 @@ impl Played<'_> {
         if let Some(what_if) = &self.what_if {
             writeln!(out, "{what_if}")?;
         }
+        let verdict = &self.outcome.verdict;
+        for what in &verdict.cut_short {
+            writeln!(out, "{TROUBLE}! not known: {what}{TROUBLE:#}")?;
+        }
+        output::write_assumptions(out, &verdict.assumed)?;
         let count = self.outcome.expectations.len();
         let failed = self.outcome.failed().count();
         if failed > 0 {
             writeln!(out, "{BAD}✗ {failed} of {count} expectations fail{BAD:#}")?;
+        } else if count > 0 && !verdict.passes {
+            writeln!(
+                out,
+                "{BAD}✗ {count} of {count} expectations hold, but the run has failed{BAD:#}"
+            )?;
         } else if count > 0 {
             writeln!(out, "{GOOD}✓ {count} of {count} expectations hold{GOOD:#}")?;
         }

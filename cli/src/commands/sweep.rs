@@ -45,7 +45,11 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
         }),
     };
     let tabulates = sink.is_none() && parts.shard.is_none();
-    let end = batch::run(&batch, parts, sink, |run| {
+    let mut assumed = Vec::new();
+    let end = batch::run(&batch, parts, sink, |mut run| {
+        for it in std::mem::take(&mut run.assumed) {
+            it.merge_into(&mut assumed);
+        }
         fails |= !run.mistakes.is_empty() || arguments.strict && !run.failed.is_empty();
         runs.extend(tabulates.then_some(run));
     })?;
@@ -60,6 +64,7 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
             writeln!(out, "{HEADING}{title}{HEADING:#}  {DIM}{name}{DIM:#}\n")?;
             write!(out, "{}", sweep.table(&runs, report::width()))?;
             write_mistakes(&mut out, &runs)?;
+            output::write_assumptions(&mut out, &assumed)?;
             let again = again(arguments, sweep, &runs);
             writeln!(out, "\n{DIM}One of them in full: {again}{DIM:#}")?;
         }
@@ -69,6 +74,7 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
                 table.write_record(record.iter().map(|text| escape::cell(text).into_owned()))?;
             }
             table.flush()?;
+            output::complain_of_assumptions(&assumed);
         }
         SweepFormat::Json => {
             let variations = sweep.variations().iter();

@@ -37,11 +37,13 @@ fn a_file_is_compared_with_itself() {
         SCENARIO,
         0,
         &expect![[r#"
-        A  -
-        B  -
+            A  -
+            B  -
 
-        The same, event by event: fingerprint fc413b03ebf74a41
-    "#]],
+            The same, event by event: fingerprint fc413b03ebf74a41
+            ? assumed: these images start within a second and keep running: app:latest
+                → `images.NAME` with `size`, `warm_up` or `exits`
+        "#]],
     );
 }
 

@@ -125,6 +125,8 @@ fn a_run_tells_what_happened() {
                        ✗ worker1: tasks 5: seen tasks 1
                          It has one.
 
+            ? assumed: these images start within a second and keep running: app:latest
+                → `images.NAME` with `size`, `warm_up` or `exits`
             ✗ 1 of 2 expectations fail
             ended at 5.000s: nothing is left to happen
             fingerprint fc413b03ebf74a41  → swarmlab run - --seed 1
@@ -142,6 +144,8 @@ fn a_quiet_run_tells_what_fails() {
             Two tasks  -
             ✗ line 8: worker1: tasks 5: seen tasks 1
                 It has one.
+            ? assumed: these images start within a second and keep running: app:latest
+                → `images.NAME` with `size`, `warm_up` or `exits`
             ✗ 1 of 2 expectations fail
             ended at 5.000s: nothing is left to happen
             fingerprint d71c5bf68b53e450  → swarmlab run - --seed 7

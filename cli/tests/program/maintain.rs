@@ -19,51 +19,55 @@ fn a_maintenance_says_what_is_interrupted() {
         CLUSTER,
         1,
         &expect![[r#"
-        Maintenance of 5 nodes, one after the other
+            Maintenance of 5 nodes, one after the other
 
-          node      starts after  drained in  takes  tasks moved  failed requests
-          manager2            0s          5s  1m44s            1                0
-          manager3         1m44s          5s  1m44s            1                2
-          worker1          3m27s          5s  1m38s            2                1
-          worker2           5m5s          2s  1m34s            1                2
-          manager1         6m38s          5s  1m44s            1                1
+              node      starts after  drained in  takes  tasks moved  failed requests
+              manager2            0s          5s  1m44s            1                0
+              manager3         1m44s          5s  1m44s            1                2
+              worker1          3m27s          5s  1m38s            2                1
+              worker2           5m5s          2s  1m34s            1                2
+              manager1         6m38s          5s  1m44s            1                1
 
-        Does not recover:
-          ✗ once: 0 of 1 run
-              once.1 is not replaced: the restart condition is none
-              → `docker service update --force once` starts them again
+            Does not recover:
+              ✗ once: 0 of 1 run
+                  once.1 is not replaced: the restart condition is none
+                  → `docker service update --force once` starts them again
 
-        Without a running task for a while:
-          ✗ once: 2 times, for up to 1m44s, with worker2, manager1
-          ✗ db: 1m36s, with worker1
-              no suitable node (scheduling constraints not satisfied on 4 nodes; 1 node not available for
-                new tasks)
+            Without a running task for a while:
+              ✗ once: 2 times, for up to 1m44s, with worker2, manager1
+              ✗ db: 1m36s, with worker1
+                  no suitable node (scheduling constraints not satisfied on 4 nodes; 1 node not available for
+                    new tasks)
 
-        Fewer tasks than before for a while:
-          web: 2 of 3 at the fewest, 3s in all
+            Fewer tasks than before for a while:
+              web: 2 of 3 at the fewest, 3s in all
 
-        Running tasks over time:
-          web   ▅███████████▅████████████▅█████████████████████▅▅███████████
-          db    ████████████████████████·············███████████████████████
-          once  ████████████████████████████████████························
-                0                                                      8m22s
+            Running tasks over time:
+              web   ▅███████████▅████████████▅█████████████████████▅▅███████████
+              db    ████████████████████████·············███████████████████████
+              once  ████████████████████████████████████························
+                    0                                                      8m22s
 
-        Orders compared:
-          order                                takes  tasks moved  failed requests  services interrupted
-          as listed, the leader last           8m22s            6                6                     2
-          fewest tasks first, the leader last  8m36s            5                7                     2
+            Orders compared:
+              order                                takes  tasks moved  failed requests  services interrupted
+              as listed, the leader last           8m22s            6                6                     2
+              fewest tasks first, the leader last  8m36s            5                7                     2
 
-        Commands:
-          for node in manager2 manager3 worker1 worker2 manager1; do
-            docker node update --availability drain "$node"
-            # 1. Wait until `docker node ps $node` lists no running task.
-            # 2. Reboot the node, and wait until `docker node ls` lists it as Ready.
-            docker node update --availability active "$node"
-          done
+            Commands:
+              for node in manager2 manager3 worker1 worker2 manager1; do
+                docker node update --availability drain "$node"
+                # 1. Wait until `docker node ps $node` lists no running task.
+                # 2. Reboot the node, and wait until `docker node ls` lists it as Ready.
+                docker node update --availability active "$node"
+              done
 
-        ✗ It takes 8m22s, and 2 services are interrupted, 1 service does not recover, 6 of 5014 requests
-          fail.
-    "#]],
+            Assumed:
+              these images start within a second and keep running: app:latest
+                  → `images.NAME` with `size`, `warm_up` or `exits`
+
+            ✗ It takes 8m22s, and 2 services are interrupted, 1 service does not recover, 6 of 5014 requests
+              fail.
+        "#]],
     );
 }
 
@@ -137,48 +141,56 @@ fn a_size_names_its_limit() {
         "",
         0,
         &expect![[r#"
-        The smallest cluster that survives the loss of a node
+            The smallest cluster that survives the loss of a node
 
-          node                 tasks  CPUs reserved  free  memory reserved   free
-          manager1 and 1 more      2              2     0             4GiB  12GiB
-          manager3                 1              1     1             2GiB  14GiB
-          db1                      2              1     1             2GiB  14GiB
+              node                 tasks  CPUs reserved  free  memory reserved   free
+              manager1 and 1 more      2              2     0             4GiB  12GiB
+              manager3                 1              1     1             2GiB  14GiB
+              db1                      2              1     1             2GiB  14GiB
 
-        What fails with one worker less:
-          ! if db1 fails, shop_web.3 finds no place: no suitable node (insufficient resources on 2 nodes; 1
-            node not available for new tasks)
-              → free 1 CPU on manager2
+            What fails with one worker less:
+              ! if db1 fails, shop_web.3 finds no place: no suitable node (insufficient resources on 2 nodes; 1
+                node not available for new tasks)
+                  → free 1 CPU on manager2
 
-        No number of workers helps:
-          ✗ if db1 fails, shop_db.1 finds no place: no suitable node (scheduling constraints not satisfied
-            on 3 nodes; 1 node not available for new tasks)
-              → drop the constraint node.hostname==db1
+            No number of workers helps:
+              ✗ if db1 fails, shop_db.1 finds no place: no suitable node (scheduling constraints not satisfied
+                on 3 nodes; 1 node not available for new tasks)
+                  → drop the constraint node.hostname==db1
 
-        Assumed to exist, as the files say: node db1.
+            Assumed:
+              these images start within a second and keep running: app:latest
+                  → `images.NAME` with `size`, `warm_up` or `exits`
+              what the files refer to exists: node db1
+                  → `--against` with your cluster
 
-        ! 3 managers and 1 worker are enough. One failure cannot be survived at any size.
-    "#]],
+            ! 3 managers and 1 worker are enough. One failure cannot be survived at any size.
+        "#]],
     );
     check(
         &["size", &shop, "--lose", "zone"],
         "",
         0,
         &expect![[r#"
-        The smallest cluster that survives the loss of a zone (label zone)
+            The smallest cluster that survives the loss of a zone (label zone)
 
-          node                 tasks  CPUs reserved  free  memory reserved   free
-          db1                      3              2     2             4GiB  12GiB
-          manager2 and 1 more      2              2     2             4GiB  12GiB
+              node                 tasks  CPUs reserved  free  memory reserved   free
+              db1                      3              2     2             4GiB  12GiB
+              manager2 and 1 more      2              2     2             4GiB  12GiB
 
-        No number of workers helps:
-          ✗ if zone=a fails, shop_db.1 finds no place: no suitable node (scheduling constraints not
-            satisfied on 2 nodes; 1 node not available for new tasks)
-              → drop the constraint node.hostname==db1
+            No number of workers helps:
+              ✗ if zone=a fails, shop_db.1 finds no place: no suitable node (scheduling constraints not
+                satisfied on 2 nodes; 1 node not available for new tasks)
+                  → drop the constraint node.hostname==db1
 
-        Assumed to exist, as the files say: node db1, zones a, b, c with the label zone.
+            Assumed:
+              these images start within a second and keep running: app:latest
+                  → `images.NAME` with `size`, `warm_up` or `exits`
+              what the files refer to exists: node db1, zones a, b, c with the label zone
+                  → `--against` with your cluster
 
-        ! 3 managers without workers are enough. One failure cannot be survived at any size.
-    "#]],
+            ! 3 managers without workers are enough. One failure cannot be survived at any size.
+        "#]],
     );
     let (text, _, code) = run(&["size", &shop, "--against", &two, "--lose", "nothing"], "");
     expect!["✗ The cluster is just large enough with its 1 worker. But at any size, no node takes shop_db.1."].assert_eq(text.lines().last().unwrap_or_default());
@@ -193,58 +205,67 @@ fn reports_have_formats() {
         (
             "markdown",
             expect![[r###"
-            ## Maintenance of 1 node, one after the other
+                ## Maintenance of 1 node, one after the other
 
-            ❌ **It takes 1m35s, and 1 service is interrupted, 2 of 945 requests fail.**
+                ❌ **It takes 1m35s, and 1 service is interrupted, 2 of 945 requests fail.**
 
-            | node | starts after | drained in | takes | tasks moved | failed requests |
-            | --- | ---: | ---: | ---: | ---: | ---: |
-            | worker1 | 0s | 2s | 1m35s | 1 | 2 |
+                | node | starts after | drained in | takes | tasks moved | failed requests |
+                | --- | ---: | ---: | ---: | ---: | ---: |
+                | worker1 | 0s | 2s | 1m35s | 1 | 2 |
 
-            ### Without a running task for a while
+                ### Without a running task for a while
 
-            - ❌ db: 1m33s, with worker1
-              - no suitable node (scheduling constraints not satisfied on 4 nodes; 1 node not available for new tasks)
+                - ❌ db: 1m33s, with worker1
+                  - no suitable node (scheduling constraints not satisfied on 4 nodes; 1 node not available for new tasks)
 
-            ### Running tasks over time
+                ### Running tasks over time
 
-            ```text
-              db  ····························································
-                  0                                                      1m35s
-            ```
+                ```text
+                  db  ····························································
+                      0                                                      1m35s
+                ```
 
-            ### Commands
+                ### Commands
 
-            ```sh
-            for node in worker1; do
-              docker node update --availability drain "$node"
-              # 1. Wait until `docker node ps $node` lists no running task.
-              # 2. Reboot the node, and wait until `docker node ls` lists it as Ready.
-              docker node update --availability active "$node"
-            done
-            ```
-        "###]],
+                ```sh
+                for node in worker1; do
+                  docker node update --availability drain "$node"
+                  # 1. Wait until `docker node ps $node` lists no running task.
+                  # 2. Reboot the node, and wait until `docker node ls` lists it as Ready.
+                  docker node update --availability active "$node"
+                done
+                ```
+
+                ### Assumed
+
+                - these images start within a second and keep running: app:latest
+                  - → \`images.NAME\` with \`size\`, \`warm_up\` or \`exits\`
+            "###]],
         ),
         (
             "junit",
             expect![[r#"
-            <?xml version="1.0" encoding="UTF-8"?>
-            <testsuites name="swarmlab" tests="1" failures="1" errors="0">
-                <testsuite name="Maintenance of 1 node, one after the other" tests="1" disabled="0" errors="0" failures="1">
-                    <testcase name="worker1" classname="Maintenance of 1 node, one after the other">
-                        <failure message="db has no running task for 1m33s">db has no running task for 1m33s
-            2 requests fail</failure>
-                    </testcase>
-                </testsuite>
-            </testsuites>
-        "#]],
+                <?xml version="1.0" encoding="UTF-8"?>
+                <testsuites name="swarmlab" tests="2" failures="1" errors="0">
+                    <testsuite name="Maintenance of 1 node, one after the other" tests="2" disabled="0" errors="0" failures="1">
+                        <testcase name="worker1" classname="Maintenance of 1 node, one after the other">
+                            <failure message="db has no running task for 1m33s">db has no running task for 1m33s
+                2 requests fail</failure>
+                        </testcase>
+                        <testcase name="Assumed" classname="Maintenance of 1 node, one after the other">
+                            <system-out>these images start within a second and keep running: app:latest → `images.NAME` with `size`, `warm_up` or `exits`</system-out>
+                        </testcase>
+                    </testsuite>
+                </testsuites>
+            "#]],
         ),
         (
             "github",
             expect![[r#"
-            ::error title=worker1::db has no running task for 1m33s%0A2 requests fail
-            ::error title=Maintenance of 1 node%2C one after the other::It takes 1m35s, and 1 service is interrupted, 2 of 945 requests fail.
-        "#]],
+                ::error title=worker1::db has no running task for 1m33s%0A2 requests fail
+                ::warning title=Assumed::these images start within a second and keep running: app:latest → `images.NAME` with `size`, `warm_up` or `exits`
+                ::error title=Maintenance of 1 node%2C one after the other::It takes 1m35s, and 1 service is interrupted, 2 of 945 requests fail.
+            "#]],
         ),
     ] {
         let arguments = ["maintain", "--order", "worker1", "--format", format, "-"];

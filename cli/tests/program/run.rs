@@ -52,7 +52,7 @@ fn records_are_streamed_until_the_reader_closes_the_pipe() {
         // The reader goes away.
         drop(lines);
         let output = child.wait_with_output().expect("the program ends");
-        assert_eq!(output.status.code(), Some(0));
+        assert_eq!(output.status.code(), Some(141));
         assert_eq!(String::from_utf8_lossy(&output.stderr), "");
     }
 }
@@ -113,6 +113,8 @@ steps:
             → add a node that fits, or let the service ask for less
         ! manager1: `docker service update --constraint-add node.labels.disk==ssd web` has not returned
             → Ctrl-C stops waiting; what the line has started goes on
+        ? assumed: these images start within a second and keep running: app:1
+            → `images.NAME` with `size`, `warm_up` or `exits`
         ended at 11.650s: nothing is left to happen
         fingerprint b10568b7d2e8b0ed  → swarmlab run - --seed 1
     "#]].assert_eq(&stdout);
@@ -148,6 +150,8 @@ fn several_files() {
         Two tasks  -
         ✗ line 8: worker1: tasks 5: seen tasks 1
             It has one.
+        ? assumed: these images start within a second and keep running: app:latest
+            → `images.NAME` with `size`, `warm_up` or `exits`
         ✗ 1 of 2 expectations fail
         ended at 5.000s: nothing is left to happen
         fingerprint fc413b03ebf74a41  → swarmlab run - --seed 1

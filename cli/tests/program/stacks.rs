@@ -83,7 +83,7 @@ volumes: {store: {driver_opts: {type: none, o: bind, device: /srv/store}}}",
         );
         let parts = stdout.split_inclusive("\n\n");
         text.extend(parts.filter(|part| {
-            ["Stack", "Risks", "Assumed to exist", "Docker"]
+            ["Stack", "Risks", "Assumed", "Docker"]
                 .iter()
                 .any(|start| part.starts_with(start))
         }));

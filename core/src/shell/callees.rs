@@ -12,7 +12,20 @@ impl Script {
 }
 
 impl Command {
-    fn names_program(&self, is_meant: fn(&str) -> bool) -> bool {
+    /// Whether it is there for the exit code of the command before it: it is `true`, or reads `$?`.
+    pub(super) fn takes_status(&self) -> bool {
+        let CommandKind::Simple { assignments, words } = &self.kind else {
+            return false;
+        };
+        let mut parts = words
+            .iter()
+            .chain(assignments.iter().map(|(_, it)| it))
+            .flat_map(|word| &word.parts);
+        matches!(words.first().and_then(Word::bare), Some("true" | ":"))
+            || parts.any(|part| matches!(&part.kind, PartKind::Variable(name, _) if name == "?"))
+    }
+
+    pub(super) fn names_program(&self, is_meant: fn(&str) -> bool) -> bool {
         let in_script = |script: &Script| script.names_program(is_meant);
         let in_word = |word: &Word| {
             word.parts
@@ -21,8 +34,12 @@ impl Command {
         };
         match &self.kind {
             CommandKind::Simple { assignments, words } => {
-                let start = words.first().and_then(|word| word.parts.first());
-                start.is_some_and(|it| matches!(&it.kind, PartKind::Text(text) if is_meant(text)))
+                let is_exec = words.first().and_then(Word::bare) == Some("exec");
+                let mut starts = words
+                    .iter()
+                    .take(1 + usize::from(is_exec))
+                    .filter_map(|word| word.parts.first());
+                starts.any(|it| matches!(&it.kind, PartKind::Text(text) if is_meant(text)))
                     || words
                         .iter()
                         .chain(assignments.iter().map(|(_, it)| it))

@@ -24,12 +24,16 @@ pub(super) enum Stop {
     Needs(Arc<Script>),
     /// The expansion fails, and so does the command.
     Fails(String),
+    /// This variable is not set, under `set -u`.
+    Unset(String),
 }
 
 pub(super) struct Expander<'e> {
     /// A copy of the shell. Assignments only take effect if the expansion succeeds.
     pub(super) shell: Shell,
     files: &'e Files,
+    /// Whether a pattern was matched against the files.
+    pub(super) has_listed_files: bool,
     /// The outputs of the substitutions that have run, in order.
     results: &'e [Arc<str>],
     /// How many of them have been used.
@@ -100,6 +104,7 @@ impl<'e> Expander<'e> {
             files,
             results,
             used: 0,
+            has_listed_files: false,
             length: 0,
             is_operand: false,
         }
@@ -122,6 +127,7 @@ impl<'e> Expander<'e> {
             fields.end();
             for field in fields.done {
                 let found = if field.is_pattern {
+                    self.has_listed_files |= field.text != "[";
                     self.file_names(&field.pattern)
                 } else {
                     Vec::new()
@@ -182,6 +188,13 @@ impl<'e> Expander<'e> {
                         None if self.is_operand => self.push_value(text, is_quoted, fields),
                         None => fields.push(text, is_quoted),
                     }
+                }
+                PartKind::Variable(name, None)
+                    if self.shell.options.refuses_unset
+                        && super::parse::is_name(name)
+                        && self.shell.value(name).is_none() =>
+                {
+                    return Err(Stop::Unset(name.clone()));
                 }
                 PartKind::Variable(name, operation) => {
                     self.variable(name, operation.as_ref(), is_quoted, fields)?;

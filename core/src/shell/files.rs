@@ -143,3 +143,49 @@ pub fn file_bytes(text: &str) -> Vec<u8> {
     }
     bytes
 }
+
+/// The paths that cannot be written.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct ReadOnlyPaths(Vec<(String, bool)>);
+
+impl ReadOnlyPaths {
+    /// Takes mount points, inner ones last, and whether each is read-only. The root is the empty path.
+    pub(crate) fn new(mounts: Vec<(String, bool)>) -> Self {
+        Self(if mounts.iter().any(|(_, is_read_only)| *is_read_only) {
+            mounts
+        } else {
+            Vec::new()
+        })
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(crate) fn covers(&self, path: &str) -> bool {
+        let mount = self.0.iter().rfind(|(top, _)| below(path, top).is_some());
+        mount.is_some_and(|(_, is_read_only)| *is_read_only)
+    }
+
+    /// The first of them that differs between two states.
+    pub(super) fn first_changed(&self, before: &Files, after: &Files) -> Option<String> {
+        let path = differing(before, after).find(|path| self.covers(path))?;
+        Some(path.trim_end_matches('/').to_owned())
+    }
+}
+
+/// The rest of a path that is at or below another.
+pub(crate) fn below<'p>(path: &'p str, top: &str) -> Option<&'p str> {
+    path.strip_prefix(top)
+        .filter(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+/// The paths whose content differs, deleted ones first.
+pub(crate) fn differing<'f>(before: &'f Files, after: &'f Files) -> impl Iterator<Item = &'f str> {
+    let deleted = before.names().filter(|name| after.read(name).is_none());
+    deleted.chain(
+        after
+            .names()
+            .filter(|name| before.read(name) != after.read(name)),
+    )
+}

@@ -70,7 +70,10 @@ impl HostShells {
 
     /// Selects a host, and takes shell and standard input from a call.
     pub fn call(&mut self, hostname: &str, call: &Call) {
-        self.stand_in(hostname, &call.shell);
+        self.stand_in(
+            call.shell.client_host.as_deref().unwrap_or(hostname),
+            &call.shell,
+        );
         self.input.clone_from(&call.input);
     }
 

@@ -23,12 +23,14 @@ pub mod syntax;
 mod words;
 
 pub use files::{Files, absolute, file_bytes, file_text};
+pub(crate) use files::{ReadOnlyPaths, below, differing};
 pub use hosts::{HostShells, WORKING_DIRECTORY, directory};
 pub use line::Line;
 pub use parse::{SyntaxError, parse};
 pub use paste::{Paste, paste};
 pub(crate) use pattern::matches as matches_pattern;
 pub use process::{Call, Printed, Process, ProcessStep};
+pub(crate) use process::{Reads, Snag};
 pub use programs::{Outside, PROGRAMS, Program, find, not_found};
 pub use state::Shell;
 pub use words::{is_script, quoted, split};

@@ -16,18 +16,38 @@ pub struct Shell {
     pub arguments: Arc<[String]>,
     /// Whether it is bash, which knows `{1..3}` and `{a,b}`.
     pub is_bash: bool,
-    /// `set -e`
-    pub(crate) exits_on_error: bool,
+    pub(crate) options: ShellOptions,
+    /// The commands of `trap ... EXIT`.
+    pub(super) on_exit: Option<Arc<super::syntax::Script>>,
     /// Whether a `trap` makes SIGTERM end it.
     pub hears_sigterm: bool,
     /// The user, optionally with a group; none for root.
     pub user: Option<Arc<str>>,
+    /// The machine that it runs on, if it calls the engine of another one.
+    pub(crate) client_host: Option<Arc<str>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Variable {
     value: Arc<str>,
     is_exported: bool,
+}
+
+/// What `set` switches on.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "they are independent options"
+)]
+pub(crate) struct ShellOptions {
+    /// `-e`
+    pub(crate) exits_on_error: bool,
+    /// `-u`
+    pub(super) refuses_unset: bool,
+    /// `-x`
+    pub(super) traces: bool,
+    /// `-o pipefail`
+    pub(super) pipe_fails: bool,
 }
 
 impl Default for Shell {
@@ -38,9 +58,11 @@ impl Default for Shell {
             status: 0,
             arguments: Arc::from(["sh".to_owned()]),
             is_bash: false,
-            exits_on_error: false,
+            options: ShellOptions::default(),
+            on_exit: None,
             hears_sigterm: false,
             user: None,
+            client_host: None,
         }
     }
 }

@@ -3,7 +3,7 @@
 //!
 //! May use: `base`, `shell`.
 //! Modules, each using only those before it: `network`, `request_stats`, `model`, `store`,
-//! `constraint`, `api`, `ca`, `message`, `engine`, `raft`, `context`, `naming`, `registry`, `template`.
+//! `constraint`, `api`, `ca`, `message`, `engine`, `raft`, `context`, `naming`, `registry`, `template`, `payload`.
 
 pub(crate) mod api;
 pub mod ca;
@@ -14,6 +14,7 @@ pub(crate) mod message;
 pub(crate) mod model;
 pub(crate) mod naming;
 pub(crate) mod network;
+pub(crate) mod payload;
 pub(crate) mod raft;
 pub(crate) mod registry;
 pub mod request_stats;

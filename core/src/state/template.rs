@@ -4,7 +4,7 @@
 //! Upstream: `template/expand.go`, `template/context.go`. Managers validate templates with
 //! placeholder names, and nodes expand them.
 //!
-//! Not supported: blocks, which [`Template`] rejects by name, and templates in secrets and configs.
+//! Not supported: blocks, which [`Template`] rejects by name.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -73,7 +73,7 @@ fn has_templates(container: &ContainerSpec) -> bool {
     texts.any(|text| text.contains("{{"))
 }
 
-fn names(context: &Context, node: NodeId, task: &Task) -> Value {
+pub(super) fn names(context: &Context, node: NodeId, task: &Task) -> Value {
     let (store, ids) = (&context.store, &context.ids);
     let service = task.service_id.and_then(|id| store.service(id));
     let service_name = service.map_or("", |service| service.name());

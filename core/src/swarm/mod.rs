@@ -437,6 +437,7 @@ impl Swarm {
         }
         for &task in &assignments.withdrawn {
             agent.withdraw(&mut self.kernel, task);
+            self.mesh.forget_files(task);
         }
         for task in &assignments.changed {
             self.kernel.changed.note_assigned(task.service_id);

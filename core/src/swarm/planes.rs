@@ -280,6 +280,8 @@ impl Swarm {
     /// swarms.
     pub(crate) fn find_host(&mut self, asker: Asker, host: &str) -> Vec<(Ipv4Addr, Owner)> {
         let found = self.data_plane().find(asker, host);
+        self.data_plane()
+            .note_host(asker, host, found.first().copied());
         if !matches!(found[..], [] | [(_, Owner::Node(_) | Owner::Elsewhere)]) {
             return found;
         }

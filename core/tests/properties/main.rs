@@ -17,6 +17,7 @@ mod queue;
 mod raft;
 mod reports;
 mod run;
+mod runner;
 mod scene;
 mod spread;
 mod stack_files;

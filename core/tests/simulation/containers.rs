@@ -508,7 +508,20 @@ fn inspecting_a_container_prints_all_fields() {
         1|                    "DNSNames": null
         1|                }
         1|            }
-        1|        }
+        1|        },
+        1|        "AppArmorProfile": "",
+        1|        "Driver": "overlay2",
+        1|        "ExecIDs": null,
+        1|        "GraphDriver": {
+        1|            "Data": null,
+        1|            "Name": "overlay2"
+        1|        },
+        1|        "HostnamePath": "",
+        1|        "HostsPath": "",
+        1|        "LogPath": "",
+        1|        "MountLabel": "",
+        1|        "ProcessLabel": "",
+        1|        "ResolvConfPath": ""
         1|    }
         1|]
     "#]]

@@ -98,6 +98,7 @@ const ELSEWHERE: &[(&str, &str)] = &[
          log-driver log-opt oom-score-adj read-only sysctl tty ulimit user with-registry-auth \
          workdir",
     ),
+    ("not stored: see `ignored`", "memory-swap memory-swappiness"),
     ("names and tables", "label name"),
     ("networks and ports", "endpoint-mode network"),
     ("secrets, configs and volumes", "config mount secret"),
@@ -385,12 +386,21 @@ fn some_changes_replace_tasks() {
         --update-parallelism 0
         --with-registry-auth
     "#]].assert_eq(&told);
-    // Every flag in the help was tested.
+    // Every flag in the help was tested. Those for swap are refused.
     let tried: BTreeSet<&str> = CHANGES
         .iter()
         .map(|change| change.split(' ').next().unwrap_or_default())
         .map(|flag| flag.trim_start_matches("--"))
         .collect();
     let left: Vec<_> = flags_of("update").difference(&tried).copied().collect();
-    assert_eq!(left, ["detach", "quiet", "rollback"]);
+    assert_eq!(
+        left,
+        [
+            "detach",
+            "memory-swap",
+            "memory-swappiness",
+            "quiet",
+            "rollback"
+        ]
+    );
 }

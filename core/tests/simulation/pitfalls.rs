@@ -38,7 +38,7 @@ fn check(at_s: u64, steps: &str, expected: &Expect) {
 #[test]
 fn a_health_check_that_stops_a_slow_starter_for_ever() {
     let web = "
-- run: docker service create -d --name web --health-cmd true --health-interval 5s IMAGE";
+- run: docker service create -d --name web --health-cmd check --health-interval 5s IMAGE";
     check(
         120,
         &web.replace("IMAGE", "starts-slowly"),

@@ -158,8 +158,9 @@ fn managers_that_may_not_fail() {
 
         If manager1 fails, 5 CPUs and 10GiB on the other nodes are not reserved.
 
-        Assumed to be on every node and to start within a second: a:latest. `--image-size` and
-        `--start-time` change that.
+        Assumed:
+          these images are on every node and start within a second: a:latest
+              → `--image-size`, `--start-time`
 
         ✓ Everything would run, after 1.35s.
 
@@ -183,8 +184,9 @@ fn managers_that_may_not_fail() {
 
         If worker1 fails, 7.5 CPUs and 15GiB on the other nodes are not reserved.
 
-        Assumed to be on every node and to start within a second: a:latest. `--image-size` and
-        `--start-time` change that.
+        Assumed:
+          these images are on every node and start within a second: a:latest
+              → `--image-size`, `--start-time`
 
         ✓ Everything would run, after 1.35s.
 
@@ -204,8 +206,9 @@ fn managers_that_may_not_fail() {
 
         If manager1 fails, 7.5 CPUs and 15GiB on the other nodes are not reserved.
 
-        Assumed to be on every node and to start within a second: a:latest. `--image-size` and
-        `--start-time` change that.
+        Assumed:
+          these images are on every node and start within a second: a:latest
+              → `--image-size`, `--start-time`
 
         ✓ Everything would run, after 1.35s.
 
@@ -261,8 +264,9 @@ steps:
            2.2s  shop_web.2  running on worker1
            7.2s  update of shop_web completed
 
-        Assumed to be on every node and to start within a second: nginx:latest. `--image-size` and
-        `--start-time` change that.
+        Assumed:
+          these images are on every node and start within a second: nginx:latest
+              → `--image-size`, `--start-time`
 
         ✓ Everything would run, after 7.25s.
     "#]]

@@ -6,6 +6,7 @@ use std::convert::Infallible;
 use std::io;
 use std::time::Duration;
 
+use super::clock::Times;
 use axum::body::{Body, Bytes};
 use axum::extract::Request;
 use axum::http::{HeaderValue, Response, StatusCode, header};
@@ -16,6 +17,7 @@ use swarmlab_core::agent::LogLine;
 use swarmlab_core::api::{ContainerConfig, ErrorResponse, Input, Waited, from_body};
 use swarmlab_core::docker::daemon::{Attachment, Until, is_shell};
 use swarmlab_core::docker::http::{Request as Asked, RequestTarget, Response as Answer};
+use swarmlab_core::shell::{file_bytes, file_text};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
@@ -24,7 +26,7 @@ use super::State;
 use super::http::{Engine, with_head};
 use super::tty::{Tty, Typed};
 
-const POLL_INTERVAL: Duration = Duration::from_millis(25);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(25);
 const STATS_INTERVAL: Duration = Duration::from_secs(1);
 /// Some clients lose output that arrives together with the response header. A real process takes this long to
 /// start.
@@ -52,6 +54,15 @@ impl Encoding {
         }
     }
 
+    /// A line of a log, with its time on the client's clock if `times` are given.
+    pub(super) fn encode_line(self, line: &LogLine, times: Option<&Times>) -> Vec<u8> {
+        let time = times.and_then(|times| times.text_of(line.at));
+        self.encode(
+            line.is_error,
+            &(time.map(|time| time + " ").unwrap_or_default() + &line.text),
+        )
+    }
+
     pub(super) fn encode(self, is_error: bool, text: &str) -> Vec<u8> {
         let is_error = is_error && !self.is_tty;
         if text.is_empty() || !self.streams[usize::from(is_error)] {
@@ -62,13 +73,49 @@ impl Encoding {
         } else {
             text
         };
-        let mut bytes = Vec::new();
+        let (text, mut bytes) = (file_bytes(text), Vec::new());
         if self.is_framed {
             bytes.extend([1 + u8::from(is_error), 0, 0, 0]);
             bytes.extend(u32::try_from(text.len()).unwrap_or(u32::MAX).to_be_bytes());
         }
-        bytes.extend(text.as_bytes());
+        bytes.extend(text);
         bytes
+    }
+}
+
+/// Reads what a client sends to a process.
+pub(super) struct InputReader {
+    pub(super) is_open: bool,
+    pending: Vec<u8>,
+}
+
+impl InputReader {
+    pub(super) fn new(is_open: bool) -> Self {
+        Self {
+            is_open,
+            pending: Vec::with_capacity(1 << 16),
+        }
+    }
+
+    /// The next piece, which may be the last. None if nothing has arrived before the next poll.
+    pub(super) async fn read(
+        &mut self,
+        connection: &mut Connection,
+    ) -> io::Result<Option<Vec<u8>>> {
+        if !self.is_open {
+            tokio::time::sleep(POLL_INTERVAL).await;
+            return Ok(None);
+        }
+        let Ok(count) =
+            tokio::time::timeout(POLL_INTERVAL, connection.read_buf(&mut self.pending)).await
+        else {
+            return Ok(None);
+        };
+        self.is_open = count? > 0;
+        // A character may continue in the next piece.
+        let is_cut = self.is_open
+            && str::from_utf8(&self.pending).is_err_and(|why| why.error_len().is_none());
+        Ok((!is_cut).then(|| self.pending.split_off(0)))
     }
 }
 
@@ -185,13 +232,11 @@ impl Follower {
             (Vec::new(), Some(0))
         };
         let times = self.timestamps.then(|| state.times());
-        let bytes = self.past.drain(..).chain(new).flat_map(|line| {
-            let time = times
-                .as_ref()
-                .and_then(|times| times.move_text(&line.at.to_rfc3339_nano()));
-            let text = time.map(|time| time + " ").unwrap_or_default() + &line.text;
-            self.encoding.encode(line.is_error, &text)
-        });
+        let bytes = self
+            .past
+            .drain(..)
+            .chain(new)
+            .flat_map(|line| self.encoding.encode_line(&line, times.as_ref()));
         (bytes.collect(), code)
     }
 
@@ -258,36 +303,25 @@ impl Follower {
         mut self,
         mut connection: Connection,
         mut tty: Tty,
-        mut reads: bool,
+        reads: bool,
         follows: bool,
     ) -> io::Result<()> {
-        let mut input = Vec::with_capacity(1 << 16);
+        let mut reader = InputReader::new(reads);
         loop {
             let (bytes, code) = self.poll(follows);
             connection.write_all(&bytes).await?;
             if code.is_some() {
                 return close(connection).await;
             }
-            if !reads {
-                tokio::time::sleep(POLL_INTERVAL).await;
-                continue;
-            }
-            let Ok(count) =
-                tokio::time::timeout(POLL_INTERVAL, connection.read_buf(&mut input)).await
-            else {
+            let Some(input) = reader.read(&mut connection).await? else {
                 continue;
             };
-            reads = count? > 0;
-            // A character may continue in the next piece.
-            if reads && str::from_utf8(&input).is_err_and(|why| why.error_len().is_none()) {
-                continue;
-            }
             let shown = if self.encoding.is_tty {
                 self.type_keys(&mut tty, &input)
             } else {
-                Some(self.send(&String::from_utf8_lossy(&input), !reads))
+                Some(self.send(&file_text(&input), !reader.is_open))
             };
-            input.clear();
+
             let Some(shown) = shown else { return Ok(()) };
             connection.write_all(&shown).await?;
         }
@@ -295,7 +329,7 @@ impl Follower {
 }
 
 /// Sends what `next` returns, until it says that this was the last or the client disconnects.
-fn stream(
+pub(super) fn stream(
     content_type: &str,
     interval: Duration,
     mut next: impl FnMut() -> (Vec<u8>, bool) + Send + 'static,

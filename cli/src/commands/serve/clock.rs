@@ -18,7 +18,8 @@ const SECOND_NS: i128 = 1_000_000_000;
 /// Shorter jumps are treated as rounding errors.
 const JUMP_NS: i128 = 1_000_000;
 /// The JSON keys whose values are timestamps in engine responses.
-const MOMENTS: [&str; 12] = [
+const MOMENTS: [&str; 13] = [
+    "SystemTime",
     "CompletedAt",
     "Created",
     "CreatedAt",
@@ -33,7 +34,19 @@ const MOMENTS: [&str; 12] = [
     "Date",
 ];
 /// Objects under these keys contain values written by users, and are not translated.
-const LITERAL: [&str; 4] = ["Spec", "PreviousSpec", "Labels", "Config"];
+const LITERAL: [&str; 11] = [
+    "Spec",
+    "PreviousSpec",
+    "Labels",
+    "Config",
+    "Attributes",
+    "Options",
+    "HostConfig",
+    "DriverOpts",
+    "DriverState",
+    "Description",
+    "NetworkSettings",
+];
 
 /// Advances simulated time with real time.
 pub(super) struct Clock {
@@ -209,10 +222,19 @@ impl Times {
     }
 
     /// Converts an RFC 3339 timestamp to client time. Go's zero time is left alone.
-    pub(super) fn move_text(&self, text: &str) -> Option<String> {
+    fn move_text(&self, text: &str) -> Option<String> {
         let time = humantime::parse_rfc3339(text).ok()?;
         let ns = time.duration_since(UNIX_EPOCH).ok()?.as_nanos();
-        let ns = self.move_ns(ns.cast_signed());
+        self.text_at(ns.cast_signed())
+    }
+
+    /// A simulated time on the client's clock, in RFC 3339.
+    pub(super) fn text_of(&self, moment: SimTime) -> Option<String> {
+        self.text_at(inside_ns(moment))
+    }
+
+    fn text_at(&self, inside_ns: i128) -> Option<String> {
+        let ns = self.move_ns(inside_ns);
         let time = UNIX_EPOCH + Duration::from_nanos(u64::try_from(ns).ok()?);
         Some(humantime::format_rfc3339_nanos(time).to_string())
     }

@@ -7,21 +7,24 @@
 use std::collections::BTreeMap;
 use std::io;
 
+use super::attach::{self, Connection, Encoding, InputReader, POLL_INTERVAL, error};
 use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{Response, StatusCode, header};
+use std::collections::VecDeque;
 use swarmlab_core::api::{ExecConfig, ExecInspect, ExecStart, ProcessConfig, from_body};
-use swarmlab_core::console::{ExecOutput, is_shell, reads_input};
+use swarmlab_core::console::ExecSession;
 use swarmlab_core::docker::http::Response as Answer;
-use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use swarmlab_core::shell::file_text;
+use swarmlab_core::simulation::TerminalInput;
+use tokio::io::AsyncWriteExt as _;
 
 use super::State;
-use super::attach::{self, Connection, Encoding, error};
 use super::http::{Engine, refuse, with_head};
 use super::tty::{Tty, Typed};
 
-/// The maximum size of standard input.
-const INPUT_BYTES_MAX: u64 = 1 << 20;
+/// Standard input becomes part of the session's history, which stays in memory.
+const INPUT_BYTES_MAX: usize = 4 << 20;
 
 /// The execs that clients have created, by id.
 #[derive(Default)]
@@ -118,97 +121,114 @@ pub(super) async fn start(engine: Engine, id: String, mut request: Request) -> R
         is_framed: !start.tty.unwrap_or(config.tty),
         streams: [config.attach_stdout, config.attach_stderr].map(|it| it != Some(false)),
     };
-    let running = Running {
+    let config = ExecConfig {
+        attach_stdin: config.attach_stdin && is_upgraded,
+        ..config.clone()
+    };
+    let session = engine.served.now().console.start_exec(
+        &engine.node,
+        &exec.container,
+        &config,
+        start.detach,
+    );
+    let mut running = Running {
         engine,
         id,
-        exec,
+        session,
         encoding,
     };
     if start.detach {
-        tokio::spawn(async move { running.run(String::new()).await });
+        running.poll();
         return with_head(StatusCode::OK, "application/json", Body::empty());
     }
     if !is_upgraded {
-        let output = running.run(String::new()).await;
-        return with_head(StatusCode::OK, encoding.content_type(), Body::from(output));
+        return attach::stream(encoding.content_type(), POLL_INTERVAL, move || {
+            running.poll()
+        });
     }
-    attach::upgrade(upgrade, encoding, |connection| running.talk(connection))
+    attach::upgrade(upgrade, encoding, move |connection| {
+        running.talk(connection, config)
+    })
 }
 
 /// An exec that has been started.
 struct Running {
     engine: Engine,
     id: String,
-    exec: Exec,
+    session: ExecSession,
     encoding: Encoding,
 }
 
 impl Running {
-    /// Runs the command, and returns its encoded output.
-    async fn run(&self, input: String) -> Vec<u8> {
-        let (engine, id, exec) = (self.engine.clone(), self.id.clone(), self.exec.clone());
-        let work = move || {
-            let mut state = engine.served.now();
-            let done = state
-                .console
-                .exec(&engine.node, &exec.container, &exec.config, &input);
-            if let Some(exec) = state.execs.find(&id) {
-                exec.exit_code = Some(done.exit_code);
-            }
-            done
-        };
-        let ExecOutput { stdout, stderr, .. } =
-            tokio::task::spawn_blocking(work).await.unwrap_or_default();
-        [
-            self.encoding.encode(false, &stdout),
-            self.encoding.encode(true, &stderr),
-        ]
-        .concat()
-    }
-
-    /// Connects the command to the client.
-    async fn talk(self, mut connection: Connection) -> io::Result<()> {
-        let config = &self.exec.config;
-        let mut input = Vec::new();
-        if config.attach_stdin && reads_input(&config.cmd) {
-            if config.tty {
-                return self.converse(connection).await;
-            }
-            (&mut connection)
-                .take(INPUT_BYTES_MAX)
-                .read_to_end(&mut input)
-                .await?;
+    /// The encoded output since the last call, and whether the program has ended.
+    fn poll(&mut self) -> (Vec<u8>, bool) {
+        let mut state = self.engine.served.now();
+        let (printed, exit_code) = state.console.poll_exec(&mut self.session);
+        if let Some(exec) = state.execs.find(&self.id) {
+            exec.exit_code = exit_code;
         }
-        let output = self.run(String::from_utf8_lossy(&input).into_owned()).await;
-        connection.write_all(&output).await?;
-        attach::close(connection).await
+        let bytes = printed
+            .iter()
+            .flat_map(|(is_error, text)| self.encoding.encode(*is_error, text));
+        (bytes.collect(), exit_code.is_some())
     }
 
-    /// A command that reads from a terminal: it is run for each line.
-    async fn converse(&self, mut connection: Connection) -> io::Result<()> {
-        let config = &self.exec.config;
-        let prompt: &[u8] = if is_shell(&config.cmd) { b"/ # " } else { b"" };
+    fn send(&self, input: TerminalInput) {
+        self.engine
+            .served
+            .now()
+            .console
+            .send_input(&self.session, input);
+    }
+
+    /// Connects the program to the client.
+    async fn talk(mut self, mut connection: Connection, config: ExecConfig) -> io::Result<()> {
         let mut tty = Tty::new(&config.detach_keys).map_err(io::Error::other)?;
-        connection.write_all(prompt).await?;
-        while let Ok(key) = connection.read_u8().await {
-            let typed = tty.press(key);
-            connection.write_all(&std::mem::take(&mut tty.echo)).await?;
-            match typed {
-                None => continue,
-                Some(Typed::Detach) => return Ok(()),
-                Some(Typed::Interrupt) if !prompt.is_empty() => {}
-                Some(Typed::End | Typed::Interrupt) => break,
-                Some(Typed::Line(line)) => {
-                    let exits =
-                        !prompt.is_empty() && line.split_whitespace().next() == Some("exit");
-                    connection.write_all(&self.run(line).await).await?;
-                    if exits {
-                        break;
-                    }
-                }
+        let (mut reader, mut total) = (InputReader::new(config.attach_stdin), 0);
+        let mut keys = VecDeque::new();
+        loop {
+            let (bytes, has_ended) = self.poll();
+            connection
+                .write_all(&[std::mem::take(&mut tty.echo), bytes].concat())
+                .await?;
+            if has_ended {
+                return attach::close(connection).await;
             }
-            connection.write_all(prompt).await?;
+            // A line is answered before the next one is echoed.
+            if let Some(typed) =
+                std::iter::from_fn(|| keys.pop_front()).find_map(|key| tty.press(key))
+            {
+                self.send(match typed {
+                    Typed::Detach => return Ok(()),
+                    Typed::Line(line) => TerminalInput::Text(line),
+                    Typed::Interrupt => TerminalInput::Interrupt,
+                    Typed::End => TerminalInput::End,
+                });
+                continue;
+            }
+            connection.write_all(&std::mem::take(&mut tty.echo)).await?;
+            let Some(input) = reader.read(&mut connection).await? else {
+                continue;
+            };
+            total += input.len();
+            if total > INPUT_BYTES_MAX {
+                let why = format!(
+                    "more than {} MiB of standard input is not simulated\n",
+                    INPUT_BYTES_MAX >> 20
+                );
+                connection
+                    .write_all(&self.encoding.encode(true, &why))
+                    .await?;
+                self.send(TerminalInput::Interrupt);
+                reader.is_open = false;
+            } else if config.tty {
+                keys.extend(input);
+            } else {
+                self.send(TerminalInput::Text(file_text(&input)));
+            }
+            if !reader.is_open {
+                self.send(TerminalInput::End);
+            }
         }
-        attach::close(connection).await
     }
 }

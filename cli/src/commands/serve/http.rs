@@ -25,7 +25,6 @@ pub(super) struct Engine {
 
 /// The maximum size of a request body. Configs are smaller than a megabyte.
 const BODY_BYTES_MAX: usize = 4 << 20;
-const LOG_STREAM: &str = "application/vnd.docker.multiplexed-stream";
 
 pub(super) fn router(served: Arc<Served>, node: String) -> Router {
     let node = node.into();
@@ -48,7 +47,9 @@ async fn answer(Shared(engine): Shared<Engine>, request: Request) -> Response<Bo
             return attach::answer(engine, name, action, request)
                 .unwrap_or_else(|refusal| respond(&refusal, None));
         }
-        ("GET", [_, _, "logs"]) if target.flag("follow") => return stream::logs(engine, address),
+        ("GET", ["services" | "tasks", name, "logs"]) => {
+            return stream::logs(engine, (*name).to_owned(), &address);
+        }
         ("POST", ["exec", id, "start"]) => {
             return exec::start(engine, (*id).to_owned(), request).await;
         }
@@ -128,7 +129,7 @@ pub(super) fn respond(answer: &Answer, times: Option<&Times>) -> Response<Body> 
     let status = StatusCode::from_u16(answer.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
     let body = match (answer.content_type.as_str(), times) {
         ("application/json", Some(times)) => Bytes::from(times.translate(&answer.body)),
-        (LOG_STREAM, Some(times)) => stream::frames(&answer.body, times),
+
         _ => Bytes::from(answer.body.clone()),
     };
     // Clients read several JSON values, such as the progress of a pull, only from chunks.

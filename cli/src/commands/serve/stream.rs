@@ -5,6 +5,7 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
+use super::attach::{self, Encoding};
 use axum::body::{Body, Bytes};
 use axum::http::{Response, StatusCode};
 use swarmlab_core::docker::http::{Request as Asked, RequestTarget};
@@ -13,28 +14,9 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 
 use super::State;
-use super::clock::Times;
 use super::http::{Engine, refuse, respond, with_head};
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(100);
-
-/// Encodes log lines as frames of Docker's multiplexed stream, each with a header of eight bytes.
-/// The timestamps at the beginning of lines are converted to client time.
-pub(super) fn frames(text: &str, times: &Times) -> Bytes {
-    let mut bytes = Vec::new();
-    for line in text.split_inclusive('\n') {
-        let moved = line.split_once(' ').and_then(|(time, rest)| {
-            let time = times.move_text(time)?;
-            Some(format!("{time} {rest}"))
-        });
-        let line = moved.as_deref().unwrap_or(line);
-        let length = u32::try_from(line.len()).unwrap_or(u32::MAX);
-        bytes.extend([1, 0, 0, 0]);
-        bytes.extend(length.to_be_bytes());
-        bytes.extend(line.as_bytes());
-    }
-    bytes.into()
-}
 
 /// The same request, limited to the time between `since` and `until`.
 fn between(target: &str, since: SimTime, until: SimTime) -> String {
@@ -104,35 +86,45 @@ pub(super) fn events(engine: Engine, address: String) -> Response<Body> {
     )
 }
 
-/// `GET /services/X/logs?follow=1`, and the same for tasks and containers.
-pub(super) fn logs(engine: Engine, address: String) -> Response<Body> {
-    let found = {
+/// `GET /services/X/logs`, and the same for tasks.
+pub(super) fn logs(engine: Engine, name: String, address: &str) -> Response<Body> {
+    let (address, found, is_tty) = {
         let mut state = engine.served.now();
-        let target = state.times().translate_target(&address);
-        state
+        let address = state.times().translate_target(address);
+        let found = state
             .console
-            .ask(&engine.node, &Asked::new("GET", &target, ""))
+            .ask(&engine.node, &Asked::new("GET", &address, ""));
+        (address, found, state.console.has_tty(&name))
     };
     match found {
         Ok((answer, _)) if answer.status == 200 => {}
         Ok((refusal, _)) => return respond(&refusal, None),
         Err(why) => return refuse(StatusCode::SERVICE_UNAVAILABLE, why.trim_end()),
     }
-    let mut is_first = true;
-    follow(
-        engine,
-        "application/vnd.docker.multiplexed-stream",
-        SimTime::ZERO,
-        move |state, node, from, now| {
-            let target = if is_first {
-                state.times().translate_target(&address)
-            } else {
-                between(&address, from + 1, now)
-            };
-            is_first = false;
-            let asked = Asked::new("GET", &target, "");
-            let (answer, _) = state.console.ask(node, &asked).ok()?;
-            (answer.status == 200).then(|| frames(&answer.body, &state.times()))
-        },
-    )
+    let target = RequestTarget::read(&address);
+    let streams =
+        Some(["stdout", "stderr"].map(|it| target.flag(it))).filter(|it| it.contains(&true));
+    let encoding = Encoding {
+        is_tty,
+        is_framed: !is_tty,
+        streams: streams.unwrap_or([true; 2]),
+    };
+    let mut seen = None;
+    attach::stream(encoding.content_type(), LOOK_INTERVAL, move || {
+        let mut state = engine.served.now();
+        let now = state.console.simulation().moment().time;
+        let later = seen
+            .replace(now)
+            .map(|from| RequestTarget::read(&between(&address, from + 1, now)));
+        let lines =
+            state
+                .console
+                .service_logs(&engine.node, &name, later.as_ref().unwrap_or(&target));
+        let times = target.flag("timestamps").then(|| state.times());
+        let bytes = lines
+            .iter()
+            .flatten()
+            .flat_map(|line| encoding.encode_line(line, times.as_ref()));
+        (bytes.collect(), lines.is_none() || !target.flag("follow"))
+    })
 }

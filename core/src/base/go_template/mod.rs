@@ -6,7 +6,11 @@
 //! `join`); after `--format` also the blocks `range`, `if` and `with`, and `println`, `eq` and `ne`.
 //! Variables, other comparisons and `printf` are refused by name.
 
+mod action;
 pub(crate) mod fields;
+
+use action::end_of_action;
+pub(crate) use action::is_unsupported;
 
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -33,7 +37,12 @@ enum TemplateUse {
     Engine(&'static str),
     /// In the spec of a service, for SwarmKit.
     Spec,
+    /// In a secret or config.
+    Payload,
 }
+
+/// The values of `env`, `secret` and `config`, by function and argument.
+pub(crate) type PayloadSources = FlatMap<(&'static str, String), String>;
 
 impl TemplateUse {
     /// The prefix of parse errors.
@@ -41,7 +50,7 @@ impl TemplateUse {
         match self {
             Self::Format => format!("{TEMPLATE_ERROR}template: :1: {what}"),
             Self::Engine(name) => format!("{TEMPLATE_ERROR}template: {name}:1: {what}"),
-            Self::Spec => format!("template: expansion:1: {what}"),
+            Self::Spec | Self::Payload => format!("template: expansion:1: {what}"),
         }
     }
 
@@ -50,7 +59,7 @@ impl TemplateUse {
         let (start, name) = match self {
             Self::Format => (TEMPLATE_ERROR, ""),
             Self::Engine(name) => ("", name),
-            Self::Spec => ("", "expansion"),
+            Self::Spec | Self::Payload => ("", "expansion"),
         };
         format!("{start}template: {name}:1:{at}: executing \"{name}\" at <{text}>: {what}")
     }
@@ -98,12 +107,6 @@ struct OpenBlock {
     before: Vec<TemplatePart>,
 }
 
-/// Functions of Go templates that are not supported.
-const NOT_UNDERSTOOD: [&str; 23] = [
-    "if", "else", "end", "range", "with", "define", "template", "block", "and", "or", "not", "eq",
-    "ne", "lt", "le", "gt", "ge", "call", "html", "js", "print", "printf", "println",
-];
-
 /// One stage of a pipe: a function (none for a plain operand) and its operands.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct PipeStage {
@@ -127,6 +130,8 @@ enum Function {
     Println,
     Eq,
     Ne,
+    /// `env`, `secret` or `config`
+    Source(&'static str),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -159,16 +164,26 @@ impl Template {
         let mut open_blocks: Vec<OpenBlock> = Vec::new();
         let mut rest = text;
         while let Some(open) = rest.find("{{") {
-            if open > 0 {
-                parts.push(TemplatePart::Text(rest[..open].to_owned()));
+            // `{{- ` and ` -}}` remove the white space beside them.
+            let (before, inside) = match rest[open + 2..].strip_prefix("- ") {
+                Some(inside) => (rest[..open].trim_end(), inside),
+                None => (&rest[..open], &rest[open + 2..]),
+            };
+            if !before.is_empty() {
+                parts.push(TemplatePart::Text(before.to_owned()));
             }
-            let inside = &rest[open + 2..];
             let Some(close) = end_of_action(inside) else {
                 return Err(place.misread("unclosed action"));
             };
             let at = text.len() - inside.len();
-            let action = &inside[..close];
+            let mut action = &inside[..close];
             rest = &inside[close + 2..];
+            if let Some(trimmed) = action.strip_suffix(" -") {
+                (action, rest) = (trimmed, rest.trim_start());
+            }
+            if action.starts_with("/*") && action.ends_with("*/") {
+                continue;
+            }
             let word = action.split_whitespace().next().unwrap_or_default();
             let after = action.trim_start().len() - word.len();
             let kind = BlockKind::named(word).filter(|_| place != TemplateUse::Spec);
@@ -186,7 +201,7 @@ impl Template {
                     is_otherwise: false,
                     before: std::mem::take(&mut parts),
                 }),
-                (None, "else", Some(open)) if after == 0 && !open.is_otherwise => {
+                (None, "else", Some(open)) if action.trim() == word && !open.is_otherwise => {
                     open.block.body = std::mem::take(&mut parts);
                     open.is_otherwise = true;
                 }
@@ -215,6 +230,24 @@ impl Template {
             parts.push(TemplatePart::Text(rest.to_owned()));
         }
         Ok(Self { place, parts })
+    }
+
+    /// Expands a secret or config.
+    pub(crate) fn expand_payload(
+        text: &str,
+        names: &Value,
+        sources: &PayloadSources,
+    ) -> Result<String, String> {
+        let (place, mut expanded) = (TemplateUse::Payload, String::new());
+        let dot = Dot {
+            place,
+            value: names,
+            ordered: None,
+            type_name: SPEC_CONTEXT,
+            sources: Some(sources),
+        };
+        dot.fill(&Self::read(place, text)?.parts, &mut expanded)?;
+        Ok(expanded)
     }
 
     /// Executes a template of a spec with the fields that it may use.
@@ -252,6 +285,7 @@ impl Template {
         let mut text = String::new();
         let dot = Dot {
             place: self.place,
+            sources: None,
             value,
             ordered,
             type_name,
@@ -268,6 +302,7 @@ struct Dot<'v> {
     value: &'v Value,
     ordered: Option<&'v str>,
     type_name: &'v str,
+    sources: Option<&'v PayloadSources>,
 }
 
 impl<'v> Dot<'v> {
@@ -347,7 +382,7 @@ impl<'v> Dot<'v> {
         for call in pipe {
             result = Some(match call.ordered_json(self.ordered) {
                 Some(json) => Value::from(json),
-                None => call.run(self.place, self.value, self.type_name, result)?,
+                None => call.run(self, result)?,
             });
         }
         Ok(result.unwrap_or(Value::Null))
@@ -366,105 +401,6 @@ fn is_true(value: &Value) -> bool {
     }
 }
 
-/// The position of the braces that close an action, ignoring those in constants.
-fn end_of_action(inside: &str) -> Option<usize> {
-    let mut is_quoted = false;
-    let mut places = inside.char_indices();
-    let end = places.find(|&(at, c)| {
-        is_quoted ^= c == '"';
-        !is_quoted && inside[at..].starts_with("}}")
-    });
-    end.map(|(at, _)| at).or_else(|| inside.find("}}"))
-}
-
-impl TemplateUse {
-    fn parse_pipe(self, text: &str, at: usize) -> Result<Vec<PipeStage>, String> {
-        let text = text.strip_prefix("- ").unwrap_or(text);
-        let text = text.strip_suffix(" -").unwrap_or(text);
-        if text.trim().is_empty() {
-            return Err(self.misread("missing value for command"));
-        }
-        let mut calls = Vec::new();
-        let mut at = at;
-        for stage in text.split('|') {
-            calls.push(self.parse_call(stage, at)?);
-            at += stage.len() + 1;
-        }
-        Ok(calls)
-    }
-
-    fn parse_call(self, stage: &str, at: usize) -> Result<PipeStage, String> {
-        let mut function = None;
-        let mut operands = Vec::new();
-        let mut rest = stage.trim_start();
-        while !rest.is_empty() {
-            let place = at + stage.len() - rest.len();
-            let end = match rest.strip_prefix('"') {
-                Some(quoted) => {
-                    quoted
-                        .find('"')
-                        .ok_or_else(|| self.misread("unterminated quoted string"))?
-                        + 2
-                }
-                None => rest.find(char::is_whitespace).unwrap_or(rest.len()),
-            };
-            let word = &rest[..end];
-            if let Some(path) = word.strip_prefix('.') {
-                // Go points to the second name, if there is one.
-                let place = place + path.find('.').map_or(0, |dot| dot + 1);
-                let path = path.split('.').filter(|name| !name.is_empty());
-                operands.push(TemplateOperand::Field(
-                    path.map(str::to_owned).collect(),
-                    place,
-                ));
-            } else if word.starts_with('"') {
-                operands.push(TemplateOperand::Constant(Value::from(
-                    &word[1..word.len() - 1],
-                )));
-            } else if let Ok(number) = word.parse::<i64>() {
-                operands.push(TemplateOperand::Constant(Value::from(number)));
-            } else if function.is_none() && operands.is_empty() {
-                function = Some(self.parse_function(word)?);
-            } else {
-                return Err(self.misread(&format!("function \"{word}\" not defined")));
-            }
-            rest = rest[end..].trim_start();
-        }
-        Ok(PipeStage {
-            text: stage.trim().to_owned(),
-            at: at + stage.len() - stage.trim_start().len(),
-            function,
-            operands,
-        })
-    }
-
-    fn parse_function(self, word: &str) -> Result<Function, String> {
-        Ok(match (word, self) {
-            ("len", _) => Function::Len,
-            ("index", _) => Function::Index,
-            ("slice", _) => Function::Slice,
-            ("join", _) => Function::Join,
-            ("json", Self::Format | Self::Engine(_)) => Function::Json,
-            ("lower", Self::Format | Self::Engine(_)) => Function::Lower,
-            ("upper", Self::Format | Self::Engine(_)) => Function::Upper,
-            ("title", Self::Format | Self::Engine(_)) => Function::Title,
-            ("println", Self::Format | Self::Engine(_)) => Function::Println,
-            ("eq", Self::Format | Self::Engine(_)) => Function::Eq,
-            ("ne", Self::Format | Self::Engine(_)) => Function::Ne,
-            (word, _) if word.starts_with('$') => {
-                return Err(self.misread(&format!(
-                    "the variable {} is not understood here",
-                    word.trim_end_matches(',')
-                )));
-            }
-            (word, _) if NOT_UNDERSTOOD.contains(&word) => {
-                return Err(self.misread(&format!("{{{{{word}}}}} is not understood here")));
-            }
-            _ => return Err(self.misread(&format!("function \"{word}\" not defined"))),
-        })
-    }
-}
-
 impl PipeStage {
     /// The output of `json .A.B` for an object that is already JSON: a part of its text.
     fn ordered_json(&self, root: Option<&str>) -> Option<String> {
@@ -480,24 +416,21 @@ impl PipeStage {
         Some(json.to_owned())
     }
 
-    fn run(
-        &self,
-        place: TemplateUse,
-        root: &Value,
-        type_name: &str,
-        piped: Option<Value>,
-    ) -> Result<Value, String> {
+    fn run(&self, dot: Dot<'_>, piped: Option<Value>) -> Result<Value, String> {
+        let Dot {
+            place,
+            value: root,
+            type_name,
+            ..
+        } = dot;
+        let is_for_swarmkit = matches!(place, TemplateUse::Spec | TemplateUse::Payload);
         let mut values = Vec::new();
         for operand in &self.operands {
             values.push(match operand {
                 TemplateOperand::Constant(value) => value.clone(),
-                TemplateOperand::Field(path, at) => {
-                    field(root, type_name, path, place == TemplateUse::Spec)
-                        .map(|(value, _)| value)
-                        .map_err(|what| {
-                            place.stopped(*at, &format!(".{}", path.join(".")), &what)
-                        })?
-                }
+                TemplateOperand::Field(path, at) => field(root, type_name, path, is_for_swarmkit)
+                    .map(|(value, _)| value)
+                    .map_err(|what| place.stopped(*at, &format!(".{}", path.join(".")), &what))?,
             });
         }
         values.extend(piped);
@@ -505,6 +438,19 @@ impl PipeStage {
         let first = values.next().unwrap_or(Value::Null);
         Ok(match self.function {
             None => first,
+            Some(Function::Source(kind)) => {
+                match dot.sources.and_then(|it| it.get(&(kind, shown(&first)))) {
+                    Some(text) => Value::from(text.as_str()),
+                    None if kind == "env" => Value::from(""),
+                    None => {
+                        let what = format!(
+                            "error calling {kind}: {kind} target {} not found",
+                            shown(&first)
+                        );
+                        return Err(place.stopped(self.at, &self.text, &what));
+                    }
+                }
+            }
             Some(Function::Json) => Value::from(first.to_string()),
             Some(Function::Lower) => Value::from(shown(&first).to_lowercase()),
             Some(Function::Upper) => Value::from(shown(&first).to_uppercase()),
@@ -543,7 +489,7 @@ impl PipeStage {
                 Value::from(part)
             }
             // SwarmKit's `join` takes the separator first, then the parts.
-            Some(Function::Join) if place == TemplateUse::Spec => {
+            Some(Function::Join) if is_for_swarmkit => {
                 let parts: Vec<String> = values.map(|value| shown(&value)).collect();
                 Value::from(parts.join(&shown(&first)))
             }

@@ -63,13 +63,9 @@ pub(super) fn of_command(command: &DockerCommand, client: &HostShells) -> Vec<St
         | DockerCommand::Secret(DataCommand::Create(data)) => {
             return data.file.iter().cloned().collect();
         }
-        DockerCommand::Other(invocation) if invocation.path == ["cp"] => {
-            let source = invocation.matches.args.first();
-            return source
-                .filter(|name| !name.contains(':'))
-                .into_iter()
-                .cloned()
-                .collect();
+        DockerCommand::Container(ContainerCommand::Exec(exec)) => return exec.env_files.clone(),
+        DockerCommand::Container(ContainerCommand::Cp(copy)) if !copy.source.contains(':') => {
+            return vec![copy.source.clone()];
         }
         _ => return Vec::new(),
     };

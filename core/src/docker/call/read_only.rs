@@ -40,7 +40,7 @@ impl ParsedCall {
             DockerCommand::Swarm(SwarmCommand::Ca(it)) => !it.rotate,
             DockerCommand::Swarm(SwarmCommand::JoinToken(it)) => !it.rotate,
             DockerCommand::Swarm(SwarmCommand::UnlockKey(it)) => !it.rotate,
-            DockerCommand::Other(invocation) => invocation.path == ["exec"],
+            DockerCommand::Container(ContainerCommand::Exec(it)) => !it.detach,
             _ => self.needs() == Needs::Answer,
         }
     }

@@ -52,10 +52,7 @@ pub enum ImageCommand {
 
 impl ImageCommand {
     pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, CommandOutput> {
-        if let Some(flag) = ["tree", "all-tags", "platform"]
-            .iter()
-            .find(|it| matches.changed(it))
-        {
+        if let Some(flag) = ["tree", "all-tags"].iter().find(|it| matches.changed(it)) {
             return Err(CommandOutput::not_simulated(format!(
                 "--{flag} is not simulated for images"
             )));

@@ -7,11 +7,12 @@
 //! This module has no store and no clock. A [`DockerCommand`] is a valid request; an invalid line is an
 //! [`CommandOutput`] already. [`crate::docker::daemon`] runs commands.
 //!
-//! Left out: commands without a part in a swarm (known by name only), plugins, contexts.
+//! Left out: commands without a part in a swarm (known by name only), plugins, `docker context`.
 
 pub mod container;
 pub mod data_object;
 pub mod disk;
+mod engine_choice;
 pub mod events;
 pub mod flags;
 pub mod image;
@@ -26,6 +27,7 @@ pub mod tree;
 pub mod values;
 pub mod volume;
 
+pub(crate) use engine_choice::EngineChoice;
 pub use outcome::{CommandOutput, Failure};
 
 use flags::Matches;
@@ -147,10 +149,6 @@ fn typed(invocation: Invocation) -> Result<DockerCommand, CommandOutput> {
         ["network", name @ ("connect" | "disconnect")] => {
             DockerCommand::Container(container::ContainerCommand::read_connection(name, matches))
         }
-        ["container", name @ ("cp" | "exec")] => DockerCommand::Other(Invocation {
-            path: vec![name],
-            matches: matches.clone(),
-        }),
         ["network", name] => match network::NetworkCommand::read(name, matches)? {
             Some(command) => DockerCommand::Network(command),
             None => DockerCommand::Other(invocation),

@@ -174,15 +174,21 @@ fn broken_lines_have_places() {
 }
 
 #[test]
-fn other_commands_are_read_but_have_no_type() {
-    let Ok(DockerCommand::Other(invocation)) =
-        parse_line("docker -H tcp://m1 exec --tty=false --env A=1 web ls")
+fn flags_after_the_container_belong_to_the_program() {
+    let Ok(DockerCommand::Container(super::container::ContainerCommand::Exec(exec))) =
+        parse_line("docker container exec -it web ls -d")
     else {
         panic!("not a command");
     };
-    assert_eq!(invocation.path, ["exec"]);
-    assert!(invocation.matches.changed("env"));
-    assert_eq!(invocation.matches.bool("tty"), Some(false));
+    assert_eq!(
+        (
+            exec.container.as_str(),
+            exec.config.attach_stdin,
+            exec.detach
+        ),
+        ("web", true, false)
+    );
+    assert_eq!(exec.config.cmd, ["ls", "-d"]);
 }
 
 #[test]

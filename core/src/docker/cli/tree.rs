@@ -78,6 +78,20 @@ const CONTAINER_KINDS: &[(&str, FlagKind)] = &[
     ("env", FlagKind::List(ItemKind::Env)),
     ("label", LABELS),
 ];
+/// The flags that services have since Docker 29.
+const SINCE_29: [Flag; 2] = [
+    Flag {
+        name: "memory-swap",
+        short: None,
+        kind: FlagKind::Text,
+    },
+    Flag {
+        name: "memory-swappiness",
+        short: None,
+        kind: FlagKind::Int,
+    },
+];
+
 const LABELS: FlagKind = FlagKind::List(ItemKind::Label);
 
 /// Commands whose number of arguments differs from their usage line.
@@ -224,6 +238,9 @@ impl CommandSpec {
                 short: None,
                 kind: FlagKind::Network,
             });
+        }
+        if matches!(text.path, "docker service create" | "docker service update") {
+            flags.extend(SINCE_29);
         }
         let hidden = HIDDEN.iter().filter_map(|hidden| {
             let (group, name) = hidden.rsplit_once(' ')?;

@@ -71,6 +71,8 @@ pub struct StackNetwork {
     pub driver: String,
     /// Options of the driver.
     pub driver_opts: Labels,
+    /// The driver that hands out its addresses.
+    pub ipam_driver: String,
     /// Its subnets.
     pub subnets: Vec<String>,
     /// Whether external access is restricted.
@@ -102,6 +104,7 @@ pub fn networks(stack: &str, config: &StackConfig) -> StackNetworks {
             annotations: annotations(stack, key, network),
             driver: network.at("driver").text().unwrap_or("overlay").to_owned(),
             driver_opts: network.labels_of("driver_opts"),
+            ipam_driver: network.at("ipam").text_of("driver"),
             subnets: subnets.map(|subnet| subnet.text_of("subnet")).collect(),
             internal: network.bool_of("internal").unwrap_or_default(),
             attachable: network.bool_of("attachable").unwrap_or_default(),

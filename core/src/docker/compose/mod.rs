@@ -22,6 +22,8 @@ mod parse;
 mod schema;
 mod tables;
 mod template;
+#[cfg(test)]
+mod tests;
 mod timestamp;
 mod types;
 mod value;

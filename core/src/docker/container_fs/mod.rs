@@ -6,14 +6,16 @@
 pub(super) mod layers;
 
 pub use layers::container_files;
+pub(crate) use layers::read_only_paths;
 pub use layers::set_container_files;
 
 use std::sync::Arc;
 
-use crate::base::ids::{ObjectId, TaskId};
+use crate::base::ids::TaskId;
 use crate::node::agent::hostname_of;
 use crate::shell::{Files, absolute};
 use crate::state::model::TaskSpec;
+use crate::state::payload;
 use crate::state::registry::familiar;
 use crate::state::template::spec_on_node;
 use crate::swarm::Swarm;
@@ -33,24 +35,18 @@ pub(super) fn first_files(swarm: &Swarm, task: TaskId) -> Files {
     if image_of(swarm, task) == "nginx" {
         files.write(format!("{NGINX_ROOT}/index.html"), NGINX_WELCOME);
     }
-    let store = &swarm.kernel.store;
-    if let Some(stored) = store.task(task) {
-        let runtime = &stored.spec.container.runtime;
-        let given = [("/run/secrets", &runtime.secrets), ("/", &runtime.configs)];
-        let given = given
-            .into_iter()
-            .flat_map(|(place, files)| files.iter().map(move |file| (place, file)));
-        for (place, file) in given {
-            let data = match file.id {
-                Some(ObjectId::Secret(id)) => store.secret(id).map(|secret| &secret.data),
-                Some(ObjectId::Config(id)) => store.config(id).map(|config| &config.data),
-                _ => None,
-            };
-            if let Some(data) = data {
-                let text = String::from_utf8_lossy(data);
-                files.write(absolute(place, &file.target), text.into_owned());
-            }
+    if let Some(stored) = swarm.kernel.store.task(task) {
+        for file in payload::files_of(&swarm.kernel, stored) {
+            files.write(file.path, file.text);
         }
+    }
+    // The engine creates the working directory.
+    if let Some(directory) = swarm
+        .task_of(task)
+        .map(|it| absolute("/", &it.spec.container.runtime.dir))
+        && !files.exists(&directory)
+    {
+        files.make_directory(&directory);
     }
     files
 }

@@ -8,15 +8,17 @@ use std::sync::Arc;
 use super::container;
 use crate::base::ids::NodeId;
 use crate::docker::cli::CommandOutput;
-use crate::docker::cli::flags::Matches;
+use crate::docker::cli::container::ContainerCopy;
 use crate::docker::container_fs::{container_files, set_container_files};
+use crate::manager::control::Refusal;
 use crate::shell::{Files, absolute};
 use crate::swarm::Swarm;
 
-pub(super) fn cp(swarm: &mut Swarm, at: NodeId, matches: &Matches) -> CommandOutput {
-    let [source, target] = matches.args.as_slice() else {
-        return CommandOutput::refused("docker cp needs a source and a destination");
-    };
+pub(super) fn cp(
+    swarm: &mut Swarm,
+    at: NodeId,
+    ContainerCopy { source, target }: &ContainerCopy,
+) -> CommandOutput {
     if source == "-" || target == "-" {
         return CommandOutput::not_simulated("docker cp with a tar stream is not simulated");
     }
@@ -39,6 +41,9 @@ fn in_container(text: &str) -> Option<(&str, &str)> {
         .filter(|(name, _)| !name.is_empty() && !name.starts_with(['/', '.']))
 }
 
+/// A file or a directory, as [`Files::tree`] lists it.
+pub(crate) type FileTree = Vec<(String, Arc<str>)>;
+
 fn copy_into(
     swarm: &mut Swarm,
     at: NodeId,
@@ -46,20 +51,47 @@ fn copy_into(
     name: &str,
     path: &str,
 ) -> Result<(), CommandOutput> {
-    let task = container::find(swarm, at, name)
-        .map_err(CommandOutput::refused_by_daemon)?
-        .task;
+    container::find(swarm, at, name)?;
     let client = &swarm.kernel.client;
     let full = client.path(source);
     let tree = client.files().tree(&full);
     if tree.is_empty() {
-        return Err(CommandOutput::refused(format!(
-            "lstat {full}: no such file or directory"
-        )));
+        return Err(
+            CommandOutput::refused(format!("lstat {full}: no such file or directory")).as_mistake(),
+        );
     }
+    write_tree(swarm, at, name, [source, path], tree)
+}
+
+/// Writes a tree into a container.
+pub(crate) fn write_tree(
+    swarm: &mut Swarm,
+    at: NodeId,
+    name: &str,
+    [source, path]: [&str; 2],
+    tree: FileTree,
+) -> Result<(), CommandOutput> {
+    let task = container::find(swarm, at, name)?.task;
     let mut files = container_files(swarm, task);
     unpack(tree, [source, path], absolute("/", path), &mut files)?;
     set_container_files(swarm, task, &files).map_err(CommandOutput::refused_by_daemon)
+}
+
+/// Reads a tree of a container.
+pub(crate) fn read_tree(
+    swarm: &Swarm,
+    at: NodeId,
+    name: &str,
+    path: &str,
+) -> Result<FileTree, Refusal> {
+    let tree =
+        container_files(swarm, container::find(swarm, at, name)?.task).tree(&absolute("/", path));
+    if tree.is_empty() {
+        return Err(Refusal::not_found(format!(
+            "Could not find the file {path} in container {name}"
+        )));
+    }
+    Ok(tree)
 }
 
 fn copy_from(
@@ -69,15 +101,7 @@ fn copy_from(
     path: &str,
     target: &str,
 ) -> Result<(), CommandOutput> {
-    let task = container::find(swarm, at, name)
-        .map_err(CommandOutput::refused_by_daemon)?
-        .task;
-    let tree = container_files(swarm, task).tree(&absolute("/", path));
-    if tree.is_empty() {
-        return Err(CommandOutput::refused_by_daemon(format!(
-            "Could not find the file {path} in container {name}"
-        )));
-    }
+    let tree = read_tree(swarm, at, name, path)?;
     let client = &mut swarm.kernel.client;
     let mut files = client.files().clone();
     unpack(tree, [path, target], client.path(target), &mut files)?;

@@ -2,7 +2,7 @@
 //!
 //! Upstream: docker/cli `cli/command/system/{info,version}.go`, moby `daemon/info.go`.
 //!
-//! Left out: fields that a simulated engine has no value for, such as its drivers, its kernel and its
+//! Left out of the text: fields that a simulated engine has no value for, such as its drivers, its kernel and its
 //! directories.
 
 use serde::Serialize;
@@ -105,6 +105,7 @@ pub(in crate::docker) fn api_info(swarm: &Swarm, at: NodeId) -> api::Info {
             authorization: None,
             log: plugins("Log"),
         },
+        system_time: Some(context.now),
         generic_resources: generic.filter(|generic| !generic.is_empty()),
         swarm: api::SwarmStatus {
             remote_managers: (!managers.is_empty() && engine.swarm.is_some()).then_some(managers),
@@ -363,6 +364,7 @@ fn info_of_engine(engine: &EngineInfo) -> api::Info {
         containers_stopped: engine.containers_stopped,
         images: engine.images,
         logging_driver: "json-file",
+        constant: api::constant_fields("Info"),
         os_type: engine.os.clone(),
         architecture: engine.architecture.clone(),
         cpus: engine.cpus,

@@ -10,9 +10,11 @@
 use super::{ContainerProcess, Execution, container};
 use crate::base::ids::{NodeId, TaskId};
 use crate::docker::cli::CommandOutput;
-use crate::docker::cli::flags::Matches;
+use crate::docker::cli::container::ContainerExec;
 use crate::docker::container_fs::hostname;
+use crate::docker::daemon::service::complete_environment;
 use crate::manager::control::{GrpcCode, Refusal};
+use crate::node::agent::first_shell;
 use crate::shell::{Process, Shell};
 use crate::state::template::spec_on_node;
 use crate::swarm::Swarm;
@@ -35,66 +37,60 @@ pub(in crate::docker) fn find_enterable(
 }
 
 /// `docker exec`
-pub(super) fn exec(swarm: &Swarm, at: NodeId, matches: &Matches) -> Execution {
-    let [name, command @ ..] = matches.args.as_slice() else {
-        return CommandOutput::refused("docker exec needs a container").into();
-    };
-    let task = match find_enterable(swarm, at, name) {
-        Ok(task) => task,
-        Err(refusal) => return refusal.into(),
-    };
-    let input = swarm.kernel.client.input();
-    let input = input.filter(|_| matches.flag("interactive"));
-    let is_interactive = input.is_none() && is_shell(command);
-    let mut shell = container_shell(swarm, task);
-    for variable in matches.texts("env") {
-        let (name, value) = match variable.split_once('=') {
-            Some((name, value)) => (name, Some(value)),
-            None => (variable.as_str(), swarm.kernel.client.variable(&variable)),
-        };
-        if let Some(value) = value {
-            shell.set(name, value);
-            shell.export(name);
-        }
+pub(super) fn exec(
+    swarm: &Swarm,
+    at: NodeId,
+    command: &ContainerExec,
+) -> Result<Execution, CommandOutput> {
+    let (mut command, client) = (command.clone(), &swarm.kernel.client);
+    complete_environment(client, &mut command.config.env, &command.env_files)?;
+    let mut started = start(swarm, at, &command)?;
+    let config = &command.config;
+    if config.attach_stdin && !command.detach {
+        started.is_interactive = client.input().is_none() && is_shell(&config.cmd);
+        started.process = started.process.with_input(client.input());
     }
-    shell.user = matches.text("user").map(Into::into).or(shell.user);
-    match matches.text_or_empty("workdir").as_str() {
-        "" => {}
-        directory => shell.directory = directory.into(),
-    }
-    Execution::Process(Box::new(ContainerProcess {
-        process: Process::of_words(command.to_vec(), shell).with_input(input),
-        task,
-        container: name.clone(),
-        is_interactive: is_interactive && matches.flag("interactive"),
-        is_main: false,
-    }))
+    Ok(Execution::Process(Box::new(started)))
 }
 
-/// The initial shell state of a program in a container: the environment that every container has
-/// (`container.CreateDaemonEnvironment`) and the variables of its spec, but not those of its image.
-pub fn container_shell(swarm: &Swarm, task: TaskId) -> Shell {
-    let mut shell = Shell::default();
-    let stored = swarm.task_of(task);
-    let spec = stored.map(|task| spec_on_node(&swarm.kernel, task));
-    let own = spec.iter().flat_map(|spec| spec.container.env.iter());
-    let own = own.filter_map(|entry| entry.split_once('='));
-    let path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-    let hostname = hostname(swarm, task);
-    let first = [("PATH", path), ("HOSTNAME", &hostname), ("HOME", "/root")];
-    for (name, value) in first.into_iter().chain(own) {
+/// The engine's part: a process without standard input.
+pub(crate) fn start(
+    swarm: &Swarm,
+    at: NodeId,
+    command: &ContainerExec,
+) -> Result<ContainerProcess, Refusal> {
+    let (task, config) = (
+        find_enterable(swarm, at, &command.container)?,
+        &command.config,
+    );
+    let mut shell = container_shell(swarm, task);
+    for (name, value) in config.env.iter().filter_map(|it| it.split_once('=')) {
         shell.set(name, value);
         shell.export(name);
     }
-    let runtime = spec.as_ref().map(|spec| &spec.container.runtime);
-    if let Some(runtime) = runtime.filter(|it| !it.dir.is_empty()) {
-        shell.directory = runtime.dir.as_str().into();
+    if !config.user.is_empty() {
+        shell.user = Some(config.user.as_str().into());
     }
-    shell.user = runtime
-        .map(|it| it.user.as_str())
-        .filter(|it| !it.is_empty())
-        .map(Into::into);
-    shell
+    if !config.working_dir.is_empty() {
+        shell.directory = config.working_dir.as_str().into();
+    }
+    Ok(ContainerProcess {
+        process: Process::of_words(config.cmd.clone(), shell),
+        task,
+        container: command.container.clone(),
+        is_interactive: false,
+        is_main: false,
+        is_detached: command.detach,
+    })
+}
+
+/// The initial shell state of a program in a container.
+#[must_use]
+pub fn container_shell(swarm: &Swarm, task: TaskId) -> Shell {
+    let spec = swarm
+        .task_of(task)
+        .map(|task| spec_on_node(&swarm.kernel, task));
+    first_shell(&spec.unwrap_or_default(), &hostname(swarm, task))
 }
 
 /// Whether a program is a shell that waits for lines.
@@ -105,7 +101,7 @@ pub fn is_shell(words: &[String]) -> bool {
     SHELLS.contains(&shell.rsplit('/').next().unwrap_or_default())
 }
 
-/// Whether a program waits for the end of its input.
+/// Whether a program is one of the common ones that read their input. Nothing here needs to guess that.
 pub fn reads_input(words: &[String]) -> bool {
     const READERS: [&str; 9] = [
         "cat", "grep", "head", "sed", "sort", "tail", "tee", "wc", "xargs",

@@ -50,7 +50,7 @@ fn refuse(kind: &str, text: &str, several: Option<usize>) -> Refusal {
 }
 
 /// Finds a service.
-pub(in crate::docker) fn service(context: &Context, text: &str) -> Result<Arc<Service>, Refusal> {
+pub(crate) fn service(context: &Context, text: &str) -> Result<Arc<Service>, Refusal> {
     if text.len() != ID_LENGTH
         && let Some(service) = context.store.service_by_name(text)
     {
@@ -131,7 +131,7 @@ pub(in crate::docker) fn node(
 }
 
 /// Finds a task by id, by full name (`web.1.<id>`), or by id prefix.
-pub(in crate::docker) fn task(context: &Context, text: &str) -> Result<Arc<Task>, Refusal> {
+pub(crate) fn task(context: &Context, text: &str) -> Result<Arc<Task>, Refusal> {
     let id = |task: &&Arc<Task>| context.ids.text(task.id);
     let tasks: Vec<_> = context.store.tasks().collect();
     let is_named = |task: &&Arc<Task>| text.contains('.') && task_name(context, task) == text;

@@ -18,11 +18,11 @@ use crate::docker::cli::service::ServiceLogs;
 use crate::docker::cli::values::parse_moment;
 use crate::docker::wait_step::WaitStep;
 use crate::manager::control::Refusal;
-use crate::node::agent::ProcessBehaviour;
-use crate::state::context::Context;
+use crate::node::agent::{ContainerOf, LogCursor, LogLine};
+use crate::state::context::{Context, Settings};
 use crate::state::model::{NodeState, ServiceMode, Task};
-use crate::state::template::spec_on_node;
 use crate::swarm::Swarm;
+use std::sync::Arc;
 
 /// The source of the logs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,8 +47,9 @@ enum Layout {
 pub(super) struct Follow {
     target: LogTarget,
     layout: Layout,
-    /// Lines up to this time have been printed.
-    told_until: SimTime,
+    /// When it began.
+    since: SimTime,
+    cursors: FlatMap<TaskId, LogCursor>,
     /// The output since the last call of `take_fresh`.
     fresh: String,
 }
@@ -62,20 +63,27 @@ impl Follow {
     /// Prints new lines. It goes on until it is interrupted.
     pub(super) fn poll(&mut self, swarm: &Swarm) -> WaitStep {
         let now = swarm.kernel.now;
-        let from = self.told_until + 1;
-        let mut lines: Vec<(SimTime, usize, TaskId, String)> = Vec::new();
+
+        let mut lines: Vec<(SimTime, usize, TaskId, Arc<str>)> = Vec::new();
+        self.cursors
+            .retain(|&task, _| swarm.kernel.store.task(task).is_some());
         let mut next: Option<SimTime> = None;
         for (node, task) in places(&swarm.kernel, self.target) {
             let Some(output) = ContainerOutput::of(swarm, node, task) else {
                 continue;
             };
-            if from <= now {
-                let new = output.lines(from, now).into_iter().enumerate();
-                lines.extend(new.map(|(index, (at, line))| (at, index, task, line)));
-            }
+            let cursor = self
+                .cursors
+                .entry(task)
+                .or_insert(LogCursor::before(self.since));
+            let new = cursor
+                .advance(output.lines(cursor.at, now), now)
+                .into_iter()
+                .enumerate();
+            lines.extend(new.map(|(index, line)| (line.at, index, task, line.text)));
             next = next.into_iter().chain(output.next(now)).min();
         }
-        self.told_until = now;
+
         lines.order();
         let mut sources = FlatMap::new();
         for (at, _, task, line) in lines {
@@ -97,6 +105,7 @@ impl Layout {
         at: SimTime,
         line: &str,
     ) -> String {
+        let line = line.strip_suffix('\n').unwrap_or(line);
         match self {
             Self::Service {
                 options,
@@ -125,29 +134,33 @@ impl Layout {
 
 /// The output of one container.
 struct ContainerOutput<'s> {
-    container: &'s crate::node::agent::Container,
-    process: ProcessBehaviour<'s>,
+    of: ContainerOf<'s>,
+    settings: &'s Settings,
 }
 
 impl<'s> ContainerOutput<'s> {
     fn of(swarm: &'s Swarm, node: NodeId, task: TaskId) -> Option<Self> {
-        if !swarm.is_up(node) {
-            return None;
-        }
-        let stored = swarm.kernel.store.task(task)?;
-        let container = swarm.agent(node)?.container(task)?;
-        let spec = spec_on_node(&swarm.kernel, stored);
-        let process = ProcessBehaviour::of(&swarm.kernel.settings, &spec, task);
-        Some(Self { container, process })
+        let of = swarm
+            .agent(node)
+            .filter(|agent| agent.is_up())?
+            .container_of(task)?;
+        Some(Self {
+            of,
+            settings: &swarm.kernel.settings,
+        })
     }
 
-    fn lines(&self, from: SimTime, until: SimTime) -> Vec<(SimTime, String)> {
-        self.container
-            .output_between(&self.process.output, from, until)
+    fn lines(&self, from: SimTime, until: SimTime) -> Vec<LogLine> {
+        self.of
+            .container
+            .log_between(self.settings, self.of.spec, from, until)
     }
 
     fn next(&self, now: SimTime) -> Option<SimTime> {
-        self.container.next_output(&self.process.output, now)
+        self.of.container.next_output(
+            self.of.container.known_output(self.settings, self.of.spec),
+            now,
+        )
     }
 }
 
@@ -233,7 +246,10 @@ pub(super) fn service_logs(swarm: &Swarm, command: &ServiceLogs) -> Execution {
         // `--raw`, which prints no names.
         slot_digits: largest_slot.to_string().len(),
     };
-    let printed = CommandOutput::printed(past(swarm, target, &layout, from, context.now, tail));
+    let mut printed = CommandOutput::default();
+    for line in past(swarm, target, &layout, from, context.now, tail) {
+        printed.push(line.is_error, &line.text);
+    }
     answer(swarm, target, layout, command.follow, printed, || {
         missing(swarm, target)
     })
@@ -244,7 +260,7 @@ pub(in crate::docker) fn sent(
     swarm: &Swarm,
     target: &str,
     options: &ServiceLogs,
-) -> Result<String, Refusal> {
+) -> Result<Vec<LogLine>, Refusal> {
     let context = &swarm.kernel;
     let target = match find::service(context, target) {
         Ok(service) => LogTarget::Service(service.id),
@@ -267,8 +283,8 @@ fn past(
     from: SimTime,
     until: SimTime,
     tail: Option<usize>,
-) -> String {
-    let mut text = String::new();
+) -> Vec<LogLine> {
+    let mut all = Vec::new();
     let mut sources = FlatMap::new();
     for (node, task) in places(&swarm.kernel, target) {
         let Some(output) = ContainerOutput::of(swarm, node, task) else {
@@ -276,11 +292,16 @@ fn past(
         };
         let lines = output.lines(from, until);
         let skipped = tail.map_or(0, |tail| lines.len().saturating_sub(tail));
-        for (at, line) in &lines[skipped..] {
-            text += &layout.line(&swarm.kernel, &mut sources, task, *at, line);
+        for line in &lines[skipped..] {
+            all.push(LogLine {
+                text: layout
+                    .line(&swarm.kernel, &mut sources, task, line.at, &line.text)
+                    .into(),
+                ..*line
+            });
         }
     }
-    text
+    all
 }
 
 fn answer(
@@ -292,12 +313,16 @@ fn answer(
     missing: impl Fn() -> Option<String>,
 ) -> Execution {
     if follow {
-        let follow = Follow {
+        let mut follow = Follow {
             target,
             layout,
-            told_until: swarm.kernel.now,
+            since: swarm.kernel.now,
+            cursors: FlatMap::new(),
             fresh: String::new(),
         };
+        // The lines of this moment are printed already.
+        follow.poll(swarm);
+        follow.fresh.clear();
         return Execution::Waits(printed, vec![Wait::logs(follow)]);
     }
     if let Some(reasons) = missing() {

@@ -5,13 +5,13 @@
 //! runs the commands against the control API and the store.
 
 pub(super) mod container;
-mod cp;
+pub(crate) mod cp;
 pub(crate) mod data_object;
 pub(super) mod disk;
 pub(super) mod engine;
 pub(super) mod events;
-pub(super) mod exec;
-pub(super) mod find;
+pub(crate) mod exec;
+pub(crate) mod find;
 pub(crate) mod image;
 pub(super) mod inspect;
 mod list;
@@ -20,6 +20,7 @@ pub(super) mod needs;
 pub(crate) mod network;
 pub(super) mod node;
 mod program;
+pub(crate) mod runner;
 pub(super) mod service;
 mod stack;
 pub(super) mod swarm;
@@ -35,6 +36,7 @@ pub use inspect::MANAGER_PORT;
 pub use needs::Needs;
 pub use node::manager_status;
 pub use program::ask_network;
+pub(crate) use program::fetch_page;
 pub use wait::{POLL_INTERVAL_NS, Wait};
 
 use crate::base::ids::{NodeId, ServiceId, TaskId};
@@ -80,6 +82,8 @@ pub struct ContainerProcess {
     pub is_interactive: bool,
     /// Whether it stands for the first process of the container, which ends with it.
     pub is_main: bool,
+    /// Whether nothing waits for it.
+    pub is_detached: bool,
 }
 
 /// The rest of a command, which runs after the manager has processed its first part.
@@ -187,12 +191,6 @@ pub fn run(swarm: &mut Swarm, at: NodeId, command: &DockerCommand) -> Execution 
         DockerCommand::Version(format) => engine::version(context, at, format).into(),
         DockerCommand::Container(command) => container::run(swarm, at, command),
         DockerCommand::Service(ServiceCommand::Logs(logs)) => logs::service_logs(swarm, logs),
-        DockerCommand::Other(invocation) if invocation.path == ["cp"] => {
-            cp::cp(swarm, at, &invocation.matches).into()
-        }
-        DockerCommand::Other(invocation) if invocation.path == ["exec"] => {
-            exec::exec(swarm, at, &invocation.matches)
-        }
         DockerCommand::Other(invocation) => not_yet(&invocation.path.join(" ")),
     }
 }

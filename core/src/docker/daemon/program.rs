@@ -3,7 +3,7 @@
 use super::{Execution, Wait};
 use crate::base::ids::{NodeId, TaskId};
 use crate::docker::cli::CommandOutput;
-use crate::docker::net_tools::fetch::{curl, wget};
+use crate::docker::net_tools::fetch::{curl, nc, wget};
 use crate::docker::net_tools::{look_up, ping};
 use crate::docker::wait_step::WaitStep;
 use crate::node::mesh::Asker;
@@ -39,14 +39,30 @@ pub fn ask_network(
     match program.program {
         Some(Outside::Curl) => begin(curl::start(asker, arguments).map(Wait::fetch), swarm),
         Some(Outside::Wget) => begin(wget::start(swarm, asker, arguments).map(Wait::fetch), swarm),
+        Some(Outside::Nc) => begin(nc::start(swarm, asker, arguments).map(Wait::fetch), swarm),
         Some(Outside::Ping) => begin(ping::start(swarm, asker, arguments).map(Wait::ping), swarm),
         Some(Outside::Nslookup | Outside::Getent) if container.is_none() => {
             let why = "the names of services are known in containers: docker exec CONTAINER";
             CommandOutput::not_simulated(format!("{name} is not simulated here; {why} {name} ..."))
                 .into()
         }
-        Some(Outside::Nslookup) => look_up::nslookup(swarm, container, arguments).into(),
-        Some(Outside::Getent) => look_up::getent(swarm, container, arguments).into(),
+        Some(program @ (Outside::Nslookup | Outside::Getent)) => {
+            let (output, host) = match program {
+                Outside::Getent => (
+                    look_up::getent(swarm, container, arguments),
+                    arguments.last(),
+                ),
+                _ => (
+                    look_up::nslookup(swarm, container, arguments),
+                    arguments.first(),
+                ),
+            };
+            swarm.mesh.contacts.is_remote = true;
+            if let Some(host) = host.filter(|_| output.exit_code != 0) {
+                swarm.data_plane().note_host(asker, host, None);
+            }
+            output.into()
+        }
         Some(Outside::Top) => {
             CommandOutput::not_simulated("top is not simulated: docker ps lists what runs").into()
         }
@@ -67,4 +83,16 @@ fn begin(started: Result<Wait, CommandOutput>, swarm: &mut Swarm) -> Execution {
         },
         Err(refusal) => refusal.into(),
     }
+}
+
+/// Requests a page from a port of a machine, with the patience of a browser.
+pub(crate) fn fetch_page(node: NodeId, port: u16, path: &str) -> Execution {
+    let client = curl::browse(
+        Asker {
+            node,
+            container: None,
+        },
+        format!("127.0.0.1:{port}{path}"),
+    );
+    Execution::Waits(CommandOutput::default(), vec![Wait::fetch(client)])
 }

@@ -17,7 +17,7 @@ pub(in crate::docker) fn nslookup(
     arguments: &[&str],
 ) -> CommandOutput {
     let (Some(task), [name] | [name, RESOLVER]) = (task, arguments) else {
-        return CommandOutput::refused(
+        return CommandOutput::not_simulated(
             "usage: nslookup NAME; other servers and options are not simulated",
         );
     };
@@ -44,7 +44,7 @@ pub(in crate::docker) fn getent(
     arguments: &[&str],
 ) -> CommandOutput {
     let (Some(task), ["hosts", name]) = (task, arguments) else {
-        return CommandOutput::refused(
+        return CommandOutput::not_simulated(
             "usage: getent hosts NAME; other databases are not simulated",
         );
     };

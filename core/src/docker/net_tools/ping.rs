@@ -30,8 +30,9 @@ pub(in crate::docker) struct Ping {
     is_quiet: bool,
     next_at: SimTime,
     sent: u64,
-    /// The round-trip time of every reply.
-    round_trips_ns: Vec<u64>,
+    received: u64,
+    /// The shortest round trip, the sum of all, and the longest.
+    round_trips_ns: [u64; 3],
     /// The output since the last call of `take_fresh`.
     fresh: String,
     is_interrupted: bool,
@@ -65,7 +66,7 @@ pub(in crate::docker) fn start(
             }
             _ if argument.starts_with('-') => {
                 let text = format!("ping {argument} is not simulated yet");
-                Err(CommandOutput::refused(text))
+                Err(CommandOutput::not_simulated(text))
             }
             _ => {
                 host = Some(argument);
@@ -94,7 +95,8 @@ pub(in crate::docker) fn start(
         is_quiet,
         next_at: swarm.kernel.now,
         sent: 0,
-        round_trips_ns: Vec::new(),
+        received: 0,
+        round_trips_ns: [u64::MAX, 0, 0],
         fresh: format!("PING {host} ({address}): 56 data bytes\n"),
         is_interrupted: false,
     };
@@ -127,10 +129,16 @@ impl Ping {
                         millis(round_trip_ns)
                     );
                 }
-                self.round_trips_ns.push(round_trip_ns);
+                let [least, sum, most] = self.round_trips_ns;
+                self.round_trips_ns = [
+                    least.min(round_trip_ns),
+                    sum.saturating_add(round_trip_ns),
+                    most.max(round_trip_ns),
+                ];
+                self.received += 1;
             }
             self.sent += 1;
-            let has_all = self.round_trips_ns.len() as u64 == self.sent;
+            let has_all = self.received == self.sent;
             let is_last = self.count == Some(self.sent);
             self.next_at = match (is_last, has_all) {
                 (false, _) => self.next_at + SECOND,
@@ -161,20 +169,18 @@ impl Ping {
 
     /// The statistics and the exit code.
     fn end(&self) -> (String, u8) {
-        let (sent, trips) = (self.sent, &self.round_trips_ns);
-        let received = trips.len() as u64;
+        let (sent, received, [least, sum, most]) = (self.sent, self.received, self.round_trips_ns);
         let lost = (sent - received) * 100 / sent.max(1);
         let mut text = format!(
             "\n--- {} ping statistics ---\n{sent} packets transmitted, {received} packets \
              received, {lost}% packet loss\n",
             self.host
         );
-        if let (Some(&least), Some(&most)) = (trips.iter().min(), trips.iter().max()) {
-            let mean = trips.iter().sum::<u64>() / received;
+        if let Some(mean) = sum.checked_div(received) {
             let [least, mean, most] = [least, mean, most].map(millis);
             let _ = writeln!(text, "round-trip min/avg/max = {least}/{mean}/{most} ms");
         }
-        (text, u8::from(trips.is_empty()))
+        (text, u8::from(received == 0))
     }
 }
 

@@ -6,9 +6,10 @@
 //! programs in this form.
 //!
 //! `read` has the read-only requests, `write` the changes, `membership` those that concern the machine and
-//! not its node. `routes` lists what is not simulated.
+//! not its node. `routes` and `fields` list what is not simulated.
 
 mod containers;
+mod fields;
 mod images;
 mod membership;
 mod read;

@@ -12,6 +12,7 @@ use crate::docker::daemon::{
 };
 use crate::docker::http::{Request, RequestTarget, Response, TimedResponse};
 use crate::manager::control::DataObject;
+use crate::node::agent::LogLine;
 use crate::state::context::Context;
 use crate::state::model::{Config, NodeDescription, NodeRole, Secret, Service};
 use crate::state::{api, ca};
@@ -64,6 +65,11 @@ pub(super) fn answer(swarm: &Swarm, asked: &ParsedRequest<'_>) -> Result<Respons
         ["secrets", name] => data_of::<Secret>(context, name)?,
         ["configs", name] => data_of::<Config>(context, name)?,
         ["networks"] => list(network::listed(context, at, &asked.filters()?)?),
+        ["networks", name]
+            if let Some(twin) = network::twin(context, at, name, asked.target.value("scope")) =>
+        {
+            found(&twin)
+        }
         ["networks", name] => {
             let shown = network::shown(context, at, name)?;
             if !["", shown.scope].contains(&asked.target.value("scope")) {
@@ -170,17 +176,21 @@ fn data_of<T: DataObject>(context: &Context, name: &str) -> Result<Response, Ref
 }
 
 fn service_logs(swarm: &Swarm, asked: &ParsedRequest<'_>, name: &str) -> Result<Response, Refusal> {
-    let text = logs::sent(swarm, name, &log_options(asked))?;
-    Ok(log_stream(text))
+    let lines = logs::sent(swarm, name, &log_options(&asked.target))?;
+    Ok(log_stream(lines.iter().map(|line| &*line.text).collect()))
 }
 
-fn log_options(asked: &ParsedRequest<'_>) -> ServiceLogs {
-    ServiceLogs {
-        details: asked.target.flag("details"),
-        timestamps: asked.target.flag("timestamps"),
-        since: asked.target.value("since").to_owned(),
-        tail: asked.target.value("tail").to_owned(),
-        ..ServiceLogs::default()
+impl RequestTarget {
+    /// The lines that a request for the logs of a service or task asks for, without timestamps in their texts.
+    pub(crate) fn service_logs(&self, swarm: &Swarm, name: &str) -> Result<Vec<LogLine>, Refusal> {
+        logs::sent(
+            swarm,
+            name,
+            &ServiceLogs {
+                timestamps: false,
+                ..log_options(self)
+            },
+        )
     }
 }
 
@@ -209,4 +219,14 @@ fn containers(swarm: &Swarm, asked: &ParsedRequest<'_>) -> Result<Response, Refu
     )?;
     let shown = shown.iter();
     Ok(list(shown.map(|of| ps::api_summary(swarm, asked.at, of))))
+}
+
+fn log_options(target: &RequestTarget) -> ServiceLogs {
+    ServiceLogs {
+        details: target.flag("details"),
+        timestamps: target.flag("timestamps"),
+        since: target.value("since").to_owned(),
+        tail: target.value("tail").to_owned(),
+        ..ServiceLogs::default()
+    }
 }

@@ -18,6 +18,7 @@ pub(super) fn answer(
     method: &str,
 ) -> Result<TimedResponse, Refusal> {
     let path = asked.target.path();
+    super::fields::check(&path, asked.body)?;
     if let ["images" | "auth", ..] = *path.as_slice() {
         return super::images::write(swarm, asked, method);
     }
@@ -228,43 +229,9 @@ fn remove_data<T: DataObject>(context: &mut Context, name: &str) -> Result<Respo
     Ok(done(204))
 }
 
-/// Refuses the options of a network that the model has no field for.
-fn check_network_options(asked: &ParsedRequest<'_>) -> Result<(), Refusal> {
-    #[derive(Default, serde::Deserialize)]
-    #[serde(default)]
-    struct Options {
-        #[serde(rename = "EnableIPv6")]
-        has_ipv6: bool,
-        ipam: Ipam,
-    }
-    #[derive(Default, serde::Deserialize)]
-    #[serde(default)]
-    struct Ipam {
-        config: Vec<Range>,
-    }
-    #[derive(Default, serde::Deserialize)]
-    #[serde(default, rename_all = "PascalCase")]
-    struct Range {
-        auxiliary_addresses: crate::state::model::Labels,
-    }
-    let options: Options = asked.decode()?;
-    let mut ranges = options.ipam.config.iter();
-    if options.has_ipv6 {
-        Err(Refusal::not_simulated(
-            crate::state::network::ipv6::refusal("EnableIPv6"),
-        ))
-    } else if ranges.any(|range| !range.auxiliary_addresses.is_empty()) {
-        Err(Refusal::not_simulated(
-            "auxiliary addresses are not simulated",
-        ))
-    } else {
-        Ok(())
-    }
-}
-
 fn create_network(context: &mut Context, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
     let sent = api::Network::from_body(asked.body)?;
-    check_network_options(asked)?;
+
     let id = network::create_one(context, asked.at, &sent.to_model(), &sent.scope)?;
     let warning = String::new();
     Ok(Response::json(201, &api::NetworkCreated { id, warning }))

@@ -21,7 +21,10 @@ pub(super) fn amend(settings: &Settings, mut spec: ServiceSpec) -> ServiceSpec {
     };
     if amendment.health_check && spec.task.container.healthcheck.is_none() && !has_check() {
         Arc::make_mut(&mut spec.task).container.healthcheck = Some(HealthConfig {
-            test: vec!["CMD-SHELL".to_owned(), "true".to_owned()],
+            test: vec![
+                "CMD-SHELL".to_owned(),
+                "netstat -ltn | grep LISTEN".to_owned(),
+            ],
             interval_ns: SECOND,
             retries: 60,
             ..HealthConfig::default()

@@ -1,15 +1,16 @@
 //! Containers: lifetime, exit and output of their processes.
 //!
-//! When a process will exit by itself is computed when it starts; a stop or kill changes that.
-//! Random crashes are drawn per task ID, so that an additional task elsewhere does not affect the
-//! others.
+//! Unless its command runs step by step, the exit of a process is computed when it starts; a stop or kill
+//! changes that. Random crashes are drawn per task ID, so that an additional task elsewhere does not affect
+//! the others.
 
 use super::container_events::Signalled;
-use super::health::{self, HealthPlan};
+use super::health::HealthPlan;
+use super::log::ContainerLog;
 use super::pause::Pause;
-use super::process::ProcessBehaviour;
+use super::preview::Preview;
 use super::signal::{KILL, TERM, signal_number};
-use super::timing;
+use super::{first_shell, has_input, script_of, timing};
 use crate::base::collections::FlatMap;
 use crate::base::ids::TaskId;
 use crate::base::rng::Stream;
@@ -17,6 +18,8 @@ use crate::base::time::{SECOND, SimTime};
 use crate::state::context::Settings;
 use crate::state::engine::{Behaviour, OnSigterm, OutputLine, Serving};
 use crate::state::model::{ContainerStatus, Task, TaskSpec, TaskState};
+use crate::state::registry::image_of;
+use std::sync::Arc;
 
 /// Exit code of a killed process.
 pub(crate) const KILLED: i32 = 137;
@@ -29,11 +32,12 @@ const OUTPUT_LINES_MAX: usize = 10_000;
 
 /// A container.
 #[derive(Clone, Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Container {
     /// When it was created.
     pub created_at: SimTime,
     /// The digest of its image.
-    pub image: Option<std::sync::Arc<str>>,
+    pub image: Option<Arc<str>>,
     /// When its process starts; can be in the future.
     pub started_at: Option<SimTime>,
     /// When its process exits and with which code, if known; can be in the future.
@@ -51,9 +55,36 @@ pub struct Container {
     /// When its node started to route new connections elsewhere.
     pub leaves_at: Option<SimTime>,
     /// Whether it was running before the simulation began, so that it is ready from the start.
-    pub(super) is_older: bool,
+    pub(crate) is_older: bool,
     /// When its process was frozen.
     pub(super) pauses: Vec<Pause>,
+    pub(super) program: ContainerProgram,
+    /// Whether its health is found by running probes. Otherwise it is known from the start.
+    pub(crate) is_probed: bool,
+}
+
+/// What decides the output and the end of a container's process.
+#[derive(Clone, Debug, Default)]
+pub(super) enum ContainerProgram {
+    /// What the scenario says about the image.
+    #[default]
+    Image,
+    /// A command that has run ahead of time.
+    Previewed(Arc<Preview>),
+    /// A command that runs step by step.
+    Stepped(Arc<ScriptState>),
+}
+
+/// What a command that runs step by step has done so far.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ScriptState {
+    /// Its output, if it belongs to a task.
+    pub(crate) log: ContainerLog,
+    pub(crate) hears_sigterm: bool,
+    /// Whether it names a program of the image, which it may start later.
+    pub(crate) awaits_server: bool,
+    /// When it has started that program.
+    pub(crate) server_at: Option<SimTime>,
 }
 
 /// When a process accepts and answers requests.
@@ -124,8 +155,28 @@ impl Container {
         at: SimTime,
     ) {
         self.started_at = Some(at);
-        self.health = health::plan_of(settings, spec);
-        self.end = match ProcessBehaviour::of(settings, spec, task).behaviour {
+        if let Some(words) = script_of(settings, spec) {
+            let hostname = hostname_of(spec, settings.seed, task);
+            let preview = (!has_input(spec))
+                .then(|| Preview::of(words, first_shell(spec, &hostname), &hostname));
+            match preview.flatten() {
+                Some(preview) => {
+                    self.end = preview
+                        .end
+                        .map(|(after_ns, code)| (at + after_ns, code.into()));
+                    self.program = ContainerProgram::Previewed(preview.into());
+                    return self.plan_health(settings, task, spec);
+                }
+                // How far the script had come before the simulation began is unknown.
+                None if self.is_older => {}
+                None => return self.start_script(settings, task, spec, at),
+            }
+        }
+        self.plan_health(settings, task, spec);
+        self.end = match image_of(settings, spec)
+            .map(|image| image.behaviour)
+            .unwrap_or_default()
+        {
             Behaviour::Forever => None,
             Behaviour::Exits { code, after } => Some((at + after.0, i32::from(code))),
             Behaviour::Crashes {
@@ -139,6 +190,51 @@ impl Container {
                 crashes.then(|| (at + after.0, i32::from(code)))
             }
         };
+    }
+
+    /// Starts a command that runs step by step.
+    pub(super) fn start_script(
+        &mut self,
+        settings: &Settings,
+        task: TaskId,
+        spec: &TaskSpec,
+        at: SimTime,
+    ) {
+        self.started_at = Some(at);
+        self.program = ContainerProgram::Stepped(Arc::default());
+        self.plan_health(settings, task, spec);
+    }
+
+    /// Whether its command or its health check has to be run step by step.
+    pub(super) fn needs_runner(&self) -> bool {
+        self.is_probed || self.script().is_some()
+    }
+
+    /// The state of its command, if that runs step by step.
+    pub(crate) fn script(&self) -> Option<&ScriptState> {
+        match &self.program {
+            ContainerProgram::Stepped(script) => Some(script),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn script_mut(&mut self) -> Option<&mut ScriptState> {
+        match &mut self.program {
+            ContainerProgram::Stepped(script) => Some(Arc::make_mut(script)),
+            _ => None,
+        }
+    }
+
+    /// When its process is past the warm-up of its image. None while a script has yet to start the server.
+    pub(crate) fn warm_at(&self, serving: Option<&Serving>) -> Option<SimTime> {
+        let from = match self.script() {
+            Some(script) if script.awaits_server || script.server_at.is_some() => script.server_at,
+            _ => self.started_at,
+        };
+        let warm_up = serving
+            .and_then(|serving| serving.warm_up)
+            .filter(|_| !self.is_older);
+        Some(from? + warm_up.map_or(0, |warm_up| warm_up.0))
     }
 
     /// The container of a task that was running, or had run to completion, before the simulation
@@ -183,7 +279,7 @@ impl Container {
     }
 
     /// Makes the process exit at a time, unless it exits earlier.
-    pub(super) fn end_by(&mut self, at: SimTime, code: i32) {
+    pub(crate) fn end_by(&mut self, at: SimTime, code: i32) {
         if self.started_at.is_some() && self.end.is_none_or(|(end, _)| end > at) {
             self.end = Some((at, code));
         }
@@ -193,7 +289,6 @@ impl Container {
     pub(super) fn stop(
         &mut self,
         settings: &Settings,
-        task: TaskId,
         spec: &TaskSpec,
         at: SimTime,
         ending: &StopRequest<'_>,
@@ -206,7 +301,13 @@ impl Container {
             signal,
             is_stop: ending.grace_ns.is_some(),
         });
-        let ignores = ProcessBehaviour::of(settings, spec, task).ignores_sigterm;
+        let ignores = match &self.program {
+            ContainerProgram::Image => {
+                image_of(settings, spec).is_some_and(|image| image.ignores_sigterm)
+            }
+            ContainerProgram::Previewed(preview) => !preview.hears_sigterm,
+            ContainerProgram::Stepped(script) => !script.hears_sigterm,
+        };
         let stop_ns = timing::stop_ns(settings, spec);
         let limit_ns = ending.grace_ns.unwrap_or(u64::MAX);
         if signal == KILL {
@@ -225,14 +326,19 @@ impl Container {
     /// When its process answers requests. None before it is started.
     pub fn reception(&self, serving: Option<&Serving>) -> Option<Reception> {
         let starts_at = self.started_at?;
-        let warm_up = serving.and_then(|serving| serving.warm_up);
-        let warm_up = warm_up.filter(|_| !self.is_older);
+        // A script listens only if the scenario says how its image serves.
+        let has_server = self.script().is_none_or(|it| {
+            it.server_at.is_some() || serving.is_some_and(|it| *it != Serving::default())
+        });
         let ends_at = self.end.map_or(SimTime::MAX, |(at, _)| at);
         let closes_at = self.heeds_at.map_or(ends_at, |at| at.min(ends_at));
         let drops = serving.is_some_and(|serving| serving.on_sigterm == OnSigterm::Drop);
         Some(Reception {
             starts_at,
-            listens_at: starts_at + warm_up.map_or(0, |warm_up| warm_up.0),
+            listens_at: self
+                .warm_at(serving)
+                .filter(|_| has_server)
+                .unwrap_or(SimTime::MAX),
             closes_at,
             cuts_at: if drops { closes_at } else { ends_at },
             ends_at,
@@ -435,7 +541,7 @@ mod tests {
         container.end_by(SimTime(2 * SECOND), 3);
         let ending = StopRequest::of(&spec);
         let at = SimTime(5 * SECOND);
-        container.stop(&settings, TaskId(1), &spec, at, &ending);
+        container.stop(&settings, &spec, at, &ending);
         assert_eq!(container.end, Some((SimTime(2 * SECOND), 3)));
         assert_eq!(container_id(1, TaskId(1)).len(), 64);
         assert_ne!(container_id(1, TaskId(1)), container_id(2, TaskId(1)));

@@ -4,15 +4,20 @@
 //! volumes.
 
 use super::container::{Container, StopRequest, UNSEEN};
-use super::{ContainerOf, EngineEnd, health, pull, timing, use_image, volume};
+use super::{
+    ContainerOf, ContainerProgram, EngineEnd, check_program, health, note_image_program, pull,
+    script_of, timing, use_image, volume,
+};
 use crate::base::ids::{NodeId, ServiceId, TaskId, engine_id};
 use crate::base::time::{SECOND, SimTime};
-use crate::state::context::Context;
+use crate::state::context::{Context, GapKind};
 use crate::state::engine::{self, BoundPort};
 use crate::state::model::{
-    ContainerStatus, Endpoint, NodeDescription, PortConfig, PublishMode, Task, TaskSpec, Text,
+    Cidr, ContainerStatus, Endpoint, NodeDescription, PortConfig, PublishMode, Task, TaskSpec,
+    TaskState, Text,
 };
 use crate::state::naming::container_name;
+use crate::state::payload::{self, PayloadError};
 use crate::state::registry::familiar;
 use crate::state::template;
 use std::sync::Arc;
@@ -21,6 +26,8 @@ use std::sync::Arc;
 const NETWORK_PAUSE_NS: u64 = 2 * SECOND;
 /// The exit code of a container that could not be started.
 const NOT_STARTED: i32 = 128;
+/// The same if its program does not exist.
+const NOT_FOUND: i32 = 127;
 
 /// The engine's side of a task.
 #[derive(Clone, Debug)]
@@ -157,6 +164,7 @@ impl Controller {
 
     /// Creates the container.
     pub(super) fn create(&mut self, context: &mut Context) -> Result<(), String> {
+        self.check_subnets(context)?;
         engine::check_create(&self.spec, &self.machine)?;
         if let Some(err) = timing::failure(context, self.task, false).and_then(|it| it.err.clone())
         {
@@ -187,6 +195,21 @@ impl Controller {
             image: use_image(context, host, &mut self.spec),
             ..Container::of_old(&context.settings, task, &self.spec, context.now)
         });
+        if task.status.state == TaskState::Running
+            && self
+                .container
+                .as_ref()
+                .is_some_and(|it| matches!(it.program, ContainerProgram::Image))
+        {
+            note_image_program(context, &self.owner.service_name, &self.spec);
+        }
+        // The runner learns from it that its command and its health check work.
+        if task.status.state == TaskState::Running
+            && (self.spec.container.healthcheck.is_some()
+                || script_of(&context.settings, &self.spec).is_some())
+        {
+            context.container_news.tasks.push((self.task, self.node));
+        }
         if self.has_host_ports() {
             // It runs already, even if the scenario says that its port is taken.
             let _ = self.bind(context, &[]);
@@ -255,15 +278,92 @@ impl Controller {
         };
         let checked =
             bound.and_then(|()| engine::check_start(&self.spec, self.is_host_network == Ok(true)));
-        if let (Err(why), Some(container)) = (checked, &mut self.container) {
+        let checked = checked
+            .and_then(|()| self.check_templates(context))
+            .map_err(|why| (why, NOT_STARTED));
+        let is_script = self
+            .container
+            .as_ref()
+            .is_some_and(|it| it.script().is_some());
+        let program = is_script
+            .then(|| check_program(&context.settings, &self.spec).map_err(|why| (why, NOT_FOUND)));
+        if let (Err((why, code)), Some(container)) =
+            (checked.and(program.transpose()), &mut self.container)
+        {
             container.started_at = None;
-            container.end = Some((context.now, NOT_STARTED));
+            container.end = Some((context.now, code));
             return Err(format!("starting container failed: {why}"));
         }
-        match timing::failure(context, self.task, true) {
-            Some(failure) => Err(failure.err.clone().unwrap_or_default()),
-            None => Ok(()),
+        if let Some(failure) = timing::failure(context, self.task, true) {
+            return Err(failure.err.clone().unwrap_or_default());
         }
+        if self
+            .container
+            .as_ref()
+            .is_some_and(|it| matches!(it.program, ContainerProgram::Image))
+        {
+            note_image_program(context, &self.owner.service_name, &self.spec);
+        }
+        self.tell_runner(context);
+        Ok(())
+    }
+
+    /// Expands the templated secrets and configs, as the engine does when it writes their files.
+    fn check_templates(&self, context: &mut Context) -> Result<(), String> {
+        let Some(task) = payload::has_files(&self.spec)
+            .then(|| context.store.task(self.task))
+            .flatten()
+        else {
+            return Ok(());
+        };
+        for file in payload::files_of(context, task) {
+            match file.error {
+                Some(PayloadError::Invalid(why)) => return Err(why),
+                Some(PayloadError::Unsupported) => context.gaps.note(
+                    context.now,
+                    GapKind::Template,
+                    &self.owner.service_name,
+                    &file.path,
+                ),
+                None => {}
+            }
+        }
+        Ok(())
+    }
+
+    /// Tells what runs the container's command and health check that the container has changed.
+    pub(super) fn tell_runner(&self, context: &mut Context) {
+        if self.container.as_ref().is_some_and(Container::needs_runner) {
+            context.container_news.tasks.push((self.task, self.node));
+        }
+    }
+
+    /// A node cannot create an overlay network whose subnet overlaps one of its bridge networks.
+    fn check_subnets(&self, context: &Context) -> Result<(), String> {
+        let bridges = context
+            .hosts
+            .networks
+            .get(&self.machine.hostname)
+            .into_iter()
+            .flatten();
+        let mut subnets = bridges
+            .flat_map(|it| &it.spec.ipam)
+            .filter_map(|it| it.subnet.parse::<Cidr>().ok());
+        let own = || {
+            context
+                .store
+                .task(self.task)
+                .into_iter()
+                .flat_map(|task| &task.networks)
+                .filter_map(|it| it.address)
+        };
+        if subnets.any(|subnet| own().any(|it| it.subnet().overlaps(subnet))) {
+            return Err(
+                "invalid pool request: Pool overlaps with other one on this address space"
+                    .to_owned(),
+            );
+        }
+        Ok(())
     }
 
     /// Starts the container. Returns when its process will be running, and whether it had already
@@ -284,6 +384,7 @@ impl Controller {
         let health = context.choice(self.task).and_then(|choice| choice.health);
         if let Some(health) = health {
             container.health = Some(health::plan_recorded(&self.spec, health));
+            container.is_probed = false;
         }
         if let Some((after_ns, code)) = context.choice(self.task).and_then(|choice| choice.end) {
             container.end = Some((at + after_ns, code));
@@ -315,7 +416,7 @@ impl Controller {
             Some((None, Some(_))) => {}
             _ => {
                 let ending = StopRequest::of(&self.spec);
-                container.stop(&context.settings, self.task, &self.spec, stop_at, &ending);
+                container.stop(&context.settings, &self.spec, stop_at, &ending);
             }
         }
         container.end.map_or(stop_at, |(at, _)| at.max(stop_at))
@@ -340,7 +441,7 @@ impl Controller {
     ) -> Option<SimTime> {
         let container = self.container.as_mut()?;
         let settings = &context.settings;
-        container.stop(settings, self.task, &self.spec, context.now, ending);
+        container.stop(settings, &self.spec, context.now, ending);
         container.end.map(|(at, _)| at)
     }
 
@@ -352,13 +453,7 @@ impl Controller {
         container.forget_start(context.now);
         if how == EngineEnd::Stopped {
             let ending = StopRequest::of(&self.spec);
-            container.stop(
-                &context.settings,
-                self.task,
-                &self.spec,
-                context.now,
-                &ending,
-            );
+            container.stop(&context.settings, &self.spec, context.now, &ending);
         }
     }
 

@@ -1,16 +1,18 @@
 //! Health checks: when a container becomes healthy or unhealthy.
 //!
-//! Upstream: `moby daemon/health.go`. The results of all probes are known when a container starts,
-//! so the times at which its status changes are computed and probes are not events. A probe takes
-//! as long as the image declares; the next one starts one interval after it ends.
+//! Upstream: `moby daemon/health.go`. If the results of all probes are known when a container starts, the
+//! times at which its status changes are computed here, and probes are not events. Otherwise
+//! `docker::daemon::runner` runs them. The next probe starts one interval after the last has ended.
 
-use crate::base::time::SECOND;
+use super::preview::Preview;
+use super::{Container, first_shell, hostname_of};
+use crate::base::ids::TaskId;
+use crate::base::time::{SECOND, SimTime};
 use crate::base::units::Duration;
 use crate::state::context::Settings;
 use crate::state::engine::Health;
 use crate::state::model::{HealthConfig, TaskSpec};
 
-use super::probe::Probes;
 use crate::state::registry;
 
 const INTERVAL_NS: u64 = 30 * SECOND;
@@ -27,40 +29,95 @@ pub(super) struct HealthPlan {
     pub(super) unhealthy_ns: Option<u64>,
 }
 
-/// The health status changes of a task's container; none without a health check. The scenario's `health`
-/// takes precedence over the check's command.
-pub(super) fn plan_of(settings: &Settings, spec: &TaskSpec) -> Option<HealthPlan> {
-    let image = registry::image_of(settings, spec);
-    let declared = image.and_then(|image| image.health);
-    let config = spec.container.healthcheck.as_ref();
-    let kind = config.and_then(|config| config.test.first());
-    if kind.is_some_and(|kind| kind == "NONE") || (kind.is_none() && declared.is_none()) {
-        return None;
+/// The settings of a health check, with the engine's defaults.
+pub(crate) fn health_config(config: &HealthConfig) -> HealthConfig {
+    let or = |value, default| if value == 0 { default } else { value };
+    HealthConfig {
+        test: Vec::new(),
+        interval_ns: or(config.interval_ns, INTERVAL_NS),
+        start_interval_ns: or(config.start_interval_ns, START_INTERVAL_NS),
+        timeout_ns: or(config.timeout_ns, TIMEOUT_NS),
+        retries: or(config.retries, RETRIES),
+        start_period_ns: config.start_period_ns,
     }
-    let takes_ns = image
-        .and_then(|image| image.probe)
-        .map_or(0, |takes| takes.0);
-    if let Some(health) = declared {
-        return Some(plan_with(spec, health, takes_ns));
+}
+
+/// The command of a health check.
+pub(crate) fn health_command(spec: &TaskSpec) -> Option<Vec<String>> {
+    match spec.container.healthcheck.as_ref()?.test.split_first()? {
+        (kind, command) if kind == "CMD-SHELL" => {
+            Some([&["sh".to_owned(), "-c".to_owned()], command].concat())
+        }
+        (kind, _) if kind == "NONE" => None,
+        (_, command) => Some(command.to_vec()),
     }
-    let probes = Probes::of(settings, spec);
-    let plan = |health| plan_with(spec, health, probes.takes_ns);
-    let Some(passes_ns) = probes.passes_ns else {
-        return Some(plan(Health::Never));
-    };
-    // The check fails until the process listens.
-    let warm_up_ns = image
-        .and_then(|image| image.serving.warm_up)
-        .map_or(0, |it| it.0);
-    let passing = plan(Health::PassesAfter(Duration(passes_ns.max(warm_up_ns))));
-    Some(match (passing.healthy_ns, probes.fails_ns) {
-        (Some(healthy_ns), Some(fails_ns)) if healthy_ns < fails_ns => HealthPlan {
-            healthy_ns: Some(healthy_ns),
-            ..plan(Health::FailsAfter(Duration(fails_ns)))
-        },
-        (_, Some(_)) => plan(Health::Never),
-        (_, None) => passing,
-    })
+}
+
+impl Container {
+    /// Computes its health ahead of time if that depends on nothing. The scenario's `health` takes precedence
+    /// over the check's command.
+    pub(super) fn plan_health(&mut self, settings: &Settings, task: TaskId, spec: &TaskSpec) {
+        let image = registry::image_of(settings, spec);
+        let kind = spec
+            .container
+            .healthcheck
+            .as_ref()
+            .and_then(|config| config.test.first());
+        if let Some(health) = image
+            .and_then(|image| image.health)
+            .filter(|_| kind.is_none_or(|it| it != "NONE"))
+        {
+            let takes_ns = image
+                .and_then(|image| image.probe)
+                .map_or(0, |takes| takes.0);
+            self.health = Some(plan_with(spec, health, takes_ns));
+        } else if let Some(words) = health_command(spec) {
+            let hostname = hostname_of(spec, settings.seed, task);
+            let preview = Preview::of(words, first_shell(spec, &hostname), &hostname);
+            self.is_probed = preview.is_none();
+            self.health = Some(match preview.map(|it| it.end.unwrap_or((u64::MAX, 1))) {
+                Some((takes_ns, 0)) => plan_with(spec, Health::PassesAfter(Duration(0)), takes_ns),
+                Some((takes_ns, _)) => plan_with(spec, Health::Never, takes_ns),
+                None => HealthPlan::default(),
+            });
+        }
+    }
+
+    /// Records a change of its health that probes have found.
+    pub(crate) fn set_health(&mut self, is_healthy: bool, now: SimTime) {
+        let (age_ns, plan) = (
+            self.started_at.map(|at| now.since(at)),
+            self.health.get_or_insert_default(),
+        );
+        if is_healthy {
+            (plan.healthy_ns, plan.unhealthy_ns) = (age_ns, None);
+        } else {
+            plan.unhealthy_ns = age_ns;
+        }
+    }
+
+    /// How its health check stops it before it becomes healthy, if it does.
+    pub(crate) fn early_stop(&self, settings: &Settings, spec: &TaskSpec) -> Option<EarlyStop> {
+        let stopped_after_ns = self
+            .health
+            .filter(|it| it.healthy_ns.is_none())?
+            .unhealthy_ns?;
+        let image = registry::image_of(settings, spec);
+        let ready_after_ns = match image.and_then(|image| image.health) {
+            Some(Health::PassesAfter(age)) => Some(age.0),
+            Some(Health::FailsAfter(_) | Health::Never) => None,
+            None => {
+                let warm_up_ns = image
+                    .and_then(|image| image.serving.warm_up)
+                    .map(|age| age.0);
+                warm_up_ns.filter(|&ns| self.is_probed && ns > stopped_after_ns)
+            }
+        };
+        Some(EarlyStop {
+            stopped_after_ns,
+            ready_after_ns,
+        })
+    }
 }
 
 /// A health check that stops a container before its process is ready.
@@ -72,22 +129,17 @@ pub struct EarlyStop {
     pub ready_after_ns: Option<u64>,
 }
 
-/// Whether the health check of a task stops every container before it becomes healthy.
+/// Whether the health check of a task stops every container before it becomes healthy. A check whose result
+/// is only known when it runs counts as passing after the warm-up.
+#[must_use]
 pub fn early_stop(settings: &Settings, spec: &TaskSpec) -> Option<EarlyStop> {
-    let plan = plan_of(settings, spec)?;
-    let stopped_after_ns = plan.unhealthy_ns.filter(|_| plan.healthy_ns.is_none())?;
-    let image = registry::image_of(settings, spec);
-    let ready_after_ns = match image.and_then(|image| image.health) {
-        Some(Health::PassesAfter(age)) => Some(age.0),
-        Some(Health::FailsAfter(_) | Health::Never) => None,
-        None => image
-            .and_then(|image| image.serving.warm_up)
-            .map(|age| age.0),
-    };
-    Some(EarlyStop {
-        stopped_after_ns,
-        ready_after_ns,
-    })
+    let mut container = Container::default();
+    container.plan_health(settings, TaskId(0), spec);
+    if container.is_probed {
+        let warm_up = registry::image_of(settings, spec)?.serving.warm_up?;
+        container.health = Some(plan_with(spec, Health::PassesAfter(warm_up), 0));
+    }
+    container.early_stop(settings, spec)
 }
 
 /// The health status changes for a check with a given result and duration.
@@ -110,11 +162,14 @@ pub(super) fn plan_recorded(spec: &TaskSpec, health: Health) -> HealthPlan {
 }
 
 fn plan(config: &HealthConfig, health: Health, takes_ns: u64) -> HealthPlan {
-    let or = |value, default| if value == 0 { default } else { value };
-    let interval_ns = or(config.interval_ns, INTERVAL_NS);
-    let start_interval_ns = or(config.start_interval_ns, START_INTERVAL_NS);
-    let timeout_ns = or(config.timeout_ns, TIMEOUT_NS);
-    let more_failures = or(config.retries, RETRIES) - 1;
+    let HealthConfig {
+        interval_ns,
+        start_interval_ns,
+        timeout_ns,
+        retries,
+        ..
+    } = health_config(config);
+    let more_failures = retries - 1;
     // A probe that exceeds its timeout fails at the timeout.
     let (health, takes_ns) = if takes_ns > timeout_ns {
         (Health::Never, timeout_ns)

@@ -1,61 +1,212 @@
-//! The first process of a standalone container: a script that the simulated shell runs, or the image's own
-//! program.
+//! What the command line of a container starts: a script that the simulated shell runs, or a program of the
+//! image.
 
 use super::command_line::well_known;
-use super::program;
-use crate::shell::{self, Files, Outside, Process, ProcessStep};
-use crate::state::context::Settings;
+use crate::shell::{self, Shell};
+use crate::state::context::{Context, GapKind, Settings};
 use crate::state::engine::Behaviour;
 use crate::state::model::TaskSpec;
 use crate::state::registry;
 
-/// Pauses and calls after which a script counts as endless.
-const STEPS_MAX: usize = 1_000;
 /// The beginning of what `hello-world` prints.
 const HELLO: &str = "\nHello from Docker!\nThis message shows that your installation appears to be \
                      working correctly.\n";
+/// Programs that run their terminal input like a shell, and exit if there is no terminal.
+const INTERPRETERS: [&str; 3] = ["node", "python", "python3"];
+/// Programs of base images that run until they are stopped.
+const DAEMONS: [&str; 11] = [
+    "crond", "dnsd", "httpd", "inetd", "nc", "ntpd", "syslogd", "tcpsvd", "telnetd", "udpsvd",
+    "yes",
+];
+/// Their other programs and builtins, as far as the simulated shell lacks them.
+const BASE_PROGRAMS: &str = include_str!("base_programs.txt");
 
-/// Whether an image has only a shell and basic tools. In other images, an unknown program is taken for the
-/// image's server.
-pub(crate) fn is_base_image(spec: &TaskSpec) -> bool {
-    matches!(well_known(spec.container.origin()), Some((_, [program])) if program.ends_with("sh"))
+/// What a name is that the simulated shell cannot run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ForeignProgram {
+    /// Probably a server.
+    Server,
+    /// A tool that the image has.
+    Tool,
+    /// The image has no such program.
+    Missing,
 }
 
-/// The words of the command line, if the simulated shell runs it. What the scenario says about the image's
-/// process takes precedence, as for tasks.
-pub(crate) fn script_of(settings: &Settings, spec: &TaskSpec) -> Option<Vec<String>> {
-    if registry::image_of(settings, spec).is_some_and(|image| {
+impl ForeignProgram {
+    pub(crate) fn of(settings: &Settings, spec: &TaskSpec, word: &str) -> Self {
+        let name = word.rsplit('/').next().unwrap_or_default();
+        if !is_base_image(settings, spec) || DAEMONS.contains(&name) || may_be_mounted(spec, word) {
+            Self::Server
+        } else if BASE_PROGRAMS.split_whitespace().any(|known| known == name) {
+            Self::Tool
+        } else {
+            Self::Missing
+        }
+    }
+}
+
+/// Whether an image has only a shell and basic tools. A `port` in the scenario says that it has a server.
+pub(crate) fn is_base_image(settings: &Settings, spec: &TaskSpec) -> bool {
+    let name = spec.container.origin();
+    matches!(well_known(name), Some((_, [program])) if program.ends_with("sh"))
+        && !name.contains("golang")
+        && !has_declared_port(settings, spec)
+}
+
+/// Whether the simulator knows what the image of a task starts.
+pub(crate) fn is_well_known(spec: &TaskSpec) -> bool {
+    well_known(spec.container.origin()).is_some()
+}
+
+pub(crate) fn has_declared_port(settings: &Settings, spec: &TaskSpec) -> bool {
+    registry::image_of(settings, spec).is_some_and(|image| image.serving.port.is_some())
+}
+
+/// Whether the scenario says what the process of an image does. That takes precedence over any command.
+fn is_declared(settings: &Settings, spec: &TaskSpec) -> bool {
+    registry::image_of(settings, spec).is_some_and(|image| {
         image.behaviour != Behaviour::Forever || image.ignores_sigterm || !image.output.is_empty()
-    }) {
-        return None;
-    }
-    let mut words = [&spec.container.command[..], &spec.container.args[..]].concat();
-    if words.is_empty() {
-        match well_known(spec.container.origin())?.1 {
-            ["/hello"] => words = vec!["echo".to_owned(), HELLO.to_owned()],
-            [program] => words.push((*program).to_owned()),
-            _ => return None,
-        }
-    }
-    (shell::find(&words[0]).is_some() || is_base_image(spec)).then_some(words)
+    })
 }
 
-/// Whether a script runs until it is stopped, judged by a dry run in which the network always answers.
-pub(crate) fn is_endless(words: &[String], spec: &TaskSpec) -> bool {
-    let mut process = Process::of_words(words.to_vec(), program::environment(spec));
-    let (mut files, mut age_ns) = (Files::default(), 0_u64);
-    for _ in 0..STEPS_MAX {
-        match process.next(&mut files, age_ns) {
-            ProcessStep::Ended => return false,
-            ProcessStep::Sleep(Some(ns)) => age_ns = age_ns.saturating_add(ns),
-            ProcessStep::Sleep(None) | ProcessStep::Watch(_) => break,
-            ProcessStep::Run(call) => match call.program {
-                Some(Outside::Top) => break,
-                Some(Outside::Ping) if !call.words.iter().any(|it| it.starts_with("-c")) => break,
-                None if !is_base_image(spec) => break,
-                _ => process.resume(&mut files, "", "", 0),
-            },
-        }
+/// The words of the command line, if the simulated shell runs it.
+pub(crate) fn script_of(settings: &Settings, spec: &TaskSpec) -> Option<Vec<String>> {
+    let container = &spec.container;
+    let mut words = [&container.command[..], &container.args[..]].concat();
+    if words.is_empty() {
+        words = match well_known(container.origin())?.1 {
+            ["/hello"] => vec!["echo".to_owned(), HELLO.to_owned()],
+            [program] => vec![(*program).to_owned()],
+            _ => return None,
+        };
     }
-    true
+    // The entrypoint of the image `bash` passes options to its shell.
+    if words[0].starts_with('-') && matches!(well_known(container.origin()), Some(([_], ["bash"])))
+    {
+        words.insert(0, "bash".to_owned());
+    }
+    if matches!(&words[..], [name] if INTERPRETERS.contains(&name.as_str()))
+        && !has_input(spec)
+        && !is_base_image(settings, spec)
+    {
+        words = vec!["true".to_owned()];
+    }
+    let runs = shell::find(&words[0]).is_some()
+        || is_base_image(settings, spec)
+        || may_be_mounted(spec, &words[0]);
+    (runs && !is_declared(settings, spec)).then_some(words)
+}
+
+/// Whether a program may be a file that is not from the image.
+fn may_be_mounted(spec: &TaskSpec, word: &str) -> bool {
+    let (container, runtime) = (&spec.container, &spec.container.runtime);
+    let targets = container
+        .mounts
+        .iter()
+        .map(|it| shell::absolute("/", &it.target));
+    let targets = targets.chain(
+        runtime
+            .configs
+            .iter()
+            .map(|it| shell::absolute("/", &it.target)),
+    );
+    let mut targets = targets.chain(
+        runtime
+            .secrets
+            .iter()
+            .map(|it| shell::absolute("/run/secrets", &it.target)),
+    );
+    targets.any(|target| {
+        if word.contains('/') {
+            shell::below(&shell::absolute(&runtime.dir, word), &target).is_some()
+        } else {
+            target
+                .strip_suffix(word)
+                .unwrap_or(&target)
+                .trim_end_matches('/')
+                .ends_with("bin")
+        }
+    })
+}
+
+/// Whether the standard input of a container stays open.
+pub(crate) fn has_input(spec: &TaskSpec) -> bool {
+    spec.container.runtime.tty || spec.container.runtime.open_stdin
+}
+
+/// The error of the runtime if the first program of a container does not exist.
+pub(crate) fn check_program(settings: &Settings, spec: &TaskSpec) -> Result<(), String> {
+    let Some(words) = script_of(settings, spec) else {
+        return Ok(());
+    };
+    let word = &words[0];
+    // With `--init`, the runtime starts another program, which then reports the mistake.
+    if shell::find(word).is_some()
+        || ForeignProgram::of(settings, spec, word) != ForeignProgram::Missing
+        || spec.container.runtime.init == Some(true)
+    {
+        return Ok(());
+    }
+    let why = if word.contains('/') {
+        format!("stat {word}: no such file or directory")
+    } else {
+        "executable file not found in $PATH".to_owned()
+    };
+    Err(format!(
+        "failed to create task for container: failed to create shim task: OCI runtime create failed: runc \
+         create failed: unable to start container process: error during container init: exec: {word:?}: \
+         {why}: unknown"
+    ))
+}
+
+/// The initial shell of a program in a container: the environment that every container has
+/// (`container.CreateDaemonEnvironment`) and the variables of its spec, but not those of its image.
+///
+/// The first process of a container ignores SIGTERM unless it has a handler (`pid_namespaces(7)`).
+pub(crate) fn first_shell(spec: &TaskSpec, hostname: &str) -> Shell {
+    let mut shell = Shell::default();
+    let own = spec
+        .container
+        .env
+        .iter()
+        .filter_map(|entry| entry.split_once('='));
+    let path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    for (name, value) in [("PATH", path), ("HOSTNAME", hostname), ("HOME", "/root")]
+        .into_iter()
+        .chain(own)
+    {
+        shell.set(name, value);
+        shell.export(name);
+    }
+    let runtime = &spec.container.runtime;
+    if !runtime.dir.is_empty() {
+        shell.directory = runtime.dir.as_str().into();
+    }
+    shell.user = Some(runtime.user.as_str())
+        .filter(|it| !it.is_empty())
+        .map(Into::into);
+    shell.hears_sigterm = runtime.init == Some(true);
+    shell
+}
+
+/// Notes the assumption that a command which is not run starts a server.
+pub(crate) fn note_image_program(context: &mut Context, subject: &str, spec: &TaskSpec) {
+    let (settings, container) = (&context.settings, &spec.container);
+    let Some(word) = container
+        .command
+        .first()
+        .or(container.args.first())
+        .map(String::as_str)
+    else {
+        return;
+    };
+    let is_usual =
+        well_known(container.origin()).is_some_and(|(_, usual)| usual.first() == Some(&word));
+    let is_own_server =
+        word.starts_with('-') || is_usual && !INTERPRETERS.contains(&word) && !word.ends_with("sh");
+    if !is_own_server && !is_declared(settings, spec) && !has_declared_port(settings, spec) {
+        context
+            .gaps
+            .note(context.now, GapKind::Server, subject, word);
+    }
 }

@@ -1,24 +1,21 @@
 //! Agents: run the tasks assigned to a node.
 //!
-//! Upstream: `agent/worker.go`, and Docker's executor. `task_manager` moves a task through its
-//! states, `controller` does the engine's work, `container` holds the state of a container,
-//! `health` computes when its health changes, `pull` gets images, and `timing` says
-//! how long operations take.
-//!
-//! How a process ends and when its health changes is known when it starts, so probes and output are not
-//! events. `standalone` holds the containers without a service.
+//! Upstream: `agent/worker.go`, and Docker's executor. `task_manager` moves a task through its states,
+//! `controller` does the engine's work, `container` holds the state of a container, `pull` gets images, and
+//! `timing` says how long operations take. `main_process` says what a command line starts. `preview` and
+//! `health` compute ahead what depends on nothing; the rest is left to `docker::daemon::runner`. `standalone`
+//! holds the containers without a service.
 
 mod command_line;
 mod container;
 pub(crate) mod container_events;
 mod controller;
 mod health;
+mod log;
 mod main_process;
 mod pause;
 mod port;
-mod probe;
-mod process;
-mod program;
+mod preview;
 mod pull;
 mod standalone;
 mod task_manager;
@@ -28,18 +25,25 @@ mod timing;
 mod volume;
 
 pub use command_line::ContainerArgv;
+use container::ContainerProgram;
 use container::StopRequest;
 pub use container::{Container, HealthState, Reception, container_id, hostname_of};
 pub(crate) use container::{KILLED, UNSEEN};
 pub use container_events::ContainerEvent;
 use container_events::RemovedContainers;
 pub use health::{EarlyStop, early_stop};
-pub(crate) use main_process::{is_base_image, is_endless, script_of};
+pub(crate) use health::{health_command, health_config};
+pub(crate) use log::LogCursor;
+pub use log::LogLine;
+pub(crate) use main_process::{
+    ForeignProgram, check_program, first_shell, has_declared_port, has_input, is_base_image,
+    is_well_known, note_image_program, script_of,
+};
 pub(crate) use port::Listening;
-pub(crate) use process::ProcessBehaviour;
+
 pub(crate) use pull::{PullError, origin_of, pull, resolve, use_image};
 pub use signal::{KILL, TERM, signal_number};
-pub use standalone::LogLine;
+
 pub(crate) use standalone::{Phase, Standalone, Standalones};
 use timing::boot_ns;
 pub use volume::LOCAL;
@@ -480,6 +484,23 @@ impl Agent {
         {
             change(container, context.now);
             manager.watch_anew(context);
+        }
+    }
+
+    /// The container of a task with what the node knows about the task, unless it was removed.
+    pub(crate) fn container_of(&self, task: TaskId) -> Option<ContainerOf<'_>> {
+        self.tasks.get(&task)?.controller.container_of()
+    }
+
+    /// The container of a task, for what runs in it. Call [`Self::notice`] after changing its end or health.
+    pub(crate) fn container_mut(&mut self, task: TaskId) -> Option<&mut Container> {
+        self.tasks.get_mut(&task)?.controller.container.as_mut()
+    }
+
+    /// Lets the agent look at the container of a task.
+    pub(crate) fn notice(&mut self, context: &mut Context, task: TaskId) {
+        if let Some(manager) = self.tasks.get_mut(&task) {
+            manager.notice(context);
         }
     }
 

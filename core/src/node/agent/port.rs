@@ -4,8 +4,7 @@
 //! scenario can declare the port of an image; those of some popular images are known. A command
 //! line that the simulated shell can run listens on no port.
 
-use super::program::ProgramBehaviour;
-use crate::base::ids::TaskId;
+use super::{Container, ContainerProgram};
 use crate::state::context::Settings;
 use crate::state::engine::Serving;
 use crate::state::model::TaskSpec;
@@ -40,7 +39,7 @@ pub(crate) enum Listening {
 
 impl Listening {
     /// Where the process of a task listens.
-    pub(crate) fn of(settings: &Settings, spec: &TaskSpec, task: TaskId) -> Self {
+    pub(crate) fn of(settings: &Settings, spec: &TaskSpec, running: Option<&Container>) -> Self {
         let declared = registry::image_of(settings, spec).map(|image| &image.serving);
         if let Some(port) = declared.and_then(|serving| serving.port) {
             return Self::On(port);
@@ -50,7 +49,9 @@ impl Listening {
         }
         let container = &spec.container;
         if !container.command.is_empty() || !container.args.is_empty() {
-            let is_understood = ProgramBehaviour::of(spec, settings.seed, task).is_some();
+            // A script that runs step by step may start a server: `Container::reception` says when.
+            let is_understood =
+                running.is_some_and(|it| matches!(it.program, ContainerProgram::Previewed(_)));
             return if is_understood {
                 Self::Nowhere
             } else {

@@ -7,7 +7,8 @@
 use std::sync::Arc;
 
 use super::container::StopRequest;
-use super::{Container, ContainerEvent, ContainerOf, container_id, health, hostname_of, timing};
+use super::log::ContainerLog;
+use super::{Container, ContainerEvent, ContainerOf, container_id, hostname_of, timing};
 use crate::base::collections::{BTreeMap, FlatSet, VecDeque};
 use crate::base::ids::TaskId;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
@@ -21,8 +22,6 @@ const FIRST_ID: u32 = 1 << 31;
 const REMOVED_COUNT_MAX: usize = 64;
 /// Events of earlier runs that are kept for each container.
 const PAST_COUNT_MAX: usize = 256;
-/// Lines that a log keeps.
-const LOG_LINES_MAX: usize = 10_000;
 /// The first delay of a restart policy; it doubles with each restart.
 const BACKOFF_NS: u64 = 100 * MILLISECOND;
 const BACKOFF_MAX_NS: u64 = 60 * SECOND;
@@ -169,6 +168,8 @@ pub(crate) struct Standalone {
     pub(crate) error: String,
     /// Whether its process is expected to run until it is stopped.
     pub(crate) is_endless: bool,
+    /// What its last run has needed that is not simulated.
+    pub(crate) unsupported: Option<String>,
     backoff_ns: u64,
     past: Vec<(SimTime, ContainerEvent)>,
 }
@@ -184,33 +185,6 @@ pub(crate) enum Phase {
     Replacing,
     /// Its restart policy starts it at this time.
     Backoff(SimTime),
-}
-
-/// A line of a container's output. The text includes the line feed, if the process has printed one.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LogLine {
-    /// When it was printed.
-    pub at: SimTime,
-    /// Whether it is on standard error.
-    pub is_error: bool,
-    /// The text.
-    pub text: Arc<str>,
-}
-
-/// The latest output of all runs of a container.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct ContainerLog {
-    lines: VecDeque<LogLine>,
-    /// The number of lines so far, dropped ones included.
-    pub(crate) count: u64,
-}
-
-impl ContainerLog {
-    /// The lines after the first `seen`.
-    pub(crate) fn after(&self, seen: u64) -> impl Iterator<Item = &LogLine> {
-        let new = usize::try_from(self.count.saturating_sub(seen)).unwrap_or(usize::MAX);
-        self.lines.iter().skip(self.lines.len().saturating_sub(new))
-    }
 }
 
 impl Standalone {
@@ -240,6 +214,7 @@ impl Standalone {
             is_stopped_by_hand: false,
             error: String::new(),
             is_endless: false,
+            unsupported: None,
             backoff_ns: 0,
             past: Vec::new(),
         }
@@ -304,8 +279,8 @@ impl Standalone {
             ..Container::default()
         };
         if is_script {
-            self.container.started_at = Some(at);
-            self.container.health = health::plan_of(settings, spec);
+            self.container
+                .start_script(settings, self.task.id, spec, at);
         } else {
             // Each run draws its own crash.
             let draw = TaskId(self.task.id.0 ^ (self.exits.0 << 16));
@@ -314,6 +289,8 @@ impl Standalone {
         self.phase = Phase::Started;
         self.is_stopped_by_hand = false;
         self.error.clear();
+        self.unsupported = None;
+        self.is_endless = !is_script && self.container.end.is_none();
     }
 
     /// Sends a signal that asks the process to end, followed by SIGKILL after the grace period.
@@ -324,13 +301,8 @@ impl Standalone {
             .unwrap_or_default()
             .max(context.now);
         let ending = StopRequest { signal, grace_ns };
-        self.container.stop(
-            &context.settings,
-            self.task.id,
-            &self.task.spec,
-            at,
-            &ending,
-        );
+        self.container
+            .stop(&context.settings, &self.task.spec, at, &ending);
     }
 
     /// Ends the process at a time, unless it ends earlier.
@@ -369,17 +341,7 @@ impl Standalone {
     /// Appends output to the log. A terminal has only one stream.
     pub(crate) fn print(&mut self, at: SimTime, is_error: bool, text: &str) {
         let is_error = is_error && !self.settings.config.tty;
-        for line in text.split_inclusive('\n') {
-            if self.log.lines.len() == LOG_LINES_MAX {
-                self.log.lines.pop_front();
-            }
-            self.log.lines.push_back(LogLine {
-                at,
-                is_error,
-                text: line.into(),
-            });
-            self.log.count += 1;
-        }
+        self.log.push(at, is_error, text);
     }
 
     /// Records an event that does not follow from the current run.

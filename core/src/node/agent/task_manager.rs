@@ -142,6 +142,7 @@ impl TaskManager {
     pub(super) fn remove(mut self, context: &mut Context) -> Controller {
         self.abandon(&mut context.queue);
         self.controller.remove(context.now);
+        self.controller.tell_runner(context);
         self.controller
     }
 
@@ -194,6 +195,9 @@ impl TaskManager {
             Some(TaskOperation::Pause) | None => {}
         }
         self.proceed(context, reports);
+        if self.status.state > TaskState::Running {
+            self.controller.tell_runner(context);
+        }
     }
 
     fn has_health_check(&self) -> bool {
@@ -290,6 +294,7 @@ impl TaskManager {
 
     /// Updates the timer after a change to the container.
     pub(super) fn watch_anew(&mut self, context: &mut Context) {
+        self.controller.tell_runner(context);
         let now = context.now;
         if let Some(operation) = self.operation
             && matches!(operation, TaskOperation::AwaitHealth | TaskOperation::Wait)
@@ -303,16 +308,35 @@ impl TaskManager {
         }
     }
 
+    /// Handles an exit or a change of health that was not known before.
+    pub(super) fn notice(&mut self, context: &mut Context) {
+        let container = self.controller.container.as_ref();
+        match (
+            self.operation,
+            container.and_then(|it| it.end.zip(it.signalled)),
+        ) {
+            (Some(operation @ (TaskOperation::AwaitHealth | TaskOperation::Wait)), _) => {
+                self.begin(context, operation, context.now);
+            }
+            (Some(TaskOperation::Shutdown), Some(((end, _), signalled))) => {
+                self.begin(context, TaskOperation::Shutdown, end.max(signalled.at));
+            }
+            _ => {}
+        }
+    }
+
     /// Handles the end of the engine while the machine stays on.
     pub(super) fn end_engine(&mut self, context: &mut Context, how: EngineEnd) {
         self.abandon(&mut context.queue);
         self.controller.end_engine(context, how);
+        self.controller.tell_runner(context);
     }
 
     /// Handles a power loss of the machine.
     pub(super) fn crash(&mut self, context: &mut Context) {
         self.abandon(&mut context.queue);
         self.controller.crash(context.now);
+        self.controller.tell_runner(context);
     }
 
     /// Starts the next operation, as upstream's `exec.Do`.

@@ -12,9 +12,10 @@ use std::sync::Arc;
 use super::{BackendTable, DataPlane, MeshView, Side, news_at, published, refresh, target_port};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::MICROSECOND;
-use crate::node::agent::Listening;
+use crate::node::agent::{Listening, hostname_of};
 use crate::state::model::{PortProtocol, PublishMode, Task};
 use crate::state::registry::image_of;
+use crate::state::template::spec_on_node;
 
 /// Round-trip time of a ping within a machine; an assumption, not a measurement.
 const ECHO_NS: u64 = 60 * MICROSECOND;
@@ -67,7 +68,7 @@ impl DataPlane<'_> {
             return vec![(Ipv4Addr::LOCALHOST, own)];
         }
         if let Ok(address) = host.parse::<Ipv4Addr>() {
-            let owner = if address.is_loopback() {
+            let owner = if address.is_loopback() || address.is_unspecified() {
                 own
             } else {
                 owner(self.cluster, asker, address)
@@ -81,6 +82,13 @@ impl DataPlane<'_> {
             return addresses
                 .map(|address| (address, owner(self.cluster, asker, address)))
                 .collect();
+        }
+        // A task without an overlay network has an address in the default bridge, which is not modelled.
+        let context = self.cluster.context;
+        if let Some(task) = asker.container.and_then(|id| self.cluster.task(id))
+            && hostname_of(&spec_on_node(context, task), context.settings.seed, task.id) == host
+        {
+            return vec![(Ipv4Addr::LOCALHOST, own)];
         }
         // Machines know each other's hostnames, and containers use their machine's resolver.
         let mut nodes = self.cluster.context.store.nodes();
@@ -127,6 +135,14 @@ impl DataPlane<'_> {
             Owner::Service(service, network) => {
                 let side = Side::Inside(network);
                 self.balanced(asker.node, service, (side, port), silent)
+            }
+            Owner::Task(task) if asker.container == Some(task) => {
+                self.mesh.contacts.own_port = Some(port);
+                if is_outer_port(self.cluster, task, port) {
+                    ConnectResult::Refused
+                } else {
+                    received(self.cluster, task, port)
+                }
             }
             Owner::Task(task) => reached(self.cluster, asker.node, task, port),
             Owner::Nobody => ConnectResult::Unreachable,
@@ -256,8 +272,9 @@ fn received(cluster: MeshView<'_>, task: TaskId, port: u32) -> ConnectResult {
     let container = cluster.any_container(task);
     let reception = container.and_then(|one| one.reception(image.map(|image| &image.serving)));
     let now = cluster.context.now;
-    let has_port = spec
-        .is_some_and(|spec| Listening::of(&cluster.context.settings, spec, task).includes(port));
+    let has_port = spec.is_some_and(|spec| {
+        Listening::of(&cluster.context.settings, spec, container).includes(port)
+    });
     let listens =
         has_port && reception.is_some_and(|it| it.listens_at <= now && now < it.closes_at);
     if listens && container.is_some_and(|it| it.is_paused_at(now)) {
@@ -293,4 +310,15 @@ fn host_port(cluster: MeshView<'_>, node: NodeId, port: u32) -> Option<(TaskId, 
     };
     let mut tasks = cluster.context.store.tasks_of_node(node).filter_map(target);
     tasks.find(|&(task, _)| runs(cluster, task))
+}
+
+/// Whether the port of a process is unknown, and this one is published for another. Using it inside of the
+/// container is a common mistake.
+fn is_outer_port(cluster: MeshView<'_>, task: TaskId, port: u32) -> bool {
+    cluster.task(task).is_some_and(|task| {
+        let ports = || task.endpoint.iter().flat_map(|it| &it.ports);
+        ports().any(|it| it.published_port == port)
+            && ports().all(|it| it.target_port != port)
+            && Listening::of(&cluster.context.settings, &task.spec, None) == Listening::Anywhere
+    })
 }

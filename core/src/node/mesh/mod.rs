@@ -10,12 +10,14 @@
 //! connections.
 
 mod connect;
+mod contacts;
 mod names;
 mod source;
 mod standalone;
 mod table;
 
 pub use connect::{Asker, ConnectResult, Owner};
+pub(crate) use contacts::Contacts;
 pub use table::BackendTable;
 
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, StableSort as _};
@@ -47,6 +49,7 @@ pub struct Mesh {
     files: BTreeMap<TaskId, Files>,
     /// The number of names that were resolved.
     questions: u64,
+    pub(crate) contacts: Contacts,
 }
 
 /// What the mesh reads: the shared state, and the agents with their containers.
@@ -103,6 +106,11 @@ impl Mesh {
     /// The files of a task's container, if they were changed since it started.
     pub fn files(&self, task: TaskId) -> Option<&Files> {
         self.files.get(&task)
+    }
+
+    /// Frees the files of a container that was removed.
+    pub(crate) fn forget_files(&mut self, task: TaskId) {
+        self.files.remove(&task);
     }
 
     /// Replaces the files of a task's container.

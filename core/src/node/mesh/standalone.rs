@@ -207,7 +207,11 @@ impl<'s> MeshView<'s> {
                 .filter(|it| it.host == *host)
                 .map(|it| &it.task);
             let listens = |task: &Task| {
-                crate::node::agent::Listening::of(&self.context.settings, &task.spec, task.id)
+                crate::node::agent::Listening::of(
+                    &self.context.settings,
+                    &task.spec,
+                    self.any_container(task.id),
+                )
             };
             let found = tasks.find(|task| {
                 self.is_on_host(task.id) && listens(task) == crate::node::agent::Listening::On(port)

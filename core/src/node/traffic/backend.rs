@@ -86,7 +86,11 @@ impl Backend {
             reception: fact.reception,
             is_up: fact.is_up,
             listening: task.map_or(Listening::Anywhere, |task| {
-                Listening::of(&cluster.context.settings, &task.spec, task.id)
+                Listening::of(
+                    &cluster.context.settings,
+                    &task.spec,
+                    cluster.container_of(task),
+                )
             }),
             service: ServiceTime::of(cluster.context.settings.seed, fact.task, serving, hostname),
             capacity: serving

@@ -1,34 +1,27 @@
 //! Copies files between a real client and a container.
-//!
-//! They pass through a directory of the container's machine, by `docker cp`. So a saved session has them as
-//! ordinary commands.
 
 use std::sync::Arc;
 
 use super::Console;
-use super::state::ConsoleState;
-use crate::shell::replay::literal;
-use crate::shell::{Line, absolute, directory, quoted};
-
-const STAGING: &str = "/run/docker-cp";
-/// The words of one command are limited to a megabyte.
-const CHUNK_BYTES_MAX: usize = 1 << 19;
+use crate::docker::daemon::cp;
+use crate::run::simulation::ClientCall;
+use crate::shell::{Files, absolute};
 
 impl Console {
-    /// A file or directory of a container, as [`Files::tree`](crate::shell::Files::tree) lists it. Leaves no
-    /// trace. The error is docker's message.
+    /// A file or directory of a container, as [`Files::tree`] lists it. Leaves no trace. The error is docker's
+    /// message.
     pub fn copy_from(
         &self,
         node: &str,
         container: &str,
         path: &str,
     ) -> Result<Vec<(String, Arc<str>)>, String> {
-        let mut copy = self.state.clone();
-        let source = quoted(&format!("{container}:{path}"));
-        run(&mut copy, node, format!("docker cp {source} {STAGING}"))?;
-        let mut client = copy.simulation.swarm().kernel.client.clone();
-        client.stand_at(node);
-        Ok(client.files().tree(STAGING))
+        let (swarm, at) = self
+            .state
+            .simulation
+            .swarm_at(node)
+            .ok_or_else(|| format!("no engine runs on {node}"))?;
+        cp::read_tree(&swarm, at, container, path).map_err(|refusal| refusal.message)
     }
 
     /// Writes files below a directory of a container. Those without content are directories.
@@ -39,43 +32,31 @@ impl Console {
         path: &str,
         files: &[(String, Option<String>)],
     ) -> Result<(), String> {
-        let mut commands = vec![format!("mkdir -p {STAGING}")];
+        let mut all = Files::default();
         for (name, content) in files {
-            let name = format!("{STAGING}{}", absolute("/", name));
-            let Some(mut rest) = content.as_deref() else {
-                commands.push(format!("mkdir -p {}", quoted(name.trim_end_matches('/'))));
-                continue;
-            };
-            commands.push(format!("mkdir -p {}", quoted(directory(&name))));
-            let mut redirect = ">";
-            while redirect == ">" || !rest.is_empty() {
-                let (chunk, after) = rest.split_at(rest.floor_char_boundary(CHUNK_BYTES_MAX));
-                commands.push(format!(
-                    "printf %s {} {redirect} {}",
-                    literal(chunk),
-                    quoted(&name)
-                ));
-                (rest, redirect) = (after, ">>");
+            let name = absolute("/", name);
+            match content {
+                Some(content) => all.write(name, content.as_str()),
+                None => all.make_directory(name.trim_end_matches('/')),
             }
         }
-        commands.dedup_by(|a, b| a == b && a.starts_with("mkdir"));
-        let target = quoted(&format!("{container}:{path}"));
-        commands.push(format!("docker cp {STAGING}/. {target} && rm -r {STAGING}"));
+        let call = ClientCall::Copy {
+            container: container.to_owned(),
+            path: path.to_owned(),
+            tree: all.tree("/"),
+        };
         self.undoable(|console| {
-            run(&mut console.state, node, commands.join(" && "))
-                .inspect_err(|_| console.restart_step())
+            let (process, first) = console.state.start_call(node, |_| call);
+            let typed = console.state.await_end(node, process, first);
+            if typed.exit_code == 0 {
+                return Ok(());
+            }
+            console.restart_step();
+            Err(typed
+                .stderr
+                .trim_start_matches("Error response from daemon: ")
+                .trim_end()
+                .to_owned())
         })
     }
-}
-
-fn run(state: &mut ConsoleState, node: &str, line: String) -> Result<(), String> {
-    let typed = state.enter(node, Line::new(line));
-    if typed.exit_code == 0 {
-        return Ok(());
-    }
-    let text = typed.stderr + &typed.note;
-    Err(text
-        .trim_start_matches("Error response from daemon: ")
-        .trim_end()
-        .to_owned())
 }

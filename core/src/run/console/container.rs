@@ -38,7 +38,26 @@ impl Inside {
                 let _ = write!(text, "-e {} ", quoted(&format!("{name}={value}")));
             }
         }
+        if let Some(user) = self
+            .shell
+            .user
+            .as_ref()
+            .filter(|_| self.shell.user != self.first.user)
+        {
+            let _ = write!(text, "-u {} ", quoted(user));
+        }
         text.push_str(&self.container);
+        // What flags cannot pass on is restored by commands.
+        let unset = self
+            .first
+            .variables()
+            .filter(|(name, _)| self.shell.value(name).is_none());
+        let mut restored: Vec<String> = unset.map(|(name, _)| format!("unset {name}; ")).collect();
+        restored.extend(
+            (self.shell.status != 0 && line.contains("$?"))
+                .then(|| format!("(exit {}); ", self.shell.status)),
+        );
+        let line = &(restored.concat() + line);
         // A plain command needs no shell.
         if split(line).is_ok() {
             return format!("{text} {line}");
@@ -60,6 +79,20 @@ impl Console {
             return;
         };
         let swarm = simulation.swarm();
+        // `--host` may have chosen another machine.
+        let of_task = || {
+            swarm
+                .kernel
+                .store
+                .node(swarm.task_of(left.task)?.node_id?)
+                .map(|node| node.hostname())
+        };
+        let node = swarm
+            .standalones()
+            .get(left.task)
+            .map(|it| it.host.as_str())
+            .or_else(of_task)
+            .unwrap_or(node);
         self.inside = Some(Inside {
             node: node.to_owned(),
             container: left.name.clone(),

@@ -6,11 +6,17 @@
 
 use super::Console;
 use crate::base::time::SimTime;
+use crate::docker::cli::container::ContainerExec;
+use crate::docker::daemon::find;
 pub use crate::docker::daemon::{is_shell, reads_input};
-use crate::docker::http::{Request, Response};
+use crate::docker::http::{Request, RequestTarget, Response};
 use crate::docker::server::look;
-use crate::shell::{Line, quoted};
+use crate::node::agent::LogLine;
+use crate::run::simulation::{ClientCall, Input, TerminalInput};
+use crate::shell::Printed;
 use crate::state::api::ExecConfig;
+use crate::state::context::RecordKind;
+use std::sync::Arc;
 
 /// The output and exit code of a program in a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -58,31 +64,123 @@ impl Console {
         config: &ExecConfig,
         input: &str,
     ) -> ExecOutput {
-        let flags = config
-            .env
-            .iter()
-            .map(|entry| ("-e", entry))
-            .chain([("-u", &config.user), ("-w", &config.working_dir)]);
-        let flags = flags
-            .filter(|(_, value)| !value.is_empty())
-            .flat_map(|(flag, value)| [flag, value]);
-        let words = flags
-            .chain([container])
-            .chain(config.cmd.iter().map(String::as_str));
-        let mut line = format!(
-            "docker exec {}",
-            words.map(quoted).collect::<Vec<_>>().join(" ")
-        );
-        if !input.is_empty() {
-            let input = input.replace('\\', "\\\\").replace('%', "%%");
-            let input = quoted(&input.replace('\n', "\\n"));
-            line = format!("printf {input} | {}", line.replacen("exec", "exec -i", 1));
-        }
-        let typed = self.undoable(|console| console.state.enter(node, Line::new(line)));
+        let typed = self.undoable(|console| {
+            let (process, first) = console
+                .state
+                .start_call(node, exec_call(container, config, Some(input), false));
+            console.state.await_end(node, process, first)
+        });
         ExecOutput {
             stdout: typed.stdout,
             stderr: typed.stderr + &typed.note,
             exit_code: typed.exit_code,
         }
+    }
+
+    /// Starts a program in a container of a node. It runs as time passes. With `detach`, it seems to end at once.
+    pub fn start_exec(
+        &mut self,
+        node: &str,
+        container: &str,
+        config: &ExecConfig,
+        detach: bool,
+    ) -> ExecSession {
+        let input = (detach || !config.attach_stdin).then_some("");
+        let (process, seen) = self.undoable(|console| {
+            console
+                .state
+                .start_call(node, exec_call(container, config, input, detach))
+        });
+        ExecSession { process, seen }
+    }
+
+    /// Passes standard input to such a program.
+    pub fn send_input(&mut self, session: &ExecSession, input: TerminalInput) {
+        let process = session.process;
+        if self.state.simulation.is_waiting(process) {
+            self.undoable(|console| {
+                console
+                    .state
+                    .simulation
+                    .apply(Input::Stdin { process, input });
+            });
+        }
+    }
+
+    /// What it has printed since the last call, each text with whether it is an error, and its exit code.
+    pub fn poll_exec(&self, session: &mut ExecSession) -> (Printed, Option<u8>) {
+        let simulation = &self.state.simulation;
+        let (records, first) = simulation.records_from(std::mem::replace(
+            &mut session.seen,
+            simulation.record_count(),
+        ));
+        // `undo` can take it back.
+        let (mut printed, mut exit_code) = (
+            Printed::new(),
+            (!simulation.is_waiting(session.process)).then_some(u8::MAX),
+        );
+        for record in records.iter().skip(first) {
+            match &record.what {
+                RecordKind::Output {
+                    process,
+                    is_error,
+                    text,
+                } if *process == session.process => printed.push((*is_error, text.clone())),
+                RecordKind::Exit { process, code } if *process == session.process => {
+                    exit_code = u8::try_from(*code).ok();
+                }
+                _ => {}
+            }
+        }
+        (printed, exit_code)
+    }
+
+    /// Whether the containers of a service or task have a terminal.
+    #[must_use]
+    pub fn has_tty(&self, name: &str) -> bool {
+        let context = &self.state.simulation.swarm().kernel;
+        let spec = find::service(context, name)
+            .map(|it| Arc::clone(&it.spec.task))
+            .or_else(|_| find::task(context, name).map(|it| Arc::clone(&it.spec)));
+        spec.is_ok_and(|it| it.container.runtime.tty)
+    }
+
+    /// The lines that a request for the logs of a service or task gets from the engine of a node.
+    pub fn service_logs(
+        &self,
+        node: &str,
+        name: &str,
+        target: &RequestTarget,
+    ) -> Option<Vec<LogLine>> {
+        target
+            .service_logs(&self.state.simulation.swarm_at(node)?.0, name)
+            .ok()
+    }
+}
+
+/// A program in a container that a client is connected to.
+#[derive(Clone, Debug)]
+pub struct ExecSession {
+    process: u32,
+    /// The number of records that were read.
+    seen: usize,
+}
+
+fn exec_call(
+    container: &str,
+    config: &ExecConfig,
+    input: Option<&str>,
+    detach: bool,
+) -> impl FnOnce(u32) -> ClientCall {
+    let command = ContainerExec {
+        container: container.to_owned(),
+        config: config.clone(),
+        env_files: Vec::new(),
+        detach,
+    };
+    move |process| ClientCall::Exec {
+        command,
+        process,
+        input: input.map(str::to_owned),
     }
 }

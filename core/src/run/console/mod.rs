@@ -29,7 +29,7 @@ mod words;
 
 pub use beginning::beginning;
 pub use complete::Completions;
-pub use engine::{ExecOutput, is_shell, reads_input};
+pub use engine::{ExecOutput, ExecSession, is_shell, reads_input};
 pub use play::Ahead;
 pub use ports::PublishedPort;
 pub use state::Interrupter;
@@ -172,7 +172,9 @@ impl Console {
         for (joint, command) in commands {
             let follows_failure = std::mem::take(&mut has_failed);
             match joint {
-                ListOperator::Then if follows_failure && self.shell().exits_on_error => break,
+                ListOperator::Then if follows_failure && self.shell().options.exits_on_error => {
+                    break;
+                }
                 ListOperator::And if exit_code != 0 => continue,
                 ListOperator::Or if exit_code == 0 => continue,
                 _ => {}

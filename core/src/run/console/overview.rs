@@ -6,8 +6,9 @@ use super::Console;
 use super::state::ConsoleState;
 use crate::base::collections::StableSort as _;
 use crate::docker::cli::print::natural;
-use crate::run::report::stalls;
+use crate::run::report::verdict::{IMAGE, Verdict};
 use crate::run::report::view::raft_table;
+use crate::run::report::{problems, stalls};
 use crate::state::model::{Node, ServiceMode, Task, TaskState};
 use crate::state::store::Store;
 use crate::swarm::ServiceStatus;
@@ -64,7 +65,17 @@ impl Console {
                 "node    {hostname:<20} {state}, {availability}, {count} {noun}"
             );
         }
-        text + &self.state.stalls()
+        text += &self.state.stalls();
+        let simulation = &self.state.simulation;
+        let verdict = Verdict::of(simulation, &problems::of_containers(simulation));
+        for what in verdict.not_simulated {
+            let _ = writeln!(text, "! {what}");
+        }
+        // Users of the shell make up their images.
+        for it in verdict.assumed.iter().filter(|it| it.kind != IMAGE[0]) {
+            let _ = writeln!(text, "? assumed: {it}\n    → {}", it.remedy);
+        }
+        text
     }
 
     /// `raft`: the managers.

@@ -2,7 +2,7 @@
 
 use super::Console;
 use crate::base::collections::FlatMap;
-use crate::shell::{Line, quoted};
+use crate::run::simulation::ClientCall;
 use crate::state::model::{NodeState, PortConfig, PortProtocol, PublishMode, TaskState};
 
 /// A published TCP port.
@@ -54,7 +54,7 @@ impl Console {
         found.into_iter().collect()
     }
 
-    /// Requests a path from a published port, by `curl` at its machine or at the first node that is up.
+    /// Requests a path from a published port, at its machine or at the first node that is up.
     /// Returns the status and the body, or curl's error.
     pub fn fetch(&mut self, at: &PublishedPort, path: &str) -> Result<(u16, String), String> {
         let swarm = self.state.simulation.swarm();
@@ -62,25 +62,20 @@ impl Console {
             .find(|node| node.status.state == NodeState::Ready && swarm.is_up(node.id))
             .map(|node| node.hostname().to_owned());
         let node = at.node.clone().or(first).ok_or("no node is up")?;
-        let url = quoted(&format!("127.0.0.1:{}{path}", at.port));
-        let line = Line::new(format!(
-            "curl -sS --connect-timeout 1 -m 60 -w '%{{http_code}}' {url}"
-        ));
         // Browsers ask for the icon after each page. If that took a turn of the load balancer, the page would
         // always come from the same one of two tasks.
-        let mut typed = if path == "/favicon.ico" {
-            self.state.clone().enter(&node, line)
-        } else {
-            self.state.enter(&node, line)
-        };
-        let end = typed
-            .stdout
-            .floor_char_boundary(typed.stdout.len().saturating_sub(3));
-        match typed.stdout.split_off(end).parse() {
-            // The error stream has a note if the page of the image is unknown.
-            Ok(status) if typed.exit_code == 0 => Ok((status, typed.stdout + &typed.stderr)),
-            _ => Err(typed.stderr + &typed.note),
-        }
+        let mut copy = (path == "/favicon.ico").then(|| self.state.clone());
+        let state = copy.as_mut().unwrap_or(&mut self.state);
+        let (process, first) = state.start_call(&node, |_| ClientCall::Fetch {
+            port: at.port,
+            path: path.to_owned(),
+        });
+        let typed = state.await_end(&node, process, first);
+        let page = state
+            .simulation
+            .answer(process)
+            .ok_or(typed.stderr + &typed.note)?;
+        Ok((page.status, page.body.clone()))
     }
 }
 

@@ -13,7 +13,9 @@ use crate::run::report::problems::{self, Problem};
 use crate::run::report::stalls::{self, StallKind};
 use crate::run::report::timeline;
 use crate::run::scenario::{Action, Scenario, Step};
-use crate::run::simulation::{ConvergenceWatch, Halt, Options, RunLimit, Simulation};
+use crate::run::simulation::{
+    ClientCall, ConvergenceWatch, Halt, Input, Options, RunLimit, Simulation,
+};
 use crate::shell::{HostShells, Line, Shell, replay};
 use crate::state::context::{Record, RecordKind};
 
@@ -257,8 +259,27 @@ impl ConsoleState {
         response.ok_or(typed.stderr + &typed.note)
     }
 
+    /// Starts the call of a real client, given its process number. Returns that and its first record.
+    pub(super) fn start_call(
+        &mut self,
+        node: &str,
+        call: impl FnOnce(u32) -> ClientCall,
+    ) -> (u32, usize) {
+        self.find_free_moment();
+        let (process, first) = (
+            self.simulation.next_process(),
+            self.simulation.record_count(),
+        );
+        self.simulation.apply(Input::Client {
+            on: node.to_owned(),
+            call: Arc::new(call(process)),
+        });
+        self.answered.insert(process);
+        (process, first)
+    }
+
     /// Runs until a process ends. Gives its output since a record.
-    fn await_end(&mut self, node: &str, process: u32, first: usize) -> LineOutput {
+    pub(super) fn await_end(&mut self, node: &str, process: u32, first: usize) -> LineOutput {
         let mut typed = LineOutput::default();
         if let Some(note) = self.wait_for(process) {
             typed.is_stuck = !self.simulation.follows_output(process);

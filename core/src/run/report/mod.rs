@@ -1,10 +1,9 @@
 //! Renderings of a run: functions of its state and its trace, without logic of their own.
 //!
-//! `outcome` is the result. Its `problems` are the one list of what went wrong: exit codes, texts,
-//! JSON, `check` and the errors of `lab` come from it, and a problem's severity decides whether it
-//! fails a run or only a strict one. `timeline` is for people, `json` for programs; `stalls` has what
-//! waits for ever, `life` and `why` explain one task. `document` has a result as headings, tables and
-//! charts, and writes it in each format. `view`, `reasons`, `notices` and `incremental` serve the page.
+//! `outcome` is the result of a run, with its `problems`. `verdict` decides the exit code of every
+//! command, and holds what was assumed. `timeline` is for people, `json` for programs; `stalls` has what waits
+//! for ever, `life` and `why` explain one task. `document` has a result as headings, tables and charts, and
+//! writes it in each format. `view`, `reasons`, `notices` and `incremental` serve the page.
 
 pub(crate) mod availability;
 pub(crate) mod document;
@@ -25,6 +24,7 @@ pub mod schema;
 pub mod stalls;
 pub(crate) mod timeline;
 pub(crate) mod traffic;
+pub mod verdict;
 pub(crate) mod view;
 pub(crate) mod what_if;
 pub mod why;

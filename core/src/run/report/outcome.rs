@@ -9,10 +9,13 @@ use super::traffic::{self, TrafficView};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::SimTime;
-use crate::run::scenario::{Expectation, Scenario};
-use crate::run::simulation::{End, ExpectationOutcome, Judgement, Options, Prepared, Simulation};
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::{Expectation, Scenario, When};
+use crate::run::simulation::{
+    EVENT_COUNT_MAX, End, ExpectationOutcome, Judgement, Options, Prepared, Simulation,
+};
 use crate::state::context::Record;
-use crate::state::message::Message;
+use crate::state::message::{Message, listed};
 use crate::state::model::UpdateState;
 
 /// Records are processed and dropped after this many events, so that a long run needs little memory.
@@ -48,6 +51,8 @@ pub struct Outcome {
     pub unplaced: Vec<UnplacedTasks>,
     /// What waits forever.
     pub stalls: Vec<Stall>,
+    /// Whether it passes, and what that rests on.
+    pub verdict: Verdict,
 }
 
 /// An expectation and its result.
@@ -167,7 +172,26 @@ impl Outcome {
         let judgements = simulation.judgements().iter();
         let expectations = scenario.expectations.iter().zip(judgements);
         let problems = problems::of(simulation, &scenario.expectations);
+        let mut verdict = Verdict::of(
+            simulation,
+            problems
+                .iter()
+                .filter(|it| it.severity() == ProblemSeverity::Error),
+        );
+        match end {
+            End::TooManyEvents => verdict.abort(format!(
+                "what happens after {}: the run has reached {EVENT_COUNT_MAX} events",
+                moment.time
+            )),
+            End::Overtime => verdict.cut_short.push(format!(
+                "what happens after {}: the swarm is still busy; `until` sets another end",
+                moment.time
+            )),
+            End::Until | End::Quiet => {}
+        }
+        verdict.cut_short.extend(unreached(scenario, moment.time));
         Self {
+            verdict,
             fingerprint: simulation.fingerprint(),
             ended_at_ns: moment.time,
             end,
@@ -195,13 +219,40 @@ impl Outcome {
     /// Whether the run succeeded. A strict run fails on warnings too, for example if the cluster refused a
     /// command or a service lacks tasks at the end, unless the scenario expects it.
     pub fn succeeds(&self, is_strict: bool) -> bool {
-        let limit = if is_strict {
-            ProblemSeverity::Warning
-        } else {
-            ProblemSeverity::Error
-        };
-        self.problems.iter().all(|one| one.severity() < limit)
+        self.verdict_for(is_strict).passes
     }
+
+    /// The verdict, which in a strict run fails on warnings too.
+    #[must_use]
+    pub fn verdict_for(&self, is_strict: bool) -> Verdict {
+        let mut verdict = self.verdict.clone();
+        verdict.add_problems(
+            self.problems
+                .iter()
+                .filter(|it| is_strict && it.severity() == ProblemSeverity::Warning),
+        );
+        verdict
+    }
+}
+
+/// What a scenario has after the end of its run.
+fn unreached(scenario: &Scenario, end: SimTime) -> Option<String> {
+    let steps = scenario
+        .steps
+        .iter()
+        .filter(|step| step.at > end)
+        .map(|step| step.span.line);
+    let expectations = scenario.expectations.iter().filter(|it| matches!(it.when, When::At(at) | When::Always { from: at, .. } | When::Within { from: at, .. } if at > end));
+    let lines: Vec<String> = steps
+        .chain(expectations.map(|it| it.span.line))
+        .map(|line| format!("line {line}"))
+        .collect();
+    (!lines.is_empty()).then(|| {
+        format!(
+            "the run ends at {end}, before the time of {}",
+            listed(&lines)
+        )
+    })
 }
 
 impl Expected {

@@ -73,17 +73,13 @@ pub fn document(outcome: &Outcome, story: Story<'_>, is_strict: bool) -> Documen
         "Fingerprint {}",
         outcome.fingerprint
     )));
-    Document {
+    outcome.verdict_for(is_strict).sign(Document {
         title: scenario.title.clone().unwrap_or_else(|| file.to_owned()),
         headline: headline(outcome),
-        verdict: if outcome.succeeds(is_strict) {
-            Rating::Good
-        } else {
-            Rating::Bad
-        },
+        verdict: Rating::Good,
         parts,
         cases: cases(outcome, file),
-    }
+    })
 }
 
 fn headline(outcome: &Outcome) -> String {

@@ -7,11 +7,11 @@
 //! Left out: what docker itself explains, such as a refused update of a config.
 
 use super::stalls::{Stall, StallKind, restart_supervisor};
-use crate::base::collections::FlatMap;
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::SECOND;
 use crate::base::units::Duration;
 use crate::manager::orchestrator::restart::OLD_TASK_TIMEOUT_NS;
-use crate::node::agent::{Container, EarlyStop, early_stop};
+use crate::node::agent::{Container, EarlyStop, HealthState};
 use crate::state::message::{CommandLine, Message, service as message};
 use crate::state::model::{
     NodeState, RestartPolicy, Service, ServiceMode, Task, TaskSpec, TaskState, UpdateOrder,
@@ -87,23 +87,39 @@ impl<'s> PitfallFinder<'s> {
         CommandLine::with(&command, self.service.name())
     }
 
-    /// A health check that stops every container before its process is ready.
+    /// A health check that stops containers. A server then exits with 0, so docker shows no error.
     fn health_check(&self) -> Pitfall {
         let settings = &self.swarm.kernel.settings;
-        let EarlyStop {
-            stopped_after_ns,
-            ready_after_ns,
-        } = early_stop(settings, &self.service.spec.task)?;
         let is_own = |task: &&Task| task.spec == self.service.spec.task;
         let stopped = self.tasks().filter(is_own).filter(|task| {
             let container = self.container(task);
             container.is_some_and(Container::is_unhealthy)
         });
-        let mut names: Vec<String> = stopped.map(|task| self.name(task)).collect();
+        // A slot that has recovered since is no pitfall.
+        let has_recovered = |old: &Task| {
+            self.tasks().any(|it| {
+                it.id > old.id
+                    && it.slot_key() == old.slot_key()
+                    && self.container(it).is_some_and(|it| {
+                        it.health_at(self.swarm.kernel.now) == Some(HealthState::Healthy)
+                    })
+            })
+        };
+        let stopped: Vec<&Task> = stopped.filter(|task| !has_recovered(task)).collect();
+        let mut names: Vec<String> = stopped.iter().map(|task| self.name(task)).collect();
+        names.order();
         names.dedup();
-        if names.is_empty() {
-            return None;
-        }
+        let last = self.container(stopped.last()?)?;
+        let Some(EarlyStop {
+            stopped_after_ns,
+            ready_after_ns,
+        }) = last.early_stop(settings, &self.service.spec.task)
+        else {
+            return Some((
+                message::turned_unhealthy(&names),
+                message::fix_health_check(),
+            ));
+        };
         let stopped_after = Duration(stopped_after_ns);
         Some(match ready_after_ns {
             Some(ready_after_ns) => {

@@ -16,6 +16,7 @@ use crate::docker::cli::Failure;
 use crate::manager::orchestrator::constraint_enforcer::ERR_REJECTED;
 use crate::run::scenario::{Claim, Expectation, When};
 use crate::run::simulation::{ExpectationOutcome, FailedLine, IdleFault, Judgement, Simulation};
+use crate::state::context::GapKind;
 use crate::state::message::{CommandLine, Message, listed, problem as message, service as advice};
 use crate::state::model::{Service, SlotKey, Task, TaskName, TaskState};
 use crate::swarm::{ServiceStatus, Swarm};
@@ -229,6 +230,7 @@ impl FailedLine {
         let command = self.command.trim_end();
         match self.line {
             Some(line) => message::command(u64::from(line), command, &self.error),
+            None if command.is_empty() => message::container_command(&self.on, &self.error),
             None => message::typed_command(&self.on, command, &self.error),
         }
     }
@@ -286,9 +288,9 @@ impl RestartLoop {
 
 /// All problems: commands, faults, expectations, then services in order of creation.
 pub fn of(simulation: &Simulation, expectations: &[Expectation]) -> Vec<Problem> {
-    let failed = simulation.failed_lines().iter();
-    let failed = failed.map(|line| FailedLine::clone(line));
-    let lines = failed.chain(simulation.overdue_lines()).map(Problem::Line);
+    let lines = of_commands(simulation)
+        .into_iter()
+        .chain(of_containers(simulation));
     let faults = simulation.idle_faults().iter().cloned();
     let faults = faults.map(Problem::Fault);
     let judged: Vec<(&Expectation, &Judgement)> =
@@ -321,6 +323,34 @@ pub fn of(simulation: &Simulation, expectations: &[Expectation]) -> Vec<Problem>
         .collect()
 }
 
+/// The commands that have failed, or should have.
+pub(crate) fn of_commands(simulation: &Simulation) -> Vec<Problem> {
+    let failed = simulation
+        .failed_lines()
+        .iter()
+        .map(|line| FailedLine::clone(line));
+    failed
+        .chain(simulation.overdue_lines())
+        .map(Problem::Line)
+        .collect()
+}
+
+/// The commands of containers that could not be simulated to their end.
+pub(crate) fn of_containers(simulation: &Simulation) -> Vec<Problem> {
+    let gaps = simulation
+        .swarm()
+        .kernel
+        .gaps
+        .iter()
+        .filter(|(kind, ..)| matches!(kind, GapKind::NotSimulated | GapKind::Limit));
+    gaps.map(|(_, subject, at_ns, details)| Problem::Line(FailedLine {
+ line: None, column: None, at_ns, on: subject.to_owned(), command: String::new(), exit_code: None, failure: Some(Failure::NotSimulated),
+ error: details.join("; "), message: String::new(),
+ hint: Some("say what the command does: `images.NAME.exits`, or `images.NAME.port` if it keeps running".to_owned()),
+ missing_files: Vec::new(),
+})).collect()
+}
+
 /// The reason for a task that the managers count as running, although it is not.
 const DEAD: &str = "its container no longer runs";
 
@@ -328,6 +358,7 @@ const DEAD: &str = "its container no longer runs";
 pub(crate) fn of_unconverged(simulation: &Simulation) -> Vec<Problem> {
     let mut problems = of(simulation, &[]);
     problems.retain(|one| matches!(one, Problem::Short(_) | Problem::Loop(_)));
+    problems.extend(of_containers(simulation));
     let swarm = simulation.swarm();
     for service in swarm.kernel.store.services() {
         let status = ServiceStatus::of(swarm, service);

@@ -20,9 +20,9 @@ pub struct FailedLine {
     pub column: Option<u32>,
     /// When the command was run.
     pub at_ns: SimTime,
-    /// The machine that it ran on.
+    /// The machine that it ran on. For the command of a container, its service or its name.
     pub on: String,
-    /// The command.
+    /// The command; empty for that of a container.
     pub command: String,
     /// Its exit code; absent if it is still running.
     pub exit_code: Option<u8>,
@@ -59,6 +59,8 @@ struct RunningLine {
     /// The position of its step in the file: line and column.
     place: Option<(u32, u32)>,
     is_to_fail: bool,
+    /// The worst failure of a program so far that the exit code of the command may not show.
+    flaw: Option<Arc<CommandOutput>>,
 }
 
 /// The commands of a run that are still running or have failed, and faults that had no effect.
@@ -87,6 +89,7 @@ impl Lines {
             on: on.to_owned(),
             command: command.to_owned(),
             place: step.map(|step| (step.span.line, step.span.column)),
+            flaw: None,
             is_to_fail: step.is_some_and(|step| step.fails),
         };
         self.open.insert(process, open);
@@ -112,7 +115,27 @@ impl Lines {
 
     /// Stops tracking a command after Ctrl-C: its exit code is not a failure.
     pub(super) fn interrupt(&mut self, process: u32) {
-        self.open.remove(&process);
+        let open = self.open.remove(&process);
+        self.failed
+            .extend(open.and_then(|open| open.flawed()).map(Arc::new));
+    }
+
+    /// Notes that a program of a command has failed. The refusals that a user sees while typing do not count.
+    pub(super) fn note_flaw(&mut self, process: u32, flaw: CommandOutput) {
+        let is_asked = self.is_asked(process);
+        if let Some(open) = self.open.get_mut(&process)
+            && (flaw.failure > Failure::Refused || open.place.is_some() || is_asked)
+            && open.flaw.as_ref().is_none_or(|known| {
+                known.failure == Failure::Refused && flaw.failure > Failure::Refused
+            })
+        {
+            open.flaw = Some(Arc::new(flaw));
+        }
+    }
+
+    /// That failure, of the command whose output is kept.
+    pub(super) fn asked_flaw(&self) -> Option<Arc<CommandOutput>> {
+        self.open.get(&self.asked.as_ref()?.0)?.flaw.clone()
     }
 
     /// Whether the whole output of a command is kept.
@@ -129,7 +152,7 @@ impl Lines {
 
     /// The kept output, once the command has ended.
     pub(super) fn answer(&mut self) -> Option<CommandOutput> {
-        self.asked.take().and_then(|(_, answer)| answer)
+        self.asked.as_mut()?.1.take()
     }
 
     /// Ends a command. `missing_files` are the files that it tried to read and that do not exist.
@@ -141,28 +164,25 @@ impl Lines {
     ) {
         if let Some((_, answer)) = self.asked.as_mut().filter(|(asked, _)| *asked == process) {
             *answer = Some(outcome.clone());
+            return;
         }
         let Some(open) = self.open.remove(&process) else {
             return;
         };
+        let flaw = open
+            .flaw
+            .clone()
+            .filter(|flaw| outcome.exit_code == 0 || flaw.failure > outcome.failure);
+        let outcome = flaw.as_deref().unwrap_or(outcome);
         let has_failed = outcome.exit_code != 0;
         if has_failed == open.is_to_fail {
             return;
         }
         let exit_code = Some(outcome.exit_code);
         let failed = if has_failed {
-            let printed = outcome.stderr.lines().next();
-            let error = match (outcome.error.as_str(), printed) {
-                ("", Some(printed)) => printed.to_owned(),
-                ("", None) => format!("exit code {}", outcome.exit_code),
-                (error, _) => error.to_owned(),
-            };
-            let failure = Some(outcome.failure);
             FailedLine {
                 missing_files,
-                message: outcome.stderr.trim_end().to_owned(),
-                hint: outcome.hint.clone(),
-                ..open.failed(exit_code, failure, error)
+                ..open.failed_with(outcome)
             }
         } else {
             let error = "it succeeded, but `fails: true` expects a failure".to_owned();
@@ -190,17 +210,39 @@ impl Lines {
         &self.failed
     }
 
-    /// Commands that should fail but are still running.
+    /// Commands that are still running, and should fail or have made a mistake.
     pub(super) fn overdue(&self) -> impl Iterator<Item = FailedLine> {
-        let open = self.open.values().filter(|open| open.is_to_fail);
-        open.map(|open| {
-            let error = "it is still running, but `fails: true` expects a failure".to_owned();
-            open.clone().failed(None, None, error)
+        self.open.values().filter_map(|open| {
+            let error = || "it is still running, but `fails: true` expects a failure".to_owned();
+            open.flawed().or_else(|| {
+                (open.is_to_fail && open.flaw.is_none())
+                    .then(|| open.clone().failed(None, None, error()))
+            })
         })
     }
 }
 
 impl RunningLine {
+    fn flawed(&self) -> Option<FailedLine> {
+        let flaw = self.flaw.as_ref().filter(|_| !self.is_to_fail)?;
+        Some(self.clone().failed_with(flaw))
+    }
+
+    fn failed_with(self, outcome: &CommandOutput) -> FailedLine {
+        let printed = outcome.stderr.lines().next();
+        let error = match (outcome.error.as_str(), printed) {
+            ("", Some(printed)) => printed.to_owned(),
+            ("", None) => format!("exit code {}", outcome.exit_code),
+            (error, _) => error.to_owned(),
+        };
+        let failure = Some(outcome.failure);
+        FailedLine {
+            message: outcome.stderr.trim_end().to_owned(),
+            hint: outcome.hint.clone(),
+            ..self.failed(Some(outcome.exit_code), failure, error)
+        }
+    }
+
     fn failed(self, exit_code: Option<u8>, failure: Option<Failure>, error: String) -> FailedLine {
         let (line, column) = self.place.unzip();
         FailedLine {

@@ -17,10 +17,9 @@ use crate::docker::call;
 use crate::docker::call::{EngineHandle, ParsedCall};
 use crate::docker::cli::swarm::{SwarmCommand, SwarmInit, SwarmJoin, SwarmLeave};
 use crate::docker::cli::{CommandOutput, print};
-use crate::docker::daemon::{self, Execution, MANAGER_PORT, Wait};
+use crate::docker::daemon::{self, Execution, MANAGER_PORT};
 use crate::docker::http::{Request, Response};
 use crate::docker::server::MembershipRequest;
-use crate::docker::wait_step::WaitStep;
 use crate::manager::control::{self, ControlError, GrpcCode, Refusal, Rotation};
 use crate::run::scenario::NodeSetup;
 use crate::state::ca;
@@ -28,7 +27,6 @@ use crate::state::model::{
     Availability, Cidr, Cluster, ClusterSpec, Founding, Labels, Node, NodeRole,
 };
 use crate::state::network::ipv6;
-use crate::swarm::Swarm;
 
 const ALREADY: &str = "This node is already part of a swarm. Use \"docker swarm leave\" to leave \
                        this swarm and join another one.";
@@ -510,20 +508,6 @@ impl Stage {
         let mut managers = managers.filter_map(|node| self.swarm.kernel.store.node(node));
         if !managers.any(|node| node.role == NodeRole::Manager) {
             self.swarm.erase();
-        }
-    }
-}
-
-/// The final output of a waiting command if nothing else happened meanwhile.
-pub(super) fn answer_at_once(swarm: &mut Swarm, mut wait: Wait, outcome: &mut CommandOutput) {
-    loop {
-        match wait.poll(swarm) {
-            WaitStep::At(Some(at)) if at > swarm.kernel.now => swarm.kernel.now = at,
-            WaitStep::Answered(answer) => {
-                outcome.append(&answer);
-                return;
-            }
-            _ => return,
         }
     }
 }

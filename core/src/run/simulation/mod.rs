@@ -9,6 +9,7 @@
 //! would print. `prepared` holds what forks and seeds share.
 
 mod ask;
+mod client_call;
 mod convergence;
 mod existing;
 mod expectations;
@@ -31,12 +32,15 @@ use crate::base::diagnostic::Diagnostics;
 use crate::base::ids::NodeId;
 use crate::base::kernel::{Fingerprint, History, HistoryPosition, Moment, World as _};
 use crate::base::time::{HOUR, SimTime};
+use crate::docker::daemon::NO_NODE;
 use crate::docker::http::{Request, Response};
 use crate::run::scenario::{Action, Scenario, Step};
 use crate::shell::Line;
 use crate::state::context::{Amendment, Choices, Record, Ties};
 use crate::swarm::Swarm;
+use std::borrow::Cow;
 
+pub use client_call::{ClientCall, TerminalInput};
 pub(crate) use convergence::ConvergenceWatch;
 pub use expectations::{ExpectationOutcome, Judgement};
 pub use explain::Subject;
@@ -271,19 +275,35 @@ impl Simulation {
     /// The commands and faults applied from outside so far, with their times.
     pub fn inputs(&self) -> impl Iterator<Item = (SimTime, Action)> {
         let inputs = self.history.inputs().iter();
-        inputs.filter_map(|(moment, input)| match input {
-            Input::Act(action) => Some((moment.time, action.clone())),
-            Input::Type { on, line } => {
-                let (on, line) = (on.clone(), line.text().to_string());
-                Some((moment.time, Action::Run { on, line }))
-            }
-            // Scenario files contain a request as the equivalent command.
-            Input::Ask { on, request } => {
-                let (on, line) = (on.clone(), request.to_line());
-                Some((moment.time, Action::Run { on, line }))
-            }
-            Input::Interrupt { .. } | Input::Add(_) | Input::Finish => None,
-        })
+        inputs
+            .enumerate()
+            .filter_map(|(index, (moment, input))| match input {
+                Input::Client { on, call } => {
+                    let later = self.history.inputs()[index..]
+                        .iter()
+                        .map(|(_, input)| input);
+                    Some((
+                        moment.time,
+                        Action::Run {
+                            on: on.clone(),
+                            line: call.to_line(later),
+                        },
+                    ))
+                }
+                Input::Act(action) => Some((moment.time, action.clone())),
+                Input::Type { on, line } => {
+                    let (on, line) = (on.clone(), line.text().to_string());
+                    Some((moment.time, Action::Run { on, line }))
+                }
+                // Scenario files contain a request as the equivalent command.
+                Input::Ask { on, request } => {
+                    let (on, line) = (on.clone(), request.to_line());
+                    Some((moment.time, Action::Run { on, line }))
+                }
+                Input::Stdin { .. } | Input::Interrupt { .. } | Input::Add(_) | Input::Finish => {
+                    None
+                }
+            })
     }
 
     /// The current point of the run.
@@ -309,7 +329,7 @@ impl Simulation {
     /// Whether a machine runs the commands that are typed at it.
     pub(crate) fn is_up(&self, machine: &str) -> bool {
         let node = self.history.world().machines.node_by_name(machine);
-        node.is_none_or(|node| self.swarm().is_up(node))
+        node.is_none_or(|node| self.swarm().has_power(node))
     }
 
     /// The programs that the last typed command has called on its machine, and that do not exist there.
@@ -330,6 +350,29 @@ impl Simulation {
             request: Arc::new(request),
         });
         process
+    }
+
+    /// The swarm as the engine of a machine sees it, and the machine's node. None if no engine runs there.
+    pub(crate) fn swarm_at(&self, machine: &str) -> Option<(Cow<'_, Swarm>, NodeId)> {
+        let (machines, mut swarm) = (&self.history.world().machines, Cow::Borrowed(self.swarm()));
+        let machine = machines.find(machine)?;
+        let node = machines.node(machine).unwrap_or(NO_NODE);
+        if !swarm.is_home(node) || swarm.kernel.store.node(node).is_none() {
+            swarm.to_mut().enter_home(node);
+            swarm.to_mut().kernel.hosts.current =
+                setup::description(machines.setup(machine)).into();
+        }
+        swarm.is_up(node).then_some((swarm, node))
+    }
+
+    /// The process number of the next command.
+    pub(crate) fn next_process(&self) -> u32 {
+        self.history.world().process_count()
+    }
+
+    /// Applies an input now.
+    pub(crate) fn apply(&mut self, input: Input) {
+        self.history.apply(input);
     }
 
     /// The response to a request, once it has arrived. Only the most recent ones are kept.
@@ -370,7 +413,7 @@ impl Simulation {
         self.history.world().lines.idle_faults()
     }
 
-    /// Commands that should fail but are still running.
+    /// Commands that are still running, and should fail or have made a mistake.
     pub(crate) fn overdue_lines(&self) -> impl Iterator<Item = FailedLine> {
         self.history.world().lines.overdue()
     }
@@ -452,6 +495,20 @@ pub enum Input {
     Add(Vec<Step>),
     /// The end of the run: evaluates open expectations.
     Finish,
+    /// What a real client does apart from plain requests.
+    Client {
+        /// The machine that it is connected to.
+        on: String,
+        /// What it does.
+        call: Arc<ClientCall>,
+    },
+    /// Standard input for a [`ClientCall::Exec`].
+    Stdin {
+        /// Its process number.
+        process: u32,
+        /// What the client has sent.
+        input: TerminalInput,
+    },
 }
 
 #[cfg(test)]

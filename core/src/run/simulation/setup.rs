@@ -124,7 +124,9 @@ pub(super) fn stage(
         _ => swarm.settle(),
     }
     let machines = Machines::new(&scenario.nodes, nodes);
-    Ok(Stage::new(swarm, machines, scenario, steps))
+    let mut stage = Stage::new(swarm, machines, scenario, steps);
+    stage.supervise();
+    Ok(stage)
 }
 
 /// The tasks that the swarm starts with. `nodes` are the joined ones, in the order of the scenario.

@@ -6,7 +6,10 @@ use super::super::files::{Files, absolute};
 use super::super::parse::parse;
 use super::super::programs::{self, Io, ProgramKind, ShellEffect};
 use super::super::syntax::Script;
-use super::{Call, Frame, Process, ProcessStep};
+use super::{Call, Frame, Process, ProcessStep, Snag};
+use crate::shell::SyntaxError;
+use crate::shell::programs::InputUse;
+use std::cell::RefCell;
 
 impl Process {
     /// Runs a program, in the shell or outside.
@@ -17,10 +20,9 @@ impl Process {
         let run = match program.map(|program| &program.kind) {
             Some(ProgramKind::Inside(run)) => run,
             other => {
-                // A file that is called by its path is a script.
+                self.reads.files |= other.is_none();
                 if other.is_none()
-                    && name.contains('/')
-                    && let Some(text) = files.read(&absolute(&self.shell.directory, name))
+                    && let Some(text) = self.find_script(name, files)
                 {
                     let text = Arc::clone(text);
                     self.script(&text, words, files);
@@ -42,46 +44,29 @@ impl Process {
                 }));
             }
         };
-        let mut io = Io {
-            name,
-            arguments: &words[1..],
-            input: input.and_then(|input| self.inputs.get_mut(input)),
-            shell: &mut self.shell,
-            files,
-            out: String::new(),
-            error: String::new(),
-            now_ns: self.now_ns,
-            is_mistaken: false,
-            read_files: &mut self.read_files,
-            next: None,
-        };
-        let code = if io.arguments == ["--help"] && name != "echo" {
-            programs::help(&mut io)
-        } else {
-            run(&mut io)
-        };
-        let Io {
-            out,
-            error,
-            next,
-            is_mistaken,
-            ..
-        } = io;
-        self.resume(files, &out, &error, code);
-        self.is_mistaken = is_mistaken;
-        self.was_mistaken |= is_mistaken;
+        let next = self.run_inside(*run, words, files);
         match next.filter(|_| self.interrupted.is_none())? {
             ShellEffect::Sleep(ns) => return Some(ProcessStep::Sleep(ns)),
             ShellEffect::Wait => {
                 let ns = self.background_ns.saturating_sub(self.now_ns);
                 return (ns > 0).then_some(ProcessStep::Sleep(Some(ns)));
             }
-            ShellEffect::Exit => self.exit(),
+            ShellEffect::Exit => self.frames.push(Frame::Exit),
             ShellEffect::Leave(loops, goes_on) => self.leave(loops, goes_on),
-            ShellEffect::Script(text, arguments) => self.script(&text, arguments, files),
+            ShellEffect::Script(text, arguments, options) => {
+                self.script(&text, arguments, files);
+                if self.snag.is_none() {
+                    self.shell.options = options;
+                }
+            }
+            ShellEffect::Converse(options) => {
+                self.script("", vec!["sh".to_owned()], files);
+                self.shell.options = options;
+                self.frames.push(Frame::Prompt(false));
+            }
             ShellEffect::Evaluate(text) => match parse(&text) {
                 Ok(script) => self.frames.push(Frame::List(Arc::new(script), 0)),
-                Err(error) => self.fail(files, &error.message, 2),
+                Err(error) => self.refuse_script(files, error),
             },
             ShellEffect::Replace(words) => self.frames.extend([Frame::Exit, Frame::Words(words)]),
             ShellEffect::Words(words) => self.frames.push(Frame::Words(words)),
@@ -91,10 +76,122 @@ impl Process {
             }
             ShellEffect::Watch(text, every_ns) => match parse(&text) {
                 Ok(script) => self.watch(Arc::new(script), every_ns, "".into()),
-                Err(error) => self.fail(files, &error.message, 2),
+                Err(error) => self.refuse_script(files, error),
             },
         }
         None
+    }
+
+    /// The text of a shell script that is called by its path, or by its name in `PATH`.
+    fn find_script<'f>(&self, name: &str, files: &'f Files) -> Option<&'f Arc<str>> {
+        let text = if name.contains('/') {
+            files.read(&absolute(&self.shell.directory, name))?
+        } else {
+            self.shell
+                .value("PATH")?
+                .split(':')
+                .find_map(|directory| files.read(&absolute(directory, name)))?
+        };
+        let interpreter = text.lines().next().and_then(|line| line.strip_prefix("#!"));
+        interpreter
+            .is_none_or(|line| line.split_whitespace().any(|word| word.ends_with("sh")))
+            .then_some(text)
+    }
+
+    /// Runs a program that needs only files and the shell.
+    fn run_inside(
+        &mut self,
+        run: fn(&mut Io<'_>) -> u8,
+        words: Vec<String>,
+        files: &mut Files,
+    ) -> Option<ShellEffect> {
+        let (name, stdin) = (words.first()?, self.own_stdin());
+        let is_open = stdin.is_some_and(|it| it.is_open);
+        let before =
+            (is_open || !self.read_only.is_empty()).then(|| (files.clone(), self.shell.clone()));
+        let mut io = Io {
+            name,
+            arguments: &words[1..],
+            input: self
+                .streams
+                .input
+                .and_then(|input| self.inputs.get_mut(input)),
+            is_input_open: stdin.map(|it| it.is_open),
+            input_use: InputUse::Enough,
+            shell: &mut self.shell,
+            files,
+            paths: RefCell::default(),
+            out: String::new(),
+            error: String::new(),
+            now_ns: self.now_ns,
+            is_mistaken: false,
+            snag: None,
+            read_files: &mut self.read_files,
+            next: None,
+        };
+        let mut code = if io.arguments == ["--help"] && name != "echo" {
+            programs::help(&mut io)
+        } else {
+            run(&mut io)
+        };
+        if code != 0 && io.snag.is_none() {
+            io.snag = io.missing_path().map(Snag::MissingFile);
+        }
+        let Io {
+            out,
+            mut error,
+            next,
+            is_mistaken,
+            snag,
+            paths,
+            input_use,
+            ..
+        } = io;
+        self.reads.files |= !paths.into_inner().is_empty();
+        self.reads.clock |= name.ends_with("date");
+        match (before, input_use) {
+            (Some(before), InputUse::Starved | InputUse::Streams) => {
+                (*files, self.shell) = before;
+                if input_use == InputUse::Streams {
+                    self.print(files, false, &out);
+                }
+                self.frames.push(Frame::Words(words));
+                self.snag = Some(Snag::Input);
+                return None;
+            }
+            (Some((before, _)), _) if !before.is_same(files) => {
+                if let Some(path) = self.read_only.first_changed(&before, files) {
+                    (*files, error, code) = (
+                        before,
+                        format!("{name}: {path}: Read-only file system\n"),
+                        1,
+                    );
+                }
+            }
+            _ => {}
+        }
+        // At a terminal, Ctrl-D ends the input of one program.
+        if let Some(own) = self.stdin.as_mut().filter(|it| it.is_terminal) {
+            own.is_open |= stdin.is_some() && input_use == InputUse::ToEnd;
+        }
+        self.resume(files, &out, &error, code);
+        (self.is_mistaken, self.snag) = (is_mistaken, snag);
+        self.was_mistaken |= is_mistaken;
+        next
+    }
+
+    pub(super) fn refuse_script(&mut self, files: &mut Files, error: SyntaxError) {
+        self.fail(files, &error.message, 2);
+        self.snag = Some(Snag::Syntax(error.message));
+    }
+
+    /// Runs the commands of `trap ... EXIT`, if there are any.
+    pub(super) fn run_exit_trap(&mut self) {
+        if let Some(script) = self.shell.on_exit.take() {
+            let exit = vec!["exit".to_owned(), self.shell.status.to_string()];
+            self.frames
+                .extend([Frame::Words(exit), Frame::List(script, 0)]);
+        }
     }
 
     pub(super) fn watch(&mut self, script: Arc<Script>, every_ns: u64, shown: Arc<str>) {
@@ -113,7 +210,7 @@ impl Process {
                 self.shell = self.shell.inherited(arguments);
                 self.frames.push(Frame::List(Arc::new(script), 0));
             }
-            Err(error) => self.fail(files, &error.message, 2),
+            Err(error) => self.refuse_script(files, error),
         }
     }
 

@@ -6,24 +6,23 @@
 //! Left out: the commands of a pipeline run one after the other, not concurrently; the only background
 //! command is `sleep N &`, for which `wait` waits.
 
+mod advance;
 mod call;
 mod expanded;
+mod redirect;
+mod stdin;
+
+pub(crate) use advance::{Reads, Snag};
 
 use std::sync::Arc;
 
 use super::expand::{Expander, Stop};
-use super::files::{Files, absolute};
+use super::files::{Files, ReadOnlyPaths};
 use super::programs::{self, Outside};
 use super::state::{Shell, Variable};
-use super::syntax::{Command, CommandKind, Item, ListOperator, Redirection, Script, Target};
+use super::syntax::{Command, CommandKind, Item, ListOperator, Script};
 use expanded::Expanded;
 
-/// The maximum number of steps at one moment of simulated time.
-const STEPS_MAX: u32 = 50_000;
-/// The maximum output at one moment.
-const OUTPUT_BYTES_MAX: usize = 1 << 23;
-/// The maximum depth of calls.
-const FRAMES_MAX: usize = 1_000;
 /// The maximum number of file names in `read_files`.
 const NOTED_FILES_MAX: usize = 100;
 
@@ -86,6 +85,14 @@ pub struct Process {
     was_mistaken: bool,
     /// The files that were read by relative path, if they are recorded.
     read_files: Option<Vec<String>>,
+    /// What the last step has run into.
+    snag: Option<Snag>,
+    reads: Reads,
+    /// Its state in an earlier round of a long loop at this moment.
+    earlier_round: Option<Box<(Self, Files)>>,
+    read_only: ReadOnlyPaths,
+    /// Its standard input, if that arrives while it runs.
+    stdin: Option<stdin::Stdin>,
 }
 
 /// The targets of the three standard streams.
@@ -110,8 +117,12 @@ enum Sink {
 enum Frame {
     /// A list from an item on.
     List(Arc<Script>, usize),
-    /// A pipeline from a command on.
-    Pipe(Arc<[Arc<Command>]>, usize),
+    /// A pipeline from a command on, and the exit code of the last command that has failed in it.
+    Pipe(Arc<[Arc<Command>]>, usize, u8),
+    /// Replaces the exit code 0 by this one.
+    OrStatus(u8),
+    /// A shell that reads commands as they arrive, and whether it has printed its prompt.
+    Prompt(bool),
     /// `!`
     Not,
     /// `set -e`: checks the exit code.
@@ -184,6 +195,11 @@ impl Process {
             is_mistaken: false,
             was_mistaken: false,
             read_files: None,
+            snag: None,
+            earlier_round: None,
+            reads: Reads::default(),
+            read_only: ReadOnlyPaths::default(),
+            stdin: None,
         }
     }
 
@@ -302,38 +318,22 @@ impl Process {
         self.shell.status = code;
     }
 
-    /// Runs until it needs its caller.
-    pub fn next(&mut self, files: &mut Files, now_ns: u64) -> ProcessStep {
-        if self.now_ns != now_ns {
-            (self.now_ns, self.steps, self.printed_bytes) = (now_ns, 0, 0);
-        }
-        while let Some(frame) = self.frames.pop() {
-            self.steps += 1;
-            let why = if self.steps > STEPS_MAX {
-                "stopped: this goes on without end at one moment; a loop that waits has a `sleep`"
-            } else if self.printed_bytes > OUTPUT_BYTES_MAX {
-                "stopped: this prints more than 8 MiB at one moment"
-            } else if self.frames.len() > FRAMES_MAX {
-                "stopped: scripts call scripts too deeply"
-            } else {
-                if let Some(step) = self.step(frame, files) {
-                    return step;
-                }
-                continue;
-            };
-            self.frames.clear();
-            self.streams.error = Sink::Error;
-            self.fail(files, why, 1);
-        }
-        self.shell.status = self.interrupted.unwrap_or(self.shell.status);
-        ProcessStep::Ended
-    }
-
     fn step(&mut self, frame: Frame, files: &mut Files) -> Option<ProcessStep> {
         let is_well = self.shell.status == 0;
         match frame {
             Frame::List(script, at) => self.item(&script, at, files),
-            Frame::Pipe(commands, at) => self.pipe(&commands, at),
+            Frame::Pipe(commands, at, failed) => self.pipe(
+                &commands,
+                at,
+                if at == 0 || is_well {
+                    failed
+                } else {
+                    self.shell.status
+                },
+            ),
+            Frame::OrStatus(code) if is_well => self.shell.status = code,
+            Frame::OrStatus(_) => {}
+            Frame::Prompt(has_prompted) => self.read_command(has_prompted, files),
             Frame::Not => self.shell.status = u8::from(is_well),
             Frame::Check => {
                 let asks = |frame: &Frame| match frame {
@@ -344,7 +344,7 @@ impl Process {
                     }
                     _ => false,
                 };
-                if !is_well && self.shell.exits_on_error && !self.frames.iter().any(asks) {
+                if !is_well && self.shell.options.exits_on_error && !self.frames.iter().any(asks) {
                     self.exit();
                 }
             }
@@ -356,7 +356,18 @@ impl Process {
                 }
             }
             Frame::Words(words) => return self.call(words, files),
-            Frame::Restore(before) => self.restore(*before),
+            Frame::Restore(before) => {
+                let has_trap = before
+                    .shell
+                    .as_ref()
+                    .is_some_and(|outer| outer.on_exit != self.shell.on_exit);
+                if has_trap && self.shell.on_exit.is_some() {
+                    self.frames.push(Frame::Restore(before));
+                    self.run_exit_trap();
+                } else {
+                    self.restore(*before);
+                }
+            }
             Frame::If(branches, at) => {
                 if is_well {
                     self.frames
@@ -418,7 +429,7 @@ impl Process {
         if item.is_background {
             return self.background(item, files);
         }
-        if self.shell.exits_on_error && !item.is_negated {
+        if self.shell.options.exits_on_error && !item.is_negated {
             self.frames.push(Frame::Check);
         }
         if item.is_negated {
@@ -426,7 +437,7 @@ impl Process {
         }
         self.frames.push(match &*item.commands {
             [command] => Frame::Command(Arc::clone(command), Vec::new()),
-            _ => Frame::Pipe(Arc::clone(&item.commands), 0),
+            _ => Frame::Pipe(Arc::clone(&item.commands), 0, 0),
         });
     }
 
@@ -444,9 +455,11 @@ impl Process {
         }
         let why = "`&` is not simulated, but for `sleep N & wait $!`";
         self.fail(files, why, 2);
+        // The command has not run, so what it would have called is unknown.
+        self.snag = Some(Snag::Syntax(why.to_owned()));
     }
 
-    fn pipe(&mut self, commands: &Arc<[Arc<Command>]>, at: usize) {
+    fn pipe(&mut self, commands: &Arc<[Arc<Command>]>, at: usize, failed: u8) {
         let before = self.before(true);
         if at > 0 {
             let text = self.captures.pop().unwrap_or_default();
@@ -454,9 +467,12 @@ impl Process {
             self.inputs.push((text.into(), 0));
         }
         if at + 1 < commands.len() {
-            self.frames.push(Frame::Pipe(Arc::clone(commands), at + 1));
+            self.frames
+                .push(Frame::Pipe(Arc::clone(commands), at + 1, failed));
             self.streams.out = Sink::Capture(self.captures.len());
             self.captures.push(String::new());
+        } else if self.shell.options.pipe_fails {
+            self.frames.push(Frame::OrStatus(failed));
         }
         self.frames.push(before);
         self.frames
@@ -500,6 +516,7 @@ impl Process {
     ) -> Option<ProcessStep> {
         let mut expander = Expander::new(&self.shell, files, &results);
         let expanded = Expanded::of(&command, &mut expander);
+        self.reads.files |= expander.has_listed_files;
         let shell = expander.shell;
         let expanded = match expanded {
             Ok(expanded) => expanded,
@@ -509,6 +526,13 @@ impl Process {
                 self.capture(script);
                 return None;
             }
+            Err(Stop::Unset(name)) => {
+                self.fail(files, &format!("{name}: parameter not set"), 2);
+                self.frames
+                    .extend([Frame::Command(command, results), Frame::Exit]);
+                self.snag = Some(Snag::MissingVariable(name));
+                return None;
+            }
             Err(Stop::Fails(why)) => {
                 self.fail(files, &why, 2);
                 self.exit();
@@ -516,8 +540,19 @@ impl Process {
             }
         };
         self.shell = shell;
-        if results.is_empty() {
+        // A program sets the exit code itself, and `exit` needs the previous one.
+        if results.is_empty()
+            && (expanded.words.is_empty() || !matches!(command.kind, CommandKind::Simple { .. }))
+        {
             self.shell.status = 0;
+        }
+        if self.shell.options.traces && matches!(command.kind, CommandKind::Simple { .. }) {
+            let assigned = expanded
+                .assigned
+                .iter()
+                .map(|(name, value)| format!("{name}={value}"));
+            let words: Vec<String> = assigned.chain(expanded.words.clone()).collect();
+            self.print(files, true, &format!("+ {}\n", words.join(" ")));
         }
         let restore = self.frames.len();
         if !command.redirections.is_empty() || !expanded.assigned.is_empty() {
@@ -526,6 +561,15 @@ impl Process {
         for (redirection, target) in command.redirections.iter().zip(expanded.targets) {
             if let Err(why) = self.redirect(redirection, target, files) {
                 self.fail(files, &why, 1);
+                // The file is the input of a program of the image, as in `envsubst < FILE`.
+                if expanded
+                    .words
+                    .first()
+                    .is_some_and(|name| programs::find(name).is_none())
+                    && let Some(Snag::MissingFile(path)) = &mut self.snag
+                {
+                    self.snag = Some(Snag::MissingScript(std::mem::take(path)));
+                }
                 return None;
             }
         }
@@ -564,53 +608,6 @@ impl Process {
             }
         }
         None
-    }
-
-    fn redirect(
-        &mut self,
-        redirection: &Redirection,
-        text: String,
-        files: &mut Files,
-    ) -> Result<(), String> {
-        let name = absolute(&self.shell.directory, &text);
-        let sink = match &redirection.target {
-            Target::Read(_) | Target::Text(_) => {
-                let content = match &redirection.target {
-                    Target::Text(_) => text.into(),
-                    _ if name == "/dev/null" => "".into(),
-                    _ => {
-                        note(&mut self.read_files, &text);
-                        let content = files.read(&name).map(Arc::clone);
-                        content.ok_or_else(|| format!("{text}: No such file or directory"))?
-                    }
-                };
-                self.streams.input = Some(self.inputs.len());
-                self.inputs.push((content, 0));
-                return Ok(());
-            }
-            Target::Copy(1) => self.streams.out.clone(),
-            Target::Copy(2) => self.streams.error.clone(),
-            Target::Copy(_) => return Err("`>&0` is not simulated".to_owned()),
-            Target::Write(_) | Target::Append(_) => match name.as_str() {
-                "/dev/null" => Sink::Null,
-                "/dev/stdout" | "/proc/1/fd/1" => Sink::Out,
-                "/dev/stderr" | "/proc/1/fd/2" => Sink::Error,
-                _ if files.is_directory(&name) => return Err(format!("{text}: Is a directory")),
-                _ => {
-                    let is_new = files.read(&name).is_none();
-                    if is_new || matches!(redirection.target, Target::Write(_)) {
-                        files.write(name.as_str(), "");
-                    }
-                    Sink::File(name.into())
-                }
-            },
-        };
-        match redirection.descriptor {
-            1 => self.streams.out = sink,
-            2 => self.streams.error = sink,
-            _ => return Err("writing to descriptor 0 is not simulated".to_owned()),
-        }
-        Ok(())
     }
 
     /// Runs the condition of a branch; `else` has none.

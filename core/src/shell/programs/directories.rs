@@ -247,3 +247,13 @@ pub(super) fn dirname(io: &mut Io<'_>) -> u8 {
     let _ = writeln!(io.out, "{directory}");
     0
 }
+
+pub(super) fn chmod(io: &mut Io<'_>) -> u8 {
+    let mut code = 0;
+    for name in io.arguments.iter().filter(|it| *it != "-R").skip(1) {
+        if !io.files.exists(&io.path(name)) {
+            code = io.complain(format!("{name}: No such file or directory"));
+        }
+    }
+    code
+}

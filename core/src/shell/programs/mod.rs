@@ -5,6 +5,7 @@
 
 mod directories;
 mod fields;
+mod io;
 mod printf;
 mod regex;
 mod search;
@@ -13,11 +14,11 @@ mod shell;
 mod text;
 
 use std::fmt::Write as _;
-use std::sync::Arc;
 
-use super::files::{Files, absolute};
-use super::process::note;
-use super::state::Shell;
+use super::state::ShellOptions;
+
+use io::ParsedOptions;
+pub(super) use io::{InputUse, Io};
 
 /// A program.
 pub struct Program {
@@ -48,24 +49,7 @@ pub enum Outside {
     Ping,
     Top,
     Wget,
-}
-
-/// The environment of a program, and its results.
-pub(super) struct Io<'p> {
-    pub(super) name: &'p str,
-    pub(super) arguments: &'p [String],
-    /// Its standard input, and how many bytes have been read.
-    pub(super) input: Option<&'p mut (Arc<str>, usize)>,
-    pub(super) shell: &'p mut Shell,
-    pub(super) files: &'p mut Files,
-    pub(super) out: String,
-    pub(super) error: String,
-    pub(super) now_ns: u64,
-    /// Whether it fails because of its arguments.
-    pub(super) is_mistaken: bool,
-    pub(super) read_files: &'p mut Option<Vec<String>>,
-    /// What the shell does after it.
-    pub(super) next: Option<ShellEffect>,
+    Nc,
 }
 
 /// What the shell does after a program that is a part of it.
@@ -79,7 +63,9 @@ pub(super) enum ShellEffect {
     /// `break` or `continue` for this many loops.
     Leave(u64, bool),
     /// Run a script in a new shell, with arguments.
-    Script(String, Vec<String>),
+    Script(String, Vec<String>, ShellOptions),
+    /// Run commands in a new shell as they arrive on standard input.
+    Converse(ShellOptions),
     /// `eval`
     Evaluate(String),
     /// `exec`
@@ -151,6 +137,18 @@ pub static PROGRAMS: &[Program] = &[
         "[DIRECTORY]",
         "change the working directory",
         directories::cd,
+    ),
+    inside(
+        "chmod",
+        "[-R] MODE FILE...",
+        "check that files exist; they have no modes",
+        directories::chmod,
+    ),
+    inside(
+        "chown",
+        "[-R] OWNER FILE...",
+        "check that files exist; they have no owners",
+        directories::chmod,
     ),
     inside("clear", "", "clear the screen", shell::clear),
     inside(
@@ -237,6 +235,12 @@ pub static PROGRAMS: &[Program] = &[
     ),
     inside("mv", "SOURCE... TARGET", "move files", directories::mv),
     outside(
+        "nc",
+        "-z [-w SEC] HOST PORT",
+        "check that a port accepts connections",
+        Outside::Nc,
+    ),
+    outside(
         "nslookup",
         "NAME",
         "ask the resolver for a name",
@@ -283,7 +287,7 @@ pub static PROGRAMS: &[Program] = &[
     inside("seq", "[FIRST [STEP]] LAST", "print numbers", text::seq),
     inside(
         "set",
-        "[-e | +e] [-- ARG...]",
+        "[-eux] [-o pipefail] [-- ARG...]",
         "end at the first failure; set $1, $2, ...",
         shell::set,
     ),
@@ -406,158 +410,6 @@ pub(super) fn seconds_ns(text: &str) -> Option<u64> {
     let scale = 10_u128.pow(u32::try_from(fraction.len()).ok()?);
     let total = u128::from(digits(whole)?) * scale + u128::from(digits(fraction)?);
     u64::try_from(total.checked_mul(u128::from(unit_ns))? / scale).ok()
-}
-
-/// Parsed options with their values, and the operands.
-#[derive(Default)]
-pub(super) struct ParsedOptions {
-    set: Vec<(char, String)>,
-    pub(super) operands: Vec<String>,
-}
-
-impl ParsedOptions {
-    pub(super) fn has(&self, letter: char) -> bool {
-        self.set.iter().any(|(own, _)| *own == letter)
-    }
-
-    pub(super) fn value(&self, letter: char) -> Option<&str> {
-        let mut set = self.set.iter().rev();
-        set.find_map(|(own, value)| (*own == letter).then_some(value.as_str()))
-    }
-
-    pub(super) fn values(&self, letter: char) -> impl Iterator<Item = &str> {
-        let set = self.set.iter().filter(move |(own, _)| *own == letter);
-        set.map(|(_, value)| value.as_str())
-    }
-}
-
-impl Io<'_> {
-    /// Parses options as getopt does: `letters` lists the known ones, and a colon after a letter means that
-    /// it takes a value. Unknown options are errors.
-    pub(super) fn options(&mut self, letters: &str) -> Result<ParsedOptions, u8> {
-        let mut options = ParsedOptions::default();
-        let mut arguments = self.arguments.iter();
-        while let Some(argument) = arguments.next() {
-            if argument == "--" {
-                options.operands.extend(arguments.cloned());
-                break;
-            }
-            let Some(own) = argument.strip_prefix('-').filter(|own| !own.is_empty()) else {
-                options.operands.push(argument.clone());
-                continue;
-            };
-            // `head -5`
-            if letters.starts_with("n:") && own.bytes().all(|byte| byte.is_ascii_digit()) {
-                options.set.push(('n', own.to_owned()));
-                continue;
-            }
-            let mut rest = own.chars();
-            while let Some(letter) = rest.next() {
-                let at = letters.find(letter).filter(|_| letter != ':');
-                let Some(at) = at else {
-                    let text = format!("-{letter} is not simulated");
-                    return Err(self.refuse(if own.starts_with('-') {
-                        format!("{argument} is not simulated")
-                    } else {
-                        text
-                    }));
-                };
-                let mut value = String::new();
-                if letters[at + 1..].starts_with(':') {
-                    value = match rest.as_str() {
-                        "" => match arguments.next() {
-                            Some(value) => value.clone(),
-                            None => {
-                                return Err(self.refuse(format!("-{letter} requires a value")));
-                            }
-                        },
-                        rest => rest.to_owned(),
-                    };
-                    rest = "".chars();
-                }
-                options.set.push((letter, value));
-            }
-        }
-        Ok(options)
-    }
-
-    /// Reports invalid arguments.
-    pub(super) fn refuse(&mut self, why: impl AsRef<str>) -> u8 {
-        self.complain(why);
-        self.is_mistaken = true;
-        2
-    }
-
-    /// Reports an error.
-    pub(super) fn complain(&mut self, why: impl AsRef<str>) -> u8 {
-        let _ = writeln!(self.error, "{}: {}", self.name, why.as_ref());
-        1
-    }
-
-    pub(super) fn path(&self, name: &str) -> String {
-        absolute(&self.shell.directory, name)
-    }
-
-    /// The rest of the input.
-    pub(super) fn read_input(&mut self) -> String {
-        let Some((text, from)) = self.input.as_deref_mut() else {
-            return String::new();
-        };
-        let rest = text[*from..].to_owned();
-        *from = text.len();
-        rest
-    }
-
-    /// The next line of the input, with its end.
-    pub(super) fn read_line(&mut self) -> Option<String> {
-        let (text, from) = self.input.as_deref_mut()?;
-        let line = text[*from..].split_inclusive('\n').next()?.to_owned();
-        *from += line.len();
-        Some(line)
-    }
-
-    /// Reads a file; `-` is the input. Reports an error if there is none.
-    pub(super) fn read_file(&mut self, name: &str) -> Option<Arc<str>> {
-        if name == "-" {
-            return Some(self.read_input().into());
-        }
-        let path = self.path(name);
-        if path == "/dev/null" {
-            return Some("".into());
-        }
-        note(self.read_files, name);
-        if let Some(content) = self.files.read(&path) {
-            return Some(Arc::clone(content));
-        }
-        let why = if self.files.is_directory(&path) {
-            "Is a directory"
-        } else {
-            "No such file or directory"
-        };
-        self.complain(format!("{name}: {why}"));
-        self.is_mistaken = true;
-        None
-    }
-
-    /// Reads the files of the operands, or the input without operands. The exit code is 1 if a file is
-    /// missing.
-    pub(super) fn read_files(&mut self, names: &[String]) -> (Vec<(String, Arc<str>)>, u8) {
-        if names.is_empty() {
-            return (vec![("-".to_owned(), self.read_input().into())], 0);
-        }
-        let mut texts = Vec::new();
-        for name in names {
-            texts.extend(self.read_file(name).map(|text| (name.clone(), text)));
-        }
-        let code = u8::from(texts.len() < names.len());
-        (texts, code)
-    }
-
-    /// The same, joined to one text.
-    pub(super) fn read_joined(&mut self, names: &[String]) -> (String, u8) {
-        let (texts, code) = self.read_files(names);
-        (texts.iter().map(|(_, text)| &**text).collect(), code)
-    }
 }
 
 #[cfg(test)]

@@ -4,7 +4,9 @@ use std::fmt::Write as _;
 
 use super::{Io, ShellEffect, find, seconds_ns};
 use crate::base::escape::CLEAR_SCREEN;
+use crate::shell::Snag;
 use crate::shell::parse::is_name;
+use crate::shell::state::ShellOptions;
 
 pub(super) fn succeed(_: &mut Io<'_>) -> u8 {
     0
@@ -90,6 +92,14 @@ pub(super) fn trap(io: &mut Io<'_>) -> u8 {
         // A signal handler matters only if it ends the process.
         io.shell.hears_sigterm = handler.contains("exit");
     }
+    if let Some((handler, signals)) = io.arguments.split_first()
+        && signals.iter().any(|it| it == "EXIT" || it == "0")
+    {
+        match crate::shell::parse(handler) {
+            Ok(script) => io.shell.on_exit = (handler != "-").then(|| script.into()),
+            Err(error) => return io.refuse(error.message),
+        }
+    }
     0
 }
 
@@ -100,7 +110,7 @@ pub(super) fn exit(io: &mut Io<'_>) -> u8 {
     match code {
         None => status,
         Some(Ok(code)) => u8::try_from(code.rem_euclid(256)).unwrap_or(2),
-        Some(Err(_)) => io.refuse("a number is needed"),
+        Some(Err(_)) => io.reject("a number is needed"),
     }
 }
 
@@ -113,29 +123,58 @@ pub(super) fn leave(io: &mut Io<'_>) -> u8 {
     0
 }
 
-pub(super) fn set(io: &mut Io<'_>) -> u8 {
-    let mut arguments = io.arguments;
-    while let Some((first, rest)) = arguments.split_first() {
-        match first.as_str() {
-            "-e" => io.shell.exits_on_error = true,
-            "+e" => io.shell.exits_on_error = false,
-            "--" => {
-                arguments = rest;
-                break;
-            }
-            option if option.starts_with(['-', '+']) => {
-                return io.refuse(format!("{option} is not simulated"));
-            }
-            _ => break,
-        }
-        arguments = rest;
-        if rest.is_empty() {
-            return 0;
+/// Applies the options of `set` or `sh`. Returns the other arguments, and whether there was a `-c`.
+fn read_options<'p>(
+    io: &mut Io<'p>,
+    options: &mut ShellOptions,
+) -> Result<(&'p [String], bool), u8> {
+    let (mut rest, mut has_command) = (io.arguments, false);
+    while let Some((first, after)) = rest
+        .split_first()
+        .filter(|(it, _)| it.starts_with(['-', '+']) && *it != "--")
+    {
+        rest = after;
+        for letter in first[1..].chars() {
+            let name = if letter == 'o' {
+                rest.split_off_first().map_or("", String::as_str)
+            } else {
+                ""
+            };
+            let option = match (letter, name) {
+                ('e', _) | (_, "errexit") => &mut options.exits_on_error,
+                ('u', _) | (_, "nounset") => &mut options.refuses_unset,
+                ('x', _) | (_, "xtrace") => &mut options.traces,
+                (_, "pipefail") => &mut options.pipe_fails,
+                ('c', _) if io.name != "set" => &mut has_command,
+                // There are no profiles to read, and a shell without a script reads its input anyway.
+                ('l' | 'i', _) if io.name != "set" => continue,
+                _ => {
+                    return Err(io.refuse(format!(
+                        "{} is not simulated",
+                        format!("{first} {name}").trim_end()
+                    )));
+                }
+            };
+            *option = first.starts_with('-');
         }
     }
-    let name = io.shell.arguments.first().cloned();
-    let all = name.into_iter().chain(arguments.iter().cloned());
-    io.shell.arguments = all.collect();
+    Ok((rest, has_command))
+}
+
+pub(super) fn set(io: &mut Io<'_>) -> u8 {
+    let mut options = io.shell.options;
+    let rest = match read_options(io, &mut options) {
+        Ok((rest, _)) => rest,
+        Err(code) => return code,
+    };
+    io.shell.options = options;
+    if let Some(first) = rest.first() {
+        let (name, values) = (
+            io.shell.arguments.first(),
+            &rest[usize::from(first == "--")..],
+        );
+        io.shell.arguments = name.into_iter().chain(values).cloned().collect();
+    }
     0
 }
 
@@ -217,7 +256,11 @@ pub(super) fn env(io: &mut Io<'_>) -> u8 {
         // The shell sets variables for a single program.
         let script = "for w; do shift; case $w in *=*) export \"$w\";; *) break;; esac; done; exec \"$w\" \"$@\"";
         let arguments = [&["env".to_owned()], io.arguments].concat();
-        io.next = Some(ShellEffect::Script(script.to_owned(), arguments));
+        io.next = Some(ShellEffect::Script(
+            script.to_owned(),
+            arguments,
+            ShellOptions::default(),
+        ));
         return 0;
     }
     for (name, value) in io.shell.environment() {
@@ -230,35 +273,29 @@ pub(super) fn env(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn sh(io: &mut Io<'_>) -> u8 {
-    match io.arguments {
-        [option, script, rest @ ..] if option.starts_with('-') && option.ends_with('c') => {
-            let arguments = match rest {
-                [] => vec![io.name.to_owned()],
-                rest => rest.to_vec(),
-            };
-            io.next = Some(ShellEffect::Script(script.clone(), arguments));
-            0
-        }
-        [option, ..] if option.starts_with('-') => {
-            let option = option.clone();
-            io.refuse(format!("{option} is not simulated"))
-        }
-        [name, ..] => match io.read_file(name) {
-            Some(text) => {
-                io.next = Some(ShellEffect::Script(
-                    text.as_ref().to_owned(),
-                    io.arguments.to_vec(),
-                ));
-                0
-            }
-            None => 127,
+    let mut options = ShellOptions::default();
+    let (rest, has_command) = match read_options(io, &mut options) {
+        Ok(read) => read,
+        Err(code) => return code,
+    };
+    let rest = rest.strip_prefix(&["--".to_owned()]).unwrap_or(rest);
+    let own = vec![io.name.to_owned()];
+    let (text, arguments) = match (rest, has_command) {
+        ([], true) => return io.reject("-c requires an argument"),
+        ([script], true) => (script.clone(), own),
+        ([script, rest @ ..], true) => (script.clone(), rest.to_vec()),
+        ([name, ..], false) => match io.read_script(name) {
+            Some(text) => (text.to_string(), rest.to_vec()),
+            None => return 127,
         },
-        [] => {
-            let text = io.read_input();
-            io.next = Some(ShellEffect::Script(text, vec![io.name.to_owned()]));
-            0
+        ([], false) if io.is_input_open.is_some() => {
+            io.next = Some(ShellEffect::Converse(options));
+            return 0;
         }
-    }
+        ([], false) => (io.read_input(), own),
+    };
+    io.next = Some(ShellEffect::Script(text, arguments, options));
+    0
 }
 
 pub(super) fn eval(io: &mut Io<'_>) -> u8 {
@@ -267,7 +304,7 @@ pub(super) fn eval(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn source(io: &mut Io<'_>) -> u8 {
-    let Some(text) = io.arguments.first().and_then(|name| io.read_file(name)) else {
+    let Some(text) = io.arguments.first().and_then(|name| io.read_script(name)) else {
         io.next = Some(ShellEffect::Exit);
         return 2;
     };
@@ -448,14 +485,25 @@ pub(super) fn watch(io: &mut Io<'_>) -> u8 {
 pub(super) fn test(io: &mut Io<'_>) -> u8 {
     let mut words: Vec<&str> = io.arguments.iter().map(String::as_str).collect();
     if io.name == "[" && words.pop() != Some("]") {
-        return io.refuse("missing ']'");
+        return io.reject("missing ']'");
     }
     let mut rest = words.as_slice();
     match either(io, &mut rest) {
-        Ok(is_true) if rest.is_empty() => u8::from(!is_true),
-        Ok(_) => io.refuse(format!("{}: unexpected operator", rest[0])),
-        Err(why) => io.refuse(why),
+        Ok(is_true) if rest.is_empty() => {
+            io.snag = io.missing_path().map(Snag::AbsentFile);
+            u8::from(!is_true)
+        }
+        Ok(_) => io.reject(format!("{}: unexpected operator", rest[0])),
+        Err(why) if is_unary_operator(rest) => io.refuse(why),
+        Err(why) => io.reject(why),
     }
+}
+
+/// Whether an expression begins with an operator such as `-S`.
+fn is_unary_operator(words: &[&str]) -> bool {
+    words.first().is_some_and(
+        |word| matches!(word.as_bytes(), [b'-', letter] if letter.is_ascii_alphabetic()),
+    )
 }
 
 fn either(io: &Io<'_>, rest: &mut &[&str]) -> Result<bool, String> {
@@ -513,12 +561,13 @@ fn condition(io: &Io<'_>, rest: &mut &[&str]) -> Result<bool, String> {
             };
             (is_true, after)
         }
+        [sign @ ("-n" | "-z"), operand, after @ ..] => {
+            (operand.is_empty() == (*sign == "-z"), after)
+        }
         [sign, operand, after @ ..] if sign.len() == 2 && sign.starts_with('-') => {
             let path = io.path(operand);
             let content = io.files.read(&path);
             let is_true = match *sign {
-                "-n" => !operand.is_empty(),
-                "-z" => operand.is_empty(),
                 "-f" => content.is_some(),
                 "-s" => content.is_some_and(|content| !content.is_empty()),
                 "-d" => io.files.is_directory(&path),

@@ -6,6 +6,10 @@ use super::Io;
 use crate::base::collections::StableSort as _;
 
 pub(super) fn cat(io: &mut Io<'_>) -> u8 {
+    if io.arguments.is_empty() || io.arguments == ["-"] {
+        io.out = io.stream_input();
+        return 0;
+    }
     let options = match io.options("nu") {
         Ok(options) => options,
         Err(code) => return code,
@@ -32,7 +36,7 @@ pub(super) fn head(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn tail(io: &mut Io<'_>) -> u8 {
-    // `tail -f` waits forever: nothing else in a container writes files.
+    // The usual way to keep a container running.
     if matches!(io.arguments, [option, name] if matches!(option.as_str(), "-f" | "-F") && name == "/dev/null")
     {
         io.next = Some(super::ShellEffect::Sleep(None));

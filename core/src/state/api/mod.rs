@@ -93,3 +93,10 @@ fn rfc3339<S: Serializer, T: Copy + Into<Option<SimTime>>>(
         None => serializer.serialize_str("0001-01-01T00:00:00Z"),
     }
 }
+
+/// The fields of a response that the engine always sends, and that the model has no value for.
+pub(crate) fn constant_fields(response: &str) -> serde_json::Map<String, serde_json::Value> {
+    let all: serde_json::Value =
+        serde_json::from_str(include_str!("constants.json")).unwrap_or_default();
+    all[response].as_object().cloned().unwrap_or_default()
+}

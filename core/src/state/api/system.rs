@@ -1,6 +1,5 @@
 //! The responses to `info`, `version` and `events` (moby `api/types/{system,types}`, `api/types/events`).
-//!
-//! Left out: fields that a simulated engine has no value for, such as its kernel and its directories.
+
 #![expect(missing_docs, reason = "the fields are those of the Docker API")]
 
 use serde::Serialize;
@@ -36,6 +35,11 @@ pub struct Info {
     pub server_version: String,
     pub swarm: SwarmStatus,
     pub warnings: Option<Vec<String>>,
+    #[serde(serialize_with = "super::rfc3339")]
+    pub system_time: Option<crate::base::time::SimTime>,
+    /// The fields that are the same for every simulated engine.
+    #[serde(flatten)]
+    pub constant: serde_json::Map<String, serde_json::Value>,
 }
 
 /// The plugins of an engine, by type.

@@ -3,7 +3,7 @@
 use std::mem;
 
 use crate::base::collections::FlatSet;
-use crate::base::ids::ServiceId;
+use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::state::store::{Change, Commit};
 
 /// The changes since they were last taken.
@@ -52,4 +52,17 @@ impl Changed {
     pub fn take_assigned(&mut self) -> FlatSet<ServiceId> {
         mem::take(&mut self.assigned)
     }
+}
+
+/// Changes that concern the commands in containers, since they were last taken.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ContainerNews {
+    /// Tasks with a command or a health check to run, whose containers were started or changed.
+    pub(crate) tasks: Vec<(TaskId, NodeId)>,
+    /// Containers whose files were written.
+    pub(crate) written: Vec<TaskId>,
+    /// Whether files were written that several containers may see.
+    pub(crate) has_shared_writes: bool,
+    /// Whether a name or a connection may now have another result.
+    pub(crate) has_network_changed: bool,
 }

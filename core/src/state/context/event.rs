@@ -122,7 +122,7 @@ pub enum Event {
         /// The command's process number.
         process: u32,
     },
-    /// A standalone container starts, goes on or exits.
+    /// A command or a health check in a container goes on, or a standalone container starts or exits.
     ContainerStep,
 }
 

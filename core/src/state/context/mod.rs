@@ -6,13 +6,16 @@
 mod changed;
 mod choices;
 mod event;
+mod gaps;
 mod recent;
 mod record;
 mod settings;
 
 pub use changed::Changed;
+pub(crate) use changed::ContainerNews;
 pub use choices::{Choices, RecordedSlot, Replay, StartFailure, TaskChoice};
 pub use event::Event;
+pub(crate) use gaps::{GapKind, Gaps};
 pub use recent::RecentChanges;
 pub use record::{RaftStep, Record, RecordKind, Trace};
 pub use settings::{Amendment, Components, Settings, Ties};
@@ -76,6 +79,10 @@ pub struct Context {
     /// Counts what commands change on purpose: in the swarm, an engine, a file or a shell. It tells `undo`
     /// which commands only looked.
     pub(crate) edit_count: u64,
+    /// What the run has assumed or could not simulate.
+    pub(crate) gaps: Gaps,
+    /// What the runner of containers has not seen yet.
+    pub(crate) container_news: ContainerNews,
     /// Decisions taken from a recording, if the run follows one.
     pub followed: Option<Replay>,
 }
@@ -121,6 +128,8 @@ impl Context {
             client: HostShells::default(),
             discards_output: false,
             edit_count: 0,
+            gaps: Gaps::default(),
+            container_news: ContainerNews::default(),
             followed: settings.choices.clone().map(Replay::new),
             settings: Arc::new(settings),
         }

@@ -10,6 +10,8 @@ messages! {
     command(line: u64, command: &str, error: &str) = "line {line}: {command}: {error}";
     /// The same of a command that was typed by hand.
     typed_command(node: &str, command: &str, error: &str) = "{node}$ {command}: {error}";
+    /// The command of a container is not simulated.
+    container_command(service: &str, error: &str) = "the command of {service}: {error}";
     /// A fault of the scenario file changed nothing.
     fault(line: u64, reason: &str) = "line {line}: {reason}";
     /// The same of a fault that was injected by hand.

@@ -77,6 +77,9 @@ messages! {
     stopped_before_ready(tasks: &[String], stopped_ns: Duration, ready_ns: Duration) =
         "{tasks} {tasks?is|are} stopped by the health check {stopped_ns} after the start and replaced, \
          again and again: the process needs {ready_ns} until it is ready";
+    /// A health check that passed at first.
+    turned_unhealthy(tasks: &[String]) =
+        "{tasks} {tasks?was|were} stopped because the health check began to fail";
     /// A health check that no container passes.
     never_healthy(tasks: &[String], stopped_ns: Duration) =
         "{tasks} {tasks?is|are} stopped by the health check {stopped_ns} after the start and replaced, \

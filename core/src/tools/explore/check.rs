@@ -15,6 +15,7 @@ use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::problems::{Problem, ProblemSeverity};
+use crate::run::report::verdict::{Assumption, Verdict};
 use crate::run::scenario::{Scenario, Step};
 use crate::run::simulation::{Options, Simulation};
 use crate::state::context::Ties;
@@ -79,6 +80,8 @@ pub struct Check {
     /// The number of possible runs with one fault; the cases may be a sample of them.
     pub(super) single_count: usize,
     pub(super) lasting_ns: u64,
+    /// The verdict on the run without faults.
+    pub(super) calm: Verdict,
 }
 
 /// The requirements that a run violates, by number, with the effect. For a run with several faults, only
@@ -137,12 +140,19 @@ impl Check {
             problems,
             single_count,
             lasting_ns: search.lasting_ns,
+            calm: run.outcome.verdict,
         })
     }
 
     /// The title of the scenario.
     pub(super) fn title(&self) -> Option<&str> {
         self.scenario.title.as_deref()
+    }
+
+    /// What the run without faults has assumed.
+    #[must_use]
+    pub fn assumed(&self) -> &[Assumption] {
+        &self.calm.assumed
     }
 
     /// The cases.
@@ -205,6 +215,11 @@ impl Check {
         let missing = total - self.cases.len();
         let mut findings = self.findings(verdicts);
         findings.missing = missing;
+        if missing > 0 {
+            findings.verdict.abort(format!(
+                "the search was interrupted with {missing} runs left"
+            ));
+        }
         findings
     }
 

@@ -253,7 +253,7 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
         parts.push(DocumentPart::Paragraph(findings.tried().to_string()));
     }
     let (bad, all) = (broken().count(), findings.promises.len());
-    Document {
+    findings.verdict.sign(Document {
         title: match findings.title() {
             Some(title) => format!("{title}: what breaks if something fails"),
             None => "What breaks if something fails".to_owned(),
@@ -267,11 +267,7 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
             (0, false) => "The scenario has problems even without a failure".to_owned(),
             _ => format!("{bad} of {all} requirements do not hold in every run"),
         },
-        verdict: if findings.hold() {
-            Rating::Good
-        } else {
-            Rating::Bad
-        },
+        verdict: Rating::Good,
         parts,
         cases: findings
             .promises
@@ -279,7 +275,7 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
             .map(|one| case(one, file))
             .chain((findings.missing > 0).then(|| interrupted(findings.missing)))
             .collect(),
-    }
+    })
 }
 
 /// What helps, each remedy once, with the kind of violation that it is for.

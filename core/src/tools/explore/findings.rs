@@ -12,6 +12,7 @@ use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::units::Duration;
 use crate::run::report::document::text;
 use crate::run::report::problems::Problem;
+use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Scenario;
 use crate::state::message::{AnyOf, Message, check as message, joined};
 
@@ -38,6 +39,8 @@ pub struct Findings {
     pub problems: Vec<Problem>,
     /// All requirements in order, with the faults that violate them.
     pub promises: Vec<Finding>,
+    /// Whether it passes, and what that rests on.
+    pub verdict: Verdict,
     /// The search that was made.
     #[serde(skip)]
     check: Check,
@@ -117,13 +120,28 @@ impl Findings {
                 ways,
             }
         });
-        let promises = findings.collect();
+        let promises: Vec<Finding> = findings.collect();
+        let mut verdict = check.calm.without_failures();
+        verdict.add_problems(check.failing_problems());
+        verdict.fail(
+            promises
+                .iter()
+                .filter(|it| !it.ways.is_empty())
+                .map(|it| it.promise.to_string()),
+        );
         let mut runs = Vec::new();
         for case in &check.cases {
             runs.resize(runs.len().max(case.faults.len() + 1), 0);
             runs[case.faults.len()] += 1;
         }
+        if let Some(tried) = runs.get(1).filter(|&&tried| tried < check.single_count) {
+            verdict.cut_short.push(format!(
+                "only {tried} of {} single failures were tried: `--runs` allows more",
+                check.single_count
+            ));
+        }
         Self {
+            verdict,
             schema_version: SCHEMA_VERSION,
             promises,
             problems: check.problems.clone(),
@@ -138,9 +156,7 @@ impl Findings {
     /// Whether every run was simulated and met every requirement, and the scenario itself has no
     /// problems. A command that the cluster refuses is not a problem of the scenario.
     pub fn hold(&self) -> bool {
-        self.missing == 0
-            && self.promises.iter().all(|finding| finding.ways.is_empty())
-            && self.check.failing_problems().next().is_none()
+        self.verdict.passes
     }
 
     /// The run with the worst effect as a scenario, with the requirement as its expectation. `promise`

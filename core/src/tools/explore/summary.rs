@@ -4,6 +4,7 @@ use serde::Serialize;
 
 use super::findings::{FindingRow, Findings};
 use crate::run::report::problems::Problem;
+use crate::run::report::verdict::Verdict;
 use crate::state::message::Message;
 
 /// The findings of a search, in words.
@@ -20,6 +21,8 @@ pub struct Sheet {
     pub problem_messages: Vec<Message>,
     /// The requirements, with the faults that violate them.
     pub promises: Vec<PromiseView>,
+    /// Whether it passes, and what that rests on.
+    pub verdict: Verdict,
 }
 
 /// A requirement and the faults that violate it, in words.
@@ -56,6 +59,7 @@ impl Sheet {
         Self {
             tried: tried.to_string(),
             message: tried,
+            verdict: findings.verdict.clone(),
             problems: problems.clone().map(ToString::to_string).collect(),
             problem_messages: problems.map(Problem::message).collect(),
             promises: promises.collect(),

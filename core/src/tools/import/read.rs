@@ -230,7 +230,7 @@ impl<'a> InspectReader<'a> {
             let Some(passed) = passed else { continue };
             let own = escapes.original(&span.range());
             let is_passed = path.is_empty() && passed.contains(&key.as_str());
-            if is_passed || !has_value(&text[own.end.min(text.len())..]) {
+            if is_passed || !has_value(&key, &text[own.end.min(text.len())..]) {
                 continue;
             }
             let dot = if path.is_empty() { "" } else { "." };
@@ -350,10 +350,12 @@ fn within(part: &InputPart, range: &Range<usize>) -> InputPart {
 }
 
 /// Whether the value after a key is neither empty nor zero.
-fn has_value(rest: &str) -> bool {
+fn has_value(key: &str, rest: &str) -> bool {
     let rest = rest.trim_start_matches(['"', ' ', '\n', '\r', '\t', ':']);
     let mut values = serde_json::Deserializer::from_str(rest).into_iter::<Value>();
     match values.next() {
+        // For these, zero is a setting: no swap.
+        Some(Ok(value)) if matches!(key, "MemorySwappiness" | "SwapBytes") => !value.is_null(),
         Some(Ok(value)) => !is_empty(&value),
         _ => true,
     }

@@ -34,6 +34,7 @@ pub use session::{Output, Session, Task};
 
 pub use crate::run::report::outcome::Outcome;
 pub use crate::run::report::problems::Problem;
+pub use crate::run::report::verdict::{Assumption, Verdict};
 pub use crate::run::scenario::Scenario;
 pub use crate::state::model::TaskState;
 pub use crate::tools::explore::check::Search;
@@ -74,13 +75,7 @@ impl Report {
             lines: &self.end.timeline(),
             picture: self.end.picture(),
         };
-        // A refused command fails a lab, as it fails a strict run.
-        outcome_document::document(&self.outcome, story, self.has_failed())
-    }
-
-    fn has_failed(&self) -> bool {
-        let mut problems = self.outcome.problems.iter();
-        problems.any(|problem| matches!(problem, Problem::Line(_) | Problem::Expectation(_)))
+        outcome_document::document(&self.outcome, story, false)
     }
 }
 
@@ -165,12 +160,19 @@ impl Lab {
         let now = simulation.moment().time;
         let services = availability::of(simulation.records(), now);
         let traffic = traffic::of(simulation);
-        let outcome = Outcome::of(scenario, simulation, end, services, traffic);
+        let mut outcome = Outcome::of(scenario, simulation, end, services, traffic);
+        // A refused command fails a lab, as it fails a strict run.
+        outcome.verdict.add_problems(
+            outcome
+                .problems
+                .iter()
+                .filter(|it| matches!(it, Problem::Line(_))),
+        );
         let report = Report {
             outcome,
             end: session,
         };
-        if report.has_failed() {
+        if !report.outcome.verdict.passes {
             return Err(Error::Failed(Box::new(report)));
         }
         Ok(report)

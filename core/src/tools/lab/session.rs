@@ -3,7 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use super::{Error, Fault, ReadFile};
+use super::{Error, Fault, Problem, ReadFile};
 use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::base::diagnostic::nearest;
 use crate::base::ids::TaskId;
@@ -118,7 +118,17 @@ impl Session {
         // Steps that are due now, as at the start, may create the services to wait for.
         let now = SimTime(self.now_ns());
         self.simulation_mut().run_until(now);
-        if self.console.state_mut().converge() {
+        let has_converged = self.console.state_mut().converge();
+        // After a mistake in the scenario, the services that were meant may not even exist.
+        for problem in problems::of_commands(self.simulation()) {
+            if problem.is_mistake()
+                && problem.line().is_some()
+                && let Problem::Line(line) = problem
+            {
+                return Err(Error::Command(Box::new(line)));
+            }
+        }
+        if has_converged && problems::of_containers(self.simulation()).is_empty() {
             return Ok(());
         }
         Err(Error::NotConverged(problems::of_unconverged(

@@ -27,7 +27,7 @@ pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     section("Does not recover", lasting(maintenance));
     section("Without a running task for a while", unserved(maintenance));
     section("Fewer tasks than before for a while", short(maintenance));
-    section("Not known", cut_short(maintenance));
+
     let until = SimTime(maintenance.began_at.as_nanos() + maintenance.duration_ns);
     let chart = Chart::of(&maintenance.services, maintenance.began_at, until);
     if !chart.lines.is_empty() {
@@ -40,17 +40,13 @@ pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     }
     parts.push(DocumentPart::Heading("Commands".to_owned()));
     parts.push(DocumentPart::Commands(commands(maintenance)));
-    Document {
+    maintenance.verdict.sign_rehearsal(Document {
         title: format!("Maintenance of {count} node{plural}, one after the other"),
         headline: headline(maintenance),
-        verdict: if maintenance.succeeds() {
-            Rating::Good
-        } else {
-            Rating::Bad
-        },
+        verdict: Rating::Good,
         parts,
         cases: maintenance.nodes.iter().map(case).collect(),
-    }
+    })
 }
 
 fn rounded(duration_ns: u64) -> String {
@@ -83,20 +79,6 @@ fn turns(maintenance: &Maintenance) -> Table {
         table.row(cells);
     }
     table
-}
-
-/// The turns in which the rehearsal stopped waiting.
-fn cut_short(maintenance: &Maintenance) -> Vec<ListItem> {
-    let turns = maintenance.nodes.iter().filter(|turn| turn.is_cut_short);
-    let nodes: Vec<&str> = turns.map(|turn| turn.node.as_str()).collect();
-    if nodes.is_empty() {
-        return Vec::new();
-    }
-    let text = format!(
-        "how long the turns of {} take: the cluster was still busy when the rehearsal went on",
-        nodes.join(", ")
-    );
-    vec![ListItem::judged(Rating::Warning, text)]
 }
 
 /// What an operator has to prevent before the maintenance.
@@ -291,7 +273,8 @@ fn headline(maintenance: &Maintenance) -> String {
     }
 }
 
-fn case(turn: &NodeMaintenance) -> TestCase {
+/// What goes wrong while a node is maintained.
+pub(super) fn failures(turn: &NodeMaintenance) -> Vec<String> {
     let mut lines = Vec::new();
     if turn.loses_quorum() {
         lines.push("the managers lose their quorum".to_owned());
@@ -308,6 +291,10 @@ fn case(turn: &NodeMaintenance) -> TestCase {
     if turn.failed_requests > 0 {
         lines.push(format!("{} requests fail", turn.failed_requests));
     }
+    lines
+}
+
+fn case(turn: &NodeMaintenance) -> TestCase {
     TestCase {
         name: turn.node.clone(),
         verdict: if turn.succeeds() {
@@ -315,7 +302,7 @@ fn case(turn: &NodeMaintenance) -> TestCase {
         } else {
             Rating::Bad
         },
-        text: lines.join("\n"),
+        text: failures(turn).join("\n"),
         place: None,
     }
 }

@@ -22,6 +22,7 @@ use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::base::units::{Duration, Rate};
 use crate::node::traffic::{Arrivals, ClientSetup, TrafficTarget};
 use crate::run::report::availability::{self, AvailabilityWatch};
+use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{End, Options, Simulation};
 use crate::state::context::RecordKind;
@@ -91,6 +92,8 @@ pub struct Maintenance {
     pub short: Vec<Shortfall>,
     /// The running tasks of each service over time.
     pub services: Vec<availability::Availability>,
+    /// Whether it passes, and what that rests on.
+    pub verdict: Verdict,
     #[serde(skip)]
     began_at: SimTime,
 }
@@ -165,7 +168,27 @@ impl Maintenance {
     /// Whether every service keeps a running task and its data, and recovers, no request fails and the managers keep
     /// their quorum.
     pub fn succeeds(&self) -> bool {
-        self.short.is_empty() && self.nodes.iter().all(NodeMaintenance::succeeds)
+        self.verdict.passes
+    }
+
+    /// Adds its findings to the verdict on the rehearsal.
+    fn judged(mut self) -> Self {
+        let failed = self.nodes.iter().filter(|turn| !turn.succeeds());
+        self.verdict.fail(
+            failed
+                .map(|turn| format!("{}: {}", turn.node, document::failures(turn).join("; ")))
+                .chain(self.short.iter().map(Shortfall::summary)),
+        );
+        let nodes: Vec<&str> = self
+            .nodes
+            .iter()
+            .filter(|turn| turn.is_cut_short)
+            .map(|turn| turn.node.as_str())
+            .collect();
+        if !nodes.is_empty() {
+            self.verdict.cut_short.push(format!("how long the turns of {} take: the cluster was still busy when the rehearsal went on", nodes.join(", ")));
+        }
+        self
     }
 }
 

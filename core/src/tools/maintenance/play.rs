@@ -7,6 +7,7 @@ use crate::base::ids::NodeId;
 use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::run::report::availability::AvailabilityWatch;
 use crate::run::report::traffic;
+use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Action;
 use crate::run::simulation::{Halt, RunLimit, Simulation};
 use crate::shell::quoted;
@@ -60,7 +61,9 @@ impl Rehearsal {
             short,
             services: run.of_all.services(run.now()),
             began_at,
+            verdict: Verdict::of_rehearsal(&self.simulation, &run.simulation),
         }
+        .judged()
     }
 }
 

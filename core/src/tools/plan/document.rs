@@ -52,11 +52,6 @@ pub fn document(plan: &DeploymentPlan) -> Document {
         section("Cannot be placed", unplaced(plan));
         section("Lack tasks", short(plan));
         section("Fewer tasks than before for a while", interruptions(plan));
-        let unknown = plan
-            .unknown
-            .iter()
-            .map(|what| ListItem::judged(Rating::Warning, what.clone()));
-        section("Not known", unknown.collect());
         let (new, known): (Vec<&Risk>, Vec<&Risk>) =
             plan.risks.iter().partition(|risk| risk.is_new);
         section("Risks", risks(&new));
@@ -71,30 +66,14 @@ pub fn document(plan: &DeploymentPlan) -> Document {
         }
         parts.extend(worst_loss(plan).map(DocumentPart::Paragraph));
     }
-    if plan.guessed_placement {
-        let text = "Where the tasks of the cluster run is a guess: import them as well.";
-        parts.push(DocumentPart::Paragraph(text.to_owned()));
-    }
-    if !plan.undescribed_images.is_empty() && !plan.timeline.is_empty() {
-        let text = format!(
-            "Assumed to be on every node and to start within a second: {}. `--image-size` and \
-             `--start-time` change that.",
-            listed(&borrowed(&plan.undescribed_images))
-        );
-        parts.push(DocumentPart::Paragraph(text));
-    }
-    if !plan.assumed.is_empty() {
-        let assumed = plan.assumed.join(", ");
-        let text = format!("Assumed to exist, as the files say: {assumed}.");
-        parts.push(DocumentPart::Paragraph(text));
-    }
-    Document {
+
+    plan.verdict.sign_rehearsal(Document {
         title: title(plan),
         headline: headline(plan),
         verdict: verdict(plan),
         parts,
         cases: cases(plan),
-    }
+    })
 }
 
 fn verdict(plan: &DeploymentPlan) -> Rating {

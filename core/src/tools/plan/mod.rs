@@ -31,12 +31,13 @@ pub(crate) use risks::possible_nodes;
 pub use risks::{Risk, RiskKind};
 
 use crate::base::collections::StableSort as _;
-use crate::base::time::{MINUTE, SimTime};
+use crate::base::time::{MINUTE, SimTime, format_duration};
 use crate::docker::compose::{self, Purpose};
 use crate::manager::scheduler::explain::remedy::Remedy;
 use crate::run::report::availability::{Availability, AvailabilityWatch};
 use crate::run::report::document::FileLocation;
 use crate::run::report::stalls::{self, StallKind};
+use crate::run::report::verdict::{AssumptionText, IMAGE, Verdict};
 use crate::run::report::{picture, timeline};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{RunLimit, Simulation};
@@ -78,8 +79,15 @@ impl Deployment {
     }
 
     /// The command that deploys the stack.
-    pub(crate) fn line(&self) -> String {
-        let mut words = vec!["docker stack deploy --detach".to_owned()];
+    pub(crate) fn line(&self, cluster: &Scenario) -> String {
+        // The user's environment is there for the stack files, and may name a real engine.
+        let names_engine = ["DOCKER_HOST", "DOCKER_CONTEXT"]
+            .iter()
+            .any(|name| cluster.environment.contains_key(*name));
+        let mut words = vec![format!(
+            "docker {}stack deploy --detach",
+            if names_engine { "-H localhost " } else { "" }
+        )];
         if self.prune {
             words.push("--prune".to_owned());
         }
@@ -147,6 +155,8 @@ pub struct DeploymentPlan {
     /// What the plan cannot tell because a limit has cut the simulation short, one line each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unknown: Vec<String>,
+    /// Whether it passes, and what that rests on.
+    pub verdict: Verdict,
 }
 
 /// An entry of the timeline.
@@ -195,6 +205,22 @@ pub struct Shortfall {
     pub remedy: Option<Message>,
 }
 
+/// What the stack files need, if no cluster is given.
+pub(crate) const EXISTING: AssumptionText = [
+    "existing",
+    "what the files refer to exists",
+    "`--against` with your cluster",
+];
+
+impl Shortfall {
+    pub(crate) fn summary(&self) -> String {
+        format!(
+            "{}: {} of {} run: {}",
+            self.service, self.running, self.wanted, self.why
+        )
+    }
+}
+
 impl Interruption {
     /// `None` if the service always had as many tasks as before.
     pub(crate) fn of(service: Availability) -> Option<Self> {
@@ -214,7 +240,11 @@ impl DeploymentPlan {
         let folder = format!("{folder}/");
         let place = self.refused_at.iter_mut().map(|place| &mut place.file);
         let texts = self.refusal.iter_mut().chain(&mut self.warnings);
-        for text in texts.chain(&mut self.files).chain(place) {
+        for text in texts
+            .chain(&mut self.verdict.failed)
+            .chain(&mut self.files)
+            .chain(place)
+        {
             *text = text.replace(&folder, "");
         }
     }
@@ -228,8 +258,47 @@ impl DeploymentPlan {
 
     /// Whether docker accepts the deployment and the services get all their tasks.
     pub fn succeeds(&self) -> bool {
-        let is_placed = self.unplaced.iter().all(|one| one.may_fit);
-        self.refusal.is_none() && is_placed && self.short.is_empty()
+        self.verdict.passes
+    }
+
+    /// Adds its findings to the verdict on the rehearsal.
+    fn judged(mut self) -> Self {
+        let verdict = &mut self.verdict;
+        let unplaced = self
+            .unplaced
+            .iter()
+            .filter(|one| !one.may_fit)
+            .map(|one| format!("{}: {}", one.task, one.why));
+        verdict.fail(
+            self.refusal
+                .iter()
+                .cloned()
+                .chain(unplaced)
+                .chain(self.short.iter().map(Shortfall::summary)),
+        );
+        verdict.cut_short.extend_from_slice(&self.unknown);
+        verdict.assumed.retain(|it| it.kind != IMAGE[0]);
+        if !self.timeline.is_empty() {
+            verdict.assume(
+                [
+                    IMAGE[0],
+                    "these images are on every node and start within a second",
+                    "`--image-size`, `--start-time`",
+                ],
+                self.undescribed_images.clone(),
+            );
+        }
+        verdict.assume(EXISTING, self.assumed.clone());
+        verdict.assume(
+            [
+                "placement",
+                "tasks run where the scheduler would put them",
+                "import the tasks as well",
+            ],
+            self.guessed_placement
+                .then(|| "all services of the cluster".to_owned()),
+        );
+        self
     }
 }
 
@@ -251,7 +320,7 @@ pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Deployment)
         &question.files,
         Purpose::Deploy,
     );
-    fork.type_line(scenario.first_manager(), &question.line());
+    fork.type_line(scenario.first_manager(), &question.line(scenario));
     let told = config.as_ref().map_or_else(
         |_| String::new(),
         |config| format!("{}{}", config.notices, config.warnings),
@@ -261,16 +330,16 @@ pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Deployment)
     let changes = changes::between(&before, &fork.swarm().kernel, stack);
     let settled_at = run(&mut fork);
     let context = &fork.swarm().kernel;
-    let (known_losses, _) = losses::losses(simulation);
+
     let (losses, mut unknown) = losses::losses(&fork);
     unknown.extend(unfinished_jobs(fork.swarm(), stack));
-    let told = losses::of_interest(&context.store, &losses, &known_losses, stack);
-    let mut risks = risks::find(context, &told, stack);
-    let told = losses::of_interest(&before, &known_losses, &known_losses, stack);
-    let known = risks::find(&simulation.swarm().kernel, &told, stack);
-    for risk in &mut risks {
-        risk.is_new = !known.iter().any(|other| other.is_same(risk));
-    }
+    unknown.extend(settled_at.is_none().then(|| {
+        format!(
+            "what happens after {}: the cluster is still busy",
+            format_duration(WATCH_NS)
+        )
+    }));
+    let mut risks = compared_risks(simulation, context, &losses, stack);
     risks.extend(left_behind(&fork.records()[first..]));
     if let Ok(config) = &config {
         risks.extend(networks::kept(&before, stack, config));
@@ -338,7 +407,29 @@ pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Deployment)
         reserves: reserves(store),
         losses,
         unknown,
+        verdict: Verdict::of_rehearsal(simulation, &fork),
     }
+    .judged()
+}
+
+/// The risks after a deployment, each with whether it is new.
+fn compared_risks(before: &Simulation, after: &Context, losses: &[Loss], stack: &str) -> Vec<Risk> {
+    let (known_losses, _) = losses::losses(before);
+    let find = |context: &Context, losses| {
+        risks::find(
+            context,
+            &losses::of_interest(&context.store, losses, &known_losses, stack),
+            stack,
+        )
+    };
+    let (mut risks, known) = (
+        find(after, losses),
+        find(&before.swarm().kernel, &known_losses),
+    );
+    for risk in &mut risks {
+        risk.is_new = !known.iter().any(|other| other.is_same(risk));
+    }
+    risks
 }
 
 fn reserves(store: &Store) -> bool {

@@ -44,7 +44,7 @@ pub fn rehearsal(
     let at = SimTime(rested_at.as_nanos().next_multiple_of(SECOND));
     let action = Action::Run {
         on: scenario.first_manager().to_owned(),
-        line: question.line(),
+        line: question.line(cluster),
     };
     scenario.steps.push(Step::new(at, action));
     let variables = std::mem::take(&mut scenario.environment);

@@ -38,14 +38,8 @@ pub fn document(sizing: &Sizing) -> Document {
         Rating::Bad,
         &sizing.unavoidable,
     );
-    if !sizing.assumed.is_empty() {
-        let text = format!(
-            "Assumed to exist, as the files say: {}.",
-            sizing.assumed.join(", ")
-        );
-        parts.push(DocumentPart::Paragraph(text));
-    }
-    Document {
+
+    sizing.verdict.sign_rehearsal(Document {
         title: match &sizing.lose {
             Some(lost) => format!(
                 "The smallest cluster that survives the loss of a {}",
@@ -70,7 +64,7 @@ pub fn document(sizing: &Sizing) -> Document {
             text: headline(sizing),
             place: None,
         }],
-    }
+    })
 }
 
 fn named(lost: &str) -> String {
@@ -85,7 +79,7 @@ fn workers(count: usize) -> String {
     format!("{count} worker{plural}")
 }
 
-fn headline(sizing: &Sizing) -> String {
+pub(super) fn headline(sizing: &Sizing) -> String {
     let plural = if sizing.managers == 1 { "" } else { "s" };
     let managers = format!("{} manager{plural}", sizing.managers);
     let answer = match (sizing.workers, sizing.present_workers) {

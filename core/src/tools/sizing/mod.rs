@@ -17,6 +17,9 @@ pub use document::document;
 
 use crate::base::diagnostic::Diagnostics;
 use crate::run::report::rooms::NodeCapacity;
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::Scenario;
+use crate::run::simulation::{Options, Simulation};
 use crate::tools::plan;
 use trial::{Bound, SizeTrial};
 
@@ -99,6 +102,8 @@ pub struct Sizing {
     pub unavoidable: Vec<Obstacle>,
     /// The nodes with what is reserved on them.
     pub nodes: Vec<NodeCapacity>,
+    /// Whether it passes, and what that rests on.
+    pub verdict: Verdict,
 }
 
 /// A task that fits on no node, or a quorum that is lost.
@@ -118,14 +123,21 @@ pub struct Obstacle {
 impl Sizing {
     /// Whether everything runs on the given cluster, or on the one that was found.
     pub fn succeeds(&self) -> bool {
-        if self.unavoidable.iter().any(|one| one.lost.is_none()) {
-            return false;
+        self.verdict.passes
+    }
+
+    /// Adds its findings to the verdict on the rehearsal.
+    fn judged(mut self) -> Self {
+        let is_enough = self.workers.is_some_and(|workers| {
+            self.present_workers
+                .is_none_or(|present| workers <= present)
+        });
+        if !is_enough || self.unavoidable.iter().any(|one| one.lost.is_none()) {
+            let why = document::headline(&self);
+            self.verdict.fail([why]);
         }
-        match (self.workers, self.present_workers) {
-            (None, _) => false,
-            (Some(workers), Some(present)) => workers <= present,
-            (Some(_), None) => true,
-        }
+        self.verdict.assume(plan::EXISTING, self.assumed.clone());
+        self
     }
 }
 
@@ -137,6 +149,7 @@ pub fn size(
 ) -> Result<Sizing, Error> {
     let present = cluster.present_workers();
     let bound = Bound::find(cluster, stacks)?;
+    let given = cluster.with_workers(present.unwrap_or(1), stacks).scenario;
     let mut cluster = cluster.clone();
     cluster.sort_workers(&bound.nodes);
     let attempt = |workers| SizeTrial::play(&cluster, workers, stacks, lose, &bound);
@@ -185,5 +198,27 @@ pub fn size(
         limit,
         unavoidable: enough.unavoidable,
         nodes: enough.nodes,
-    })
+        verdict: size_verdict(&given, &enough.simulation)?,
+    }
+    .judged())
+}
+
+/// The set-up counts as it was given: a smaller cluster may lack the nodes that its steps name.
+fn size_verdict(given: &Scenario, found: &Simulation) -> Result<Verdict, Error> {
+    let scenario = Scenario {
+        expectations: Vec::new(),
+        traffic: Vec::new(),
+        ..given.clone()
+    };
+    let mut cluster = Simulation::new(
+        &scenario,
+        Options {
+            forget_past: true,
+            untraced: true,
+            ..Options::default()
+        },
+    )
+    .map_err(Error::Scenario)?;
+    cluster.run_to_end();
+    Ok(Verdict::of_rehearsal(&cluster, found))
 }

@@ -10,6 +10,7 @@ use crate::run::simulation::{Options, Simulation};
 use crate::state::model::{Node, NodeState};
 use crate::tools::plan::{self, Deployment};
 use crate::tools::rehearse::{self, Aftermath, Majority, Unplaced};
+use std::sync::Arc;
 
 /// At most this many tasks are explained.
 const OBSTACLE_COUNT_MAX: usize = 5;
@@ -21,6 +22,7 @@ pub(super) struct SizeTrial {
     /// Obstacles that more nodes would not remove.
     pub(super) unavoidable: Vec<Obstacle>,
     pub(super) nodes: Vec<NodeCapacity>,
+    pub(super) simulation: Arc<Simulation>,
 }
 
 impl SizeTrial {
@@ -37,6 +39,7 @@ impl SizeTrial {
         bound: &Bound,
     ) -> Result<Self, Error> {
         let (simulation, grown) = deployed(cluster, workers, stacks)?;
+        let simulation = Arc::new(simulation);
         // Without its node, such a service is a reason to keep the node.
         let is_whole = cluster
             .present_workers()
@@ -46,6 +49,7 @@ impl SizeTrial {
             obstacles: Vec::new(),
             unavoidable: Vec::new(),
             nodes: rooms(&simulation),
+            simulation: Arc::clone(&simulation),
         };
         trial.look(&simulation, None, |service| is_whole && bound.has(service));
         for (name, nodes) in groups(&simulation, lose)? {
@@ -184,7 +188,7 @@ fn deployed(
     for stack in stacks {
         let action = Action::Run {
             on: scenario.first_manager().to_owned(),
-            line: stack.line(),
+            line: stack.line(&scenario),
         };
         scenario.steps.push(Step::new(at, action));
         at = at + SECOND;

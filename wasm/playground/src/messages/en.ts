@@ -55,6 +55,8 @@ export const en = {
   searchWatchAbout: (what: string) => `Watch what happens when ${what}`,
   searchNothing: "Nothing to break: no service runs at the end.",
 
+  assumed: "Assumed",
+  notKnown: "Not known",
   searchProblems: "Wrong even without a failure",
   searchAllHolds: "All of this survives every single failure:",
   watched: (what: string, when: string) => `In B ${what} at ${when}. A is the same swarm without that.`,

@@ -114,6 +114,8 @@ export const ko: Messages = {
   searchWatchAbout: (what) => `어떻게 되는지 보기: ${what}`,
   searchNothing: "시험할 것이 없습니다. 마지막에 실행 중인 서비스가 없습니다.",
 
+  assumed: "가정",
+  notKnown: "알 수 없음",
   searchProblems: "장애가 없어도 잘못된 것",
   searchAllHolds: "어떤 장애가 하나 나도 모두 유지됩니다.",
   watched: (what, when) => `B에서는 ${when}에 장애가 납니다: ${what}. A는 장애가 없는 같은 스웜입니다.`,

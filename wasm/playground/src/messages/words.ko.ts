@@ -300,6 +300,8 @@ export const ko: Wording = {
   "service.interrupt": () => "Ctrl-C로 기다림을 멈춥니다. 시작된 작업은 계속됩니다",
   "service.stopped_before_ready": ({ tasks, stopped_ns, ready_ns }) =>
     `${josa(list(tasks), "은/는")} 시작하고 ${duration(stopped_ns)} 뒤에 헬스 체크로 중지되고 교체되기를 되풀이합니다. 프로세스가 준비되는 데 ${duration(ready_ns)}가 걸립니다`,
+  "service.turned_unhealthy": ({ tasks }) =>
+    `${josa(list(tasks), "은/는")} 헬스 체크가 실패하기 시작해서 중지되었습니다`,
   "service.never_healthy": ({ tasks, stopped_ns }) =>
     `${josa(list(tasks), "은/는")} 시작하고 ${duration(stopped_ns)} 뒤에 헬스 체크로 중지되고 교체되기를 되풀이합니다. 헬스 체크가 한 번도 통과하지 않습니다`,
   "service.two_in_slot": ({ task, grace_ns }) =>
@@ -483,6 +485,7 @@ export const ko: Wording = {
   "placement.tie_by_chance": ({ node }) => `${josa(node, "과/와")} 조건이 같아서 무작위로 정해집니다`,
 
   "problem.command": ({ line, command, error }) => `${line}번째 줄: ${command}: ${error}`,
+  "problem.container_command": ({ service, error }) => `${service}의 명령: ${error}`,
   "problem.typed_command": ({ node, command, error }) => `${node}$ ${command}: ${error}`,
   "problem.fault": ({ line, reason }) => `${line}번째 줄: ${reason}`,
   "problem.injected_fault": ({ reason }) => reason,

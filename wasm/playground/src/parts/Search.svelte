@@ -73,7 +73,7 @@
       </ul>
     {/if}
     {#if promises.length === 0}<p>{t.searchNothing}</p>
-    {:else if promises.every((one) => one.rows.length === 0)}<p>{t.searchAllHolds}</p>{/if}
+    {:else if sheet.verdict.passes}<p>{t.searchAllHolds}</p>{/if}
     <ul>
       {#each promises as { promise, message, rows, way_out, remedy, index } (index)}
         <li class:broken={rows.length > 0}>
@@ -105,6 +105,13 @@
       {/each}
     </ul>
     <p class="muted">{words(sheet.tried, sheet.message)}</p>
+    {#each sheet.verdict.cut_short as gap (gap)}
+      <p class="muted">{t.notKnown}: <span lang="en"><Prose text={gap} /></span></p>
+    {/each}
+    {#each sheet.verdict.assumed as { kind, what, subjects, remedy } (kind)}
+      {@const text = `${what}: ${subjects.join(", ")} → ${remedy}`}
+      <p class="muted">{t.assumed}: <span lang="en"><Prose {text} /></span></p>
+    {/each}
   {/if}
   <footer><button class="outlined" onclick={onclose}>{t.dismiss}</button></footer>
 </dialog>

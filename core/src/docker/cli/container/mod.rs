@@ -2,12 +2,15 @@
 //!
 //! Upstream: docker/cli `cli/command/container`.
 
+mod exec;
 mod inspect;
 mod ps;
 mod run;
 
+pub use exec::{ContainerCopy, ContainerExec};
 pub use inspect::{Inspect, ObjectType};
 pub use ps::ContainerPs;
+pub(crate) use run::is_missing_program;
 pub use run::{ContainerCreate, Pull, with_help};
 
 use super::CommandOutput;
@@ -65,6 +68,8 @@ pub enum ContainerCommand {
     Unpause(Vec<String>),
     Update(Vec<String>, Box<HostConfig>),
     Wait(Vec<String>),
+    Cp(ContainerCopy),
+    Exec(ContainerExec),
 }
 
 impl ContainerCommand {
@@ -97,6 +102,8 @@ impl ContainerCommand {
                 sig_proxy: matches.bool("sig-proxy") != Some(false),
             }),
             "create" => create().map(Self::Create),
+            "cp" => Ok(Self::Cp(ContainerCopy::read(matches))),
+            "exec" => Ok(Self::Exec(ContainerExec::read(matches))),
             "diff" => Ok(Self::Diff(first())),
             "pause" => Ok(Self::Pause(all())),
             "port" => Ok(Self::Port {
@@ -132,9 +139,9 @@ impl ContainerCommand {
     fn read_start(matches: &Matches) -> Result<Self, CommandOutput> {
         let stdin = matches.flag("interactive");
         match matches.args.as_slice() {
-            _ if matches.changed("checkpoint") => Err(CommandOutput::not_simulated(
-                "docker start --checkpoint is not simulated",
-            )),
+            _ if matches.changed("checkpoint") || matches.changed("checkpoint-dir") => Err(
+                CommandOutput::not_simulated("docker start --checkpoint is not simulated"),
+            ),
             all if !stdin && !matches.flag("attach") => Ok(Self::Start(all.to_vec())),
             [container] => Ok(Self::StartAttached {
                 container: container.clone(),

@@ -10,26 +10,8 @@ use crate::state::api::{
     HostConfig, INERT_SETTINGS, LogConfig, Nothing, PortBinding, port_key,
 };
 
-/// Flags that are refused.
-const NOT_SIMULATED: &[&str] = &[
-    "annotation",
-    "blkio-weight",
-    "blkio-weight-device",
-    "cpu-count",
-    "cpu-percent",
-    "device",
-    "device-read-bps",
-    "device-read-iops",
-    "device-write-bps",
-    "device-write-iops",
-    "gpus",
-    "io-maxbandwidth",
-    "io-maxiops",
-    "kernel-memory",
-    "label-file",
-    "storage-opt",
-    "use-api-socket",
-];
+/// Flags that are refused. `docs/ignored.md` lists those that are accepted without effect.
+const NOT_SIMULATED: &[&str] = &["label-file", "use-api-socket"];
 
 /// When the image is pulled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -111,12 +93,22 @@ pub(super) fn refuse_unsupported(command: &str, matches: &Matches) -> Result<(),
 
 /// An error in the form that `docker run` gives it.
 pub fn with_help(command: &str, error: CommandOutput) -> CommandOutput {
-    let mut error = error.after("docker: ").with_exit_code(125);
+    let code = if is_missing_program(&error.stderr) {
+        127
+    } else {
+        125
+    };
+    let mut error = error.after("docker: ").with_exit_code(code);
     error.push(
         true,
         &format!("\nRun 'docker {command} --help' for more information\n"),
     );
     error
+}
+
+/// Whether an error of the runtime says that the program does not exist. Docker, too, goes by the text.
+pub(crate) fn is_missing_program(error: &str) -> bool {
+    error.contains("error during container init: exec: ")
 }
 
 fn config(matches: &Matches) -> Result<ContainerConfig, CommandOutput> {

@@ -46,6 +46,7 @@ pub enum ServiceCommand {
 impl ServiceCommand {
     /// Parses the flags of a command.
     pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, CommandOutput> {
+        check_swap(name, matches)?;
         Ok(match name {
             "create" => Self::Create(Box::new(ServiceCreate::read(matches)?)),
             "inspect" => Self::Inspect(ServiceInspect::read(matches)?),
@@ -63,3 +64,31 @@ impl ServiceCommand {
 
 #[cfg(test)]
 mod tests;
+
+/// Nothing swaps here, so the settings are validated and not stored.
+fn check_swap(command: &str, matches: &Matches) -> Result<(), CommandOutput> {
+    let Some(flag) = matches.names().find(|name| name.starts_with("memory-swap")) else {
+        return Ok(());
+    };
+    if command == "update" {
+        return Err(CommandOutput::not_simulated(format!(
+            "docker service update --{flag} is not simulated; like --force, it replaces the tasks"
+        )));
+    }
+    if let Some(text) = matches.text("memory-swap").filter(|it| it != "-1") {
+        super::values::read(super::flags::FlagKind::Bytes, &text).map_err(|why| {
+            CommandOutput::refused(format!(
+                "invalid argument {text:?} for \"--memory-swap\" flag: {why}"
+            ))
+        })?;
+        if !matches.changed("limit-memory") {
+            return Err(CommandOutput::refused("--memory-swap needs --limit-memory"));
+        }
+    }
+    match matches.int("memory-swappiness") {
+        None | Some(-1..=100) => Ok(()),
+        Some(value) => Err(CommandOutput::refused(format!(
+            "invalid memory swappiness {value}: the range is 0 to 100"
+        ))),
+    }
+}

@@ -20,9 +20,8 @@ pub(super) fn parse(text: &str) -> Result<MountValue, String> {
         let (key, value) = match field.split_once('=') {
             Some((key, value)) => (key.to_lowercase(), value),
             None => match field.to_lowercase().as_str() {
-                key @ ("readonly" | "ro" | "volume-nocopy" | "bind-nonrecursive") => {
-                    (key.to_owned(), "true")
-                }
+                key @ ("readonly" | "ro" | "volume-nocopy" | "bind-nonrecursive"
+                | "bind-create-src") => (key.to_owned(), "true"),
                 _ => return Err(format!("invalid field '{field}' must be a key=value pair")),
             },
         };
@@ -36,7 +35,7 @@ pub(super) fn parse(text: &str) -> Result<MountValue, String> {
             "volume-nocopy" => {
                 mount.options.no_copy = parse_bool(value).map_err(|_| invalid())?;
             }
-            "bind-nonrecursive" => {
+            "bind-nonrecursive" | "bind-create-src" => {
                 parse_bool(value).map_err(|_| invalid())?;
             }
             "bind-recursive" => match value {

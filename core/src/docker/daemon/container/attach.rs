@@ -5,13 +5,13 @@
 use super::{id_of, lifecycle};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
-use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::ContainerLogs;
+use crate::docker::cli::{CommandOutput, Failure};
 use crate::docker::daemon::logs::since;
 use crate::docker::daemon::{Execution, NO_NODE, Wait};
 use crate::docker::wait_step::WaitStep;
 use crate::manager::control::Refusal;
-use crate::node::agent::{ContainerOf, KILLED, LogLine, ProcessBehaviour};
+use crate::node::agent::{ContainerOf, KILLED, LogCursor, LogLine};
 use crate::state::api::Input;
 use crate::swarm::Swarm;
 
@@ -38,8 +38,8 @@ pub struct Attachment {
     until: Until,
     /// For a standalone container: the numbers of lines and of exits that the client knows.
     seen: (u64, u32),
-    /// For the container of a task: the time up to which the client knows its output.
-    seen_at: SimTime,
+    /// For the container of a task: how much of its output the client knows.
+    cursor: LogCursor,
     is_standalone: bool,
 }
 
@@ -50,26 +50,12 @@ pub(super) fn lines(
     from: SimTime,
     until: SimTime,
 ) -> Vec<LogLine> {
-    if let Some(it) = of.standalone {
-        return it
-            .log
-            .after(0)
-            .filter(|line| (from..=until).contains(&line.at))
-            .cloned()
-            .collect();
+    match of.standalone {
+        Some(it) => it.log.between(from, until),
+        None => of
+            .container
+            .log_between(&swarm.kernel.settings, of.spec, from, until),
     }
-    let output = ProcessBehaviour::of(&swarm.kernel.settings, of.spec, of.task).output;
-    let lines = of
-        .container
-        .output_between(&output, from, until)
-        .into_iter();
-    lines
-        .map(|(at, line)| LogLine {
-            at,
-            is_error: false,
-            text: (line + "\n").into(),
-        })
-        .collect()
 }
 
 impl Attachment {
@@ -79,6 +65,9 @@ impl Attachment {
         of: &ContainerOf<'_>,
         until: Until,
     ) -> Self {
+        let now = swarm.kernel.now;
+        let mut cursor = LogCursor::before(now);
+        cursor.advance(lines(swarm, of, now, now), now);
         Self {
             node,
             id: of.task,
@@ -86,7 +75,7 @@ impl Attachment {
             seen: of
                 .standalone
                 .map_or((0, 0), |it| (it.log.count, it.exits.0)),
-            seen_at: swarm.kernel.now,
+            cursor,
             is_standalone: of.standalone.is_some(),
         }
     }
@@ -172,10 +161,10 @@ impl Attachment {
                 .after(std::mem::replace(&mut self.seen.0, it.log.count));
             (new.cloned().collect(), it.exits.0 > self.seen.1, it.exits.1)
         } else {
-            let from = std::mem::replace(&mut self.seen_at, now) + 1;
             let code = of.container.exit_code_at(now);
             (
-                lines(swarm, &of, from, now),
+                self.cursor
+                    .advance(lines(swarm, &of, self.cursor.at, now), now),
                 code.is_some(),
                 code.unwrap_or(if is_removed { KILLED } else { 0 }),
             )
@@ -272,7 +261,14 @@ impl Attached {
             }
         }
         if let Some(code) = code {
-            let printed = std::mem::take(&mut self.printed);
+            let mut printed = std::mem::take(&mut self.printed);
+            if let Some(why) = self
+                .attachment
+                .container(swarm)
+                .and_then(|(of, _)| of.standalone?.unsupported.clone())
+            {
+                (printed.failure, printed.error) = (Failure::NotSimulated, why);
+            }
             return WaitStep::Answered(match self.purpose {
                 AttachPurpose::Attach { .. } => {
                     printed.with_exit_code(u8::try_from(code).unwrap_or(u8::MAX))
@@ -286,15 +282,18 @@ impl Attached {
         };
         let ends_at = of.container.end.map(|(at, _)| at);
         self.is_endless = matches!(self.purpose, AttachPurpose::Logs(_))
-            || ends_at.is_none() && of.standalone.is_none_or(|it| it.is_endless);
+            || ends_at.is_none()
+                && of
+                    .standalone
+                    .map_or(of.container.script().is_none(), |it| it.is_endless);
         // A change of a standalone container wakes the command.
         if of.standalone.is_some() {
             return WaitStep::Background(None);
         }
-        let output = ProcessBehaviour::of(&swarm.kernel.settings, of.spec, of.task).output;
+        let output = of.container.known_output(&swarm.kernel.settings, of.spec);
         WaitStep::Background(
             of.container
-                .next_output(&output, swarm.kernel.now)
+                .next_output(output, swarm.kernel.now)
                 .or(ends_at),
         )
     }

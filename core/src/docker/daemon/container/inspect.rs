@@ -147,6 +147,7 @@ pub(crate) fn api_container(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> 
     api::Container {
         id: id_of(swarm, of),
         created: container.created_at,
+        constant: api::constant_fields("Container"),
         path: words.next().unwrap_or_default(),
         args: words.collect(),
         state,

@@ -10,10 +10,12 @@ use super::endpoints::{self, Planned};
 use super::{attach, find, id_of, inspect, name_of, ports, ps};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::{SECOND, SimTime};
-use crate::docker::daemon::{reads_input, volume};
+use crate::docker::cli::container::is_missing_program;
+use crate::docker::daemon::volume;
 use crate::manager::control::{GrpcCode, Refusal};
 use crate::node::agent::{
-    ContainerOf, KILL, KILLED, Phase, Standalone, is_endless, script_of, signal_number,
+    ContainerOf, KILL, KILLED, Phase, Standalone, check_program, note_image_program, script_of,
+    signal_number,
 };
 use crate::state::context::Context;
 use crate::state::engine::{BoundPort, check_start};
@@ -122,6 +124,10 @@ fn as_standalone(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> Result<Stan
 fn plan(swarm: &Swarm, it: &Standalone) -> Result<(Vec<Planned>, Vec<BoundPort>), Refusal> {
     check_start(&it.task.spec, it.settings.networks.contains_key("host"))
         .map_err(Refusal::invalid)?;
+    // `docker cp` may have brought the program.
+    if swarm.mesh.files(it.task.id).is_none() {
+        check_program(&swarm.kernel.settings, &it.task.spec).map_err(Refusal::invalid)?;
+    }
     let networks = it.settings.networks.iter();
     let planned: Result<Vec<Planned>, _> = networks
         .map(|(name, wish)| endpoints::plan(swarm, it, name, wish))
@@ -152,7 +158,14 @@ pub(super) fn launch(
             swarm.with_standalone(id, |_, it| {
                 it.phase = Phase::Idle;
                 it.error.clone_from(&refusal.message);
-                it.exits = (it.exits.0 + 1, 128);
+                it.exits = (
+                    it.exits.0 + 1,
+                    if is_missing_program(&refusal.message) {
+                        127
+                    } else {
+                        128
+                    },
+                );
             });
             if is_removed {
                 destroy(swarm, id, true);
@@ -168,14 +181,9 @@ pub(super) fn launch(
         let script = script_of(&context.settings, &it.task.spec);
         let at = context.now + delay_ns.unwrap_or_else(|| it.start_ns(context));
         it.start(context, at, script.is_some());
-        it.is_endless = match script {
-            Some(words) => {
-                let config = &it.settings.config;
-                let is_open = config.tty || config.open_stdin && !it.is_input_closed;
-                is_open && reads_input(&words) || is_endless(&words, &it.task.spec)
-            }
-            None => it.container.end.is_none(),
-        };
+        if script.is_none() {
+            note_image_program(context, &it.name, &it.task.spec);
+        }
         at
     });
     started.ok_or_else(gone)

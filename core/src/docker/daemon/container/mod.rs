@@ -12,7 +12,7 @@ mod inspect;
 pub(in crate::docker) mod lifecycle;
 mod mounts;
 mod ports;
-mod process;
+mod processes;
 pub(in crate::docker) mod ps;
 mod run;
 pub(super) mod supervisor;
@@ -58,6 +58,8 @@ fn try_run(
             endpoint,
         } => endpoints::connect(swarm, at, network, container, endpoint).map(silent)?,
         C::Create(command) => run::run(swarm, at, command, false),
+        C::Cp(command) => super::cp::cp(swarm, at, command).into(),
+        C::Exec(command) => super::exec::exec(swarm, at, command).unwrap_or_else(Execution::from),
         C::Diff(name) => usage::diff(swarm, at, name)?.into(),
         C::Disconnect { network, container } => {
             endpoints::disconnect(swarm, at, network, container).map(silent)?

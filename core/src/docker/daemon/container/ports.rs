@@ -58,7 +58,7 @@ fn exposed(context: &Context, of: &ContainerOf<'_>) -> FlatSet<(u32, PortProtoco
         .container
         .origin()
         .clone_into(&mut image.container.image);
-    if let Listening::On(port) = Listening::of(&context.settings, &image, of.task) {
+    if let Listening::On(port) = Listening::of(&context.settings, &image, None) {
         ports.insert((port, PortProtocol::Tcp));
     }
     ports

@@ -174,6 +174,7 @@ fn connect(
                 container: super::name_of(swarm, at, &of),
                 is_interactive: true,
                 is_main: true,
+                is_detached: false,
             })));
         }
         _ => {}

@@ -520,3 +520,19 @@ fn peers(context: &Context, network: &Network) -> Vec<Peer> {
         })
         .collect()
 }
+
+/// The swarm's twin of `host` or `bridge`. A manager shows it for its ID, or for its name in the scope `swarm`.
+pub(in crate::docker) fn twin(
+    context: &Context,
+    at: NodeId,
+    name: &str,
+    scope: &str,
+) -> Option<Shown> {
+    let mut twins = context
+        .store
+        .networks()
+        .filter(|it| it.is_predefined() && is_manager(context, at) && scope != "local");
+    let twin = twins
+        .find(|it| scope == "swarm" && it.name() == name || context.ids.text(it.id) == name)?;
+    Some(of_the_swarm(context, at, twin, false))
+}

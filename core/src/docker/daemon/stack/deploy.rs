@@ -10,7 +10,7 @@ use super::super::image::{Lookup, pin};
 use super::super::wait::Wait;
 use super::super::{Execution, find, join, network, refuse_without_manager};
 use super::{refused, services_of};
-use crate::base::collections::{BTreeSet, CollectTree as _};
+use crate::base::collections::{BTreeSet, CollectTree as _, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::stack::StackDeploy;
@@ -116,6 +116,18 @@ impl StackDeployer<'_> {
                 let message = format!("service {}: {}", service.name, refusal.message);
                 refused(&StackError::at(service.span, message).in_file(&service.file))
             })?;
+            if sorts_ports_fully(self.context)
+                && let Some(endpoint) = &mut converted.spec.endpoint
+            {
+                Arc::make_mut(endpoint).ports.order_by_key(|it| {
+                    (
+                        it.published_port,
+                        it.target_port,
+                        it.protocol.as_str(),
+                        it.publish_mode.as_str(),
+                    )
+                });
+            }
             services.push(converted);
         }
         services
@@ -173,6 +185,11 @@ impl StackDeployer<'_> {
             return Ok(());
         }
         drop(all);
+        if !matches!(network.ipam_driver.as_str(), "" | "default") {
+            return Err(CommandOutput::not_simulated(format!(
+                "network {name}: only the IPAM driver \"default\" is simulated"
+            )));
+        }
         self.say(&format!("Creating network {name}"));
         let subnets = network.subnets.iter().map(|subnet| IpamConfig {
             subnet: subnet.clone(),
@@ -304,4 +321,18 @@ impl StackDeployer<'_> {
         }
         Ok(done)
     }
+}
+
+/// Clients before 29.3 sort ports only by the published one. A client is taken to have its engine's version.
+fn sorts_ports_fully(context: &Context) -> bool {
+    let version = context
+        .hosts
+        .current
+        .engine
+        .as_ref()
+        .map_or("", |engine| &engine.engine_version);
+    version
+        .split('.')
+        .map_while(|part| part.parse::<u32>().ok())
+        .ge([29, 3])
 }

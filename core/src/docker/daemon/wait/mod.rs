@@ -26,6 +26,7 @@ use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::print::{ProgressMessage, Screen};
+use crate::docker::http::Response;
 use crate::docker::net_tools::fetch::HttpClient;
 use crate::docker::net_tools::ping::Ping;
 use crate::docker::wait_step::WaitStep;
@@ -129,7 +130,10 @@ impl Wait {
 
     /// Whether a change of a container concerns it, even if the store does not change.
     pub fn watches_containers(&self) -> bool {
-        matches!(self.0, WaitKind::Attached(_) | WaitKind::Events(_))
+        matches!(
+            self.0,
+            WaitKind::Attached(_) | WaitKind::Events(_) | WaitKind::Logs(_)
+        )
     }
 
     /// Passes Ctrl-C on to the container that it is attached to.
@@ -201,6 +205,22 @@ impl Wait {
     /// A response that has not arrived yet.
     pub(super) fn fetch(program: HttpClient) -> Self {
         Self(WaitKind::Fetch(Box::new(program)))
+    }
+
+    /// Whether it is an HTTP request.
+    pub(crate) fn is_request(&self) -> bool {
+        matches!(self.0, WaitKind::Fetch(_))
+    }
+
+    /// The last page that an HTTP client has received.
+    pub(crate) fn take_page(&mut self) -> Option<Response> {
+        let WaitKind::Fetch(client) = &mut self.0 else {
+            return None;
+        };
+        let HttpClient::Curl(curl) = &mut **client else {
+            return None;
+        };
+        curl.page.take()
     }
 
     /// A running `ping`.

@@ -8,6 +8,7 @@
 //! Left out: the network latency, which is small compared with the printed precision.
 
 pub(in crate::docker) mod curl;
+pub(in crate::docker) mod nc;
 pub(in crate::docker) mod wget;
 
 use std::net::Ipv4Addr;
@@ -32,6 +33,7 @@ const SEARCH_NS: u64 = 3 * SECOND;
 struct Url {
     host: String,
     port: u32,
+    /// Empty for a connection without a request.
     path: String,
 }
 
@@ -107,10 +109,12 @@ impl Url {
             Some((scheme, _)) => return Err(BadUrl::Scheme(scheme.to_owned())),
             None => text,
         };
-        let (place, path) = match rest.find('/') {
+        let (place, path) = match rest.find(['/', '?']) {
             Some(slash) => rest.split_at(slash),
             None => (rest, "/"),
         };
+        // No server checks credentials.
+        let place = place.rsplit('@').next().unwrap_or(place);
         let (host, port) = place.split_once(':').unwrap_or((place, "80"));
         let number = port.parse().ok().filter(|port: &u32| *port <= 65_535);
         Ok(Self {
@@ -142,6 +146,8 @@ impl Fetch {
         let plane = swarm.plane();
         let result = self.advance(swarm);
         swarm.enter(plane);
+        swarm.mesh.contacts.is_page_unknown |=
+            matches!(&result, Ok(Fetched::Page(page)) if !page.note.is_empty());
         result
     }
 
@@ -198,6 +204,10 @@ impl Fetch {
                         self.url.port,
                         task,
                     );
+                    swarm.mesh.contacts.server = Some(task);
+                    if self.url.path.is_empty() {
+                        return Ok(Fetched::Page(Page::default()));
+                    }
                     let done_at = now + service_ns(swarm, task);
                     self.state = FetchState::Works { task, done_at };
                 }
@@ -293,9 +303,14 @@ fn service_ns(swarm: &Swarm, task: TaskId) -> u64 {
 
 /// An HTTP client, which blocks its terminal until its requests have ended.
 #[derive(Clone, Debug)]
+#[expect(
+    clippy::large_enum_variant,
+    reason = "a wait keeps its client in a box"
+)]
 pub(in crate::docker) enum HttpClient {
     Curl(curl::Curl),
     Wget(wget::Wget),
+    Nc(nc::Nc),
 }
 
 impl HttpClient {
@@ -304,6 +319,7 @@ impl HttpClient {
         let ended = match self {
             Self::Curl(curl) => curl.poll(swarm),
             Self::Wget(wget) => wget.poll(swarm),
+            Self::Nc(nc) => nc.poll(swarm),
         };
         match ended {
             Ok(outcome) => WaitStep::Answered(outcome),

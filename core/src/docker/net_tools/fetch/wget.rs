@@ -52,6 +52,18 @@ pub(in crate::docker) fn start(
             is_spider = true;
             continue;
         }
+        let (name, value) = argument.split_once('=').unwrap_or((argument, ""));
+        let short = match name {
+            "--quiet" => Some("q"),
+            "--output-document" => Some("O"),
+            "--timeout" => Some("T"),
+            "--tries" => Some("t"),
+            // Busybox accepts these and ignores them.
+            "--no-verbose" | "-nv" | "--no-check-certificate" => continue,
+            _ => None,
+        };
+        let short = short.map(|letter| format!("{letter}{value}"));
+        letters = short.as_deref().unwrap_or(letters);
         while let Some(letter) = letters.chars().next() {
             letters = &letters[letter.len_utf8()..];
             let mut value = || match std::mem::take(&mut letters) {
@@ -60,6 +72,10 @@ pub(in crate::docker) fn start(
             };
             match letter {
                 'q' => is_quiet = true,
+                // Busybox tries once.
+                't' => {
+                    value();
+                }
                 'O' => output = Some(value().to_owned()),
                 'T' => match seconds(value()) {
                     Some(ns) => timeout_ns = ns,
@@ -67,7 +83,7 @@ pub(in crate::docker) fn start(
                 },
                 _ => {
                     let text = format!("wget {argument} is not simulated yet");
-                    return Err(CommandOutput::refused(text));
+                    return Err(CommandOutput::not_simulated(text));
                 }
             }
         }
@@ -81,7 +97,9 @@ pub(in crate::docker) fn start(
         Ok(url) => url,
         Err(BadUrl::Port(port)) => return Err(failed(&format!("bad port '{port}'"))),
         Err(BadUrl::Scheme(scheme)) => {
-            return Err(failed(&format!("{scheme} is not simulated yet")));
+            return Err(CommandOutput::not_simulated(format!(
+                "wget: {scheme} is not simulated yet"
+            )));
         }
     };
     let fetch = Fetch::new(swarm, asker, url, (timeout_ns, u64::MAX));

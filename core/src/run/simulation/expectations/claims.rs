@@ -4,10 +4,12 @@ use std::sync::Arc;
 
 use crate::base::collections::{BTreeSet, CollectTree as _};
 use crate::base::units::{Bytes, Cpus, Duration};
+use crate::docker::cli::Failure;
 use crate::node::agent::HealthState;
 use crate::run::scenario::{
     Claim, Count, Membership, NodeClaim, PageClaim, ServiceClaim, TrafficClaim,
 };
+use crate::run::simulation::ask::AskedOutput;
 use crate::run::simulation::stage::Stage;
 use crate::shell::quoted;
 use crate::state::message::{Message, expect as message};
@@ -82,10 +84,30 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
             }
         }
         Claim::Output(claim) => {
-            let Some(outcome) = stage.ask(&claim.on, &claim.line) else {
+            let Some(AskedOutput {
+                output: outcome,
+                error,
+            }) = stage.ask(&claim.on, &claim.line)
+            else {
                 return report.missing(|| message::no_node(&claim.on));
             };
             let text = format!("{}{}", outcome.stdout, outcome.stderr);
+            // What a command lacks says nothing if it could not run, unless the claim is about its error.
+            let mut named = claim
+                .contains
+                .iter()
+                .chain(&claim.equals)
+                .filter(|it| !it.trim_end().is_empty());
+            let is_refused = outcome.exit_code != 0 && outcome.failure == Failure::Refused;
+            let expects_error = claim.exit_code.is_some_and(|code| code != 0)
+                || named.any(|it| {
+                    is_refused
+                        || outcome.stderr.contains(it.trim_end())
+                        || error.as_ref().is_some_and(|error| error.contains(it))
+                });
+            if let Some(error) = error.filter(|_| !expects_error) {
+                return report.text("error", false, &error);
+            }
             report.output(&text, [&claim.contains, &claim.lacks, &claim.equals]);
             if let Some(code) = claim.exit_code {
                 let seen = outcome.exit_code;
@@ -179,7 +201,10 @@ fn look_at_page(stage: &Stage, claim: &PageClaim, report: &mut ClaimReport) {
         Err(_) => claim.address.clone(),
     };
     let line = format!("curl --silent --show-error --fail {}", quoted(&address));
-    let Some(outcome) = stage.ask(&claim.on, &line) else {
+    let Some(AskedOutput {
+        output: outcome, ..
+    }) = stage.ask(&claim.on, &line)
+    else {
         return report.missing(|| message::no_node(&claim.on));
     };
     if outcome.exit_code != 0 {

@@ -1,5 +1,7 @@
 //! A stage: a swarm with a scenario running on it, including its steps, terminals and expectations.
 
+mod clients;
+mod engines;
 mod faults;
 mod pending_lines;
 mod planes;
@@ -13,15 +15,15 @@ use super::expectations::{Expectations, Judgement};
 use super::lines::Lines;
 use super::machines::{Machine, Machines};
 use super::prepared::StagedStep;
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{BTreeMap, BTreeSet, FlatMap};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::kernel::{ReservedPositions, World};
 use crate::base::time::SimTime;
 use crate::docker::call::ParsedCall;
 use crate::docker::cli::CommandOutput;
+use crate::docker::daemon::runner::ContainerSite;
 use crate::docker::daemon::{self, Execution, NO_NODE, Wait};
 use crate::docker::http::{Request, Response};
-use crate::docker::wait_step::WaitStep;
 use crate::node::traffic::Traffic;
 use crate::run::scenario::{Action, Scenario, Step};
 use crate::shell::Line;
@@ -32,8 +34,8 @@ use crate::swarm::Swarm;
 use pending_lines::PendingLine;
 pub use scripts::ContainerShell;
 use scripts::RunningScript;
+use terminals::Terminal;
 pub(super) use terminals::{DeferredResult, JoinEnd, Launch};
-use terminals::{Terminal, next_poll};
 
 /// Terminal width. Docker draws progress bars only on wider terminals.
 const TERMINAL_COLUMNS: u16 = 100;
@@ -62,7 +64,9 @@ pub struct Stage {
     scripts: BTreeMap<u32, RunningScript>,
     /// The last shell that ended in a container.
     container_shell: Option<ContainerShell>,
-    /// The processes of standalone containers.
+    /// The scripts that wait for a program in a container. May name some that no longer do.
+    execs: FlatMap<u32, ContainerSite>,
+    /// The commands and health checks of containers.
     supervisor: daemon::Supervisor,
     /// Programs of these scripts that are waiting for something.
     pub(super) terminals: BTreeMap<u32, Terminal>,
@@ -110,6 +114,7 @@ impl Stage {
             expectations: Expectations::new(&scenario.expectations),
             scripts: BTreeMap::new(),
             container_shell: None,
+            execs: FlatMap::new(),
             supervisor: daemon::Supervisor::default(),
             terminals: BTreeMap::new(),
             watchers: BTreeMap::new(),
@@ -287,7 +292,7 @@ impl Stage {
         }
     }
 
-    /// Records the start of a command. None if no engine answers on the machine.
+    /// Records the start of a command. None if the machine does not answer.
     fn open_terminal(&mut self, on: &str, line: &str) -> Option<(u32, Machine)> {
         let process = self.process_count;
         self.process_count += 1;
@@ -309,14 +314,11 @@ impl Stage {
             self.end(process, &refusal.as_mistake());
             return None;
         };
-        if node.is_some_and(|node| !self.swarm.is_up(node)) {
-            let has_power = node.is_some_and(|node| self.swarm.has_power(node));
-            let refusal = if has_power {
-                CommandOutput::refused(NO_ENGINE)
-            } else {
-                CommandOutput::refused(format!("{on} is switched off"))
-            };
-            self.end(process, &refusal);
+        if node.is_some_and(|node| !self.swarm.has_power(node)) {
+            self.end(
+                process,
+                &CommandOutput::refused(format!("{on} is switched off")),
+            );
             return None;
         }
         Some((process, machine))
@@ -328,6 +330,9 @@ impl Stage {
         // The machine may have left or rejoined since the command started.
         let node = self.machines.node(machine);
         match node {
+            Some(node) if !self.swarm.is_up(node) && !matches!(call, ParsedCall::Refused(_)) => {
+                self.end(process, &CommandOutput::refused(NO_ENGINE));
+            }
             // Managers answer when they can, a frozen engine when it is resumed.
             Some(node) if !self.reads(node, call) || !self.is_about_machines(node, call) => {
                 self.try_line(process, node, line, call);
@@ -346,9 +351,7 @@ impl Stage {
                 let printed = self
                     .finish_curl(process, Some(&answer.response))
                     .unwrap_or(printed);
-                let last = process.saturating_sub(ANSWERS_MAX);
-                self.answers.retain(|&process, _| process > last);
-                self.answers.insert(process, Arc::new(answer.response));
+                keep_answer(&mut self.answers, process, answer.response);
                 printed
             }
             Execution::Ended(outcome)
@@ -377,7 +380,7 @@ impl Stage {
         let (printed, waits, ending) = match typed {
             Launch::Runs(Execution::Ended(outcome)) => return self.end(process, &outcome),
             Launch::Runs(Execution::Process(started)) => {
-                return self.enter_container(process, *started);
+                return self.enter_container(process, node, *started);
             }
             Launch::Runs(Execution::Answered(answer, printed)) => {
                 let sent_at = answer.sent_at.filter(|&at| at > now);
@@ -427,91 +430,6 @@ impl Stage {
         self.machines.node_by_name(name)
     }
 
-    /// Ends a command whose result was already known.
-    fn end_as_known(&mut self, process: u32, ending: DeferredResult) {
-        self.terminals.remove(&process);
-        let refusal = ending.then.and_then(|then| self.end_join(then));
-        let outcome = self.outcome_of(process, refusal.unwrap_or(ending.execution));
-        self.end(process, &outcome);
-    }
-
-    /// Lets a waiting program check its condition.
-    fn poll(&mut self, process: u32) {
-        let is_seen = self.shows_output(process);
-        let Some(terminal) = self.terminals.get_mut(&process) else {
-            return;
-        };
-        if let Some(ending) = terminal.ending.clone() {
-            // An earlier call of the same command may have left its timeout in the queue.
-            if ending.at <= self.swarm.kernel.now {
-                self.end_as_known(process, ending);
-            }
-            return;
-        }
-        self.swarm.enter_home(terminal.node);
-        terminal.seen = self.swarm.kernel.store.version();
-        while let Some(wait) = terminal.waits.front_mut() {
-            let step = wait.poll(&mut self.swarm);
-            let watchers = self.watchers.entry(wait.service()).or_default();
-            watchers.insert(process);
-            let context = &mut self.swarm.kernel;
-            terminal.printed.stdout.push_str(&wait.take_printed());
-            match wait.take_errors() {
-                text if is_seen && !text.is_empty() => {
-                    let output = RecordKind::Output {
-                        process,
-                        is_error: true,
-                        text,
-                    };
-                    context.trace.record(context.now, output);
-                }
-                text => terminal.printed.stderr += &text,
-            }
-            match step {
-                WaitStep::Again(at) => {
-                    let at = at.map(|at| next_poll(terminal.started_at, at));
-                    return terminal.look_again(context, process, at, false);
-                }
-                WaitStep::At(at) => return terminal.look_again(context, process, at, false),
-                WaitStep::Answered(outcome) => {
-                    terminal.printed.append(&outcome);
-                }
-                WaitStep::Background(at) => {
-                    terminal.look_again(context, process, at, true);
-                    // Followed output is recorded as it arrives.
-                    let text = terminal.printed.stdout.get(terminal.told_bytes..);
-                    if let Some(text) = text.filter(|text| is_seen && !text.is_empty()) {
-                        let output = RecordKind::Output {
-                            process,
-                            is_error: false,
-                            text: text.to_owned(),
-                        };
-                        terminal.told_bytes = terminal.printed.stdout.len();
-                        context.trace.record(context.now, output);
-                    }
-                    return;
-                }
-                WaitStep::Done => terminal
-                    .printed
-                    .stdout
-                    .push_str(&wait.text(TERMINAL_COLUMNS)),
-                WaitStep::Failed(error) => {
-                    terminal
-                        .printed
-                        .stdout
-                        .push_str(&wait.text(TERMINAL_COLUMNS));
-                    terminal.printed.append(&CommandOutput::refused(error));
-                }
-            }
-            terminal.waits.pop_front();
-        }
-        if let Some(mut terminal) = self.terminals.remove(&process) {
-            terminal.look_again(&mut self.swarm.kernel, process, None, false);
-            terminal.printed.stdout.drain(..terminal.told_bytes);
-            self.end(process, &terminal.printed);
-        }
-    }
-
     /// Re-evaluates expectations that an event can affect without writing to the store.
     fn look_again_after(&mut self, event: &Event) {
         let store = &self.swarm.kernel.store;
@@ -543,6 +461,7 @@ impl Stage {
         self.swarm.settle();
         self.poll_pending_lines();
         self.supervise();
+        self.end_orphaned_execs();
         let (services, concerns_all) = self.swarm.kernel.changed.take_services();
         self.expectations.note_written(&services);
         self.wake_terminals(services, concerns_all);
@@ -552,6 +471,12 @@ impl Stage {
         }
         self.watch_expectations();
     }
+}
+
+fn keep_answer(answers: &mut BTreeMap<u32, Arc<Response>>, process: u32, response: Response) {
+    let last = process.saturating_sub(ANSWERS_MAX);
+    answers.retain(|&process, _| process > last);
+    answers.insert(process, Arc::new(response));
 }
 
 impl World for Stage {
@@ -597,9 +522,12 @@ impl World for Stage {
         let Some((at, event)) = self.swarm.kernel.queue.pop() else {
             return false;
         };
-        self.swarm.kernel.now = at;
+        // A copy on which an expectation runs its command may be ahead of its events.
+        self.swarm.kernel.now = self.swarm.kernel.now.max(at);
         if event.touches_containers() {
             self.swarm.traffic.note_change();
+            self.swarm.kernel.container_news.has_network_changed |=
+                !matches!(event, Event::ContainerStep | Event::PollProcess { .. });
             self.look_again_after(&event);
         }
         match event {
@@ -642,6 +570,7 @@ impl World for Stage {
         }
         match input {
             Input::Act(action) => {
+                self.swarm.kernel.container_news.has_network_changed = true;
                 self.act(&action);
                 self.after_step();
             }
@@ -649,7 +578,16 @@ impl World for Stage {
                 self.type_line(&on, &line);
                 self.after_step();
             }
+            Input::Client { on, call } => {
+                self.serve_client(&on, &call);
+                self.after_step();
+            }
+            Input::Stdin { process, input } => {
+                self.send_input(process, &input);
+                self.after_step();
+            }
             Input::Ask { on, request } => {
+                self.swarm.kernel.container_news.has_network_changed = true;
                 self.send(&on, &request);
                 self.after_step();
             }

@@ -6,23 +6,29 @@
 
 use std::sync::Arc;
 
+use super::terminals::Terminal;
 use super::{Launch, Stage};
-use crate::base::ids::TaskId;
+use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::docker::call::ParsedCall;
 use crate::docker::cli::{CommandOutput, Failure};
-use crate::docker::container_fs;
+use crate::docker::daemon::runner::{ContainerSite, advance_in};
 use crate::docker::daemon::{self, ContainerProcess, Execution, NO_NODE, Wait};
 use crate::docker::http::Response;
 use crate::node::mesh::Asker;
+use crate::run::simulation::TerminalInput;
 use crate::run::simulation::machines::Machine;
-use crate::shell::{self, Line, Printed, Process, ProcessStep, Shell};
+use crate::shell::syntax::Script;
+use crate::shell::{self, Line, Printed, Process, ProcessStep, Shell, Snag};
 use crate::state::context::{Event, RecordKind};
+
+/// The exit code of a program that ends with its container.
+const KILLED: u8 = 137;
 
 /// A running script.
 #[derive(Clone, Debug)]
 pub(super) struct RunningScript {
-    machine: Machine,
+    pub(super) machine: Machine,
     /// The command as it was typed.
     pub(super) text: Arc<str>,
     /// The shell on the machine, followed by the shells in containers that it waits for.
@@ -39,6 +45,8 @@ pub(super) struct RunningScript {
     missing_files: Vec<String>,
     /// Whether the script is being executed right now.
     is_busy: bool,
+    /// Whether its innermost shell waits for standard input.
+    awaits_input: bool,
     /// What it has printed on the terminal, and why its last program failed.
     printed: CommandOutput,
 }
@@ -47,7 +55,7 @@ pub(super) struct RunningScript {
 #[derive(Clone, Debug)]
 struct RunningShell {
     process: Process,
-    container: Option<TaskId>,
+    container: Option<ContainerSite>,
     /// The container as `docker exec` named it.
     container_name: String,
     is_interactive: bool,
@@ -91,9 +99,6 @@ impl RunningScript {
 impl Stage {
     /// Runs a command in the shell of a machine.
     pub(super) fn run_line(&mut self, process: u32, machine: Machine, line: &Line) {
-        let hostname = &self.machines.setup(machine).name;
-        let client = &mut self.swarm.kernel.client;
-        client.stand_at(hostname);
         let script = match line.script() {
             Ok(script) => Arc::clone(script),
             Err(error) => {
@@ -101,6 +106,19 @@ impl Stage {
                 return self.end(process, &refusal.as_mistake());
             }
         };
+        self.begin_script(process, machine, line.text(), script);
+        self.go_on(process);
+    }
+
+    pub(super) fn begin_script(
+        &mut self,
+        process: u32,
+        machine: Machine,
+        text: &Arc<str>,
+        script: Arc<Script>,
+    ) {
+        let client = &mut self.swarm.kernel.client;
+        client.stand_at(&self.machines.setup(machine).name);
         let shell = RunningShell {
             process: Process::new(script, client.shell().clone()).noting_files(),
             container: None,
@@ -111,7 +129,7 @@ impl Stage {
         };
         let line = RunningScript {
             machine,
-            text: Arc::clone(line.text()),
+            text: Arc::clone(text),
             shells: vec![shell],
             called: None,
             called_revision: 0,
@@ -119,14 +137,14 @@ impl Stage {
             returned: None,
             missing_files: Vec::new(),
             is_busy: false,
+            awaits_input: false,
             printed: CommandOutput::default(),
         };
         self.scripts.insert(process, line);
-        self.go_on(process);
     }
 
     /// Ends the current program of a script, or the command itself if no script was started.
-    pub(super) fn end(&mut self, process: u32, outcome: &CommandOutput) {
+    pub(in crate::run::simulation) fn end(&mut self, process: u32, outcome: &CommandOutput) {
         // The next program must see what this one has done to containers.
         self.supervise();
         match self.scripts.get_mut(&process) {
@@ -172,93 +190,115 @@ impl Stage {
 
     /// Runs a script until it has to wait or ends.
     fn go_on(&mut self, process: u32) {
-        while let Some(line) = self.scripts.get_mut(&process) {
-            let Some(shell) = line.shells.last_mut() else {
-                return;
-            };
-            line.is_busy = true;
-            match self.machines.node(line.machine) {
-                Some(node) => self.swarm.enter_home(node),
-                None => self.swarm.enter_followed(),
-            }
+        while let Some((step, container)) = self.advance_shell(process) {
             let now = self.swarm.kernel.now;
-            let hostname = &self.machines.setup(line.machine).name;
-            let before = match shell.container {
-                Some(task) => container_fs::container_files(&self.swarm, task),
-                None => {
-                    self.swarm.kernel.client.stand_at(hostname);
-                    self.swarm.kernel.client.files().clone()
-                }
-            };
-            let mut files = before.clone();
-            if let Some(outcome) = line.returned.take() {
-                let CommandOutput { stdout, stderr, .. } = &outcome;
-                let code = outcome.exit_code;
-                shell.process.resume(&mut files, stdout, stderr, code);
-                let called = line.called.take();
-                // A command that fails may have done a part of its work.
-                let had_effect = code == 0
-                    || !stdout.is_empty()
-                    || line.called_revision != self.swarm.revision();
-                let is_edit = had_effect && called.as_ref().is_some_and(|it| !it.is_read_only());
-                self.swarm.kernel.edit_count += u64::from(is_edit);
-                if code != 0
-                    && outcome.failure == Failure::Mistake
-                    && let Some(call) = &called
-                {
-                    let missing = call.missing_files(&self.swarm.kernel.client, hostname);
-                    line.missing_files.extend(missing);
-                }
-                // The failure reason of the last program becomes that of the whole command.
-                line.printed.failure = outcome.failure;
-                line.printed.error = outcome.error;
-                line.printed.hint = outcome.hint;
-            }
-            let mut step = shell.process.next(&mut files, now.0);
-            if !files.is_same(&before) {
-                self.swarm.kernel.edit_count += 1;
-                match shell.container {
-                    Some(task) => {
-                        if let Err(why) =
-                            container_fs::set_container_files(&mut self.swarm, task, &files)
-                        {
-                            step = shell.process.abort(&why);
-                        }
-                    }
-                    None => self.swarm.kernel.client.set_files(files),
-                }
-            }
-            if shell.process.is_mistaken() {
-                line.printed.failure = Failure::Mistake;
-                line.printed.error.clear();
-            }
-            let printed = shell.process.take_printed();
-            let container = shell.container;
-            if line.is_seen(line.shells.len() - 1) {
-                for (is_error, text) in printed {
-                    self.print(process, is_error, &text);
-                }
-            } else if let Some(shell) = line.shells.last_mut() {
-                shell.keep(printed);
-            }
             match step {
-                ProcessStep::Ended => self.shell_ends(process),
-                ProcessStep::Run(program) => self.run_program(process, container, program),
-                ProcessStep::Sleep(ns) => {
+                Ok(ProcessStep::Ended) => self.shell_ends(process),
+                Ok(ProcessStep::Run(program)) => self.run_program(process, container, program),
+                Ok(ProcessStep::Sleep(ns)) => {
                     self.swarm.kernel.edit_count += 1;
-                    let until = ns.map(|ns| now + ns);
-                    self.hold(process, Wait::sleep(until));
+                    self.hold(process, Wait::sleep(ns.map(|ns| now + ns)));
                 }
-                ProcessStep::Watch(ns) => self.hold(process, Wait::next_round(now + ns)),
+                Ok(ProcessStep::Watch(ns)) => self.hold(process, Wait::next_round(now + ns)),
+                Err(Snag::Input) => self.hold(process, Wait::sleep(None)),
+                Err(_) => continue,
             }
-            match self.scripts.get_mut(&process) {
-                Some(line) if line.returned.is_none() => {
-                    line.is_busy = false;
-                    return;
-                }
-                _ => {}
+            if let Some(line) = self
+                .scripts
+                .get_mut(&process)
+                .filter(|line| line.returned.is_none())
+            {
+                line.is_busy = false;
+                return;
             }
         }
+    }
+
+    /// Runs the innermost shell of a script up to its next call, pause or snag.
+    fn advance_shell(
+        &mut self,
+        process: u32,
+    ) -> Option<(Result<ProcessStep, Snag>, Option<ContainerSite>)> {
+        let line = self.scripts.get(&process)?;
+        let container = line.shells.last()?.container;
+        match container {
+            Some(site) => self.swarm.enter_home(site.node),
+            None => self.enter_at(line.machine),
+        }
+        let returned = self.take_result(process);
+        let line = self.scripts.get_mut(&process)?;
+        let shell = &mut line.shells.last_mut()?.process;
+        let step = if let Some(site) = container {
+            advance_in(&mut self.swarm, site, shell, returned.as_ref())
+        } else {
+            let context = &mut self.swarm.kernel;
+            context
+                .client
+                .stand_at(&self.machines.setup(line.machine).name);
+            let mut files = context.client.files().clone();
+            if let Some(it) = returned {
+                shell.resume(&mut files, &it.stdout, &it.stderr, it.exit_code);
+            }
+            let step = shell.advance(&mut files, context.now.0);
+            if !files.is_same(context.client.files()) {
+                context.edit_count += 1;
+                context.client.set_files(files);
+            }
+            step
+        };
+        (line.is_busy, line.awaits_input) = (true, matches!(step, Err(Snag::Input)));
+        if let Some(flaw) = step
+            .as_ref()
+            .err()
+            .and_then(|it| flaw_of(it, shell, container.is_some()))
+        {
+            self.lines
+                .note_flaw(process, flaw.with_exit_code(shell.shell().status));
+        }
+        if shell.is_mistaken() && step.is_ok() {
+            line.printed.failure = Failure::Mistake;
+            line.printed.error.clear();
+        }
+        let printed = shell.take_printed();
+        if line.is_seen(line.shells.len() - 1) {
+            for (is_error, text) in printed {
+                self.print(process, is_error, &text);
+            }
+        } else {
+            line.shells.last_mut()?.keep(printed);
+        }
+        Some((step, container))
+    }
+
+    /// Takes the result of the last program of a script, and keeps what is reported about it.
+    fn take_result(&mut self, process: u32) -> Option<CommandOutput> {
+        let line = self.scripts.get_mut(&process)?;
+        let (outcome, called) = (line.returned.take()?, line.called.take());
+        // A command that fails may have done a part of its work.
+        let had_effect = outcome.exit_code == 0
+            || !outcome.stdout.is_empty()
+            || line.called_revision != self.swarm.revision();
+        self.swarm.kernel.edit_count +=
+            u64::from(had_effect && called.as_ref().is_some_and(|it| !it.is_read_only()));
+        if let Some(call) = called.filter(|_| outcome.exit_code != 0) {
+            if outcome.failure == Failure::Mistake {
+                let hostname = &self.machines.setup(line.machine).name;
+                line.missing_files
+                    .extend(call.missing_files(&self.swarm.kernel.client, hostname));
+            }
+            // `|| true` covers for the state of the cluster, but not for a command that is wrong anywhere.
+            let is_invalid =
+                outcome.failure == Failure::NotSimulated || matches!(call, ParsedCall::Refused(_));
+            let is_error = matches!(call, ParsedCall::Docker(..)) && !outcome.error.is_empty();
+            if is_invalid || is_error && !line.shells.last()?.process.handles_failure() {
+                self.lines.note_flaw(process, outcome.clone());
+            }
+        }
+        // The failure reason of the last program becomes that of the whole command.
+        line.printed.failure = outcome.failure;
+        line.printed.error.clone_from(&outcome.error);
+        line.printed.hint.clone_from(&outcome.hint);
+        Some(outcome)
     }
 
     /// The innermost shell of a script has ended.
@@ -291,8 +331,8 @@ impl Stage {
             failure: line.printed.failure,
             ..ended.printed
         });
-        self.container_shell = ended.container.map(|task| ContainerShell {
-            task,
+        self.container_shell = ended.container.map(|site| ContainerShell {
+            task: site.id,
             name: ended.container_name,
             shell,
             is_interactive: ended.is_interactive,
@@ -306,13 +346,27 @@ impl Stage {
     }
 
     /// Runs a program for a shell.
-    fn run_program(&mut self, process: u32, container: Option<TaskId>, program: shell::Call) {
+    fn run_program(
+        &mut self,
+        process: u32,
+        container: Option<ContainerSite>,
+        mut program: shell::Call,
+    ) {
         let Some(line) = self.scripts.get(&process) else {
             return;
         };
         let (machine, text) = (line.machine, Arc::clone(&line.text));
         if let (None, None, Some(name)) = (container, program.program, program.words.first()) {
             self.lines.note_unknown_program(process, name);
+        }
+        let is_client = container.is_none() && program.program == Some(shell::Outside::Docker);
+        let engine = if is_client {
+            self.engine_for(machine, &program)
+        } else {
+            Ok(machine)
+        };
+        if engine != Ok(machine) {
+            program.shell.client_host = Some(self.machines.setup(machine).name.as_str().into());
         }
         let call = match self.step.and_then(|index| self.steps.get(index)) {
             Some(step) => step.call(program),
@@ -326,10 +380,9 @@ impl Stage {
         match call {
             // There is no engine in a container.
             ParsedCall::Docker(_, program) | ParsedCall::Program(program)
-                if container.is_some() =>
+                if let Some(ContainerSite { id, node }) = container =>
             {
-                let node = self.machines.node(machine).unwrap_or(NO_NODE);
-                let execution = daemon::ask_network(&mut self.swarm, node, container, &program);
+                let execution = daemon::ask_network(&mut self.swarm, node, Some(id), &program);
                 self.carry_on(process, node, &text, Launch::Runs(execution));
             }
             call @ ParsedCall::Program(_) => {
@@ -337,7 +390,11 @@ impl Stage {
                 let typed = self.run_at(machine, &call);
                 self.carry_on(process, node, &text, typed);
             }
-            call => self.call(process, machine, &text, &call),
+            call @ ParsedCall::Refused(_) => self.call(process, machine, &text, &call),
+            call => match engine {
+                Ok(engine) => self.call(process, engine, &text, &call),
+                Err(refusal) => self.end(process, &refusal),
+            },
         }
         if let Some(at) = self.curl_deadline(process) {
             self.swarm
@@ -383,7 +440,7 @@ impl Stage {
         };
         let asker = Asker {
             node: self.machines.node(line.machine).unwrap_or(NO_NODE),
-            container: caller.container,
+            container: caller.container.map(|site| site.id),
         };
         let context = &mut self.swarm.kernel;
         context.client.stand_in(
@@ -395,11 +452,25 @@ impl Stage {
     }
 
     /// Starts a program in a container; the script waits for it.
-    pub(super) fn enter_container(&mut self, process: u32, started: ContainerProcess) {
+    pub(super) fn enter_container(
+        &mut self,
+        process: u32,
+        node: NodeId,
+        started: ContainerProcess,
+    ) {
+        let site = ContainerSite {
+            id: started.task,
+            node,
+        };
+        if started.is_detached {
+            self.supervisor.detach(&self.swarm, site, started.process);
+            return self.end(process, &CommandOutput::default());
+        }
         if let Some(line) = self.scripts.get_mut(&process) {
+            self.execs.insert(process, site);
             line.shells.push(RunningShell {
                 process: started.process,
-                container: Some(started.task),
+                container: Some(site),
                 container_name: started.container,
                 is_interactive: started.is_interactive,
                 is_main: started.is_main,
@@ -409,6 +480,45 @@ impl Stage {
             line.returned = Some(CommandOutput::default());
             if !line.is_busy {
                 self.go_on(process);
+            }
+        }
+    }
+
+    /// Passes standard input to a program in a container.
+    pub(super) fn send_input(&mut self, process: u32, input: &TerminalInput) -> Option<()> {
+        let line = self.scripts.get_mut(&process)?;
+        let shell = &mut line.shells.last_mut()?.process;
+        match input {
+            TerminalInput::Text(text) => shell.send_input(text, false),
+            TerminalInput::End => shell.send_input("", true),
+            TerminalInput::Interrupt => shell.cancel_command(),
+        }
+        if line.awaits_input || *input == TerminalInput::Interrupt {
+            self.hang_up(process);
+            self.go_on(process);
+        }
+        Some(())
+    }
+
+    /// Kills the programs of `docker exec` whose containers have ended.
+    pub(super) fn end_orphaned_execs(&mut self) {
+        for (process, site) in std::mem::take(&mut self.execs) {
+            let shell = self
+                .scripts
+                .get_mut(&process)
+                .and_then(|line| line.shells.last_mut());
+            let Some(shell) = shell.filter(|it| it.container.is_some()) else {
+                continue;
+            };
+            if site.runs(&self.swarm) {
+                self.execs.insert(process, site);
+            } else {
+                shell.process.interrupt(KILLED);
+                let shown = self
+                    .hang_up(process)
+                    .map(Terminal::into_shown)
+                    .unwrap_or_default();
+                self.end(process, &shown.with_exit_code(KILLED));
             }
         }
     }
@@ -449,4 +559,19 @@ impl Stage {
         let now = self.swarm.kernel.now;
         self.swarm.kernel.trace.record(now, exit);
     }
+}
+
+/// The failure that a snag is, whatever the exit code of the script becomes.
+fn flaw_of(snag: &Snag, shell: &Process, is_in_container: bool) -> Option<CommandOutput> {
+    let text = match snag {
+        Snag::Unsupported(why) | Snag::Syntax(why) => why.clone(),
+        Snag::Limit(why) => (*why).to_owned(),
+        Snag::MissingFile(path) | Snag::MissingScript(path)
+            if !is_in_container && shell.is_mistaken() && !shell.handles_failure() =>
+        {
+            format!("{path}: No such file or directory")
+        }
+        _ => return None,
+    };
+    Some(CommandOutput::refused(text).as_mistake())
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Stage, TERMINAL_COLUMNS};
+use super::{Stage, TERMINAL_COLUMNS, keep_answer};
 use crate::base::collections::{BTreeSet, FlatSet, VecDeque};
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::kernel::Timer;
@@ -10,9 +10,10 @@ use crate::base::time::SimTime;
 use crate::docker::call::ParsedCall;
 use crate::docker::cli::CommandOutput;
 use crate::docker::daemon::{Execution, NO_NODE, POLL_INTERVAL_NS, Wait};
+use crate::docker::wait_step::WaitStep;
 use crate::run::simulation::machines::Machine;
 use crate::shell::INTERRUPTED;
-use crate::state::context::{Context, Event};
+use crate::state::context::{Context, Event, RecordKind};
 use crate::state::message;
 use crate::state::model::{Availability, NodeRole, Version};
 
@@ -115,6 +116,97 @@ impl Terminal {
 }
 
 impl Stage {
+    /// Ends a command whose result was already known.
+    fn end_as_known(&mut self, process: u32, ending: DeferredResult) {
+        self.terminals.remove(&process);
+        let refusal = ending.then.and_then(|then| self.end_join(then));
+        let outcome = self.outcome_of(process, refusal.unwrap_or(ending.execution));
+        self.end(process, &outcome);
+    }
+
+    /// Lets a waiting program check its condition.
+    pub(super) fn poll(&mut self, process: u32) {
+        let is_seen = self.shows_output(process);
+        let Some(terminal) = self.terminals.get_mut(&process) else {
+            return;
+        };
+        if let Some(ending) = terminal.ending.clone() {
+            // An earlier call of the same command may have left its timeout in the queue.
+            if ending.at <= self.swarm.kernel.now {
+                self.end_as_known(process, ending);
+            }
+            return;
+        }
+        self.swarm.enter_home(terminal.node);
+        terminal.seen = self.swarm.kernel.store.version();
+        while let Some(wait) = terminal.waits.front_mut() {
+            let step = wait.poll(&mut self.swarm);
+            let watchers = self.watchers.entry(wait.service()).or_default();
+            watchers.insert(process);
+            let context = &mut self.swarm.kernel;
+            terminal.printed.stdout.push_str(&wait.take_printed());
+            match wait.take_errors() {
+                text if is_seen && !text.is_empty() => {
+                    let output = RecordKind::Output {
+                        process,
+                        is_error: true,
+                        text,
+                    };
+                    context.trace.record(context.now, output);
+                }
+                text => terminal.printed.stderr += &text,
+            }
+            match step {
+                WaitStep::Again(at) => {
+                    let at = at.map(|at| next_poll(terminal.started_at, at));
+                    return terminal.look_again(context, process, at, false);
+                }
+                WaitStep::At(at) => return terminal.look_again(context, process, at, false),
+                WaitStep::Answered(outcome) => {
+                    if let Some(page) = wait
+                        .take_page()
+                        .filter(|_| !self.scripts.contains_key(&process))
+                    {
+                        keep_answer(&mut self.answers, process, page);
+                    }
+                    terminal.printed.append(&outcome);
+                }
+                WaitStep::Background(at) => {
+                    terminal.look_again(context, process, at, true);
+                    // Followed output is recorded as it arrives.
+                    let text = terminal.printed.stdout.get(terminal.told_bytes..);
+                    if let Some(text) = text.filter(|text| is_seen && !text.is_empty()) {
+                        let output = RecordKind::Output {
+                            process,
+                            is_error: false,
+                            text: text.to_owned(),
+                        };
+                        terminal.told_bytes = terminal.printed.stdout.len();
+                        context.trace.record(context.now, output);
+                    }
+                    return;
+                }
+                WaitStep::Done => terminal
+                    .printed
+                    .stdout
+                    .push_str(&wait.text(TERMINAL_COLUMNS)),
+                WaitStep::Failed(error) => {
+                    terminal
+                        .printed
+                        .stdout
+                        .push_str(&wait.text(TERMINAL_COLUMNS));
+                    terminal.printed.append(&CommandOutput::refused(error));
+                }
+            }
+            terminal.waits.pop_front();
+        }
+        if let Some(mut terminal) = self.terminals.remove(&process) {
+            terminal.look_again(&mut self.swarm.kernel, process, None, false);
+            terminal.printed.stdout.drain(..terminal.told_bytes);
+            self.end(process, &terminal.printed);
+        }
+    }
+
     /// Sends Ctrl-C to the newest running command on a node.
     pub(super) fn interrupt_at(&mut self, name: &str) {
         let node = self.node_by_name(name).unwrap_or(NO_NODE);
@@ -126,7 +218,15 @@ impl Stage {
             .pending_lines
             .iter()
             .map(|(&process, it)| (process, it.node));
-        let own = blocked.chain(pending).filter(|&(_, at)| at == node);
+        // A command may wait at the engine of another machine.
+        let typed_at = |process: u32| {
+            self.scripts
+                .get(&process)
+                .map(|it| self.machines.setup(it.machine).name == name)
+        };
+        let own = blocked
+            .chain(pending)
+            .filter(|&(process, at)| typed_at(process).unwrap_or(at == node));
         match own.map(|(process, _)| process).max() {
             Some(process) => self.interrupt(process),
             None => self.note_fault(message::fault::no_line_waits(name)),
@@ -134,7 +234,7 @@ impl Stage {
     }
 
     /// Sends Ctrl-C to a command: the current wait prints its last message, the others are dropped.
-    pub(super) fn interrupt(&mut self, process: u32) {
+    pub(in crate::run::simulation) fn interrupt(&mut self, process: u32) {
         if !self.is_waiting(process) {
             return;
         }
@@ -154,7 +254,7 @@ impl Stage {
 
     /// The program of a command stops waiting. What the engine has begun for it goes on. Returns its
     /// terminal, unless it still waited for the engine or a manager to take its call.
-    pub(super) fn hang_up(&mut self, process: u32) -> Option<Terminal> {
+    pub(in crate::run::simulation) fn hang_up(&mut self, process: u32) -> Option<Terminal> {
         self.abandon_call(process);
         let mut terminal = self.terminals.remove(&process)?;
         match terminal.ending.take().and_then(|ending| ending.then) {
@@ -164,13 +264,15 @@ impl Stage {
         Some(terminal)
     }
 
-    /// Brings standalone containers up to date, and wakes the commands that follow them.
-    pub(super) fn supervise(&mut self) {
+    /// Brings containers up to date, and wakes the commands that follow them.
+    pub(in crate::run::simulation) fn supervise(&mut self) {
         if self.supervisor.has_work(&self.swarm) {
             let plane = self.swarm.plane();
             self.supervisor
                 .advance(&mut self.swarm, &|host| self.machines.node_by_name(host));
             self.swarm.enter(plane);
+        } else {
+            self.swarm.kernel.container_news.written.clear();
         }
         if std::mem::take(&mut self.swarm.standalones_mut().has_changed) {
             let now = self.swarm.kernel.now;

@@ -184,6 +184,9 @@ pub struct Container {
     pub mounts: Vec<MountPoint>,
     pub config: ContainerConfig,
     pub network_settings: NetworkSettings,
+    /// The fields that are the same for every simulated container.
+    #[serde(flatten)]
+    pub constant: serde_json::Map<String, serde_json::Value>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]

@@ -28,6 +28,7 @@ use crate::base::time::SimTime;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::Problem;
 use crate::run::report::timeline::{TimelineBuilder, TimelineEntry};
+use crate::run::report::verdict::Verdict;
 use crate::run::report::{availability, traffic};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{End, Options, Simulation};
@@ -86,6 +87,8 @@ pub struct Comparison {
     pub ended_at_ns: Both<SimTime>,
     /// The problems of each run.
     pub problems: Both<Vec<Problem>>,
+    /// The verdict on each run.
+    pub verdicts: Both<Verdict>,
     /// The differences between the scenarios.
     pub changes: Vec<ScenarioChange>,
     /// Commands and faults before the first other difference that only one run has, or that come at
@@ -189,6 +192,7 @@ impl<'s> Comparing<'s> {
             fingerprints: ends.as_ref().map(|end| end.outcome.fingerprint),
             ended_at_ns: ends.as_ref().map(|end| end.outcome.ended_at_ns),
             problems: ends.as_ref().map(|end| end.outcome.problems.clone()),
+            verdicts: ends.as_ref().map(|end| end.outcome.verdict.clone()),
             changes: changes::between(scenarios.a, scenarios.b),
             done: found.done,
             shifted: found.shifted,

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::measure::distinct;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::stalls::StallKind;
+use crate::run::report::verdict::Assumption;
 use crate::run::simulation::End;
 
 /// The summary of a run.
@@ -27,6 +28,9 @@ pub struct Summary {
     pub(super) updates: Vec<(String, Took)>,
     pub(super) clients: Vec<(String, RequestTotals)>,
     pub(super) stuck: Vec<String>,
+    /// What it has taken for granted.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub assumed: Vec<Assumption>,
 }
 
 /// A wrong command.
@@ -86,10 +90,20 @@ impl Summary {
             let took = one.took_ns.map_or(Took::Forever, Took::Ns);
             (one.service.clone(), took)
         });
+        let aborted = outcome
+            .verdict
+            .cut_short
+            .first()
+            .filter(|_| outcome.end == End::TooManyEvents)
+            .map(|text| Mistake {
+                text: text.clone(),
+                remedy: None,
+            });
         let ended_at_ns = outcome.ended_at_ns.as_nanos();
         Self {
             seed,
-            mistakes: mistakes.collect(),
+            mistakes: mistakes.chain(aborted).collect(),
+            assumed: outcome.verdict.assumed.clone(),
             failed: outcome
                 .failed()
                 .map(|one| (one.line, one.claim.clone()))

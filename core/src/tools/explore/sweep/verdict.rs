@@ -18,7 +18,10 @@ impl Sweep {
         } else {
             ""
         };
-        let holds = |runs: &&[Summary]| runs.iter().all(|run| run.failed.is_empty());
+        let holds = |runs: &&[Summary]| {
+            runs.iter()
+                .all(|run| run.failed.is_empty() && run.mistakes.is_empty())
+        };
         let good: Vec<bool> = variants.iter().map(holds).collect();
         let described = described(&self.variations, &good);
         let values = match described.as_slice() {

@@ -15,7 +15,8 @@ use output::{Received, Transfer, timed_out};
 
 use super::{BadUrl, Fetch, Fetched, HttpClient, Url, write_file};
 use crate::base::time::{SECOND, SimTime};
-use crate::docker::cli::CommandOutput;
+use crate::docker::cli::{CommandOutput, Failure};
+use crate::docker::http::Response;
 use crate::node::mesh::Asker;
 use crate::swarm::Swarm;
 
@@ -29,6 +30,8 @@ pub(in crate::docker) struct Curl {
     options: CurlOptions,
     printed: CommandOutput,
     fetch: Option<Fetch>,
+    /// The last page, with the note about an unknown one as its text.
+    pub(in crate::docker) page: Option<Response>,
 }
 
 /// Starts a `curl` command.
@@ -47,8 +50,28 @@ pub(in crate::docker) fn start(
         options,
         printed: CommandOutput::default(),
         fetch: None,
+        page: None,
     };
     Ok(HttpClient::Curl(curl))
+}
+
+/// `curl -sS --connect-timeout 1 -m 60 URL`
+pub(in crate::docker) fn browse(asker: Asker, url: String) -> HttpClient {
+    let options = CurlOptions {
+        urls: [url].into(),
+        is_silent: true,
+        shows_errors: true,
+        connect_ns: Some(SECOND),
+        max_ns: Some(60 * SECOND),
+        ..CurlOptions::default()
+    };
+    HttpClient::Curl(Curl {
+        asker,
+        options,
+        printed: CommandOutput::default(),
+        fetch: None,
+        page: None,
+    })
 }
 
 impl Curl {
@@ -62,6 +85,8 @@ impl Curl {
                             (3, "URL using bad/illegal format or missing URL".to_owned())
                         }
                         BadUrl::Scheme(scheme) if scheme == "https" => {
+                            self.printed.failure = Failure::NotSimulated;
+                            "curl: https is not simulated yet".clone_into(&mut self.printed.error);
                             (35, "https is not simulated yet".to_owned())
                         }
                         BadUrl::Scheme(scheme) => {
@@ -107,6 +132,10 @@ impl Curl {
         let result = match fetched {
             Fetched::Page(page) => {
                 self.printed.stderr += &page.note;
+                self.page = Some(Response::plain(
+                    page.status,
+                    format!("{}{}", page.body, page.note),
+                ));
                 let has_body = self.options.method() != "HEAD";
                 Ok(Received {
                     status: page.status,

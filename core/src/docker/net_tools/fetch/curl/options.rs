@@ -19,7 +19,7 @@ pub(super) struct CurlOptions {
     /// `--unix-socket`: where to connect to, instead of the host of the URL.
     pub(super) socket: Option<String>,
     /// `--request`, or `HEAD` for `--head`.
-    method: Option<String>,
+    pub(super) method: Option<String>,
     /// `--data`
     pub(super) body: Option<String>,
     /// `--header`: names in lower case, and values.
@@ -141,7 +141,7 @@ impl CurlOptions {
             "--connect-timeout" => self.connect_ns = Some(time(value()?)?),
             option => {
                 let text = format!("curl {option} is not simulated yet");
-                return Err(CommandOutput::refused(text).with_exit_code(2));
+                return Err(CommandOutput::not_simulated(text).with_exit_code(2));
             }
         }
         Ok(())

@@ -1,0 +1,69 @@
+//! The container in which a process runs: that of a task, or a standalone one.
+
+use crate::base::ids::{NodeId, TaskId};
+use crate::base::time::SimTime;
+use crate::node::agent::{Container, ContainerOf};
+use crate::state::context::GapKind;
+use crate::state::registry::image_of;
+use crate::swarm::Swarm;
+
+/// A container and the node of its machine.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct ContainerSite {
+    pub(crate) id: TaskId,
+    pub(crate) node: NodeId,
+}
+
+impl ContainerSite {
+    pub(crate) fn get(self, swarm: &Swarm) -> Option<ContainerOf<'_>> {
+        match swarm.standalones().get(self.id) {
+            Some(it) => Some(it.view()),
+            None => swarm.agent(self.node)?.container_of(self.id),
+        }
+    }
+
+    pub(crate) fn runs(self, swarm: &Swarm) -> bool {
+        self.get(swarm)
+            .is_some_and(|of| of.container.runs_at(swarm.kernel.now))
+    }
+
+    /// When its process is past its warm-up, if that is known yet.
+    pub(super) fn warm_at(self, swarm: &Swarm) -> Option<SimTime> {
+        let of = self.get(swarm)?;
+        of.container
+            .warm_at(image_of(&swarm.kernel.settings, of.spec).map(|image| &image.serving))
+    }
+
+    /// Changes the container in a way that its agent does not see.
+    pub(super) fn edit(self, swarm: &mut Swarm, edit: impl FnOnce(&mut Container)) {
+        if swarm.standalones().get(self.id).is_some() {
+            swarm.with_standalone(self.id, |_, it| edit(&mut it.container));
+        } else {
+            swarm.with_agent(self.node, |_, agent| agent.container_mut(self.id).map(edit));
+            swarm.standalones_mut().has_changed = true;
+        }
+    }
+
+    /// Changes its end, its health or whether it serves.
+    pub(super) fn change(self, swarm: &mut Swarm, change: impl FnOnce(&mut Container)) {
+        self.edit(swarm, change);
+        swarm.traffic.note_change();
+        if swarm.standalones().get(self.id).is_none() {
+            swarm.with_agent(self.node, |context, agent| agent.notice(context, self.id));
+        }
+    }
+
+    /// Notes a gap under the name of its service, or its own.
+    pub(super) fn note(self, swarm: &mut Swarm, kind: GapKind, detail: &str) {
+        if let Some(of) = self.get(swarm) {
+            let subject = of
+                .standalone
+                .map_or(of.service_name, |it| &it.name)
+                .to_owned();
+            swarm
+                .kernel
+                .gaps
+                .note(swarm.kernel.now, kind, &subject, detail);
+        }
+    }
+}

@@ -1,0 +1,216 @@
+//! The fast path for commands that depend on nothing: they run ahead of time, and cost no events.
+//!
+//! People often test a swarm with `alpine sh -c "while true; do echo hello; sleep 3; done"`. A script that
+//! returns to an earlier state loops forever. One that uses files, the clock, the network or its input has no
+//! preview: `docker::daemon::runner` runs it step by step.
+
+use crate::base::units::Duration;
+use crate::shell::{Files, Process, ProcessStep, Reads, Shell};
+use crate::state::engine::OutputLine;
+
+/// A script that neither ends nor repeats within this many pauses has no preview.
+const SLEEPS_MAX: usize = 32;
+
+/// Everything that a command will do.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Preview {
+    pub(super) output: Vec<OutputLine>,
+    /// If it exits by itself: after how many nanoseconds, and the exit code.
+    pub(super) end: Option<(u64, u8)>,
+    pub(super) hears_sigterm: bool,
+}
+
+impl Preview {
+    /// Runs a command. None if it depends on anything, or prints anything but whole lines on standard output.
+    pub(super) fn of(words: Vec<String>, shell: Shell, hostname: &str) -> Option<Self> {
+        let mut files = Files::default();
+        files.write("/etc/hostname", format!("{hostname}\n"));
+        let (mut process, mut preview, mut age_ns) =
+            (Process::of_words(words, shell), Self::default(), 0);
+        // The state in each pause, with the age at its end and the number of lines.
+        let mut pauses: Vec<(Process, u64, usize)> = Vec::new();
+        while pauses.len() < SLEEPS_MAX {
+            let step = process.advance(&mut files, age_ns).ok()?;
+            if process.take_reads() != Reads::default() {
+                return None;
+            }
+            for (is_error, text) in process.take_printed() {
+                let lines = text.strip_suffix('\n').filter(|_| !is_error)?.split('\n');
+                preview.output.extend(lines.map(|line| OutputLine {
+                    line: line.to_owned(),
+                    after: Duration(age_ns),
+                    every: None,
+                }));
+            }
+            let pause_ns = match step {
+                ProcessStep::Ended => {
+                    return Some(Self {
+                        end: Some((age_ns, process.shell().status)),
+                        ..preview
+                    });
+                }
+                ProcessStep::Run(_) => return None,
+                ProcessStep::Sleep(ns) => ns,
+                ProcessStep::Watch(ns) => Some(ns),
+            };
+            let hears_sigterm = process.shell().hears_sigterm;
+            if std::mem::replace(&mut preview.hears_sigterm, hears_sigterm) != hears_sigterm
+                && !pauses.is_empty()
+            {
+                return None;
+            }
+            let Some(pause_ns) = pause_ns else {
+                return Some(preview);
+            };
+            age_ns = age_ns.checked_add(pause_ns)?;
+            if let Some((_, then_ns, lines)) =
+                pauses.iter().find(|(then, ..)| then.is_like(&process))
+            {
+                for line in &mut preview.output[*lines..] {
+                    line.every = Some(Duration(age_ns - then_ns));
+                }
+                return Some(preview);
+            }
+            pauses.push((process.clone(), age_ns, preview.output.len()));
+        }
+        None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fmt::Write as _;
+
+    use expect_test::{Expect, expect};
+
+    use super::*;
+
+    #[expect(clippy::needless_pass_by_value, reason = "built by `expect!`")]
+    fn check(words: &[&str], expected: Expect) {
+        let words = words.iter().map(|&word| word.to_owned()).collect();
+        let mut shell = Shell::default();
+        for (name, value) in [("WHO", "world"), ("HOSTNAME", "box")] {
+            shell.set(name, value);
+            shell.export(name);
+        }
+        let mut text = String::new();
+        match Preview::of(words, shell, "box") {
+            None => text.push_str("no preview"),
+            Some(program) => {
+                for output in &program.output {
+                    let _ = write!(text, "{} at {}", output.line, output.after);
+                    let every = output.every.map(|every| format!(" every {every}"));
+                    let _ = writeln!(text, "{}", every.unwrap_or_default());
+                }
+                match program.end {
+                    Some((age, code)) => {
+                        let _ = write!(text, "exit {code} at {}", Duration(age));
+                    }
+                    None => text.push_str("for ever"),
+                }
+                if program.hears_sigterm {
+                    text.push_str(", hears SIGTERM");
+                }
+            }
+        }
+        expected.assert_eq(&text);
+    }
+
+    #[test]
+    fn loops() {
+        check(
+            &[
+                "/bin/ash",
+                "-c",
+                "while true; do echo 'Replicated Service'; sleep 3; done",
+            ],
+            expect![[r#"
+                Replicated Service at 0s
+                Replicated Service at 3s every 3s
+                for ever"#]],
+        );
+        check(
+            &[
+                "sh",
+                "-c",
+                "echo up; while :; do sleep 0.5; echo \"hello $WHO\"; sleep 1m; done",
+            ],
+            expect![[r#"
+                up at 0s
+                hello world at 500ms every 1m0.5s
+                for ever"#]],
+        );
+        check(
+            &[
+                "sh",
+                "-c",
+                "for i in 1 2; do echo $i from ${HOSTNAME}; sleep 1; done; exit 3",
+            ],
+            expect![[r#"
+                1 from box at 0s
+                2 from box at 1s
+                exit 3 at 2s"#]],
+        );
+        check(
+            &["sh", "-c", "until false\ndo\n  sleep 2\ndone"],
+            expect!["for ever"],
+        );
+        check(
+            &["sh", "-c", "while true; do echo x; done"],
+            expect!["no preview"],
+        );
+        check(
+            &["sh", "-c", "while false; do echo x; done; echo y"],
+            expect![[r#"
+                y at 0s
+                exit 0 at 0s"#]],
+        );
+    }
+
+    #[test]
+    fn ends() {
+        check(&["sleep", "5"], expect!["exit 0 at 5s"]);
+        check(&["sleep", "infinity"], expect!["for ever"]);
+        check(&["sh", "-c", "sleep 1; exit 42"], expect!["exit 42 at 1s"]);
+        check(
+            &["sh", "-c", "false && echo no || echo yes; false"],
+            expect![[r#"
+                yes at 0s
+                exit 1 at 0s"#]],
+        );
+        check(
+            &[
+                "sh",
+                "-c",
+                "trap 'exit 0' TERM; while :; do echo $(hostname); sleep 1 & wait $!; done",
+            ],
+            expect![[r#"
+                box at 0s
+                box at 1s every 1s
+                for ever, hears SIGTERM"#]],
+        );
+        check(
+            &["sh", "-c", "trap : TERM; while :; do sleep 1; done"],
+            expect!["for ever"],
+        );
+        check(&["sh", "-c", "exec sleep 1d"], expect!["exit 0 at 24h0m0s"]);
+    }
+
+    #[test]
+    fn what_depends_on_something() {
+        for script in [
+            "curl web | grep x",
+            "date",
+            "echo /run/*",
+            "test -f /ok",
+            "echo x > /ok",
+            "sleep 5 & waitress",
+            "while true; do",
+            "echo 'x",
+            "i=0; while true; do i=$i.; sleep 1; done",
+        ] {
+            check(&["sh", "-c", script], expect!["no preview"]);
+        }
+        check(&["nginx", "-g", "daemon off;"], expect!["no preview"]);
+    }
+}

@@ -1,0 +1,65 @@
+//! What a network program has reached, so that its caller knows what the result depends on.
+
+use std::net::Ipv4Addr;
+
+use super::{Asker, DataPlane, Mesh, Owner};
+use crate::base::ids::TaskId;
+
+/// Common top-level domains, apart from those of countries.
+const DOMAINS: [&str; 10] = [
+    "app", "biz", "cloud", "com", "dev", "edu", "gov", "info", "net", "org",
+];
+
+/// The names and connections since they were last taken.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Contacts {
+    /// Whether any was outside of the program's own container.
+    pub(crate) is_remote: bool,
+    /// A host on the internet.
+    pub(crate) internet: Option<String>,
+    /// A port of its own container.
+    pub(crate) own_port: Option<u32>,
+    /// The container that has accepted a connection.
+    pub(crate) server: Option<TaskId>,
+    /// Whether nothing is known about the page that it has answered with.
+    pub(crate) is_page_unknown: bool,
+}
+
+impl Mesh {
+    pub(crate) fn take_contacts(&mut self) -> Contacts {
+        std::mem::take(&mut self.contacts)
+    }
+}
+
+impl DataPlane<'_> {
+    /// Notes that a host was looked up, with what was found.
+    pub(crate) fn note_host(&mut self, asker: Asker, host: &str, found: Option<(Ipv4Addr, Owner)>) {
+        let is_public = match found {
+            Some((address, owner)) => {
+                owner == Owner::Elsewhere && !address.is_private() && !address.is_documentation()
+            }
+            None => host
+                .trim_end_matches('.')
+                .rsplit_once('.')
+                .is_some_and(|(name, domain)| {
+                    let is_network = self
+                        .cluster
+                        .context
+                        .store
+                        .networks()
+                        .any(|it| it.name() == domain);
+                    (domain.len() == 2 && domain.bytes().all(|it| it.is_ascii_alphabetic())
+                        || DOMAINS.contains(&domain))
+                        && name != "tasks"
+                        && !is_network
+                }),
+        };
+        let contacts = &mut self.mesh.contacts;
+        contacts.is_remote |= found.is_none_or(|(address, owner)| {
+            Some(owner) != asker.container.map(Owner::Task) || !address.is_loopback()
+        });
+        if is_public && !self.cluster.is_isolated(asker) {
+            contacts.internet = Some(host.to_owned());
+        }
+    }
+}

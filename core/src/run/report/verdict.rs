@@ -1,0 +1,340 @@
+//! The one result from which every command and API takes its verdict.
+
+use serde::{Deserialize, Serialize};
+
+use super::document::{Document, DocumentPart, ListItem, Rating, TestCase};
+use super::problems::{self, Problem};
+use crate::base::collections::FlatSet;
+use crate::docker::cli::Failure;
+use crate::node::agent::is_well_known;
+use crate::run::simulation::Simulation;
+use crate::state::context::GapKind;
+use crate::state::registry::image_of;
+
+/// The text of an assumption names this many subjects.
+const SUBJECTS_SHOWN: usize = 4;
+
+/// Whether a result is good, and what that rests on.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Verdict {
+    /// Whether the exit code is 0. Assumptions do not change it.
+    pub passes: bool,
+    /// What has failed.
+    pub failed: Vec<String>,
+    /// What was asked for and is not simulated. Any of it fails the verdict.
+    pub not_simulated: Vec<String>,
+    /// What a limit has kept the simulation from finding out.
+    pub cut_short: Vec<String>,
+    /// What the simulation has taken for granted, one entry for each kind.
+    pub assumed: Vec<Assumption>,
+    /// The failed commands that were to build the cluster.
+    #[serde(skip)]
+    setup: Vec<String>,
+}
+
+/// Something that the simulation has taken for granted.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Assumption {
+    /// A stable name for what is assumed, such as `health-check`.
+    pub kind: String,
+    /// What is assumed.
+    pub what: String,
+    /// The services, images or other things of which it is assumed.
+    pub subjects: Vec<String>,
+    /// The option or key that replaces it by a fact.
+    pub remedy: String,
+}
+
+impl std::fmt::Display for Assumption {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let (shown, more) = self
+            .subjects
+            .split_at(self.subjects.len().min(SUBJECTS_SHOWN));
+        write!(
+            f,
+            "{}{}{}",
+            self.what,
+            if shown.is_empty() { "" } else { ": " },
+            shown.join(", ")
+        )?;
+        if more.is_empty() {
+            Ok(())
+        } else {
+            write!(f, " and {} more", more.len())
+        }
+    }
+}
+
+/// The kind of an assumption, what it says, and its remedy.
+pub(crate) type AssumptionText = [&'static str; 3];
+
+pub(crate) const IMAGE: AssumptionText = [
+    "image",
+    "these images start within a second and keep running",
+    "`images.NAME` with `size`, `warm_up` or `exits`",
+];
+
+fn text_of(kind: GapKind) -> Option<AssumptionText> {
+    Some(match kind {
+        GapKind::NotSimulated | GapKind::Limit => return None,
+        GapKind::Server => [
+            "server",
+            "commands that cannot run here start a server that keeps running",
+            "`images.NAME.port` for a server, `images.NAME.exits` for a program that ends",
+        ],
+        GapKind::HealthCheck => [
+            "health-check",
+            "health checks that cannot run here pass after the warm-up",
+            "`images.NAME.health`",
+        ],
+        GapKind::Absent => [
+            "absent",
+            "images and hosts lack these files and variables",
+            "mount them as configs, or put a host's files into `files`",
+        ],
+        GapKind::Port => [
+            "port",
+            "the ports that processes listen on",
+            "`images.NAME.port`",
+        ],
+        GapKind::Answer => [
+            "answer",
+            "servers give these clients an empty or default page",
+            "`images.NAME.answer`",
+        ],
+        GapKind::Internet => [
+            "internet",
+            "`ping` finds its host on the internet and keeps running",
+            "`images.NAME.exits` if nodes have no access",
+        ],
+        GapKind::Program => [
+            "program",
+            "images have programs that their official builds lack",
+            "use an image that has them",
+        ],
+        GapKind::Template => [
+            "template",
+            "templates that are not understood are valid, and stay unexpanded",
+            "use only fields, `if`, `range`, `env`, `secret` and `config`",
+        ],
+    })
+}
+
+impl Verdict {
+    /// The verdict on a simulation with these failures.
+    pub(crate) fn of<'p>(
+        simulation: &Simulation,
+        failures: impl IntoIterator<Item = &'p Problem>,
+    ) -> Self {
+        let mut verdict = Self {
+            passes: true,
+            failed: Vec::new(),
+            not_simulated: Vec::new(),
+            cut_short: Vec::new(),
+            assumed: Vec::new(),
+            setup: Vec::new(),
+        };
+        verdict.add_problems(failures);
+        let context = &simulation.swarm().kernel;
+        let specs = context.store.services().map(|service| &service.spec.task);
+        let unknown = specs.filter(|spec| {
+            spec.container.command.is_empty()
+                && spec.container.args.is_empty()
+                && !is_well_known(spec)
+                && image_of(&context.settings, spec).is_none()
+        });
+        verdict.assume(IMAGE, unknown.map(|spec| spec.container.image.clone()));
+        for (kind, subject, _, details) in context.gaps.iter() {
+            if let Some(text) = text_of(kind) {
+                verdict.assume(text, [format!("{subject} ({})", details.join(", "))]);
+            }
+        }
+        verdict
+    }
+
+    /// The verdict on a rehearsal that has led from `cluster` to `end`. Any command that has failed while the
+    /// cluster was built fails it: the answer would be about another cluster.
+    pub(crate) fn of_rehearsal(cluster: &Simulation, end: &Simulation) -> Self {
+        let setup = problems::of_commands(cluster);
+        let mut verdict = Self::of(end, setup.iter().chain(&problems::of_containers(end)));
+        verdict.setup = setup.iter().map(ToString::to_string).collect();
+        verdict
+    }
+
+    /// The same limits and assumptions, for a question that judges failures in its own way.
+    pub(crate) fn without_failures(&self) -> Self {
+        let is_aborted = !self.passes && self.failed.is_empty() && self.not_simulated.is_empty();
+        Self {
+            passes: !is_aborted,
+            failed: Vec::new(),
+            not_simulated: Vec::new(),
+            ..self.clone()
+        }
+    }
+
+    /// Fails it for these problems.
+    pub(crate) fn add_problems<'p>(&mut self, problems: impl IntoIterator<Item = &'p Problem>) {
+        let mut known: FlatSet<String> = self
+            .failed
+            .iter()
+            .chain(&self.not_simulated)
+            .cloned()
+            .collect();
+        for problem in problems {
+            let list = match problem {
+                Problem::Line(line) if line.failure == Some(Failure::NotSimulated) => {
+                    &mut self.not_simulated
+                }
+                _ => &mut self.failed,
+            };
+            list.extend(Some(problem.to_string()).filter(|text| known.insert(text.clone())));
+            self.passes = false;
+        }
+    }
+
+    /// Fails it for these reasons.
+    pub(crate) fn fail(&mut self, reasons: impl IntoIterator<Item = String>) {
+        self.failed.extend(reasons);
+        self.passes &= self.failed.is_empty();
+    }
+
+    /// Fails it because a limit has kept the question itself from being answered.
+    pub(crate) fn abort(&mut self, why: String) {
+        self.cut_short.push(why);
+        self.passes = false;
+    }
+
+    /// Adds an assumption about some subjects, if there are any.
+    pub(crate) fn assume(
+        &mut self,
+        [kind, what, remedy]: AssumptionText,
+        subjects: impl IntoIterator<Item = String>,
+    ) {
+        let subjects: FlatSet<String> = subjects.into_iter().collect();
+        match self.assumed.iter_mut().find(|it| it.kind == kind) {
+            Some(known) => known.subjects.extend(subjects),
+            None if subjects.is_empty() => {}
+            None => self.assumed.push(Assumption {
+                kind: kind.to_owned(),
+                what: what.to_owned(),
+                subjects: subjects.into_iter().collect(),
+                remedy: remedy.to_owned(),
+            }),
+        }
+    }
+
+    /// Puts the verdict into a document that lists the problems of its run.
+    pub(crate) fn sign(&self, mut document: Document) -> Document {
+        let limit = if self.passes {
+            Rating::Warning
+        } else {
+            Rating::Bad
+        };
+        add_section(
+            &mut document,
+            "Not known",
+            if self.failed.is_empty() {
+                limit
+            } else {
+                Rating::Warning
+            },
+            &self.cut_short,
+        );
+        if !self.assumed.is_empty() {
+            let items = self
+                .assumed
+                .iter()
+                .map(|it| ListItem::new(it.to_string()).with([format!("→ {}", it.remedy)]));
+            document.parts.extend([
+                DocumentPart::Heading("Assumed".to_owned()),
+                DocumentPart::List(items.collect()),
+            ]);
+            let lines: Vec<String> = self
+                .assumed
+                .iter()
+                .map(|it| format!("{it} → {}", it.remedy))
+                .collect();
+            document
+                .cases
+                .push(case("Assumed", Rating::Warning, &lines));
+        }
+        if !self.passes || !self.cut_short.is_empty() {
+            document.verdict = document.verdict.max(limit);
+        }
+        // A test report has only the cases.
+        if !self.passes && document.cases.iter().all(|it| it.verdict != Rating::Bad) {
+            document.cases.push(case(
+                "Verdict",
+                Rating::Bad,
+                &[&self.failed[..], &self.not_simulated].concat(),
+            ));
+        }
+        document
+    }
+
+    /// The same for a rehearsal, whose document has only the answer to its question.
+    pub(crate) fn sign_rehearsal(&self, mut document: Document) -> Document {
+        let others: Vec<String> = self
+            .not_simulated
+            .iter()
+            .filter(|it| !self.setup.contains(it))
+            .cloned()
+            .collect();
+        for (heading, lines, why) in [
+            (
+                "Not simulated",
+                &others,
+                "a container's command is not simulated",
+            ),
+            (
+                "The set-up failed",
+                &self.setup,
+                "the cluster could not be set up as its scenario says",
+            ),
+        ] {
+            if !lines.is_empty() {
+                add_section(&mut document, heading, Rating::Bad, lines);
+                document.headline = format!("No verdict: {why}.");
+            }
+        }
+        self.sign(document)
+    }
+}
+
+fn add_section(document: &mut Document, heading: &str, rating: Rating, lines: &[String]) {
+    if !lines.is_empty() {
+        let items = lines.iter().map(|line| ListItem::judged(rating, line));
+        document.parts.extend([
+            DocumentPart::Heading(heading.to_owned()),
+            DocumentPart::List(items.collect()),
+        ]);
+        document.cases.push(case(heading, rating, lines));
+    }
+}
+
+fn case(name: &str, verdict: Rating, lines: &[String]) -> TestCase {
+    TestCase {
+        name: name.to_owned(),
+        verdict,
+        text: lines.join("\n"),
+        place: None,
+    }
+}
+
+impl Assumption {
+    /// Adds it to the assumptions of other runs, which keep one entry for each kind.
+    pub fn merge_into(self, all: &mut Vec<Self>) {
+        let Some(known) = all.iter_mut().find(|it| it.kind == self.kind) else {
+            return all.push(self);
+        };
+        for subject in self.subjects {
+            if !known.subjects.contains(&subject) {
+                known.subjects.push(subject);
+            }
+        }
+    }
+}

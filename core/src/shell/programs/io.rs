@@ -1,0 +1,246 @@
+//! What a program of the shell works with: its options, its streams and the files.
+
+use std::cell::RefCell;
+use std::fmt::Write as _;
+use std::sync::Arc;
+
+use super::ShellEffect;
+use crate::shell::process::note;
+use crate::shell::{Files, Shell, Snag, absolute};
+
+/// The environment of a program, and its results.
+pub(in crate::shell) struct Io<'p> {
+    pub(in crate::shell) name: &'p str,
+    pub(in crate::shell) arguments: &'p [String],
+    /// Its standard input, and how many bytes have been read.
+    pub(in crate::shell) input: Option<&'p mut (Arc<str>, usize)>,
+    /// Whether more input can arrive; none unless it is that of the process, which arrives while it runs.
+    pub(in crate::shell) is_input_open: Option<bool>,
+    pub(in crate::shell) input_use: InputUse,
+    /// The paths that it has used.
+    pub(in crate::shell) paths: RefCell<Vec<String>>,
+    pub(in crate::shell) snag: Option<Snag>,
+    pub(in crate::shell) shell: &'p mut Shell,
+    pub(in crate::shell) files: &'p mut Files,
+    pub(in crate::shell) out: String,
+    pub(in crate::shell) error: String,
+    pub(in crate::shell) now_ns: u64,
+    /// Whether it fails because of its arguments.
+    pub(in crate::shell) is_mistaken: bool,
+    pub(in crate::shell) read_files: &'p mut Option<Vec<String>>,
+    /// What the shell does after it.
+    pub(in crate::shell) next: Option<ShellEffect>,
+}
+
+/// How much of its standard input a program has needed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::shell) enum InputUse {
+    /// No more than there is.
+    Enough,
+    /// All of it, and it has ended.
+    ToEnd,
+    /// More than has arrived, so its results do not count.
+    Starved,
+    /// It has passed on what has arrived, and waits for more.
+    Streams,
+}
+
+/// Parsed options with their values, and the operands.
+#[derive(Default)]
+pub(super) struct ParsedOptions {
+    set: Vec<(char, String)>,
+    pub(super) operands: Vec<String>,
+}
+
+impl ParsedOptions {
+    pub(super) fn has(&self, letter: char) -> bool {
+        self.set.iter().any(|(own, _)| *own == letter)
+    }
+
+    pub(super) fn value(&self, letter: char) -> Option<&str> {
+        let mut set = self.set.iter().rev();
+        set.find_map(|(own, value)| (*own == letter).then_some(value.as_str()))
+    }
+
+    pub(super) fn values(&self, letter: char) -> impl Iterator<Item = &str> {
+        let set = self.set.iter().filter(move |(own, _)| *own == letter);
+        set.map(|(_, value)| value.as_str())
+    }
+}
+
+impl Io<'_> {
+    /// Parses options as getopt does: `letters` lists the known ones, and a colon after a letter means that
+    /// it takes a value. Unknown options are errors.
+    pub(super) fn options(&mut self, letters: &str) -> Result<ParsedOptions, u8> {
+        let mut options = ParsedOptions::default();
+        let mut arguments = self.arguments.iter();
+        while let Some(argument) = arguments.next() {
+            if argument == "--" {
+                options.operands.extend(arguments.cloned());
+                break;
+            }
+            let Some(own) = argument.strip_prefix('-').filter(|own| !own.is_empty()) else {
+                options.operands.push(argument.clone());
+                continue;
+            };
+            // `head -5`
+            if letters.starts_with("n:") && own.bytes().all(|byte| byte.is_ascii_digit()) {
+                options.set.push(('n', own.to_owned()));
+                continue;
+            }
+            let mut rest = own.chars();
+            while let Some(letter) = rest.next() {
+                let at = letters.find(letter).filter(|_| letter != ':');
+                let Some(at) = at else {
+                    let text = format!("-{letter} is not simulated");
+                    return Err(self.refuse(if own.starts_with('-') {
+                        format!("{argument} is not simulated")
+                    } else {
+                        text
+                    }));
+                };
+                let mut value = String::new();
+                if letters[at + 1..].starts_with(':') {
+                    value = match rest.as_str() {
+                        "" => match arguments.next() {
+                            Some(value) => value.clone(),
+                            None => {
+                                return Err(self.refuse(format!("-{letter} requires a value")));
+                            }
+                        },
+                        rest => rest.to_owned(),
+                    };
+                    rest = "".chars();
+                }
+                options.set.push((letter, value));
+            }
+        }
+        Ok(options)
+    }
+
+    /// Reports arguments that the real program may understand.
+    pub(super) fn refuse(&mut self, why: impl AsRef<str>) -> u8 {
+        self.snag = Some(Snag::Unsupported(format!(
+            "{}: {}",
+            self.name,
+            why.as_ref()
+        )));
+        self.reject(why)
+    }
+
+    /// Reports arguments that the real program refuses too.
+    pub(super) fn reject(&mut self, why: impl AsRef<str>) -> u8 {
+        self.complain(why);
+        self.is_mistaken = true;
+        2
+    }
+
+    /// Reports an error.
+    pub(super) fn complain(&mut self, why: impl AsRef<str>) -> u8 {
+        let _ = writeln!(self.error, "{}: {}", self.name, why.as_ref());
+        1
+    }
+
+    pub(super) fn path(&self, name: &str) -> String {
+        let path = absolute(&self.shell.directory, name);
+        if path != "/dev/null" {
+            self.paths.borrow_mut().push(path.clone());
+        }
+        path
+    }
+
+    /// The first path that it has used and that does not exist.
+    pub(in crate::shell) fn missing_path(&self) -> Option<String> {
+        self.paths
+            .borrow()
+            .iter()
+            .find(|path| !self.files.exists(path))
+            .cloned()
+    }
+
+    /// Reads a file that is to be run.
+    pub(super) fn read_script(&mut self, name: &str) -> Option<Arc<str>> {
+        let text = self.read_file(name);
+        self.snag = self.missing_path().map(Snag::MissingScript);
+        text
+    }
+
+    /// The rest of the input.
+    pub(super) fn read_input(&mut self) -> String {
+        if self.is_input_open == Some(true) {
+            self.input_use = InputUse::Starved;
+            return String::new();
+        }
+        self.stream_input()
+    }
+
+    /// The input that has arrived. The program runs again when there is more.
+    pub(super) fn stream_input(&mut self) -> String {
+        self.input_use = if self.is_input_open == Some(true) {
+            InputUse::Streams
+        } else {
+            InputUse::ToEnd
+        };
+        let Some((text, from)) = self.input.as_deref_mut() else {
+            return String::new();
+        };
+        let rest = text[*from..].to_owned();
+        *from = text.len();
+        rest
+    }
+
+    /// The next line of the input, with its end.
+    pub(super) fn read_line(&mut self) -> Option<String> {
+        let (text, from) = self.input.as_deref_mut()?;
+        if self.is_input_open == Some(true) && !text[*from..].contains('\n') {
+            self.input_use = InputUse::Starved;
+            return None;
+        }
+        let line = text[*from..].split_inclusive('\n').next()?.to_owned();
+        *from += line.len();
+        Some(line)
+    }
+
+    /// Reads a file; `-` is the input. Reports an error if there is none.
+    pub(super) fn read_file(&mut self, name: &str) -> Option<Arc<str>> {
+        if matches!(name, "-" | "/dev/stdin") {
+            return Some(self.read_input().into());
+        }
+        let path = self.path(name);
+        if path == "/dev/null" {
+            return Some("".into());
+        }
+        note(self.read_files, name);
+        if let Some(content) = self.files.read(&path) {
+            return Some(Arc::clone(content));
+        }
+        let why = if self.files.is_directory(&path) {
+            "Is a directory"
+        } else {
+            "No such file or directory"
+        };
+        self.complain(format!("{name}: {why}"));
+        self.is_mistaken = true;
+        None
+    }
+
+    /// Reads the files of the operands, or the input without operands. The exit code is 1 if a file is
+    /// missing.
+    pub(super) fn read_files(&mut self, names: &[String]) -> (Vec<(String, Arc<str>)>, u8) {
+        if names.is_empty() {
+            return (vec![("-".to_owned(), self.read_input().into())], 0);
+        }
+        let mut texts = Vec::new();
+        for name in names {
+            texts.extend(self.read_file(name).map(|text| (name.clone(), text)));
+        }
+        let code = u8::from(texts.len() < names.len());
+        (texts, code)
+    }
+
+    /// The same, joined to one text.
+    pub(super) fn read_joined(&mut self, names: &[String]) -> (String, u8) {
+        let (texts, code) = self.read_files(names);
+        (texts.iter().map(|(_, text)| &**text).collect(), code)
+    }
+}

@@ -1,0 +1,71 @@
+//! What a run has assumed or could not simulate, noted where it happens and reported with the verdict.
+
+use std::sync::Arc;
+
+use crate::base::collections::FlatMap;
+use crate::base::time::SimTime;
+
+/// Further details of one kind and subject become `...`: a loop can make up any number of them.
+const DETAILS_MAX: usize = 3;
+
+/// Where the simulation has to do without knowledge.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum GapKind {
+    /// A command needs something that is not simulated, and has failed for that reason.
+    NotSimulated,
+    /// A limit has ended a command.
+    Limit,
+    /// A program of the image is taken for a server that keeps running.
+    Server,
+    /// A health check is taken to pass once the image is warm.
+    HealthCheck,
+    /// The image is taken to lack a file or a variable.
+    Absent,
+    /// A process is taken to listen on a port, or not to.
+    Port,
+    /// A server is taken to answer with an empty page.
+    Answer,
+    /// A host on the internet is taken to answer pings.
+    Internet,
+    /// An image is taken to have a program that its official build lacks.
+    Program,
+    /// A template that is not understood is taken to be valid, and stays as it is.
+    Template,
+}
+
+/// The gaps of a run.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Gaps(Arc<FlatMap<(GapKind, String), GapDetails>>);
+
+/// When a gap was first met, and what is missing.
+type GapDetails = (SimTime, Vec<String>);
+
+impl Gaps {
+    /// Notes a gap of a service or a container.
+    pub(crate) fn note(&mut self, now: SimTime, kind: GapKind, subject: &str, detail: &str) {
+        let key = (kind, subject.to_owned());
+        let is_known = |(_, known): &GapDetails| {
+            known.len() > DETAILS_MAX || known.iter().any(|it| it == detail)
+        };
+        if !self.0.get(&key).is_some_and(is_known) {
+            let (_, details) = Arc::make_mut(&mut self.0)
+                .entry(key)
+                .or_insert((now, Vec::new()));
+            details.push(
+                if details.len() < DETAILS_MAX {
+                    detail
+                } else {
+                    "..."
+                }
+                .to_owned(),
+            );
+        }
+    }
+
+    /// Each kind and subject, in this order, with the time of the first note and the details.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (GapKind, &str, SimTime, &[String])> {
+        self.0
+            .iter()
+            .map(|((kind, subject), (at, details))| (*kind, subject.as_str(), *at, &details[..]))
+    }
+}
