@@ -81,7 +81,7 @@ def test_known_keys_are_kept(served: Served) -> None:
 def test_known_keys_without_a_model_are_refused(served: Served) -> None:
     client = served.client()
     pool = types.IPAMPool("10.9.0.0/24", aux_addresses={"router": "10.9.0.5"})
-    with pytest.raises(errors.APIError, match="501.*auxiliary addresses"):
+    with pytest.raises(errors.APIError, match="501.*AuxiliaryAddresses"):
         client.networks.create("back", ipam=types.IPAMConfig(pool_configs=[pool]))
     with pytest.raises(errors.APIError, match="501.*generic resource"):
         client.services.create("nginx", resources=types.Resources(generic_resources={"gpu": "one"}))
