@@ -134,6 +134,17 @@ pub(crate) fn has_input(spec: &TaskSpec) -> bool {
     spec.container.runtime.tty || spec.container.runtime.open_stdin
 }
 
+/// Whether a word names bash in an image that has only BusyBox's shell.
+fn is_absent_bash(settings: &Settings, spec: &TaskSpec, word: &str) -> bool {
+    word.rsplit('/').next() == Some("bash")
+        && is_base_image(settings, spec)
+        && !may_be_mounted(spec, word)
+        && matches!(
+            well_known(spec.container.origin()),
+            Some((_, ["sh" | "/bin/sh"]))
+        )
+}
+
 /// The error of the runtime if the first program of a container does not exist.
 pub(crate) fn check_program(settings: &Settings, spec: &TaskSpec) -> Result<(), String> {
     let Some(words) = script_of(settings, spec) else {
@@ -141,8 +152,9 @@ pub(crate) fn check_program(settings: &Settings, spec: &TaskSpec) -> Result<(), 
     };
     let word = &words[0];
     // With `--init`, the runtime starts another program, which then reports the mistake.
-    if shell::find(word).is_some()
-        || ForeignProgram::of(settings, spec, word) != ForeignProgram::Missing
+    let is_there = shell::find(word).is_some()
+        || ForeignProgram::of(settings, spec, word) != ForeignProgram::Missing;
+    if is_there && !is_absent_bash(settings, spec, word)
         || spec.container.runtime.init == Some(true)
     {
         return Ok(());
