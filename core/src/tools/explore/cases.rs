@@ -5,10 +5,22 @@ use super::fault::{Mishap, Target, TimedFault};
 use super::undisturbed;
 use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
 use crate::base::rng::Stream;
+use crate::base::time::MINUTE;
 use crate::run::scenario::{Action, Scenario};
 
 /// After this many draws in a row without a new combination, all count as found.
 const MISS_COUNT_MAX: usize = 200_000;
+
+/// The time from the repair of a fault to the next one.
+const PAUSE_NS: u64 = MINUTE;
+
+/// Which cases a check has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum CaseList {
+    Current,
+    /// Those of version 0.1.0, to finish its files: none for late periods, and none after a repair.
+    FirstVersion,
+}
 
 /// All single faults in order of time.
 pub(super) fn singles(
@@ -77,7 +89,12 @@ fn zones(scenario: &Scenario) -> Vec<(String, Vec<&str>)> {
 
 /// The runs without faults, then every single fault with every seed, or a random sample if there are too
 /// many, then random combinations.
-pub(super) fn cases(singles: &[TimedFault], seeds: &[u64], search: &Search) -> Vec<Case> {
+pub(super) fn cases(
+    singles: &[TimedFault],
+    seeds: &[u64],
+    search: &Search,
+    list: CaseList,
+) -> Vec<Case> {
     let mut lots = Stream::new(seeds.first().copied().unwrap_or_default(), "explore");
     let case = |seed, faults| Case { seed, faults };
     let mut cases: Vec<Case> = seeds.iter().map(|&seed| case(seed, Vec::new())).collect();
@@ -104,6 +121,14 @@ pub(super) fn cases(singles: &[TimedFault], seeds: &[u64], search: &Search) -> V
         cases.order();
         return cases;
     }
+    if search.fault_count_max > 1 && list == CaseList::Current {
+        cases.extend(in_a_row(
+            singles,
+            seeds,
+            (search.run_count_max - cases.len()) / search.fault_count_max,
+            &mut lots,
+        ));
+    }
     let mut by_subject: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
     for (index, fault) in singles.iter().enumerate() {
         by_subject
@@ -128,6 +153,45 @@ pub(super) fn cases(singles: &[TimedFault], seeds: &[u64], search: &Search) -> V
         cases.extend(known);
     }
     cases
+}
+
+/// Pairs of which the second fault follows the repair of the first: all, or a sample of `most`.
+fn in_a_row(singles: &[TimedFault], seeds: &[u64], most: usize, lots: &mut Stream) -> Vec<Case> {
+    let last = &singles
+        [singles.partition_point(|it| singles.last().is_some_and(|last| it.at_ns < last.at_ns))..];
+    let count = (last.len() as u64)
+        .saturating_pow(2)
+        .saturating_mul(seeds.len() as u64);
+    // Floyd's sample without repetitions.
+    let mut numbers = BTreeSet::new();
+    for bound in count.saturating_sub(most as u64)..count {
+        if !numbers.insert(lots.below(bound + 1)) {
+            numbers.insert(bound);
+        }
+    }
+    let pairs = numbers.into_iter().map(|mut number| {
+        let mut digit = |base: usize| {
+            let digit = number % base as u64;
+            number /= base as u64;
+            usize::try_from(digit).unwrap_or(0)
+        };
+        let (second, first, seed) = (
+            &last[digit(last.len())],
+            &last[digit(last.len())],
+            seeds[digit(seeds.len())],
+        );
+        let at_ns = first.until_ns + PAUSE_NS;
+        let second = TimedFault {
+            at_ns,
+            until_ns: at_ns + second.until_ns.since(second.at_ns),
+            mishap: second.mishap.clone(),
+        };
+        Case {
+            seed,
+            faults: vec![first.clone(), second],
+        }
+    });
+    pairs.collect()
 }
 
 /// Orders seeds with faults so that each fault comes once before any comes again. Zones are few and

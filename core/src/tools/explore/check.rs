@@ -6,7 +6,7 @@
 
 use serde::Serialize;
 
-use super::cases::{cases, singles};
+use super::cases::{CaseList, cases, singles};
 use super::fault::{Kind, TimedFault};
 use super::findings::Findings;
 use super::requirement::{Cost, Judged, Requirement, requirements};
@@ -80,6 +80,8 @@ pub struct Check {
     /// The number of possible runs with one fault; the cases may be a sample of them.
     pub(super) single_count: usize,
     pub(super) lasting_ns: u64,
+    /// Whether failures were asked for.
+    has_faults: bool,
     /// The verdict on the run without faults.
     pub(super) calm: Verdict,
 }
@@ -110,9 +112,30 @@ impl Check {
         options: Options,
         search: &Search,
     ) -> Result<Self, Diagnostics> {
-        let run = undisturbed::Undisturbed::play(scenario, options, search.moment_count_max)?;
-        let last = run.moments.last().map(|moment| moment.at);
-        let longest = last.map(|last| last + search.lasting_ns + RECOVERY_NS);
+        Self::with_cases(scenario, options, search, CaseList::Current)
+    }
+
+    pub(super) fn with_cases(
+        scenario: &Scenario,
+        options: Options,
+        search: &Search,
+        list: CaseList,
+    ) -> Result<Self, Diagnostics> {
+        let is_current = list == CaseList::Current;
+        let periods = if is_current {
+            &scenario.expectations[..]
+        } else {
+            &[]
+        };
+        let run =
+            undisturbed::Undisturbed::play(scenario, options, search.moment_count_max, periods)?;
+        let rounds = search.fault_count_max.clamp(1, 2) as u64;
+        let longest = run.settled_at.map(|last| {
+            last + search
+                .lasting_ns
+                .saturating_add(RECOVERY_NS)
+                .saturating_mul(rounds)
+        });
         let promises = requirements(scenario, &run, longest, options, search.only_expected)?;
         let problems = problems(&run, search.only_expected);
         let mut scenario = scenario.clone();
@@ -133,7 +156,8 @@ impl Check {
             },
         };
         Ok(Self {
-            cases: cases(&singles, &seeds, search),
+            cases: cases(&singles, &seeds, search, list),
+            has_faults: search.fault_count_max > 0,
             scenario,
             options,
             promises,
@@ -153,6 +177,14 @@ impl Check {
     #[must_use]
     pub fn assumed(&self) -> &[Assumption] {
         &self.calm.assumed
+    }
+
+    /// The requirements for which no case has a failure while they apply.
+    pub fn untested(&self) -> impl Iterator<Item = &Requirement> {
+        self.promises
+            .iter()
+            .filter(|it| self.has_faults && !self.cases.iter().any(|case| it.is_tested_by(case)))
+            .map(|it| &it.promise)
     }
 
     /// The cases.
@@ -367,7 +399,7 @@ impl CheckPlayer {
 
 /// The problems without any fault. Expectations for the end are requirements, so a case without faults
 /// reports them.
-fn problems(run: &undisturbed::Undisturbed, only_expected: bool) -> Vec<Problem> {
+pub(super) fn problems(run: &undisturbed::Undisturbed, only_expected: bool) -> Vec<Problem> {
     let problems = run.outcome.problems.iter();
     let problems = problems.filter(|problem| match problem {
         Problem::Line(_) | Problem::Fault(_) => true,

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::batch::{Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line};
+use super::cases::CaseList;
 use super::check::{Case, Check, CheckPlayer, Search, Violations};
 use super::findings::Findings;
 use super::requirement::{Cost, Requirement};
@@ -58,7 +59,23 @@ impl CheckBatch {
         scenario: &Scenario,
         search: &Search,
     ) -> Result<Self, Diagnostics> {
-        let check = Check::new(scenario, input.options, search)?;
+        Self::continuing(input, scenario, search, "")
+    }
+
+    /// The same for a batch that begins with this record. An earlier version had other runs.
+    pub fn continuing(
+        input: &BatchInput,
+        scenario: &Scenario,
+        search: &Search,
+        first_record: &str,
+    ) -> Result<Self, Diagnostics> {
+        let is_old = from_line::<Value>(first_record).is_ok_and(|it| it.get("job").is_none());
+        let list = if is_old {
+            CaseList::FirstVersion
+        } else {
+            CaseList::Current
+        };
+        let check = Check::with_cases(scenario, input.options, search, list)?;
         Ok(Self {
             ids: input.ids(&json!({ "check": search })),
             order: check.play_order(),
@@ -136,15 +153,13 @@ impl Batch for CheckBatch {
             ));
         }
         let broken = broken.into_iter().map(|one| {
-            if self
-                .check
-                .promises
-                .get(one.index)
-                .is_none_or(|it| json!(it.promise) != one.promise)
-            {
-                return Err(format!("there is no requirement {}", one.index));
-            }
-            Ok((one.index, Cost::new(one.size, one.message, one.remedy)))
+            // An earlier version had fewer requirements.
+            let index = (one.index..self.check.promises.len())
+                .find(|&index| json!(self.check.promises[index].promise) == one.promise);
+            Ok((
+                index.ok_or_else(|| format!("there is no requirement {}", one.index))?,
+                Cost::new(one.size, one.message, one.remedy),
+            ))
         });
         broken.collect()
     }

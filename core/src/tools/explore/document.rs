@@ -49,11 +49,16 @@ enum FailingPart<'f> {
     Zone(&'f str),
     Process,
     Several(&'f [Mishap]),
+    /// The second after the repair of the first.
+    InARow(&'f Mishap, &'f Mishap),
 }
 
 impl<'f> FailingPart<'f> {
-    fn of(mishaps: &'f [Mishap]) -> Self {
-        match mishaps {
+    fn of(way: &'f Way) -> Self {
+        match &way.mishaps[..] {
+            [first, second] if matches!(&way.worst.faults[..], [a, b] if a.until_ns < b.at_ns) => {
+                Self::InARow(first, second)
+            }
             [] => Self::Nothing,
             [mishap] => match mishap.kind.target() {
                 Target::Node => Self::Node(&mishap.subject),
@@ -70,6 +75,7 @@ impl<'f> FailingPart<'f> {
             Self::Node(name) => format!("If {name} fails"),
             Self::Zone(label) => format!("If all nodes with {label} fail"),
             Self::Process => "If the process of a task ends".to_owned(),
+            Self::InARow(first, second) => format!("If {first}, and after its repair {second}"),
             Self::Several(mishaps) => {
                 let mishaps: Vec<String> = mishaps.iter().map(Mishap::to_string).collect();
                 format!("If {}", mishaps.join(" and "))
@@ -186,7 +192,7 @@ fn groups(findings: &Findings) -> Vec<EffectGroup<'_>> {
             None => &finding.ways[..],
         };
         for way in ways {
-            let effects = groups.entry(FailingPart::of(&way.mishaps)).or_default();
+            let effects = groups.entry(FailingPart::of(way)).or_default();
             let effect = effects.entry(number).or_insert_with(|| FaultEffect {
                 promise: &finding.promise,
                 cost: &way.cost,
@@ -252,6 +258,13 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
         }
         parts.push(DocumentPart::Paragraph(findings.tried().to_string()));
     }
+    if findings.runs.len() == 2 && (extent.has_details || findings.hold()) {
+        parts.push(DocumentPart::Paragraph(
+            "Only single failures were tried. `--depth 2` also tries one operation after another."
+                .to_owned(),
+        ));
+    }
+    let untested = findings.promises.iter().filter(|it| !it.is_tested).count();
     let (bad, all) = (broken().count(), findings.promises.len());
     findings.verdict.sign(Document {
         title: match findings.title() {
@@ -264,6 +277,9 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
                 findings.missing
             ),
             (0, true) => format!("Nothing breaks: {all} of {all} requirements hold in every run"),
+            (0, false) if untested > 0 => {
+                format!("{untested} of {all} requirements were not put to the test")
+            }
             (0, false) => "The scenario has problems even without a failure".to_owned(),
             _ => format!("{bad} of {all} requirements do not hold in every run"),
         },
@@ -304,12 +320,15 @@ fn case(finding: &Finding, file: &str) -> TestCase {
     });
     TestCase {
         name: finding.promise.to_string(),
-        verdict: if finding.ways.is_empty() {
+        verdict: if finding.ways.is_empty() && finding.is_tested {
             Rating::Good
         } else {
             Rating::Bad
         },
-        text: rows.collect::<Vec<_>>().join("\n"),
+        text: rows
+            .chain((!finding.is_tested).then(|| "not put to the test".to_owned()))
+            .collect::<Vec<_>>()
+            .join("\n"),
         place: match finding.promise {
             Requirement::Expected { line, .. } => Some(FileLocation {
                 file: file.to_owned(),

@@ -56,6 +56,8 @@ pub struct Finding {
     pub broken: usize,
     /// The faults of these runs: single faults first, then by effect, the worst first.
     pub ways: Vec<Way>,
+    /// Whether a run has put it to the test. If not, it does not count as holding.
+    pub is_tested: bool,
 }
 
 /// The same faults, injected at different moments.
@@ -96,6 +98,7 @@ impl Findings {
         for case in &check.cases {
             tried.entry(mishaps(case)).or_default().push(case);
         }
+        let untested: Vec<&Requirement> = check.untested().collect();
         let findings = check.promises.iter().zip(broken);
         let findings = findings.map(|(judged, ways)| {
             let ways = ways.into_iter().map(|(mishaps, way)| Way {
@@ -116,6 +119,7 @@ impl Findings {
             });
             Finding {
                 promise: judged.promise.clone(),
+                is_tested: !ways.is_empty() || !untested.contains(&&judged.promise),
                 broken: ways.iter().map(|way| way.broken).sum(),
                 ways,
             }
@@ -129,6 +133,9 @@ impl Findings {
                 .filter(|it| !it.ways.is_empty())
                 .map(|it| it.promise.to_string()),
         );
+        for finding in promises.iter().filter(|it| !it.is_tested) {
+            verdict.abort(format!("{}: no run has a failure while it applies; allow more `--runs` or another `--kind`", finding.promise));
+        }
         let mut runs = Vec::new();
         for case in &check.cases {
             runs.resize(runs.len().max(case.faults.len() + 1), 0);

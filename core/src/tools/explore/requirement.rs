@@ -129,7 +129,7 @@ pub(super) fn requirements(
         let mut run = Simulation::new(&prolonged, options)?;
         run.run_to_end();
         let both = implied.into_iter().enumerate();
-        let both = both.filter(|(_, judged)| !own.iter().any(|own| own.says_more(judged)));
+
         let holding = both.filter(|(number, judged)| judged.cost(*number, &run).is_none());
         promises.extend(holding.map(|(_, judged)| judged));
     }
@@ -249,22 +249,15 @@ fn judged(promise: Requirement, when: When, claim: Claim) -> Judged {
 }
 
 impl Judged {
-    /// Whether an expectation of the scenario covers a general requirement, which is then left out.
-    fn says_more(&self, implied: &Self) -> bool {
-        let (own, implied) = (&self.expectation, &implied.expectation);
-        match (&own.claim, &implied.claim) {
-            (Claim::Traffic(own), Claim::Traffic(implied)) => {
-                own.client == implied.client && own.failed.is_some()
-            }
-            (Claim::Service(claim), Claim::Service(other)) => {
-                let is_always = |when| matches!(when, When::Always { .. });
-                claim.service == other.service
-                    && claim.serving.is_some()
-                    && other.serving.is_some()
-                    && is_always(own.when) == is_always(implied.when)
-            }
-            _ => false,
-        }
+    /// Whether a run has a failure while the requirement applies.
+    pub(super) fn is_tested_by(&self, case: &Case) -> bool {
+        let is_over =
+            |at| matches!(self.expectation.when, When::Always { to: Some(to), .. } if to < at);
+        self.is_about(case)
+            && case
+                .faults
+                .first()
+                .is_some_and(|fault| !is_over(fault.at_ns))
     }
 
     /// Whether the failures of a run count.
@@ -339,6 +332,10 @@ impl Requirement {
     /// The requirement in words.
     pub fn message(&self) -> Message {
         match self {
+            // It is not from a file.
+            Self::Expected {
+                line: 0, message, ..
+            } => message.clone(),
             Self::Expected { line, message, .. } => {
                 message::expected(u64::from(*line), message.clone())
             }

@@ -35,6 +35,8 @@ pub struct PromiseView {
     pub message: Message,
     /// The faults that violate it; empty if none does.
     pub rows: Vec<FindingRow>,
+    /// Whether a run has put it to the test.
+    pub is_tested: bool,
     /// What helps, if known.
     pub way_out: Option<String>,
     /// `way_out` as data.
@@ -50,6 +52,7 @@ impl Sheet {
                 promise: message.to_string(),
                 message,
                 rows: finding.rows(),
+                is_tested: finding.is_tested,
                 way_out: remedy.as_ref().map(ToString::to_string),
                 remedy,
             }

@@ -1,11 +1,12 @@
 //! The run without failures: the moments at which a failure is worth trying, the tasks that run then,
 //! and the outcome that other runs are compared with.
 
+use crate::base::collections::FlatSet;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::run::report::availability::Availability;
 use crate::run::report::outcome::Outcome;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::{Expectation, Scenario, When};
 use crate::run::simulation::{Options, Simulation};
 use crate::state::context::RecordKind;
 use crate::state::model::TaskState;
@@ -28,16 +29,24 @@ pub(super) struct FaultMoment {
 pub(super) struct Undisturbed {
     pub(super) outcome: Outcome,
     pub(super) moments: Vec<FaultMoment>,
+    /// The moment after the last change of a task.
+    pub(super) settled_at: Option<SimTime>,
 }
 
 impl Undisturbed {
     /// Runs a scenario and chooses at most `count_max` moments: right after tasks have changed, and when
-    /// the swarm has settled.
+    /// the swarm has settled. Each period of `expectations` that has none of these gets one more.
     pub(super) fn play(
         scenario: &Scenario,
         options: Options,
         count_max: usize,
+        expectations: &[Expectation],
     ) -> Result<Self, Diagnostics> {
+        // Expectations must not excuse a service that lacks tasks, or change what else is required.
+        let scenario = &Scenario {
+            expectations: Vec::new(),
+            ..scenario.clone()
+        };
         let mut changes: Vec<SimTime> = Vec::new();
         let outcome = Outcome::play_and_see(scenario, options, |record| {
             if let RecordKind::Change(Change::Task(_)) = record.what {
@@ -59,7 +68,19 @@ impl Undisturbed {
                 ..options
             },
         )?;
-        let moments = spread(&changes, count_max).map(|at| {
+        let chosen: Vec<SimTime> = spread(&changes, count_max).collect();
+        let added = expectations.iter().filter_map(|it| match it.when {
+            When::Always { from, to }
+                if !chosen
+                    .iter()
+                    .any(|at| (from..to.unwrap_or(SimTime::MAX)).contains(at)) =>
+            {
+                Some(from)
+            }
+            _ => None,
+        });
+        let all: FlatSet<SimTime> = added.chain(chosen.iter().copied()).collect();
+        let moments = all.into_iter().map(|at| {
             simulation.run_until(at);
             let store = &simulation.swarm().kernel.store;
             let running = store
@@ -72,6 +93,7 @@ impl Undisturbed {
         });
         Ok(Self {
             moments: moments.collect(),
+            settled_at: changes.last().copied(),
             outcome,
         })
     }

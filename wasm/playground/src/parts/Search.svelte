@@ -23,6 +23,7 @@
   let promises = $derived(
     (sheet?.promises ?? [])
       .map((one, index) => ({ ...one, index }))
+      .filter((one) => one.is_tested)
       .toSorted((a, b) => Number(a.rows.length === 0) - Number(b.rows.length === 0)),
   );
 
