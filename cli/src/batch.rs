@@ -3,9 +3,9 @@
 use std::io;
 use std::ops::Range;
 use std::path::Path;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, Receiver, SyncSender};
-use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use swarmlab_core::explore::batch::{Batch, BatchInput, Cursor, Invalid, Shard, parse};
@@ -99,12 +99,13 @@ pub(crate) fn run<B: Batch>(
         complain!("warning: {warning}");
     }
     let mut done = cursor.position();
+    catch_ctrl_c()?;
     let work = Work {
         batch,
         shard,
         has_records,
         left: Mutex::new(done..total),
-        stops: catch_ctrl_c()?,
+        stops: AtomicBool::new(false),
     };
     let counter = Counter::new(done, total);
     let jobs = parts
@@ -159,21 +160,28 @@ fn is_stdout(path: &Path) -> bool {
     })
 }
 
-/// A flag that Ctrl-C sets. A second Ctrl-C ends the process at once.
+static IS_INTERRUPTED: AtomicBool = AtomicBool::new(false);
+
+/// Whether Ctrl-C was pressed since [`catch_ctrl_c`].
+pub(crate) fn is_interrupted() -> bool {
+    IS_INTERRUPTED.load(Ordering::Relaxed)
+}
+
+/// Lets Ctrl-C stop a batch. A second Ctrl-C ends the process at once.
 #[expect(clippy::exit, reason = "a single run cannot be stopped in another way")]
-fn catch_ctrl_c() -> io::Result<Arc<AtomicBool>> {
-    let flag = Arc::new(AtomicBool::new(false));
-    let pressed = Arc::clone(&flag);
+pub(crate) fn catch_ctrl_c() -> io::Result<()> {
     let mut first_at = None;
     let press = move || {
-        pressed.store(true, Ordering::Relaxed);
+        IS_INTERRUPTED.store(true, Ordering::Relaxed);
         // Wrappers such as `timeout` deliver one Ctrl-C twice.
         if first_at.get_or_insert_with(Instant::now).elapsed() > crate::progress::PATIENCE {
             std::process::exit(KILLED_BY_CTRL_C);
         }
     };
-    ctrlc::set_handler(press).map_err(io::Error::other)?;
-    Ok(flag)
+    match ctrlc::set_handler(press) {
+        Ok(()) | Err(ctrlc::Error::MultipleHandlers) => Ok(()),
+        Err(error) => Err(io::Error::other(error)),
+    }
 }
 
 /// What the threads share.
@@ -183,7 +191,7 @@ struct Work<'b, B> {
     has_records: bool,
     /// The positions in the shard that no thread has taken.
     left: Mutex<Range<usize>>,
-    stops: Arc<AtomicBool>,
+    stops: AtomicBool,
 }
 
 /// The results of consecutive runs.
@@ -212,11 +220,15 @@ impl<B: Batch> Work<'_, B> {
         })
     }
 
+    fn goes_on(&self) -> bool {
+        !self.stops.load(Ordering::Relaxed) && !is_interrupted()
+    }
+
     /// Takes chunks until none is left or wanted.
     fn serve(&self, queue: &SyncSender<Receiver<Chunk<B>>>) -> Option<()> {
         let mut player = B::Player::default();
         let mut size = 1;
-        while !self.stops.load(Ordering::Relaxed) {
+        while self.goes_on() {
             let (result, promise) = mpsc::sync_channel(1);
             let mut left = self.left.lock().ok().filter(|left| left.start < left.end)?;
             let positions = left.start..left.end.min(left.start + size);
@@ -238,7 +250,7 @@ impl<B: Batch> Work<'_, B> {
     fn play(&self, player: &mut B::Player, positions: Range<usize>) -> Chunk<B> {
         let count = positions.len();
         let (mut summaries, mut records) = (Vec::with_capacity(count), String::new());
-        let mut positions = positions.take_while(|_| !self.stops.load(Ordering::Relaxed));
+        let mut positions = positions.take_while(|_| self.goes_on());
         let played = positions.try_for_each(|position| {
             let records = self.has_records.then_some(&mut records);
             summaries.push(

@@ -76,6 +76,14 @@ impl Counter {
         }
     }
 
+    /// Counts a finished run of a total that is still growing.
+    pub(crate) fn add_one_of(&self, total: usize) {
+        self.add(1);
+        if let Some(bar) = self.bar.get() {
+            bar.set_length(total as u64);
+        }
+    }
+
     /// Counts finished runs.
     pub(crate) fn add(&self, count: usize) {
         let done = (count + self.done.fetch_add(count, Ordering::Relaxed)) as u64;

@@ -68,6 +68,13 @@ impl Journal {
     }
 }
 
+/// The first line of a file to resume; empty if there is none. [`Journal::open`] reports errors.
+pub fn first_record(path: &Path) -> String {
+    let file = path.is_file().then(|| File::open(path).ok()).flatten();
+    file.and_then(|file| files::lines(BufReader::new(file)).next()?.ok())
+        .unwrap_or_default()
+}
+
 fn invalid(path: &Path, line: usize, why: &str) -> io::Error {
     io::Error::new(
         io::ErrorKind::InvalidData,

@@ -461,7 +461,7 @@ pub(crate) mod in_shell {
 
 /// Exported by `crate::shell::syntax`.
 pub(crate) mod in_shell_syntax {
-    pub use crate::shell::syntax::ListOperator as Joint;
+    pub use crate::shell::syntax::{Expansion as Operation, ListOperator as Joint};
 }
 
 /// Finds the smallest cluster that runs stacks and survives a failure.

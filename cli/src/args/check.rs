@@ -19,6 +19,8 @@ Examples:
       nodes that stay down for 10 minutes
   swarmlab check --kind zone cluster.yaml
       all nodes with the same label, such as zone=a, lose their power at once
+  swarmlab check --depth 3 scenario.yaml
+      the shortest sequence of operations that breaks something
   swarmlab check --faults 2 scenario.yaml
       failures that only matter in pairs
   swarmlab check --faults 0 --seeds 200 scenario.yaml
@@ -38,7 +40,13 @@ pub(crate) struct Check {
     /// Scenario file, or - for standard input
     #[arg(value_name = "FILE")]
     pub(crate) file: PathBuf,
-    /// Maximum number of simultaneous failures
+    /// Search sequences of up to N operations: maintenance, outage, update, rollback, scaling, a new node
+    #[arg(long, value_name = "N", conflicts_with_all = ["faults", "kind", "moments"], value_parser = clap::value_parser!(u8).range(1..=8))]
+    pub(crate) depth: Option<u8>,
+    /// Do not try remedies for what --depth finds
+    #[arg(long, requires = "depth")]
+    pub(crate) no_remedies: bool,
+    /// Maximum number of failures in a run: at once, or a pair in a row
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u8).range(..=3))]
     pub(crate) faults: u8,
     /// Kinds of failures to inject; default: all
@@ -53,8 +61,8 @@ pub(crate) struct Check {
     /// Number of random seeds; each gives a placement that SwarmKit could have chosen
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) seeds: u32,
-    /// Maximum number of runs; beyond it, cases are sampled
-    #[arg(long, value_name = "N", default_value_t = 1000, value_parser = clap::value_parser!(u32).range(1..))]
+    /// Maximum number of runs; beyond it, cases are sampled. With --depth, the default is 100000
+    #[arg(long, value_name = "N", default_value_t = 1000, default_value_if("depth", clap::builder::ArgPredicate::IsPresent, "100000"), value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) runs: u32,
     /// Check only the scenario's own expectations
     #[arg(long)]

@@ -33,6 +33,8 @@ pub(crate) enum SchemaOf {
     Size,
     /// Output of `swarmlab check --format json`.
     Check,
+    /// Output of `swarmlab check --depth N --format json`.
+    Sequences,
     /// Output of `swarmlab sweep --format json`.
     Sweep,
     /// Output of `swarmlab explain --format json`.

@@ -1,20 +1,27 @@
 //! `swarmlab check`
 
+use std::collections::BTreeMap;
 use std::io::{self, Write as _};
 use std::path::Path;
 
+use serde::Serialize;
 use swarmlab_core::explore::check::Search;
 use swarmlab_core::explore::check_batch::CheckBatch;
 use swarmlab_core::explore::document::{Extent, document};
 use swarmlab_core::explore::fault::Kind;
-use swarmlab_core::explore::findings::{Finding, Findings};
+use swarmlab_core::explore::sequences::{SequenceBatch, SequenceSearch};
+use swarmlab_core::report::document::Document;
+use swarmlab_core::scenario::Scenario;
 
 use crate::args::{self, CheckFormat, Color, ReportFormat};
 use crate::batch::{self, End, Sink};
 use crate::exit_code::ExitCode;
 use crate::output::{self, complain};
+use crate::progress::Counter;
 use crate::{files, input, report};
 
+/// File systems allow 255 bytes.
+const NAME_BYTES_MAX: usize = 200;
 const TEXT: CheckFormat = CheckFormat::Report(ReportFormat::Text);
 
 pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode> {
@@ -30,20 +37,53 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
     let Some((input, scenario)) = batch::load(file, &arguments.overrides, color)? else {
         return Ok(ExitCode::Input);
     };
+    let refuse = |mistakes| {
+        input::report_with(
+            &input.settings,
+            &mistakes,
+            &input.text,
+            &file.to_string_lossy(),
+            color,
+        );
+        Ok(ExitCode::Input)
+    };
+    let reports = parts.shard.is_none() && (writes_files || !streams);
+    if let Some(depth) = arguments.depth {
+        batch::catch_ctrl_c()?;
+        let counter = Counter::new(0, 0);
+        let go_on = move |_, total| {
+            counter.add_one_of(total);
+            !batch::is_interrupted()
+        };
+        let listed = SequenceBatch::new(
+            &input,
+            &scenario,
+            &sequence_search(arguments, depth),
+            &go_on,
+        );
+        drop(go_on);
+        return listed.map_or_else(refuse, |batch| {
+            run_sequences(&batch, arguments, reports, color)
+        });
+    }
     let search = search(arguments);
-    let batch = match CheckBatch::new(&input, &scenario, &search) {
+    let first_record = parts
+        .resume
+        .as_deref()
+        .map(crate::records::first_record)
+        .unwrap_or_default();
+    let batch = match CheckBatch::continuing(&input, &scenario, &search, &first_record) {
         Ok(batch) => batch,
-        Err(mistakes) => {
-            let name = file.to_string_lossy();
-            input::report_with(&input.settings, &mistakes, &input.text, &name, color);
-            return Ok(ExitCode::Input);
-        }
+        Err(mistakes) => return refuse(mistakes),
     };
     if let Some(shortfall) = batch.check().shortfall(&search) {
         complain!("swarmlab: warning: {shortfall} with --runs");
     }
-    let reports = parts.shard.is_none() && (writes_files || !streams);
     let mut holds = true;
+    for requirement in batch.check().untested().filter(|_| !reports) {
+        holds = false;
+        complain!("swarmlab: not put to the test: {requirement}");
+    }
     for problem in batch.check().failing_problems() {
         holds = false;
         if !reports {
@@ -62,7 +102,20 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
     if reports {
         let findings = batch.findings(verdicts);
         holds = findings.verdict.passes;
-        write(&findings, arguments, color)?;
+        let kept = findings
+            .promises
+            .iter()
+            .enumerate()
+            .filter_map(|(number, it)| {
+                Some((it.promise.to_string(), findings.scenario(number, 0)?))
+            });
+        write(
+            &|file, extent| document(&findings, file, extent),
+            &findings,
+            kept,
+            arguments,
+            color,
+        )?;
     }
     Ok(if holds && matches!(end, End::Complete) {
         ExitCode::Ok
@@ -71,13 +124,92 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
     })
 }
 
-fn write(findings: &Findings, arguments: &args::Check, color: Color) -> io::Result<()> {
+fn run_sequences(
+    batch: &SequenceBatch,
+    arguments: &args::Check,
+    reports: bool,
+    color: Color,
+) -> io::Result<ExitCode> {
+    let (mut results, mut is_complete) = (Vec::new(), false);
+    if !batch.is_interrupted() {
+        let print: Sink<'_> = &mut output::write_document;
+        let sink = (arguments.format == CheckFormat::Jsonl).then_some(print);
+        is_complete = matches!(
+            batch::run(batch, &arguments.parts, sink, |it| results.push(it))?,
+            End::Complete
+        );
+    }
+    let verdict = if arguments.parts.shard.is_some() {
+        batch.verdict().clone()
+    } else {
+        let mut findings = batch.findings(&results);
+        if reports && !arguments.no_remedies && !arguments.quiet {
+            let indexes: Vec<usize> = (0..findings.requirements.len()).collect();
+            let remedies = crate::many::map(&indexes, |&index| {
+                batch.remedy(&findings, index, &|_, _| !batch::is_interrupted())
+            });
+            for (finding, remedy) in findings.requirements.iter_mut().zip(remedies) {
+                finding.remedy = remedy;
+            }
+        }
+        if reports {
+            let kept = findings.requirements.iter().filter_map(|it| {
+                Some((
+                    it.text.clone(),
+                    it.counterexample.as_ref()?.scenario.clone(),
+                ))
+            });
+            write(
+                &|file, extent| findings.document(file, extent),
+                &findings,
+                kept,
+                arguments,
+                color,
+            )?;
+        }
+        findings.verdict
+    };
+    if !reports {
+        for line in [&verdict.failed, &verdict.not_simulated, &verdict.cut_short]
+            .into_iter()
+            .flatten()
+        {
+            complain!("swarmlab: {line}");
+        }
+        output::complain_of_assumptions(&verdict.assumed);
+    }
+    Ok(
+        if verdict.passes && is_complete && results.iter().all(|it| it.broken.is_empty()) {
+            ExitCode::Ok
+        } else {
+            ExitCode::Failed
+        },
+    )
+}
+
+fn sequence_search(arguments: &args::Check, depth: u8) -> SequenceSearch {
+    let mut search = SequenceSearch::new(depth.into());
+    search.lasting_ns = arguments.lasting;
+    search.run_count_max = arguments.runs as usize;
+    search.seed_count = arguments.seeds.into();
+    search.only_expected = arguments.only_expected;
+    search
+}
+
+/// `kept` has a scenario for each broken requirement.
+fn write(
+    document: &dyn Fn(&str, Extent) -> Document,
+    findings: &impl Serialize,
+    kept: impl Iterator<Item = (String, Scenario)>,
+    arguments: &args::Check,
+    color: Color,
+) -> io::Result<()> {
     let extent = match arguments.format {
         _ if arguments.quiet => Extent::BRIEF,
         TEXT if arguments.report.is_empty() => Extent::SHORT,
         _ => Extent::FULL,
     };
-    let document = document(findings, &arguments.file.to_string_lossy(), extent);
+    let document = document(&arguments.file.to_string_lossy(), extent);
     report::write_files(&document, findings, &arguments.report)?;
     if let CheckFormat::Report(format) = arguments.format {
         let mut out = output::stdout(color);
@@ -85,7 +217,7 @@ fn write(findings: &Findings, arguments: &args::Check, color: Color) -> io::Resu
         out.flush()?;
     }
     match &arguments.keep {
-        Some(directory) => keep(findings, directory, arguments.force),
+        Some(directory) => keep(kept, directory, arguments.force),
         None => Ok(()),
     }
 }
@@ -106,24 +238,31 @@ fn search(arguments: &args::Check) -> Search {
     }
 }
 
-/// Writes a scenario for each broken promise: the simplest way to break it, at its worst.
-fn keep(findings: &Findings, directory: &Path, forced: bool) -> io::Result<()> {
+/// Writes scenarios, each named after its requirement: `web-is-served-at-every-moment.yaml`.
+fn keep(
+    kept: impl Iterator<Item = (String, Scenario)>,
+    directory: &Path,
+    forced: bool,
+) -> io::Result<()> {
     std::fs::create_dir_all(directory).map_err(|error| files::explained(directory, &error))?;
-    for (number, finding) in findings.promises.iter().enumerate() {
-        let Some(scenario) = findings.scenario(number, 0) else {
-            continue;
-        };
-        let path = directory.join(format!("{}.yaml", file_name(finding)));
+    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+    for (requirement, scenario) in kept {
+        let words: Vec<&str> = requirement
+            .split(|c: char| !c.is_alphanumeric())
+            .filter(|word| !word.is_empty())
+            .collect();
+        let mut name = words.join("-");
+        name.truncate(name.floor_char_boundary(NAME_BYTES_MAX));
+        // Some file systems ignore case.
+        let count = counts.entry(name.to_lowercase()).or_default();
+        *count += 1;
+        let path = directory.join(if *count == 1 {
+            format!("{name}.yaml")
+        } else {
+            format!("{name}.{count}.yaml")
+        });
         files::write_scenario(&path, &scenario.to_yaml(), forced)?;
         complain!("written: {}", path.display());
     }
     Ok(())
-}
-
-/// The promise as a file name: `web-is-served-at-every-moment`.
-fn file_name(finding: &Finding) -> String {
-    let text = finding.promise.to_string();
-    let words = text.split(|c: char| !c.is_alphanumeric());
-    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
-    words.join("-")
 }

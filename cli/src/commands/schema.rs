@@ -16,6 +16,7 @@ pub(crate) fn run(arguments: &Schema) -> io::Result<ExitCode> {
         SchemaOf::Maintain => include_str!("../../schemas/maintain.json"),
         SchemaOf::Size => include_str!("../../schemas/size.json"),
         SchemaOf::Check => include_str!("../../schemas/check.json"),
+        SchemaOf::Sequences => include_str!("../../schemas/sequences.json"),
         SchemaOf::Sweep => include_str!("../../schemas/sweep.json"),
         SchemaOf::Explain => include_str!("../../schemas/explain.json"),
         SchemaOf::Compare => include_str!("../../schemas/compare.json"),
@@ -30,6 +31,7 @@ pub(crate) fn run(arguments: &Schema) -> io::Result<ExitCode> {
 pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
     use swarmlab_core::course::marks::Mark;
     use swarmlab_core::explore::findings::Findings;
+    use swarmlab_core::explore::sequences::SequenceFindings;
     use swarmlab_core::maintenance::Maintenance;
     use swarmlab_core::report::schema;
     use swarmlab_core::report::why::Why;
@@ -45,6 +47,10 @@ pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
         ("maintain", schema::of::<Maintenance>("swarmlab maintain")),
         ("size", schema::of::<Sizing>("swarmlab size")),
         ("check", schema::of::<Findings>("swarmlab check")),
+        (
+            "sequences",
+            schema::of::<SequenceFindings>("swarmlab check --depth"),
+        ),
         ("sweep", schema::of::<sweep::Record<'_>>("swarmlab sweep")),
         ("explain", schema::of::<Why>("swarmlab explain")),
         (

@@ -14,6 +14,11 @@ pub struct Stream {
 }
 
 impl Stream {
+    /// How much of it has been drawn.
+    pub(crate) fn position(&self) -> u128 {
+        self.generator.get_word_pos()
+    }
+
     /// The stream for `purpose` in a run with this seed.
     pub fn new(seed: u64, purpose: &str) -> Self {
         let mut key = blake3::Hasher::new();

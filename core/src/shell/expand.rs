@@ -9,7 +9,7 @@ use super::arithmetic;
 use super::files::{Files, absolute};
 use super::pattern::matches;
 use super::state::Shell;
-use super::syntax::{Operation, Part, PartKind, Script, Word};
+use super::syntax::{Expansion, Part, PartKind, Script, Word};
 
 /// The maximum total length of the words of a command.
 const LENGTH_MAX: usize = 1 << 20;
@@ -231,7 +231,7 @@ impl<'e> Expander<'e> {
     fn variable(
         &mut self,
         name: &str,
-        operation: Option<&(Operation, Word)>,
+        operation: Option<&(Expansion, Word)>,
         is_quoted: bool,
         fields: &mut ExpandedFields,
     ) -> Result<(), Stop> {
@@ -266,24 +266,24 @@ impl<'e> Expander<'e> {
             Some(value) => counts_empty && value.is_empty(),
         };
         match *operation {
-            Operation::Length => {
+            Expansion::Length => {
                 let length = value.unwrap_or_default().chars().count();
                 self.push_value(&length.to_string(), is_quoted, fields);
             }
-            Operation::Default(counts_empty) if is_missing(counts_empty) => {
+            Expansion::Default(counts_empty) if is_missing(counts_empty) => {
                 self.operand(operand, fields)?;
             }
-            Operation::Alternative(counts_empty) => {
+            Expansion::Alternative(counts_empty) => {
                 if !is_missing(counts_empty) {
                     self.operand(operand, fields)?;
                 }
             }
-            Operation::Assign(counts_empty) if is_missing(counts_empty) => {
+            Expansion::Assign(counts_empty) if is_missing(counts_empty) => {
                 let text = self.text(operand)?;
                 self.push_value(&text, is_quoted, fields);
                 self.shell.set(name, text);
             }
-            Operation::Require(counts_empty) if is_missing(counts_empty) => {
+            Expansion::Require(counts_empty) if is_missing(counts_empty) => {
                 let text = self.text(operand)?;
                 let why = if text.is_empty() {
                     "parameter not set"
@@ -292,18 +292,18 @@ impl<'e> Expander<'e> {
                 };
                 return Err(Stop::Fails(format!("{name}: {why}")));
             }
-            Operation::CutStart(is_longest) | Operation::CutEnd(is_longest) => {
+            Expansion::CutStart(is_longest) | Expansion::CutEnd(is_longest) => {
                 let value = value.unwrap_or_default();
                 if value.len() > CUT_LENGTH_MAX {
                     let why = format!("{name}: too long for `#` and `%`");
                     return Err(Stop::Fails(why));
                 }
                 let pattern = self.pattern(operand)?;
-                let is_start = matches!(operation, Operation::CutStart(_));
+                let is_start = matches!(operation, Expansion::CutStart(_));
                 let rest = cut(&value, &pattern, is_start, is_longest);
                 self.push_value(rest, is_quoted, fields);
             }
-            Operation::Default(_) | Operation::Assign(_) | Operation::Require(_) => {
+            Expansion::Default(_) | Expansion::Assign(_) | Expansion::Require(_) => {
                 self.push_value(&value.unwrap_or_default(), is_quoted, fields);
             }
         }

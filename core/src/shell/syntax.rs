@@ -136,7 +136,7 @@ pub enum PartKind {
     /// Literal text.
     Text(String),
     /// `$NAME`, or `${NAME}` with an operation.
-    Variable(String, Option<(Operation, Word)>),
+    Variable(String, Option<(Expansion, Word)>),
     /// `$(...)`
     Command(Arc<Script>),
     /// `$((...))`
@@ -145,7 +145,7 @@ pub enum PartKind {
 
 /// The operation of `${NAME...}`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Operation {
+pub enum Expansion {
     /// `${#NAME}`
     Length,
     /// `-`, or `:-` if an empty value counts as missing.

@@ -18,14 +18,14 @@ pub const ENGINE_LABEL_PREFIX: &str = "engine.labels.";
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Constraint {
     key: String,
-    property: Property,
+    property: NodeProperty,
     operator: Operator,
     value: String,
 }
 
 /// What a key refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Property {
+enum NodeProperty {
     Id,
     Hostname,
     Ip,
@@ -39,15 +39,15 @@ enum Property {
     Unknown,
 }
 
-impl Property {
+impl NodeProperty {
     fn of_key(key: &str) -> Self {
-        const WORDS: [(&str, Property); 6] = [
-            ("node.id", Property::Id),
-            ("node.hostname", Property::Hostname),
-            ("node.ip", Property::Ip),
-            ("node.role", Property::Role),
-            ("node.platform.os", Property::Os),
-            ("node.platform.arch", Property::Architecture),
+        const WORDS: [(&str, NodeProperty); 6] = [
+            ("node.id", NodeProperty::Id),
+            ("node.hostname", NodeProperty::Hostname),
+            ("node.ip", NodeProperty::Ip),
+            ("node.role", NodeProperty::Role),
+            ("node.platform.os", NodeProperty::Os),
+            ("node.platform.arch", NodeProperty::Architecture),
         ];
         let label_at = |prefix| Some(key.len() - strip_prefix_fold(key, prefix)?.len());
         let word = WORDS.iter().find(|(word, _)| equal_fold(key, word));
@@ -145,7 +145,7 @@ impl Constraint {
         }
         Ok(Self {
             key: key.to_owned(),
-            property: Property::of_key(key),
+            property: NodeProperty::of_key(key),
             operator,
             value: value.to_owned(),
         })
@@ -168,13 +168,13 @@ impl Constraint {
 
     /// Whether the constraint refers to the node's ID, whose text is computed on demand.
     pub fn needs_id(&self) -> bool {
-        self.property == Property::Id
+        self.property == NodeProperty::Id
     }
 
     /// Whether a node satisfies the constraint.
     pub fn matches(&self, properties: NodeProperties<'_>) -> bool {
         match self.actual(properties) {
-            Some(actual) if self.property == Property::Ip => self.compare_address(&actual),
+            Some(actual) if self.property == NodeProperty::Ip => self.compare_address(&actual),
             Some(actual) => self.compare(&actual),
             None => false,
         }
@@ -187,23 +187,23 @@ impl Constraint {
         let description = node.description.as_deref();
         let platform = || description.and_then(|description| description.platform.as_ref());
         let text = match self.property {
-            Property::Id => properties.id,
-            Property::Hostname => node.hostname(),
-            Property::Ip => &node.status.addr,
-            Property::Role => match node.role {
+            NodeProperty::Id => properties.id,
+            NodeProperty::Hostname => node.hostname(),
+            NodeProperty::Ip => &node.status.addr,
+            NodeProperty::Role => match node.role {
                 NodeRole::Worker => "worker",
                 NodeRole::Manager => "manager",
             },
-            Property::Os => platform().map_or("", |platform| &platform.os),
-            Property::Architecture => platform().map_or("", |platform| &platform.architecture),
-            Property::NodeLabel(start) => {
+            NodeProperty::Os => platform().map_or("", |platform| &platform.os),
+            NodeProperty::Architecture => platform().map_or("", |platform| &platform.architecture),
+            NodeProperty::NodeLabel(start) => {
                 label_of(Some(&node.spec.annotations.labels), &self.key[start..])
             }
-            Property::EngineLabel(start) => {
+            NodeProperty::EngineLabel(start) => {
                 let engine = description.and_then(|description| description.engine.as_ref());
                 label_of(engine.map(|engine| &engine.labels), &self.key[start..])
             }
-            Property::Unknown => return None,
+            NodeProperty::Unknown => return None,
         };
         Some(text.into())
     }

@@ -7,6 +7,7 @@ use super::Swarm;
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::manager::orchestrator::task::{is_invalid_node, node_meets, parse_constraints};
 use crate::manager::orchestrator::update::UpdateSupervisor;
+use crate::node::agent::HealthState;
 use crate::state::model::{Availability, Node, Service, ServiceMode, SlotKey, Task, TaskState};
 
 /// The tasks of a service at a moment. For a job, only its current iteration counts.
@@ -144,6 +145,41 @@ impl Swarm {
         let container = self.cluster().container_of(task);
         container.is_some_and(|container| container.runs_at(self.kernel.now))
             && task.node_id.is_some_and(|node| self.has_power(node))
+    }
+
+    /// Whether it runs and is healthy.
+    pub(crate) fn serves(&self, task: &Task) -> bool {
+        let now = self.kernel.now;
+        self.cluster().container_of(task).is_some_and(|it| {
+            it.runs_at(now)
+                && it
+                    .health_at(now)
+                    .is_none_or(|health| health == HealthState::Healthy)
+        }) && task.node_id.is_some_and(|node| self.has_power(node))
+    }
+
+    /// The node of each task of a service that serves.
+    pub(crate) fn serving_nodes(&self, service: &Service) -> impl Iterator<Item = &Node> {
+        let store = &self.kernel.store;
+        store
+            .tasks_of_service(service.id)
+            .filter(|task| self.serves(task))
+            .filter_map(|task| Some(&**store.node(task.node_id?)?))
+    }
+
+    /// The nodes that are up, active, and within the constraints of a service.
+    pub(crate) fn eligible_nodes(&self, service: &Service) -> impl Iterator<Item = &Node> {
+        let constraints = parse_constraints(&service.spec.task.placement.constraints);
+        self.kernel
+            .store
+            .nodes()
+            .filter(move |node| {
+                node.spec.availability == Availability::Active
+                    && !is_invalid_node(Some(node))
+                    && self.has_power(node.id)
+                    && node_meets(&constraints, node, &self.kernel.ids)
+            })
+            .map(|node| &**node)
     }
 
     /// The part of the leader that updates a service.

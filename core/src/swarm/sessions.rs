@@ -154,7 +154,7 @@ impl Swarm {
     }
 
     /// Whether a node is connected to the acting leader.
-    pub(super) fn has_session(&self, node: NodeId) -> bool {
+    pub(crate) fn has_session(&self, node: NodeId) -> bool {
         self.kernel.raft.is_empty()
             || matches!(self.sessions.of.get(&node), Some(AgentSession::Held(_)))
     }

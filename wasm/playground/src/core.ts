@@ -533,6 +533,21 @@ export interface MessageArgs {
   /** The tasks of a service on one node.
    * @example {service} on {node} */
   "expect.on_node": { service: string; node: string };
+  /** The tasks of a service on each node, or for each value of a label.
+   * @example {service} per {group} */
+  "expect.per": { service: string; group: string };
+  /** Wherever one service has a task, another has one.
+   * @example together with {service} */
+  "expect.together_with": { service: string };
+  /** Wherever one service has a task, another has none.
+   * @example apart from {service} */
+  "expect.apart_from": { service: string };
+  /** A claim names a label that no node has.
+   * @example no node has the label {name} */
+  "expect.no_label": { name: string };
+  /** A claim may be false for a while.
+   * @example {claim}, except for {limit_ns} at a time */
+  "expect.tolerating": { claim: Message; limit_ns: number };
   /** What a line prints.
    * @example {line} */
   "expect.line": { line: string };
@@ -1386,6 +1401,8 @@ export interface Prediction {
 
 /** A requirement and the faults that violate it, in words. */
 export interface PromiseView {
+  /** Whether a run has put it to the test. */
+  is_tested: boolean;
   /** `promise` as data. */
   message: Message;
   /** The requirement. */

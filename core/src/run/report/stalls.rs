@@ -534,7 +534,7 @@ impl<'s> StallFinder<'s> {
 }
 
 /// The restart supervisor that replaces the tasks of a service.
-pub(super) fn restart_supervisor<'s>(
+pub(crate) fn restart_supervisor<'s>(
     swarm: &'s Swarm,
     service: &Service,
 ) -> Option<&'s RestartSupervisor> {

@@ -17,6 +17,7 @@ mod existing;
 mod expect;
 mod image;
 mod lesson;
+mod operations;
 mod predicate;
 mod running;
 #[cfg(feature = "schema")]
@@ -34,12 +35,15 @@ use serde::{Deserialize, Serialize, Serializer};
 pub use action::{Action, FaultKind, FaultTarget};
 pub(crate) use action::{Operand, Verb};
 pub(crate) use cluster::default_address;
+pub use cluster::{ClusterBuilder, NodeBuilder, node};
 pub use existing::{Existing, Located};
 pub use expect::{
-    Claim, Expectation, NodeClaim, OutputClaim, PageClaim, ServiceClaim, TaskClaim, TrafficClaim,
-    When,
+    Claim, Expectation, NodeClaim, OutputClaim, PageClaim, PlacementClaim, ServiceClaim, TaskClaim,
+    TolerantClaim, TrafficClaim, When,
 };
 pub use lesson::{Countdown, Lesson, Question, Translated};
+pub(crate) use operations::OperationFilter;
+pub use operations::{Operation, OperationKind};
 pub use predicate::{Count, Membership, Reserved, Roles, TextMatch};
 pub use running::ExistingTask;
 #[cfg(feature = "schema")]
@@ -192,13 +196,16 @@ struct ScenarioFile {
     /// What should be true during or after the run.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     expect: Vec<expect::ExpectFile>,
+    /// The operations that `swarmlab check --depth` combines. By default they are derived from the cluster.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    operations: Option<operations::OperationsFile>,
 }
 
 impl Scenario {
     /// Parses a scenario. Returns it with its warnings, or as many errors as can be found at once,
     /// sorted by position.
     pub fn parse(text: &str) -> Result<(Self, Diagnostics), Diagnostics> {
-        Self::read(YamlDocument::parse(text)?)
+        Self::parse_with(text, &[])
     }
 
     /// Like [`Self::parse`], with some values overridden. Errors about an override have no position
@@ -216,20 +223,35 @@ impl Scenario {
         settings: &[Setting],
         files: &BTreeMap<String, String>,
     ) -> Result<(Self, Diagnostics), Diagnostics> {
+        Self::parse_whole(text, settings, files).map(|(scenario, _, warnings)| (scenario, warnings))
+    }
+
+    /// The same, with the key `operations`.
+    pub(crate) fn parse_whole(
+        text: &str,
+        settings: &[Setting],
+        files: &BTreeMap<String, String>,
+    ) -> Result<(Self, OperationFilter, Diagnostics), Diagnostics> {
         let mut document = YamlDocument::parse(text)?;
         for setting in settings {
             setting.put_into(&mut document, files)?;
         }
-        Self::read(document)
-    }
 
-    fn read(mut document: YamlDocument<'_>) -> Result<(Self, Diagnostics), Diagnostics> {
         let mut diagnostics = Diagnostics::new();
         let file: Option<ScenarioFile> = document.decode(&mut diagnostics);
+        let operations = file
+            .as_ref()
+            .and_then(|it| it.operations.as_ref())
+            .zip(document.root().get("operations"));
+        let operations = operations.map(|(file, tree)| {
+            OperationFilter::lower(file, tree, &mut check::Checker::new(&mut diagnostics))
+        });
         let scenario = file.map(|file| lower(&file, document.root(), &mut diagnostics));
         diagnostics.sort();
         match scenario {
-            Some(scenario) if !diagnostics.has_errors() => Ok((scenario, diagnostics)),
+            Some(scenario) if !diagnostics.has_errors() => {
+                Ok((scenario, operations.unwrap_or_default(), diagnostics))
+            }
             _ => Err(diagnostics),
         }
     }
@@ -238,6 +260,15 @@ impl Scenario {
     /// order of steps with different times are lost.
     pub fn to_yaml(&self) -> String {
         serde_yaml::to_string(self).expect("plain data always serializes")
+    }
+
+    /// The same with the key `operations`.
+    pub(crate) fn to_yaml_with(&self, operations: &OperationFilter) -> String {
+        let file = ScenarioFile {
+            operations: operations.raise(),
+            ..raise(self)
+        };
+        serde_yaml::to_string(&file).expect("plain data always serializes")
     }
 
     /// The files and environment variables that commands start with.
@@ -391,6 +422,7 @@ fn raise(scenario: &Scenario) -> ScenarioFile {
     existing::raise(&scenario.existing, &mut cluster);
     ScenarioFile {
         version: Some(VERSION),
+        operations: None,
         title: scenario.title.clone(),
         description: scenario.description.clone(),
         seed: (scenario.seed != 1).then_some(scenario.seed),

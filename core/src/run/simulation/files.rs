@@ -7,12 +7,20 @@ use crate::shell::{HostShells, Line};
 
 /// Gives a scenario the files that its lines read, and those that these refer to. A file that `read` does
 /// not find stays missing: the command that reads it fails.
-pub fn bring_files(scenario: &mut Scenario, mut read: impl FnMut(&str) -> Option<String>) {
-    let lines = lines_of(scenario);
+pub fn bring_files(scenario: &mut Scenario, read: impl FnMut(&str) -> Option<String>) {
+    bring_files_of(scenario, &lines_of(scenario), read);
+}
+
+/// The same for other lines.
+pub(crate) fn bring_files_of(
+    scenario: &mut Scenario,
+    lines: &[Line],
+    mut read: impl FnMut(&str) -> Option<String>,
+) {
     let mut asked = BTreeSet::new();
     loop {
         let client = scenario.client();
-        let mut missing = missing_of(&lines, &client);
+        let mut missing = missing_of(lines, &client);
         let Some(name) = missing.find(|name| asked.insert(name.clone())) else {
             return;
         };

@@ -34,7 +34,7 @@ use crate::base::kernel::{Fingerprint, History, HistoryPosition, Moment, World a
 use crate::base::time::{HOUR, SimTime};
 use crate::docker::daemon::NO_NODE;
 use crate::docker::http::{Request, Response};
-use crate::run::scenario::{Action, Scenario, Step};
+use crate::run::scenario::{Action, Claim, Scenario, Step};
 use crate::shell::Line;
 use crate::state::context::{Amendment, Choices, Record, Ties};
 use crate::swarm::Swarm;
@@ -44,6 +44,7 @@ pub use client_call::{ClientCall, TerminalInput};
 pub(crate) use convergence::ConvergenceWatch;
 pub use expectations::{ExpectationOutcome, Judgement};
 pub use explain::Subject;
+pub(crate) use files::bring_files_of;
 pub use files::{bring_files, missing_files};
 pub(crate) use limit::{Halt, RunLimit};
 pub use lines::{FailedLine, IdleFault};
@@ -195,6 +196,16 @@ impl Simulation {
     /// The results of the expectations so far, in scenario order.
     pub fn judgements(&self) -> &[Judgement] {
         self.history.world().judgements()
+    }
+
+    /// Whether a claim holds now.
+    pub(crate) fn holds(&self, claim: &Claim) -> bool {
+        expectations::holds(self.history.world(), claim)
+    }
+
+    /// Whether an expectation is false now, and still within its tolerance.
+    pub(crate) fn has_lapse(&self) -> bool {
+        self.history.world().expectations.has_lapse()
     }
 
     /// Processes the next event. False if there is none.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{DEPTH_MAX, ParseResult, Parser, SyntaxError, incomplete, is_name_byte, is_operator};
-use crate::shell::syntax::{Operation, Part, PartKind, Word};
+use crate::shell::syntax::{Expansion, Part, PartKind, Word};
 
 /// The end of a word or of a part of it.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -222,7 +222,7 @@ impl<'t> Parser<'t> {
         self.at += usize::from(is_length);
         let name = self.name().to_owned();
         if is_length && self.eat("}") {
-            let operation = Some((Operation::Length, Word::default()));
+            let operation = Some((Expansion::Length, Word::default()));
             return Ok(PartKind::Variable(name, operation));
         }
         if self.eat("}") && !name.is_empty() {
@@ -232,12 +232,12 @@ impl<'t> Parser<'t> {
         let sign = self.peek();
         self.at += usize::from(sign.is_some_and(|sign| sign.is_ascii()));
         let operation = match sign {
-            Some(b'-') => Operation::Default(counts_empty),
-            Some(b'=') => Operation::Assign(counts_empty),
-            Some(b'?') => Operation::Require(counts_empty),
-            Some(b'+') => Operation::Alternative(counts_empty),
-            Some(b'#') if !counts_empty => Operation::CutStart(self.eat("#")),
-            Some(b'%') if !counts_empty => Operation::CutEnd(self.eat("%")),
+            Some(b'-') => Expansion::Default(counts_empty),
+            Some(b'=') => Expansion::Assign(counts_empty),
+            Some(b'?') => Expansion::Require(counts_empty),
+            Some(b'+') => Expansion::Alternative(counts_empty),
+            Some(b'#') if !counts_empty => Expansion::CutStart(self.eat("#")),
+            Some(b'%') if !counts_empty => Expansion::CutEnd(self.eat("%")),
             None => return incomplete("`${` without its `}`", start),
             Some(_) => {
                 self.at = start;
@@ -250,7 +250,7 @@ impl<'t> Parser<'t> {
             return self.error("${...}: bad substitution");
         }
         // Quotes in a pattern are special even within double quotes.
-        let is_pattern = matches!(operation, Operation::CutStart(_) | Operation::CutEnd(_));
+        let is_pattern = matches!(operation, Expansion::CutStart(_) | Expansion::CutEnd(_));
         let mut operand = Word::default();
         self.parts(&mut operand, WordEnd::Brace, is_quoted && !is_pattern)?;
         Ok(PartKind::Variable(name, Some((operation, operand))))

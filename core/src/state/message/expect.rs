@@ -28,6 +28,16 @@ messages! {
     subject(name: &str) = "{name}";
     /// The tasks of a service on one node.
     on_node(service: &str, node: &str) = "{service} on {node}";
+    /// The tasks of a service on each node, or for each value of a label.
+    per(service: &str, group: &str) = "{service} per {group}";
+    /// Wherever one service has a task, another has one.
+    together_with(service: &str) = "together with {service}";
+    /// Wherever one service has a task, another has none.
+    apart_from(service: &str) = "apart from {service}";
+    /// A claim names a label that no node has.
+    no_label(name: &str) = "no node has the label {name}";
+    /// A claim may be false for a while.
+    tolerating(claim: Message, limit_ns: Duration) = "{claim}, except for {limit_ns} at a time";
     /// What a line prints.
     line(line: CommandLine) = "{line}";
     /// The page on a port or at an address.

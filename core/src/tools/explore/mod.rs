@@ -4,7 +4,8 @@
 //! ([`Outcome`](crate::run::report::outcome::Outcome)). Each run depends on its scenario only, so callers can
 //! run them in parallel; the core has no threads.
 //!
-//! `check` injects faults, `sweep` varies parameters, `compare` finds where two runs diverge. `batch`
+//! `check` injects faults, `sequences` tries operations in a row,
+//! `sweep` varies parameters, `compare` finds where two runs diverge. `batch`
 //! numbers the runs, writes and reads their records, and merges shards.
 
 pub(crate) mod batch;
@@ -16,6 +17,7 @@ pub mod document;
 pub(crate) mod fault;
 pub(crate) mod findings;
 pub mod requirement;
+pub mod sequences;
 pub mod summary;
 pub(crate) mod sweep;
 mod undisturbed;

@@ -1,5 +1,6 @@
 //! The cluster section: expands its short forms into machines.
 
+mod builder;
 mod raise;
 
 use std::fmt;
@@ -18,6 +19,7 @@ use crate::base::yaml::NodeRef;
 use crate::state::api;
 use crate::state::model::{Availability, GenericResource, Labels, NodeRole, Platform, Plugin};
 
+pub use builder::{ClusterBuilder, NodeBuilder, node};
 pub(super) use raise::raise;
 
 /// The machines, and the settings and initial objects of the swarm.
@@ -212,7 +214,7 @@ pub(super) fn lower(
     tree: Option<NodeRef<'_>>,
     checker: &mut Checker<'_>,
 ) -> Vec<NodeSetup> {
-    let mut builder = ClusterBuilder {
+    let mut builder = MachineList {
         checker,
         counters: BTreeMap::new(),
         nodes: Vec::new(),
@@ -242,7 +244,7 @@ pub(super) fn lower(
     nodes
 }
 
-struct ClusterBuilder<'c, 'd> {
+struct MachineList<'c, 'd> {
     checker: &'c mut Checker<'d>,
     /// The last number used for each name prefix.
     counters: BTreeMap<String, u32>,
@@ -250,11 +252,17 @@ struct ClusterBuilder<'c, 'd> {
     is_full: bool,
 }
 
-impl ClusterBuilder<'_, '_> {
+impl MachineList<'_, '_> {
     fn add_all(&mut self, list: &[NodeFile], tree: Option<NodeRef<'_>>, role: Option<NodeRole>) {
-        let trees = tree.into_iter().flat_map(NodeRef::elements);
-        for (file, tree) in list.iter().zip(trees) {
-            self.add(file, Some(tree), tree.span(), role);
+        let mut trees = tree.into_iter().flat_map(NodeRef::elements);
+        for file in list {
+            let tree = trees.next();
+            self.add(
+                file,
+                tree,
+                tree.map_or(Span::default(), NodeRef::span),
+                role,
+            );
         }
     }
 

@@ -2,6 +2,7 @@
 
 mod file;
 mod moment;
+mod placement;
 
 use std::fmt;
 
@@ -15,6 +16,7 @@ use crate::state::message::{CommandLine, Message, expect};
 use crate::state::model::{Availability, NodeState, TaskState, UpdateState};
 
 pub(super) use file::{ExpectFile, lower, lower_one, raise};
+pub use placement::{PlacementClaim, TolerantClaim};
 
 /// An expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -75,6 +77,10 @@ pub enum Claim {
     Traffic(TrafficClaim),
     /// About the page on a port.
     Page(PageClaim),
+    /// About where the tasks of a service are.
+    Placement(PlacementClaim),
+    /// Another claim, which may be false for a while.
+    Tolerant(TolerantClaim),
 }
 
 /// A claim that a request for a page is answered, and about the answer.
@@ -268,6 +274,10 @@ impl Claim {
     /// The claim as data: `web: running 2`, `worker2: availability drain`.
     pub fn message(&self) -> Message {
         let (subject, parts) = match self {
+            Self::Placement(claim) => return claim.message(),
+            Self::Tolerant(it) => {
+                return expect::tolerating(it.claim.message(), Duration(it.tolerance_ns));
+            }
             Self::Service(claim) => {
                 let subject = match &claim.node {
                     Some(node) => expect::on_node(&claim.service, node),

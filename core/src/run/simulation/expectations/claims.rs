@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use super::placement;
 use crate::base::collections::{BTreeSet, CollectTree as _};
 use crate::base::units::{Bytes, Cpus, Duration};
 use crate::docker::cli::Failure;
-use crate::node::agent::HealthState;
 use crate::run::scenario::{
     Claim, Count, Membership, NodeClaim, PageClaim, ServiceClaim, TrafficClaim,
 };
@@ -19,7 +19,7 @@ use crate::state::store::Store;
 use crate::swarm::Swarm;
 
 /// Whether a claim holds now.
-pub(super) fn holds(stage: &Stage, claim: &Claim) -> bool {
+pub(in crate::run::simulation) fn holds(stage: &Stage, claim: &Claim) -> bool {
     let mut report = ClaimReport::default();
     compare(stage, claim, &mut report);
     report.holds
@@ -57,7 +57,7 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
                 count(&|task| task.status.state == TaskState::Running)
             });
             report.count("serving", claim.serving, || {
-                count(&|task| serves(swarm, task))
+                count(&|task| swarm.serves(task))
             });
             report.count("desired", claim.desired, || count(&is_desired));
             report.count("pending", claim.pending, || {
@@ -67,6 +67,15 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
                 look_at_properties(store, service, claim, report);
             }
         }
+        Claim::Tolerant(it) => compare(stage, &it.claim, report),
+        Claim::Placement(claim) => match placement::compare(swarm, claim) {
+            Ok((holds, spreads)) => {
+                for spread in spreads {
+                    report.value(holds, || spread.message());
+                }
+            }
+            Err(missing) => report.missing(|| missing),
+        },
         Claim::Node(claim) => look_at_node(store, claim, report),
         Claim::Page(claim) => look_at_page(stage, claim, report),
         Claim::Task(claim) => {
@@ -249,16 +258,6 @@ fn look_at_traffic(swarm: &Swarm, claim: &TrafficClaim, report: &mut ClaimReport
             report.value(seen <= limit.0, || message::latency(what, Duration(seen)));
         }
     }
-}
-
-/// Whether the container of a task is actually running and healthy, whatever the managers know.
-fn serves(swarm: &Swarm, task: &Task) -> bool {
-    let now = swarm.kernel.now;
-    let runs = swarm.cluster().container_of(task).is_some_and(|container| {
-        container.runs_at(now)
-            && (container.health_at(now)).is_none_or(|health| health == HealthState::Healthy)
-    });
-    runs && task.node_id.is_some_and(|node| swarm.has_power(node))
 }
 
 fn is_on(store: &Store, task: &Task, name: &str) -> bool {

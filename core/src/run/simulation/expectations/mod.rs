@@ -1,16 +1,17 @@
 //! Evaluates a scenario's expectations during the run.
 
 mod claims;
+mod placement;
 
 use std::sync::Arc;
 
 use serde::Serialize;
 
-pub(super) use claims::newest_task;
-use claims::{holds, look};
+use claims::look;
+pub(super) use claims::{holds, newest_task};
 
 use super::stage::Stage;
-use crate::base::collections::{BTreeMap, BTreeSet, FlatSet, StableSort as _};
+use crate::base::collections::{BTreeMap, BTreeSet, FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
 use crate::base::time::SimTime;
 use crate::run::scenario::{Claim, Expectation, When};
@@ -63,6 +64,8 @@ pub(super) struct Expectations {
     seen: Option<Version>,
     /// For `always` expectations that currently do not hold: since when, by index.
     failing: BTreeMap<usize, SimTime>,
+    /// The same for those that are still within their tolerance.
+    lapses: FlatMap<usize, SimTime>,
     watched: WatchedExpectations,
 }
 
@@ -121,7 +124,7 @@ impl WatchedExpectations {
     /// about the numbers of tasks of a whole service are evaluated at every change.
     fn note(&mut self, swarm: &Swarm, index: usize, claim: &Claim) {
         let store = &swarm.kernel.store;
-        let claim = match claim {
+        let claim = match claim.strict() {
             Claim::Service(claim) if claim.node.is_none() && !claim.has_properties() => claim,
             _ => {
                 self.open.push(index);
@@ -172,6 +175,7 @@ impl Expectations {
             due,
             seen: None,
             failing: BTreeMap::new(),
+            lapses: FlatMap::new(),
             watched: WatchedExpectations {
                 open: (0..expectations.len()).collect(),
                 ..WatchedExpectations::default()
@@ -204,7 +208,9 @@ impl Expectations {
             When::At(_) | When::Eventually(_) | When::End => self.settle(stage, index),
             when @ (When::Always { to, .. } | When::Within { to, .. }) => {
                 let decisive = matches!(when, When::Within { .. });
-                if to == Some(at) || holds(stage, &self.list[index].claim) == decisive {
+                if to == Some(at)
+                    || self.tolerate(index, at, holds(stage, &self.list[index].claim)) == decisive
+                {
                     self.settle(stage, index);
                 }
                 self.watched.open.push(index);
@@ -255,7 +261,9 @@ impl Expectations {
                 (When::Eventually(_) | When::Within { .. }, _) if holds => {
                     self.settle(stage, index);
                 }
-                (When::Always { .. }, _) if !holds => self.settle(stage, index),
+                (When::Always { .. }, _) if !self.tolerate(index, now, holds) => {
+                    self.settle(stage, index)
+                }
                 _ => {}
             }
         }
@@ -295,6 +303,51 @@ impl Expectations {
         self.due.clear();
     }
 
+    /// Whether a claim is false now, and may still recover in time.
+    pub(super) fn has_lapse(&self) -> bool {
+        !self.lapses.is_empty()
+    }
+
+    /// When a claim that is false since a moment has been so for too long.
+    fn deadline(&self, index: usize, since: SimTime) -> Option<SimTime> {
+        match &self.list[index] {
+            Expectation {
+                claim: Claim::Tolerant(it),
+                when: When::Always { .. },
+                ..
+            } => Some(since + it.tolerance_ns + 1),
+            _ => None,
+        }
+    }
+
+    /// Whether an expectation counts as holding, given whether its claim does.
+    fn tolerate(&mut self, index: usize, now: SimTime, holds: bool) -> bool {
+        if holds {
+            self.end_lapse(index);
+            return true;
+        }
+        let since = self.lapses.get(&index).copied();
+        let Some(deadline) = self.deadline(index, since.unwrap_or(now)) else {
+            return false;
+        };
+        if since.is_none() {
+            self.lapses.insert(index, now);
+            let place = self.due.partition_point(|due| *due > (deadline, index));
+            self.due.insert(place, (deadline, index));
+        }
+        now < deadline
+    }
+
+    /// Forgets that a claim is false, and returns since when it was.
+    fn end_lapse(&mut self, index: usize) -> Option<SimTime> {
+        let since = self.lapses.remove(&index)?;
+        let due = (self.deadline(index, since)?, index);
+        if let Some(place) = self.due.iter().position(|it| *it == due) {
+            self.due.remove(place);
+        }
+        Some(since)
+    }
+
     /// Adds up the time during which an `always` expectation does not hold.
     fn count_failing(&mut self, index: usize, now: SimTime, holds: bool) {
         if !holds {
@@ -314,6 +367,8 @@ impl Expectations {
         } else {
             look(stage, claim)
         };
+        let holds = self.tolerate(index, now, holds);
+        let since = self.end_lapse(index).unwrap_or(now);
         let outcome = if holds {
             ExpectationOutcome::Holds
         } else {
@@ -327,7 +382,7 @@ impl Expectations {
             failing_ns: 0,
         };
         if !holds && matches!(self.list[index].when, When::Always { .. }) {
-            self.count_failing(index, now, false);
+            self.count_failing(index, since, false);
         }
         let index = u32::try_from(index).expect("the number of expectations is limited");
         let trace = &mut stage.swarm.kernel.trace;

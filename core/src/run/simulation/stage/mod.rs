@@ -59,7 +59,7 @@ pub struct Stage {
     later_steps: Vec<StagedStep>,
     room: ReservedPositions,
     pub(super) machines: Machines,
-    expectations: Expectations,
+    pub(super) expectations: Expectations,
     /// Running commands: the shell scripts that they consist of.
     scripts: BTreeMap<u32, RunningScript>,
     /// The last shell that ended in a container.

@@ -15,7 +15,8 @@ pub use shard::Shard;
 
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
-use crate::run::scenario::{Scenario, Setting};
+use crate::base::time::SimTime;
+use crate::run::scenario::{Action, Scenario, Setting, Step};
 use crate::run::simulation::Options;
 
 /// The maximum number of runs in a batch.
@@ -78,12 +79,25 @@ pub fn parse(
     settings: &[Setting],
     bring: impl Fn(&mut Scenario),
 ) -> Result<(Scenario, Diagnostics), Diagnostics> {
-    let (mut scenario, warnings) = Scenario::parse_with(text, settings).or_else(|errors| {
-        let (mut plain, _) = Scenario::parse(text).map_err(|_| errors)?;
-        bring(&mut plain);
-        Scenario::parse_beside(text, settings, &plain.files)
-    })?;
+    let (mut scenario, operations, warnings) =
+        Scenario::parse_whole(text, settings, &BTreeMap::new()).or_else(|errors| {
+            let (mut plain, _) = Scenario::parse(text).map_err(|_| errors)?;
+            bring(&mut plain);
+            Scenario::parse_whole(text, settings, &plain.files)
+        })?;
+    // The commands among the operations read files too.
+    let (count, on) = (scenario.steps.len(), scenario.first_manager().to_owned());
+    scenario.steps.extend(operations.commands().map(|line| {
+        Step::new(
+            SimTime::MAX,
+            Action::Run {
+                on: on.clone(),
+                line: line.to_owned(),
+            },
+        )
+    }));
     bring(&mut scenario);
+    scenario.steps.truncate(count);
     Ok((scenario, warnings))
 }
 

@@ -1,8 +1,11 @@
 //! Reads and writes expectations in the scenario file.
 
+mod write;
+
 use serde::{Deserialize, Serialize};
 
 use super::moment::{Deadline, TimeOrEnd, WindowFile};
+use super::placement::{PER_NODE, PlacementClaim};
 use super::{
     Claim, Expectation, NodeClaim, OutputClaim, PageClaim, ServiceClaim, TaskClaim, TrafficClaim,
     When,
@@ -15,6 +18,8 @@ use crate::run::scenario::check::{Checker, DefinedNames};
 use crate::run::scenario::lesson::{ENGLISH, Translated};
 use crate::run::scenario::predicate::{Count, Reserved, Roles, TextMatch};
 use crate::state::model::{Availability, NodeState, TaskState, UpdateState};
+
+pub(in crate::run::scenario) use write::raise;
 
 /// A time, a subject (`service`, `node`, `task`, `traffic`, `page` or `output_of`) and what should
 /// be true about it.
@@ -32,6 +37,9 @@ pub(in crate::run::scenario) struct ExpectFile {
     /// The claim holds throughout this period.
     #[serde(skip_serializing_if = "Option::is_none")]
     always: Option<WindowFile>,
+    /// With `always`: how long the claim may be false at a stretch.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tolerate: Option<Duration>,
     /// The service to check. With `node`: only its tasks on that node.
     #[serde(skip_serializing_if = "Option::is_none")]
     service: Option<String>,
@@ -70,6 +78,19 @@ pub(in crate::run::scenario) struct ExpectFile {
     /// The number of tasks of the service that wait for a node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pending: Option<Count>,
+    /// `node`, or a label such as `zone`. `serving` then counts for each node or value of the label that has a task
+    /// of the service or could take one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    per: Option<String>,
+    /// The number of nodes, or of values of the label `per`, on which the service serves.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    distinct: Option<Count>,
+    /// A service that serves wherever this one does: on the same nodes, or with the same values of the label `per`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    together_with: Option<String>,
+    /// A service that serves nowhere that this one does.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    apart_from: Option<String>,
     /// Whether the service exists.
     #[serde(skip_serializing_if = "Option::is_none")]
     exists: Option<bool>,
@@ -188,7 +209,17 @@ pub(in crate::run::scenario) fn lower_one(
     };
     let when = reading.when();
     let claim = reading.claim();
-    let (when, (claim, subject)) = (when?, claim?);
+    let (when, (mut claim, subject)) = (when?, claim?);
+    if let Some(tolerance) = file.tolerate {
+        if file.always.is_none() {
+            checker.error(
+                Code::KeyConflict,
+                tree.key_span("tolerate"),
+                "`tolerate` can only be used with `always`",
+            );
+        }
+        claim = claim.tolerating(tolerance.0);
+    }
     let why = file.why.clone().unwrap_or_default();
     Some(Expectation {
         when,
@@ -215,7 +246,7 @@ struct Reading<'a, 'd> {
 const MOMENTS: [&str; 3] = ["at", "eventually", "always"];
 const SUBJECTS: [&str; 6] = ["service", "task", "output_of", "traffic", "page", "node"];
 /// Each predicate with the subjects that it applies to.
-const PREDICATES: [(&str, &[&str]); 29] = [
+const PREDICATES: [(&str, &[&str]); 33] = [
     ("running", &["service"]),
     ("serving", &["service"]),
     ("desired", &["service"]),
@@ -225,6 +256,10 @@ const PREDICATES: [(&str, &[&str]); 29] = [
     ("update", &["service"]),
     ("mounts", &["service"]),
     ("reserves", &["service"]),
+    ("per", &["service"]),
+    ("distinct", &["service"]),
+    ("together_with", &["service"]),
+    ("apart_from", &["service"]),
     ("tasks", &["node"]),
     ("state", &["node", "task"]),
     ("availability", &["node"]),
@@ -357,6 +392,7 @@ impl Reading<'_, '_> {
             ("serving", file.serving),
             ("desired", file.desired),
             ("pending", file.pending),
+            ("distinct", file.distinct),
             ("tasks", file.tasks),
             ("sent", file.sent),
             ("ok", file.ok),
@@ -399,6 +435,7 @@ impl Reading<'_, '_> {
         let name = |name: &Option<String>| name.clone().unwrap_or_default();
         let on = file.on.as_ref().unwrap_or(&self.names.first_manager);
         let claim = match subject {
+            "service" if let Some(claim) = self.placement() => Claim::Placement(claim),
             "service" => Claim::Service(ServiceClaim {
                 service: name(&file.service),
                 node: file.node.clone(),
@@ -458,6 +495,36 @@ impl Reading<'_, '_> {
         Some((claim, subject))
     }
 
+    /// The claim about a service, if it has a key of placement.
+    fn placement(&mut self) -> Option<PlacementClaim> {
+        const KEYS: [&str; 4] = ["per", "distinct", "together_with", "apart_from"];
+        let (file, tree) = (self.file, self.tree);
+        let has = |key: &&str| tree.get(key).is_some_and(|it| !it.is_null());
+        let own = KEYS.into_iter().find(has)?;
+        let others = PREDICATES.iter().map(|(key, _)| *key).chain(["node"]);
+        if let Some(key) = others
+            .filter(has)
+            .find(|key| !KEYS.contains(key) && (*key != "serving" || own != "per"))
+        {
+            self.checker
+                .error(
+                    Code::KeyConflict,
+                    tree.key_span(key),
+                    format!("`{key}` cannot be used with `{own}`"),
+                )
+                .help =
+                Some("split it into two expectations; `per` counts with `serving`".to_owned());
+        }
+        Some(PlacementClaim {
+            service: file.service.clone()?,
+            label: file.per.clone().filter(|it| it != PER_NODE),
+            serving: file.serving,
+            distinct: file.distinct,
+            together_with: file.together_with.clone(),
+            apart_from: file.apart_from.clone(),
+        })
+    }
+
     fn subject(&mut self) -> Option<&'static str> {
         let file = self.file;
         let given = [
@@ -500,7 +567,7 @@ impl Reading<'_, '_> {
         let fits = |about: &&[&str]| about.contains(&subject);
         let known = PREDICATES
             .iter()
-            .filter(|(key, about)| fits(about) && *key != "on")
+            .filter(|(key, about)| fits(about) && !matches!(*key, "on" | "per"))
             .map(|(key, _)| *key);
         let what = subject.replace("output_of", "output");
         let mut is_empty = match subject {
@@ -513,7 +580,7 @@ impl Reading<'_, '_> {
                 continue;
             }
             if fits(&about) {
-                is_empty &= key == "on";
+                is_empty &= matches!(key, "on" | "per");
             } else {
                 let span = self.tree.key_span(key);
                 let message = format!("`{key}` cannot be used with `{subject}`");
@@ -545,87 +612,4 @@ impl Reading<'_, '_> {
         }
         found
     }
-}
-
-/// Converts an expectation back to its file form, without defaults.
-pub(in crate::run::scenario) fn raise(
-    expectation: &Expectation,
-    first_manager: &str,
-) -> ExpectFile {
-    let mut file = ExpectFile {
-        why: if expectation.translations.is_empty() {
-            expectation.why.clone().map(Translated::from)
-        } else {
-            Some(expectation.translations.clone())
-        },
-        goal: Some(expectation.goal.clone()).filter(|goal| !goal.is_empty()),
-        ..ExpectFile::default()
-    };
-    let window = |from: SimTime, to: Option<SimTime>| WindowFile {
-        from: Some(from.into()),
-        to: to.map(Into::into),
-    };
-    match expectation.when {
-        When::At(at) => file.at = Some(TimeOrEnd::At(at.into())),
-        When::End => file.at = Some(TimeOrEnd::End),
-        When::Eventually(limit) => file.eventually = Some(Deadline::By(limit.into())),
-        When::Within { from, to } => file.eventually = Some(Deadline::Within(window(from, to))),
-        When::Always { from, to } => file.always = Some(window(from, to)),
-    }
-    match expectation.claim.clone() {
-        Claim::Service(claim) => {
-            file.service = Some(claim.service);
-            file.node = claim.node;
-            file.running = claim.running;
-            file.serving = claim.serving;
-            file.desired = claim.desired;
-            file.pending = claim.pending;
-            file.exists = claim.exists;
-            file.image = claim.image;
-            file.update = claim.update;
-            file.mounts = Some(claim.mounts).filter(|mounts| !mounts.is_empty());
-            file.reserves = Some(claim.reserves).filter(|all| *all != Reserved::default());
-        }
-        Claim::Page(claim) => {
-            file.page = Some(claim.address);
-            file.on = Some(claim.on).filter(|on| on != first_manager);
-            file.contains = claim.contains;
-            file.lacks = claim.lacks;
-            file.equals = claim.equals;
-        }
-        Claim::Node(claim) => {
-            file.node = Some(claim.node);
-            file.tasks = claim.tasks;
-            file.state = claim.state.map(|state| state.as_str().to_owned());
-            file.availability = claim.availability;
-            file.role = claim.role;
-        }
-        Claim::Task(claim) => {
-            file.task = Some(claim.task);
-            file.state = claim.state.map(|state| state.as_str().to_owned());
-            file.node = claim.node;
-            file.error = claim.error;
-        }
-        Claim::Output(claim) => {
-            file.output_of = Some(claim.line);
-            file.on = Some(claim.on).filter(|on| on != first_manager);
-            file.contains = claim.contains;
-            file.lacks = claim.lacks;
-            file.equals = claim.equals;
-            file.exit_code = claim.exit_code;
-        }
-        Claim::Traffic(claim) => {
-            file.traffic = Some(claim.client);
-            file.node = claim.node;
-            file.sent = claim.sent;
-            file.ok = claim.ok;
-            file.failed = claim.failed;
-            file.refused = claim.refused;
-            file.reset = claim.reset;
-            file.timed_out = claim.timed_out;
-            file.retried = claim.retried;
-            (file.p50, file.p95, file.p99) = (claim.p50, claim.p95, claim.p99);
-        }
-    }
-    file
 }

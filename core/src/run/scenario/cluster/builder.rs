@@ -1,0 +1,138 @@
+//! Describes a cluster without YAML.
+
+use std::fmt;
+
+use super::{ClusterFile, NodeFile, check, lower};
+use crate::base::diagnostic::{Diagnostics, Span};
+use crate::base::units::{Bytes, Cpus};
+use crate::run::scenario::Scenario;
+use crate::run::scenario::check::Checker;
+use crate::state::model::{Availability, NodeRole};
+
+/// The machines of a cluster, for [`Lab::new`](crate::lab::Lab::new).
+#[derive(Clone, Default)]
+#[must_use]
+pub struct ClusterBuilder(Vec<NodeBuilder>);
+
+/// A machine, or several equal ones. By default it has 4 CPUs and 8 GiB, as in a scenario file.
+#[derive(Clone)]
+#[must_use]
+pub struct NodeBuilder(NodeFile);
+
+/// A machine with this hostname.
+pub fn node(name: &str) -> NodeBuilder {
+    NodeBuilder(NodeFile {
+        name: Some(name.to_owned()),
+        ..NodeFile::default()
+    })
+}
+
+impl NodeBuilder {
+    /// Makes it this many machines, numbered from 1: `w1`, `w2`.
+    pub const fn count(mut self, count: u32) -> Self {
+        self.0.count = Some(count);
+        self
+    }
+
+    /// Adds a node label.
+    pub fn label(mut self, key: &str, value: &str) -> Self {
+        self.0.labels.insert(key.to_owned(), value.to_owned());
+        self
+    }
+
+    /// Sets the number of CPUs.
+    pub fn cpus(mut self, cpus: u32) -> Self {
+        self.0.cpus = Some(Cpus(i64::from(cpus) * 1_000_000_000));
+        self
+    }
+
+    /// Sets the memory.
+    pub fn memory_mib(mut self, mib: u32) -> Self {
+        self.0.memory = Some(Bytes(u64::from(mib) << 20));
+        self
+    }
+
+    /// Drains it, so that it takes no tasks.
+    pub const fn drained(mut self) -> Self {
+        self.0.availability = Some(Availability::Drain);
+        self
+    }
+
+    /// Leaves it outside of the swarm until [`Operation::join`](crate::lab::Operation::join).
+    pub const fn outside(mut self) -> Self {
+        self.0.joined = Some(false);
+        self
+    }
+}
+
+impl ClusterBuilder {
+    /// A cluster without machines.
+    pub fn new() -> Self {
+        Self::default()
+    }
+
+    /// Adds managers.
+    pub fn manager(self, node: NodeBuilder) -> Self {
+        self.with(NodeRole::Manager, node)
+    }
+
+    /// Adds workers.
+    pub fn worker(self, node: NodeBuilder) -> Self {
+        self.with(NodeRole::Worker, node)
+    }
+
+    fn with(mut self, role: NodeRole, mut node: NodeBuilder) -> Self {
+        node.0.role = Some(role);
+        self.0.push(node);
+        self
+    }
+
+    /// A scenario without steps. Names are checked as in a file.
+    pub(crate) fn build(self) -> Result<Scenario, Diagnostics> {
+        let file = ClusterFile {
+            nodes: self.0.into_iter().map(|node| node.0).collect(),
+            ..ClusterFile::default()
+        };
+        let mut diagnostics = Diagnostics::new();
+        let mut checker = Checker::new(&mut diagnostics);
+        let nodes = lower(&file, None, &mut checker);
+        check(&nodes, Span::default(), &mut checker);
+        if diagnostics.has_errors() {
+            return Err(diagnostics);
+        }
+        Ok(Scenario {
+            seed: 1,
+            nodes,
+            ..Scenario::default()
+        })
+    }
+}
+
+/// As proptest prints a failing case: `worker w2 zone=b 4GiB`.
+impl fmt::Debug for NodeBuilder {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let node = &self.0;
+        let count = node
+            .count
+            .map(|count| format!("×{count}"))
+            .unwrap_or_default();
+        let mut words: Vec<String> = node.role.iter().map(ToString::to_string).collect();
+        words.extend(node.name.iter().map(|name| format!("{name}{count}")));
+        words.extend(
+            node.labels
+                .iter()
+                .map(|(key, value)| format!("{key}={value}")),
+        );
+        words.extend(node.cpus.map(|cpus| format!("{cpus} CPUs")));
+        words.extend(node.memory.map(|bytes| bytes.to_string()));
+        words.extend(node.availability.map(|it| it.to_string()));
+        words.extend(node.joined.map(|_| "outside".to_owned()));
+        f.write_str(&words.join(" "))
+    }
+}
+
+impl fmt::Debug for ClusterBuilder {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}

@@ -1,0 +1,103 @@
+//! Writes expectations back to the scenario file.
+
+use super::{Deadline, ExpectFile, PER_NODE, TimeOrEnd, WindowFile};
+use crate::base::time::SimTime;
+use crate::base::units::Duration;
+use crate::run::scenario::{Claim, Expectation, Reserved, Translated, When};
+
+/// Converts an expectation back to its file form, without defaults.
+pub(in crate::run::scenario) fn raise(
+    expectation: &Expectation,
+    first_manager: &str,
+) -> ExpectFile {
+    let mut file = ExpectFile {
+        why: if expectation.translations.is_empty() {
+            expectation.why.clone().map(Translated::from)
+        } else {
+            Some(expectation.translations.clone())
+        },
+        goal: Some(expectation.goal.clone()).filter(|goal| !goal.is_empty()),
+        ..ExpectFile::default()
+    };
+    let window = |from: SimTime, to: Option<SimTime>| WindowFile {
+        from: Some(from.into()),
+        to: to.map(Into::into),
+    };
+    match expectation.when {
+        When::At(at) => file.at = Some(TimeOrEnd::At(at.into())),
+        When::End => file.at = Some(TimeOrEnd::End),
+        When::Eventually(limit) => file.eventually = Some(Deadline::By(limit.into())),
+        When::Within { from, to } => file.eventually = Some(Deadline::Within(window(from, to))),
+        When::Always { from, to } => file.always = Some(window(from, to)),
+    }
+    put_claim(&mut file, expectation.claim.clone(), first_manager);
+    file
+}
+
+fn put_claim(file: &mut ExpectFile, claim: Claim, first_manager: &str) {
+    match claim {
+        Claim::Tolerant(it) => {
+            put_claim(file, *it.claim, first_manager);
+            file.tolerate = Some(Duration(it.tolerance_ns));
+        }
+        Claim::Placement(claim) => {
+            file.service = Some(claim.service);
+            file.per = Some(claim.label.unwrap_or_else(|| PER_NODE.to_owned()));
+            (file.serving, file.distinct) = (claim.serving, claim.distinct);
+            (file.together_with, file.apart_from) = (claim.together_with, claim.apart_from);
+        }
+        Claim::Service(claim) => {
+            file.service = Some(claim.service);
+            file.node = claim.node;
+            file.running = claim.running;
+            file.serving = claim.serving;
+            file.desired = claim.desired;
+            file.pending = claim.pending;
+            file.exists = claim.exists;
+            file.image = claim.image;
+            file.update = claim.update;
+            file.mounts = Some(claim.mounts).filter(|mounts| !mounts.is_empty());
+            file.reserves = Some(claim.reserves).filter(|all| *all != Reserved::default());
+        }
+        Claim::Page(claim) => {
+            file.page = Some(claim.address);
+            file.on = Some(claim.on).filter(|on| on != first_manager);
+            file.contains = claim.contains;
+            file.lacks = claim.lacks;
+            file.equals = claim.equals;
+        }
+        Claim::Node(claim) => {
+            file.node = Some(claim.node);
+            file.tasks = claim.tasks;
+            file.state = claim.state.map(|state| state.as_str().to_owned());
+            file.availability = claim.availability;
+            file.role = claim.role;
+        }
+        Claim::Task(claim) => {
+            file.task = Some(claim.task);
+            file.state = claim.state.map(|state| state.as_str().to_owned());
+            file.node = claim.node;
+            file.error = claim.error;
+        }
+        Claim::Output(claim) => {
+            file.output_of = Some(claim.line);
+            file.on = Some(claim.on).filter(|on| on != first_manager);
+            file.contains = claim.contains;
+            file.lacks = claim.lacks;
+            file.equals = claim.equals;
+            file.exit_code = claim.exit_code;
+        }
+        Claim::Traffic(claim) => {
+            file.traffic = Some(claim.client);
+            file.node = claim.node;
+            file.sent = claim.sent;
+            file.ok = claim.ok;
+            file.failed = claim.failed;
+            file.refused = claim.refused;
+            file.reset = claim.reset;
+            file.timed_out = claim.timed_out;
+            file.retried = claim.retried;
+            (file.p50, file.p95, file.p99) = (claim.p50, claim.p95, claim.p99);
+        }
+    }
+}

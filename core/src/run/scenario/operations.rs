@@ -1,0 +1,317 @@
+//! The operations that `check --depth` combines, and the key that selects them.
+
+use std::fmt;
+use std::str::FromStr;
+
+use serde::{Deserialize, Serialize};
+
+use super::check::Checker;
+use super::{Scenario, Setting};
+use crate::base::collections::BTreeMap;
+use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span, quoted_list};
+use crate::base::yaml::NodeRef;
+
+/// What an operation does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum OperationKind {
+    /// Drains a node, and makes it available again.
+    Maintain,
+    /// Cuts the power of a node or a zone, and restores it.
+    Outage,
+    /// Replaces the tasks of a service.
+    Update,
+    /// Updates a service, and rolls it back.
+    Rollback,
+    /// Doubles the replicas of a service, and restores their number.
+    Scale,
+    /// Lets a machine join the swarm.
+    Join,
+    /// Runs a command.
+    Run,
+}
+
+impl OperationKind {
+    const ALL: [Self; 7] = [
+        Self::Maintain,
+        Self::Outage,
+        Self::Update,
+        Self::Rollback,
+        Self::Scale,
+        Self::Join,
+        Self::Run,
+    ];
+
+    /// Its word in files and reports.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Maintain => "maintain",
+            Self::Outage => "outage",
+            Self::Update => "update",
+            Self::Rollback => "rollback",
+            Self::Scale => "scale",
+            Self::Join => "join",
+            Self::Run => "run",
+        }
+    }
+}
+
+/// Something that is done to a cluster from beginning to end. As text: `maintain w1`, `outage zone=a`.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(into = "String")]
+#[non_exhaustive]
+pub struct Operation {
+    /// What is done.
+    pub kind: OperationKind,
+    /// The node, the label of a zone, the service or the command.
+    pub subject: String,
+}
+
+impl Operation {
+    pub(crate) fn new(kind: OperationKind, subject: &str) -> Self {
+        Self {
+            kind,
+            subject: subject.to_owned(),
+        }
+    }
+
+    /// See [`OperationKind::Maintain`].
+    pub fn maintain(node: &str) -> Self {
+        Self::new(OperationKind::Maintain, node)
+    }
+
+    /// See [`OperationKind::Outage`].
+    pub fn outage(node_or_label: &str) -> Self {
+        Self::new(OperationKind::Outage, node_or_label)
+    }
+
+    /// See [`OperationKind::Update`].
+    pub fn update(service: &str) -> Self {
+        Self::new(OperationKind::Update, service)
+    }
+
+    /// See [`OperationKind::Rollback`].
+    pub fn rollback(service: &str) -> Self {
+        Self::new(OperationKind::Rollback, service)
+    }
+
+    /// See [`OperationKind::Scale`].
+    pub fn scale(service: &str) -> Self {
+        Self::new(OperationKind::Scale, service)
+    }
+
+    /// See [`OperationKind::Join`].
+    pub fn join(machine: &str) -> Self {
+        Self::new(OperationKind::Join, machine)
+    }
+
+    /// See [`OperationKind::Run`].
+    pub fn run(command: &str) -> Self {
+        Self::new(OperationKind::Run, command)
+    }
+
+    /// Whether it can follow the operations `done`, among `all` that a lab has. A machine joins once, and nothing
+    /// happens to it before.
+    pub fn can_follow<'o>(
+        &self,
+        done: impl IntoIterator<Item = &'o Self>,
+        all: impl IntoIterator<Item = &'o Self>,
+    ) -> bool {
+        let is_its_join =
+            |other: &Self| other.kind == OperationKind::Join && other.subject == self.subject;
+        let has_joined = done.into_iter().any(is_its_join);
+        match self.kind {
+            OperationKind::Join => !has_joined,
+            _ => !self.is_on_nodes() || has_joined || !all.into_iter().any(is_its_join),
+        }
+    }
+
+    /// Whether it takes a node or a zone away.
+    pub(crate) const fn is_on_nodes(&self) -> bool {
+        matches!(self.kind, OperationKind::Maintain | OperationKind::Outage)
+    }
+
+    /// Whether it selects another one. Without a subject, it selects all of its kind.
+    fn selects(&self, other: &Self) -> bool {
+        self == other || self.kind == other.kind && self.subject.is_empty()
+    }
+}
+
+impl FromStr for Operation {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let (word, subject) = text.trim().split_once(' ').unwrap_or((text.trim(), ""));
+        let kind = OperationKind::ALL
+            .into_iter()
+            .find(|kind| kind.as_str() == word);
+        kind.map(|kind| Self::new(kind, subject.trim()))
+            .ok_or_else(|| {
+                format!(
+                    "there is no operation `{word}`: expected {}",
+                    quoted_list(OperationKind::ALL.map(OperationKind::as_str))
+                )
+            })
+    }
+}
+
+impl fmt::Display for Operation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(format!("{} {}", self.kind.as_str(), self.subject).trim_end())
+    }
+}
+
+impl fmt::Debug for Operation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(self, f)
+    }
+}
+
+impl From<Operation> for String {
+    fn from(operation: Operation) -> Self {
+        operation.to_string()
+    }
+}
+
+/// The operations that `swarmlab check --depth` combines.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Operations"))]
+#[serde(default, deny_unknown_fields)]
+pub(super) struct OperationsFile {
+    /// Try only these: a kind (`maintain`, `outage`, `update`, `rollback`, `scale`, `join`), or one operation such as
+    /// `outage zone=a`. By default all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    only: Option<Vec<String>>,
+    /// Leave these out.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    except: Vec<String>,
+    /// Commands to try as operations of their own.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    commands: Vec<String>,
+}
+
+/// The key `operations` of a scenario file. It is no part of [`Scenario`], which callers build field by field.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct OperationFilter {
+    only: Option<Vec<(Operation, Span)>>,
+    except: Vec<(Operation, Span)>,
+    commands: Vec<String>,
+}
+
+impl OperationFilter {
+    pub(crate) fn parse(
+        text: &str,
+        settings: &[Setting],
+        files: &BTreeMap<String, String>,
+    ) -> Result<Self, Diagnostics> {
+        Ok(Scenario::parse_whole(text, settings, files)?.1)
+    }
+
+    /// Exactly these operations.
+    pub(crate) fn only(operations: impl IntoIterator<Item = Operation>) -> Self {
+        Self {
+            only: Some(
+                operations
+                    .into_iter()
+                    .map(|it| (it, Span::default()))
+                    .collect(),
+            ),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn lower(
+        file: &OperationsFile,
+        tree: NodeRef<'_>,
+        checker: &mut Checker<'_>,
+    ) -> Self {
+        let mut read = |key, texts: &[String]| {
+            let spans = tree
+                .get(key)
+                .into_iter()
+                .flat_map(NodeRef::elements)
+                .map(NodeRef::span);
+            texts
+                .iter()
+                .zip(spans)
+                .filter_map(|(text, span)| match text.parse() {
+                    Ok(operation) => Some((operation, span)),
+                    Err(why) => {
+                        checker.error(Code::UnknownWord, span, why);
+                        None
+                    }
+                })
+                .collect()
+        };
+        Self {
+            only: file.only.as_ref().map(|it| read("only", it)),
+            except: read("except", &file.except),
+            commands: file.commands.clone(),
+        }
+    }
+
+    /// The key as a file has it; none if it says nothing.
+    pub(super) fn raise(&self) -> Option<OperationsFile> {
+        let texts =
+            |list: &Vec<(Operation, Span)>| list.iter().map(|(it, _)| it.to_string()).collect();
+        let is_empty = self.only.is_none() && self.except.is_empty() && self.commands.is_empty();
+        (!is_empty).then(|| OperationsFile {
+            only: self.only.as_ref().map(texts),
+            except: texts(&self.except),
+            commands: self.commands.clone(),
+        })
+    }
+
+    pub(crate) fn allows(&self, operation: &Operation) -> bool {
+        let is_in =
+            |list: &Vec<(Operation, Span)>| list.iter().any(|(it, _)| it.selects(operation));
+        self.only.as_ref().is_none_or(is_in) && !is_in(&self.except)
+    }
+
+    /// Selects from the usual operations. `check` says why one that the file names is impossible.
+    pub(crate) fn select(
+        &self,
+        mut all: Vec<Operation>,
+        check: impl Fn(&Operation) -> Result<(), String>,
+    ) -> Result<Vec<Operation>, Diagnostics> {
+        let mut errors = Diagnostics::new();
+        for (named, span) in self
+            .only
+            .iter()
+            .flatten()
+            .chain(&self.except)
+            .filter(|(it, _)| !it.subject.is_empty())
+        {
+            match check(named) {
+                Err(why) => errors.push(Diagnostic::new(
+                    Code::InvalidValue,
+                    *span,
+                    format!("{named}: {why}"),
+                )),
+                Ok(()) if !all.contains(named) => all.push(named.clone()),
+                Ok(()) => {}
+            }
+        }
+        all.retain(|operation| self.allows(operation));
+        all.extend(self.commands.iter().map(|line| Operation::run(line)));
+        if errors.has_errors() {
+            Err(errors)
+        } else {
+            Ok(all)
+        }
+    }
+
+    /// The commands that it may add.
+    pub(crate) fn commands(&self) -> impl Iterator<Item = &str> {
+        let named = self
+            .only
+            .iter()
+            .flatten()
+            .filter(|(it, _)| it.kind == OperationKind::Run);
+        named
+            .map(|(it, _)| &it.subject)
+            .chain(&self.commands)
+            .map(String::as_str)
+    }
+}

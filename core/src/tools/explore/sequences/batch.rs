@@ -1,0 +1,178 @@
+//! The runs of a search for sequences as a batch.
+
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::findings::SequenceFindings;
+use super::space::{SearchSpace, SequencePlayer, SequenceResult};
+use super::tree::SequenceTree;
+use super::{GoOn, SequenceSearch};
+use crate::base::collections::FlatSet;
+use crate::base::diagnostic::Diagnostics;
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::{OperationFilter, Scenario};
+use crate::run::simulation::Options;
+use crate::tools::explore::batch::{
+    Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line,
+};
+
+/// The runs of a search for sequences, shortest first.
+#[derive(Clone, Debug)]
+pub struct SequenceBatch {
+    ids: BatchIds,
+    pub(super) space: SearchSpace,
+    pub(super) tree: SequenceTree,
+}
+
+#[derive(Serialize, Deserialize)]
+struct SequenceRecord {
+    #[serde(flatten)]
+    header: Header,
+    job: String,
+    seed: u64,
+    operations: Vec<String>,
+    #[serde(flatten)]
+    result: SequenceResult,
+}
+
+impl SequenceBatch {
+    /// Lists the runs, and plays all but the longest. `scenario` is the parsed `input`.
+    pub fn new(
+        input: &BatchInput,
+        scenario: &Scenario,
+        search: &SequenceSearch,
+        go_on: GoOn<'_>,
+    ) -> Result<Self, Diagnostics> {
+        let filter = OperationFilter::parse(&input.text, &input.settings, &input.files)?;
+        Ok(Self::of(
+            input,
+            SearchSpace::new(scenario, filter, input.options, search)?,
+            go_on,
+        ))
+    }
+
+    /// Runs a whole search, and tries remedies.
+    pub(crate) fn search(
+        scenario: &Scenario,
+        filter: OperationFilter,
+        search: &SequenceSearch,
+    ) -> Result<SequenceFindings, Diagnostics> {
+        let batch = Self::of(
+            &BatchInput::default(),
+            SearchSpace::new(scenario, filter, Options::default(), search)?,
+            &|_, _| true,
+        );
+        let mut player = SequencePlayer::default();
+        let results: Vec<_> = (0..batch.run_count())
+            .map(|number| batch.result(&mut player, number))
+            .collect();
+        let mut findings = batch.findings(&results);
+        for index in 0..findings.requirements.len() {
+            findings.requirements[index].remedy = batch.remedy(&findings, index, &|_, _| true);
+        }
+        Ok(findings)
+    }
+
+    fn of(input: &BatchInput, space: SearchSpace, go_on: GoOn<'_>) -> Self {
+        // Once everything is broken, a longer sequence adds nothing.
+        let mut broken = FlatSet::new();
+        let tree = SequenceTree::grow(&space, go_on, &mut |_, result| {
+            broken.extend(result.broken.iter().copied());
+            broken.len() == space.requirements.len()
+        });
+        Self {
+            ids: input.ids(&json!({ "sequences": space.search })),
+            space,
+            tree,
+        }
+    }
+
+    /// Whether it was stopped before all runs were listed. Then it only gives the findings so far.
+    pub const fn is_interrupted(&self) -> bool {
+        self.tree.is_interrupted
+    }
+
+    /// The verdict on the scenario without operations.
+    pub const fn verdict(&self) -> &Verdict {
+        &self.space.calm
+    }
+
+    pub(super) fn result(&self, player: &mut SequencePlayer, number: usize) -> SequenceResult {
+        let (seed, path) = &self.tree.runs[number].path;
+        self.tree
+            .results
+            .get(number)
+            .cloned()
+            .unwrap_or_else(|| self.space.result(player.reach(&self.space, *seed, path)))
+    }
+
+    fn operations(&self, number: usize) -> Option<Vec<String>> {
+        Some(
+            self.tree
+                .runs
+                .get(number)?
+                .path
+                .1
+                .iter()
+                .map(|&it| self.space.operations[it].to_string())
+                .collect(),
+        )
+    }
+}
+
+impl Batch for SequenceBatch {
+    type Player = SequencePlayer;
+    type Summary = SequenceResult;
+
+    fn id(&self) -> &str {
+        &self.ids.batch
+    }
+
+    fn job_id(&self) -> &str {
+        &self.ids.job
+    }
+
+    fn run_count(&self) -> usize {
+        self.tree.runs.len()
+    }
+
+    fn play(
+        &self,
+        player: &mut SequencePlayer,
+        number: usize,
+        records: Option<&mut String>,
+    ) -> Result<SequenceResult, Invalid> {
+        let result = self.result(player, number);
+        if let Some(records) = records {
+            records.push_str(&to_line(&SequenceRecord {
+                header: Header::of(self, number),
+                job: self.job_id().to_owned(),
+                seed: self.tree.runs[number].path.0,
+                operations: self.operations(number).unwrap_or_default(),
+                result: result.clone(),
+            }));
+        }
+        Ok(result)
+    }
+
+    fn read(&self, record: &str) -> Result<SequenceResult, String> {
+        let SequenceRecord {
+            header,
+            operations,
+            result,
+            ..
+        } = from_line(record)?;
+        if self.operations(header.run) != Some(operations)
+            || result
+                .broken
+                .iter()
+                .any(|&it| it >= self.space.requirements.len())
+        {
+            return Err(format!(
+                "run {} is another one in this search: start a new file",
+                header.run
+            ));
+        }
+        Ok(result)
+    }
+}

@@ -1,0 +1,72 @@
+//! The shortest sequence of operations that breaks a requirement: `swarmlab check --depth`.
+//!
+//! Swarm never moves a task back, so a cluster that survives every failure today may not after a maintenance.
+
+// `operations` derives what can be done, and `perform` does it. A `space` has the requirements and the start. The
+// `tree` lists the runs, shortest first, and skips each `state` that it has seen. `batch` plays them. `findings`
+// has a `story` and a `remedy` for what breaks.
+mod batch;
+mod document;
+mod findings;
+pub(crate) mod operations;
+pub(crate) mod perform;
+mod remedy;
+mod space;
+mod state;
+pub(crate) mod story;
+mod tree;
+
+use serde::Serialize;
+
+use crate::base::time::MINUTE;
+
+pub use batch::SequenceBatch;
+pub use findings::{Coverage, SequenceFinding, SequenceFindings};
+pub use remedy::{RemedyTrial, TestedRemedy};
+pub use space::{SequencePlayer, SequenceResult};
+pub use story::{Counterexample, StoryStep};
+
+/// The limits of a search for sequences.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct SequenceSearch {
+    /// The maximum number of operations in a sequence, up to [`Self::DEPTH_MAX`].
+    pub depth: usize,
+    /// How long a node is away.
+    pub lasting_ns: u64,
+    /// The maximum number of operations to simulate. Beyond it, sequences are sampled.
+    pub run_count_max: usize,
+    /// The number of seeds. With more than one, the seed breaks the scheduler's ties.
+    pub seed_count: u64,
+    /// Whether only the scenario's own expectations count.
+    pub only_expected: bool,
+    /// Whether states that were seen before, and equal nodes, are skipped.
+    pub prunes: bool,
+}
+
+impl SequenceSearch {
+    /// The greatest depth.
+    pub const DEPTH_MAX: usize = 8;
+
+    /// A search for sequences of up to `depth` operations.
+    pub const fn new(depth: usize) -> Self {
+        Self {
+            depth,
+            lasting_ns: MINUTE,
+            run_count_max: 100_000,
+            seed_count: 1,
+            only_expected: false,
+            prunes: true,
+        }
+    }
+
+    /// Leaves out the built-in requirements.
+    #[must_use]
+    pub const fn only_expected(mut self) -> Self {
+        self.only_expected = true;
+        self
+    }
+}
+
+/// Is called before each run with the numbers of finished and of known runs. False stops the search.
+pub type GoOn<'f> = &'f dyn Fn(usize, usize) -> bool;

@@ -1,0 +1,281 @@
+//! Derives the operations that can be done to a cluster.
+
+use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::diagnostic::{Diagnostics, quoted_list};
+use crate::run::scenario::{
+    Claim, NodeSetup, Operation, OperationFilter, OperationKind, Scenario, default_address,
+};
+use crate::state::model::{Availability, Node, NodeRole, NodeState, Service, ServiceMode};
+use crate::swarm::Swarm;
+
+/// Words in the keys of labels that stand for nodes which fail together.
+const ZONE_WORDS: [&str; 8] = [
+    "az",
+    "datacenter",
+    "dc",
+    "rack",
+    "region",
+    "room",
+    "site",
+    "zone",
+];
+
+/// The operations that can be done to a cluster, by kind. Some have to wait for a join: see
+/// [`Operation::can_follow`].
+pub(crate) fn derive(
+    swarm: &Swarm,
+    scenario: &Scenario,
+    filter: &OperationFilter,
+) -> Result<Vec<Operation>, Diagnostics> {
+    let joins = outsiders(swarm, scenario).map(Operation::join);
+    let joins: Vec<Operation> = joins.filter(|it| filter.allows(it)).collect();
+    let mut all = on_nodes(swarm, scenario);
+    for join in &joins {
+        all.extend([
+            Operation::maintain(&join.subject),
+            Operation::outage(&join.subject),
+            join.clone(),
+        ]);
+    }
+    all.extend(on_services(swarm));
+    let mut all = filter.select(all, |operation| {
+        if operation.can_follow([], &joins) {
+            check(swarm, scenario, operation)
+        } else {
+            Ok(())
+        }
+    })?;
+    all.order_by_key(|it| it.kind);
+    Ok(all)
+}
+
+fn on_nodes(swarm: &Swarm, scenario: &Scenario) -> Vec<Operation> {
+    let mut all = Vec::new();
+    for node in live_nodes(swarm) {
+        if node.spec.availability != Availability::Drain {
+            all.push(Operation::maintain(node.hostname()));
+        }
+        all.push(Operation::outage(node.hostname()));
+    }
+    for key in zone_keys(swarm, scenario) {
+        all.extend(shared_labels(swarm, key).map(|label| Operation::outage(&label)));
+    }
+    all
+}
+
+fn on_services(swarm: &Swarm) -> Vec<Operation> {
+    let mut all = Vec::new();
+    for service in swarm.kernel.store.services() {
+        let (name, count) = (service.name(), replicas(service));
+        if !service.spec.mode.is_job() && count != Some(0) {
+            all.extend([Operation::update(name), Operation::rollback(name)]);
+        }
+        // A service with one replica is often one that must not run twice.
+        if count > Some(1) {
+            all.push(Operation::scale(name));
+        }
+    }
+    all
+}
+
+/// Says why an operation cannot be done now.
+pub(crate) fn check(
+    swarm: &Swarm,
+    scenario: &Scenario,
+    operation: &Operation,
+) -> Result<(), String> {
+    let (subject, services) = (operation.subject.as_str(), swarm.kernel.store.services());
+    let (what, known): (_, Vec<&str>) = match operation.kind {
+        OperationKind::Run => return Ok(()),
+        OperationKind::Maintain | OperationKind::Outage
+            if nodes_named(swarm, subject).next().is_some() =>
+        {
+            return Ok(());
+        }
+        OperationKind::Maintain | OperationKind::Outage => (
+            "node or label of a node that is ready",
+            live_nodes(swarm).map(Node::hostname).collect(),
+        ),
+        OperationKind::Update | OperationKind::Rollback => {
+            ("service", services.map(|it| it.name()).collect())
+        }
+        OperationKind::Scale => (
+            "replicated service",
+            services
+                .filter(|it| replicas(it).is_some())
+                .map(|it| it.name())
+                .collect(),
+        ),
+        OperationKind::Join => (
+            "machine outside of the swarm (`joined: false`)",
+            outsiders(swarm, scenario).collect(),
+        ),
+    };
+    match known[..] {
+        _ if known.contains(&subject) => Ok(()),
+        [] => Err(format!("there is no {what}")),
+        _ => Err(format!(
+            "`{subject}` is no {what}: expected {}",
+            quoted_list(known)
+        )),
+    }
+}
+
+pub(super) fn replicas(service: &Service) -> Option<u64> {
+    match service.spec.mode {
+        ServiceMode::Replicated { replicas } => Some(replicas),
+        _ => None,
+    }
+}
+
+pub(super) fn live_nodes(swarm: &Swarm) -> impl Iterator<Item = &Node> {
+    swarm
+        .kernel
+        .store
+        .nodes()
+        .map(|it| &**it)
+        .filter(|it| it.status.state == NodeState::Ready && swarm.is_up(it.id))
+}
+
+/// The live nodes with a name, or with a label such as `zone=a`.
+pub(super) fn nodes_named<'s>(
+    swarm: &'s Swarm,
+    subject: &'s str,
+) -> impl Iterator<Item = &'s Node> {
+    live_nodes(swarm).filter(move |node| match subject.split_once('=') {
+        Some((key, value)) => node
+            .spec
+            .annotations
+            .labels
+            .get(key)
+            .is_some_and(|it| it == value),
+        None => node.hostname() == subject,
+    })
+}
+
+fn outsiders<'s>(swarm: &'s Swarm, scenario: &'s Scenario) -> impl Iterator<Item = &'s str> {
+    let names = scenario
+        .nodes
+        .iter()
+        .filter(|it| !it.joined)
+        .map(|it| it.name.as_str());
+    names.filter(|name| {
+        swarm
+            .kernel
+            .store
+            .nodes()
+            .all(|node| node.hostname() != *name)
+    })
+}
+
+fn values_of<'s>(swarm: &'s Swarm, key: &str) -> FlatSet<&'s String> {
+    live_nodes(swarm)
+        .filter_map(|it| it.spec.annotations.labels.get(key))
+        .collect()
+}
+
+/// The labels with this key that several nodes have, but not all: `zone=a`.
+fn shared_labels<'s>(swarm: &'s Swarm, key: &'s str) -> impl Iterator<Item = String> {
+    let labels = values_of(swarm, key)
+        .into_iter()
+        .map(move |value| format!("{key}={value}"));
+    labels.filter(|label| nodes_named(swarm, label).count() > 1)
+}
+
+/// The keys of labels that have several values.
+fn varying_keys(swarm: &Swarm) -> impl Iterator<Item = &str> {
+    let keys = live_nodes(swarm).flat_map(|it| it.spec.annotations.labels.keys());
+    let keys: FlatSet<&str> = keys.map(String::as_str).collect();
+    keys.into_iter()
+        .filter(|key| values_of(swarm, key).len() > 1)
+}
+
+/// Those that are named like a zone, that a service is spread over, or that an expectation counts by.
+pub(super) fn zone_keys<'s>(swarm: &'s Swarm, scenario: &Scenario) -> Vec<&'s str> {
+    let services = swarm.kernel.store.services();
+    let spread = services.flat_map(|it| &it.spec.task.placement.preferences);
+    let counted = scenario
+        .expectations
+        .iter()
+        .filter_map(|it| match it.claim.strict() {
+            Claim::Placement(claim) => claim.label.as_ref(),
+            _ => None,
+        });
+    let used: FlatSet<&str> = spread
+        .chain(counted)
+        .map(|it| it.strip_prefix("node.labels.").unwrap_or(it))
+        .collect();
+    let is_named = |key: &str| {
+        key.to_ascii_lowercase()
+            .split(['.', '/', '-', '_'])
+            .any(|word| ZONE_WORDS.contains(&word))
+    };
+    varying_keys(swarm)
+        .filter(|key| used.contains(key) || is_named(key))
+        .collect()
+}
+
+/// The labels that could be zones, but are not taken for one and not named by the scenario.
+pub(super) fn other_labels(swarm: &Swarm, scenario: &Scenario, all: &[Operation]) -> Vec<String> {
+    let zones = zone_keys(swarm, scenario);
+    let others = varying_keys(swarm).filter(|key| !zones.contains(key));
+    let labels = others.flat_map(|key| shared_labels(swarm, key));
+    labels
+        .filter(|label| !all.contains(&Operation::outage(label)))
+        .collect()
+}
+
+/// The number of sequences of 1 to `depth` operations.
+pub(super) fn sequence_count(all: &[Operation], depth: usize) -> u64 {
+    /// `outside[n]` machines can still join, and each of them then adds `n` operations.
+    fn count(possible: u64, outside: [u64; 3], depth: usize) -> u64 {
+        let Some(depth) = depth.checked_sub(1) else {
+            return 0;
+        };
+        let ways = |first: u64, rest: u64| first.saturating_mul(rest.saturating_add(1));
+        let mut sum = ways(possible, count(possible, outside, depth));
+        for added in (0..outside.len()).filter(|&it| outside[it] > 0) {
+            let mut fewer = outside;
+            fewer[added] -= 1;
+            sum = sum.saturating_add(ways(
+                outside[added],
+                count(possible + added as u64, fewer, depth),
+            ));
+        }
+        sum
+    }
+
+    let (mut possible, mut outside) = (all.len(), [0; 3]);
+    for join in all.iter().filter(|it| it.kind == OperationKind::Join) {
+        let added = all.iter().filter(|it| !it.can_follow([], [join])).count();
+        outside[added] += 1;
+        possible -= 1 + added;
+    }
+    count(possible as u64, outside, depth)
+}
+
+/// A new worker like `model`, outside of the swarm. It lacks the labels that mark only that node.
+pub(super) fn twin(scenario: &Scenario, model: &NodeSetup, name: &str) -> NodeSetup {
+    let (nodes, mut twin) = (&scenario.nodes, model.clone());
+    twin.labels.retain(|key, _| {
+        nodes
+            .iter()
+            .filter(|it| it.labels.contains_key(key))
+            .count()
+            > 1
+    });
+    name.clone_into(&mut twin.name);
+    while nodes.iter().any(|it| it.name == twin.name) {
+        twin.name.push('2');
+    }
+    twin.address = (nodes.len()..=2 * nodes.len())
+        .map(default_address)
+        .find(|address| nodes.iter().all(|it| it.address != *address))
+        .unwrap_or_default();
+    NodeSetup {
+        role: NodeRole::Worker,
+        availability: Availability::Active,
+        joined: false,
+        ..twin
+    }
+}

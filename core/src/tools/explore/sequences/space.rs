@@ -1,0 +1,358 @@
+//! What a search plays on: the cluster at its start, the operations and the requirements.
+
+use serde::{Deserialize, Serialize};
+
+use super::perform::{OperationTarget, PATIENCE_NS, perform};
+use super::{SequenceSearch, operations};
+use crate::base::diagnostic::Diagnostics;
+use crate::base::time::{DAY, MINUTE, SimTime};
+use crate::run::report::outcome::Outcome;
+use crate::run::report::problems;
+use crate::run::report::verdict::{AssumptionText, Verdict};
+use crate::run::scenario::{
+    Action, Claim, Count, Operation, OperationFilter, OperationKind, Scenario, Step, When,
+};
+use crate::run::simulation::{ExpectationOutcome, Options, RunLimit, Simulation};
+use crate::state::context::Ties;
+use crate::state::model::Availability;
+use crate::tools::explore::check;
+use crate::tools::explore::requirement::{Judged, Requirement, requirements};
+use crate::tools::explore::undisturbed::Undisturbed;
+
+/// How long an operator waits in a cluster that never settles.
+const PATIENCE_RESTLESS_NS: u64 = 2 * MINUTE;
+/// How long clients go on: longer than any sequence.
+const TRAFFIC_NS: u64 = 365 * DAY;
+
+const NO_ZONE: AssumptionText = [
+    "zone",
+    "nodes with these labels do not fail together",
+    "`outage KEY=VALUE` in `operations.only`",
+];
+
+/// A seed, and the indexes of operations in their order.
+pub(super) type SequencePath = (u64, Vec<usize>);
+
+#[derive(Clone, Debug)]
+pub(super) struct SearchSpace {
+    /// The scenario, with clients that go on and a machine that can join.
+    pub(super) scenario: Scenario,
+    /// The name of that machine, if the user's scenario has none.
+    pub(super) spare: Option<String>,
+    pub(super) search: SequenceSearch,
+    pub(super) filter: OperationFilter,
+    pub(super) operations: Vec<Operation>,
+    pub(super) requirements: Vec<Judged>,
+    /// Expectations whose period is over before the first operation.
+    pub(super) untested: Vec<Judged>,
+    pub(super) begins_at: SimTime,
+    /// What a remedy does after each maintenance and outage.
+    pub(super) afterwards: Option<Operation>,
+    /// The verdict on the scenario without operations.
+    pub(super) calm: Verdict,
+    patience_ns: u64,
+}
+
+/// What a sequence of operations has led to.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SequenceResult {
+    /// The indexes of the requirements that it breaks.
+    pub broken: Vec<usize>,
+    /// Whether the cluster was still busy when the last operation was taken for finished.
+    pub is_cut_short: bool,
+    /// Whether docker refused a command of the last operation.
+    pub is_refused: bool,
+}
+
+/// A simulation with the steps that operations have added to it.
+#[derive(Clone, Debug)]
+pub(super) struct SequenceBranch {
+    pub(super) run: Simulation,
+    pub(super) steps: Vec<Step>,
+    has_settled: bool,
+    is_refused: bool,
+}
+
+impl OperationTarget for SequenceBranch {
+    fn simulation(&self) -> &Simulation {
+        &self.run
+    }
+
+    fn act_at(&mut self, at: SimTime, action: Action) {
+        let step = Step::new(at, action);
+        self.steps.push(step.clone());
+        self.run.add_steps(vec![step], None);
+        self.run.run_until(at);
+    }
+
+    fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool {
+        !self
+            .run
+            .run_while(RunLimit::until(limit), |run| !is_done(run))
+            .is_cut_short()
+    }
+}
+
+/// Plays sequences of one search. It keeps the cluster after each operation, so a sequence that begins like the
+/// last one costs only the rest.
+#[derive(Clone, Debug, Default)]
+pub struct SequencePlayer {
+    path: SequencePath,
+    /// The start, and the cluster after each operation of the path.
+    branches: Vec<SequenceBranch>,
+}
+
+impl SequencePlayer {
+    pub(super) fn reach(
+        &mut self,
+        space: &SearchSpace,
+        seed: u64,
+        path: &[usize],
+    ) -> &SequenceBranch {
+        if self.branches.is_empty() || self.path.0 != seed {
+            (self.path, self.branches) = ((seed, Vec::new()), vec![space.start(seed)]);
+        }
+        let common = self
+            .path
+            .1
+            .iter()
+            .zip(path)
+            .take_while(|(a, b)| a == b)
+            .count();
+        self.branches.truncate(common + 1);
+        for (done, &operation) in path.iter().enumerate().skip(common) {
+            let mut branch = self.branches[done].clone();
+            space.perform(&mut branch, &space.operations[operation]);
+            self.branches.push(branch);
+        }
+        path.clone_into(&mut self.path.1);
+        &self.branches[path.len()]
+    }
+}
+
+impl SearchSpace {
+    pub(super) fn new(
+        scenario: &Scenario,
+        filter: OperationFilter,
+        options: Options,
+        search: &SequenceSearch,
+    ) -> Result<Self, Diagnostics> {
+        let mut scenario = Scenario {
+            seed: options.seed.unwrap_or(scenario.seed),
+            ties: if search.seed_count > 1 {
+                Ties::Seeded
+            } else {
+                options.ties.unwrap_or(scenario.ties)
+            },
+            until: options.until.or(scenario.until),
+            lesson: None,
+            ..scenario.clone()
+        };
+        let run = Undisturbed::play(&scenario, Options::default(), 0, &[])?;
+        let mut all = requirements(
+            &scenario,
+            &run,
+            None,
+            Options::default(),
+            search.only_expected,
+        )?;
+        // Operations start updates of their own. One that does not end leaves a task pending.
+        all.retain(|it| !matches!(it.promise, Requirement::Updated { .. }));
+        let mut calm = run.outcome.verdict.without_failures();
+        calm.add_problems(check::problems(&run, search.only_expected).iter());
+        scenario.expectations = all.iter().map(|it| it.expectation.clone()).collect();
+        let written = Outcome::play(&scenario, Options::default())?;
+        scenario.steps.retain(|step| step.at <= written.ended_at_ns);
+        let last_step_at = scenario.steps.last().map(|it| it.at).unwrap_or_default();
+        let begins_at = all
+            .iter()
+            .map(|it| it.from)
+            .fold(written.ended_at_ns, SimTime::max);
+        if !all
+            .iter()
+            .any(|it| matches!(it.expectation.claim.strict(), Claim::Traffic(_)))
+        {
+            scenario.traffic.clear();
+        }
+        for client in &mut scenario.traffic {
+            client.until = begins_at + TRAFFIC_NS;
+        }
+        let model = scenario
+            .nodes
+            .iter()
+            .rfind(|it| it.availability == Availability::Active)
+            .filter(|_| scenario.nodes.iter().all(|it| it.joined));
+        let spare = model.map(|model| operations::twin(&scenario, model, "new-node"));
+        scenario.nodes.extend(spare.clone());
+        let mut space = Self {
+            scenario,
+            spare: spare.map(|it| it.name),
+            filter,
+            operations: Vec::new(),
+            search: SequenceSearch {
+                depth: search.depth.min(SequenceSearch::DEPTH_MAX),
+                ..search.clone()
+            },
+            requirements: all.iter().map(|it| prolonged(it, &written)).collect(),
+            untested: Vec::new(),
+            begins_at,
+            afterwards: None,
+            calm,
+            patience_ns: PATIENCE_NS,
+        };
+        let start = space.start(space.scenario.seed);
+        if !start.has_settled {
+            space.patience_ns = PATIENCE_RESTLESS_NS;
+        }
+        // What holds as written, but not beyond its own period, is about the set-up.
+        let broken = space.result(&start).broken;
+        for (index, judged) in all.into_iter().enumerate().rev() {
+            let is_over = matches!(judged.expectation.when, When::Always { to: Some(to), .. } if to < last_step_at);
+            if written.expectations[index].judgement.outcome == ExpectationOutcome::Holds
+                && (is_over || broken.contains(&index))
+            {
+                space.requirements.remove(index);
+                space.untested.insert(0, judged);
+            }
+        }
+        space.derive_operations(&start)?;
+        space.try_commands(&start);
+        if space.filter.allows(&Operation::outage("")) {
+            let labels =
+                operations::other_labels(start.run.swarm(), &space.scenario, &space.operations);
+            space.calm.assume(NO_ZONE, labels);
+        }
+        Ok(space)
+    }
+
+    pub(super) fn derive_operations(&mut self, start: &SequenceBranch) -> Result<(), Diagnostics> {
+        self.operations = operations::derive(start.run.swarm(), &self.scenario, &self.filter)?;
+        Ok(())
+    }
+
+    /// A command that fails changes nothing, so the search would pass without having tried it.
+    fn try_commands(&mut self, start: &SequenceBranch) {
+        for operation in self
+            .operations
+            .iter()
+            .filter(|it| it.kind == OperationKind::Run)
+        {
+            let mut branch = start.clone();
+            self.perform(&mut branch, operation);
+            self.calm.add_problems(
+                problems::of_commands(&branch.run)
+                    .iter()
+                    .chain(&problems::of_containers(&branch.run)),
+            );
+            for assumption in Verdict::of(&branch.run, []).assumed {
+                assumption.merge_into(&mut self.calm.assumed);
+            }
+        }
+    }
+
+    /// The cluster before the first operation.
+    pub(super) fn start(&self, seed: u64) -> SequenceBranch {
+        let expectations = self
+            .requirements
+            .iter()
+            .map(|it| it.expectation.clone())
+            .collect();
+        let scenario = Scenario {
+            seed,
+            until: None,
+            expectations,
+            ..self.scenario.clone()
+        };
+        let options = Options {
+            forget_past: true,
+            untraced: true,
+            ..Options::default()
+        };
+        let mut run = Simulation::new(&scenario, options).expect("the scenario has been played");
+        run.run_until(self.begins_at);
+        let mut branch = SequenceBranch {
+            run,
+            steps: Vec::new(),
+            has_settled: true,
+            is_refused: false,
+        };
+        branch.has_settled = branch.wait(self.begins_at + PATIENCE_NS, &|run| {
+            run.is_settled() && !run.has_lapse()
+        });
+        branch
+    }
+
+    pub(super) fn perform(&self, branch: &mut SequenceBranch, operation: &Operation) {
+        let failed_count = branch.run.failed_lines().len();
+        let mut play =
+            |operation| perform(branch, operation, self.search.lasting_ns, self.patience_ns);
+        let has_settled = play(operation);
+        let afterwards = self.afterwards.as_ref().filter(|_| operation.is_on_nodes());
+        branch.has_settled = afterwards.is_none_or(play) && has_settled;
+        branch.is_refused = branch.run.failed_lines().len() > failed_count;
+    }
+
+    pub(super) fn result(&self, branch: &SequenceBranch) -> SequenceResult {
+        let broken = (0..self.requirements.len()).filter(|&index| {
+            let expectation = &self.requirements[index].expectation;
+            match expectation.when {
+                When::End => !branch.run.holds(&expectation.claim),
+                _ => branch.run.judgements()[index].outcome == ExpectationOutcome::Fails,
+            }
+        });
+        SequenceResult {
+            broken: broken.collect(),
+            is_cut_short: !branch.has_settled,
+            is_refused: branch.is_refused,
+        }
+    }
+
+    /// A sequence in words: `maintain w1, outage w2`.
+    pub(super) fn name(&self, path: &[usize]) -> String {
+        let names = path.iter().map(|&it| self.operations[it].to_string());
+        names.collect::<Vec<_>>().join(", ")
+    }
+
+    /// Whether an operation can follow a sequence.
+    pub(super) fn may_follow(&self, path: &[usize], operation: usize) -> bool {
+        let done = path.iter().map(|&it| &self.operations[it]);
+        let first_join = self
+            .operations
+            .partition_point(|it| it.kind < OperationKind::Join);
+        self.operations[operation].can_follow(done, &self.operations[first_join..])
+    }
+}
+
+/// A requirement for a run that goes on after the scenario's end.
+fn prolonged(judged: &Judged, calm: &Outcome) -> Judged {
+    let mut judged = judged.clone();
+    let or_more = |count: Option<Count>| {
+        count.map(|count| Count::Between {
+            at_most: None,
+            at_least: Some(match count {
+                Count::Exactly(least) => least,
+                Count::Between { at_least, .. } => at_least.unwrap_or(0),
+            }),
+        })
+    };
+    if let When::Always { to, .. } = &mut judged.expectation.when {
+        *to = None;
+    }
+    match (&judged.promise, &mut judged.expectation.claim) {
+        // A node that joins gets a task of each global service.
+        (Requirement::Recovers { service }, Claim::Service(claim)) => {
+            claim.serving = or_more(claim.serving);
+            claim.pending = calm
+                .unplaced
+                .iter()
+                .all(|it| it.service != *service)
+                .then_some(Count::Exactly(0));
+        }
+        (_, Claim::Traffic(claim)) if claim.node.is_none() => {
+            (claim.sent, claim.ok) = (or_more(claim.sent), or_more(claim.ok))
+        }
+        _ => {}
+    }
+    judged
+}

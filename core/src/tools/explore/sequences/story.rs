@@ -1,0 +1,246 @@
+//! A sequence that breaks something, as a few lines and as a scenario.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use super::perform::next_second;
+use super::space::{SearchSpace, SequencePath, SequencePlayer};
+use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
+use crate::run::scenario::{Operation, Scenario, Step, When};
+use crate::run::simulation::{Options, Simulation};
+use crate::swarm::Swarm;
+
+/// A story shows this many services besides those that the requirement names.
+const OTHERS_SHOWN: usize = 3;
+
+/// Operations that break a requirement.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Counterexample {
+    /// The seed of the run.
+    pub seed: u64,
+    /// The start, and then each operation.
+    pub steps: Vec<StoryStep>,
+    /// What goes wrong during the last step, or after it.
+    pub effect: String,
+    /// The same run as a scenario, which [`Scenario::to_yaml`] turns into a file.
+    #[serde(skip)]
+    pub scenario: Scenario,
+}
+
+/// An operation, and where the tasks are after it.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct StoryStep {
+    /// The operation; none for the start.
+    #[cfg_attr(feature = "schema", schemars(with = "Option<String>"))]
+    pub operation: Option<Operation>,
+    /// By service, the node of each task that is to run; none while it waits for one.
+    pub placement: BTreeMap<String, Vec<Option<String>>>,
+}
+
+impl StoryStep {
+    pub(crate) fn of(swarm: &Swarm, operation: Option<&Operation>) -> Self {
+        let store = &swarm.kernel.store;
+        let placement = store.services().map(|service| {
+            let tasks = store
+                .tasks_of_service(service.id)
+                .filter(|it| it.is_wanted());
+            let mut nodes: Vec<_> = tasks
+                .map(|it| Some(store.node(it.node_id?)?.hostname().to_owned()))
+                .collect();
+            nodes.order();
+            (service.name().to_owned(), nodes)
+        });
+        Self {
+            operation: operation.cloned(),
+            placement: placement.collect_tree(),
+        }
+    }
+}
+
+impl Counterexample {
+    /// Keeps the services that are named, and a few that have moved before the last operation.
+    pub(crate) fn new(
+        mut steps: Vec<StoryStep>,
+        named: &[&str],
+        effect: String,
+        scenario: Scenario,
+    ) -> Self {
+        let before = &steps[..steps.len().saturating_sub(usize::from(!named.is_empty()))];
+        let has_moved = |name: &String| {
+            before
+                .windows(2)
+                .any(|it| it[0].placement.get(name) != it[1].placement.get(name))
+        };
+        let mut others: Vec<String> = steps
+            .last()
+            .into_iter()
+            .flat_map(|it| it.placement.keys())
+            .filter(|it| !named.contains(&it.as_str()) && (named.is_empty() || has_moved(it)))
+            .cloned()
+            .collect();
+        others.order_by_key(|it| !has_moved(it));
+        others.truncate(OTHERS_SHOWN);
+        for step in &mut steps {
+            step.placement
+                .retain(|name, _| named.contains(&name.as_str()) || others.contains(name));
+        }
+        Self {
+            seed: scenario.seed,
+            steps,
+            effect,
+            scenario,
+        }
+    }
+
+    /// The operations in their order.
+    pub fn operations(&self) -> impl Iterator<Item = &Operation> {
+        self.steps.iter().filter_map(|it| it.operation.as_ref())
+    }
+
+    pub(super) fn lines(&self) -> Vec<String> {
+        let lines = self.steps.iter().enumerate().map(|(number, step)| {
+            let services = step
+                .placement
+                .iter()
+                .map(|(name, nodes)| placement(name, nodes));
+            let what = step.operation.as_ref().map_or_else(
+                || "at first".to_owned(),
+                |it| format!("{number}. {it}, then"),
+            );
+            format!("{what} {}", services.collect::<Vec<_>>().join("; "))
+        });
+        lines.chain([self.effect.clone()]).collect()
+    }
+}
+
+/// `web on w1×2 w2, 1 pending`. The nodes are sorted.
+fn placement(service: &str, nodes: &[Option<String>]) -> String {
+    let (pending, placed) = nodes.split_at(nodes.partition_point(Option::is_none));
+    let groups = placed.chunk_by(|a, b| a == b).map(|same| {
+        let node = same[0].as_deref().unwrap_or_default();
+        if same.len() == 1 {
+            node.to_owned()
+        } else {
+            format!("{node}×{}", same.len())
+        }
+    });
+    let groups = groups.collect::<Vec<_>>().join(" ");
+    match (placed.len(), pending.len()) {
+        (0, 0) => format!("{service} has no task"),
+        (0, count) => format!("{service} has {count} pending"),
+        (_, 0) => format!("{service} on {groups}"),
+        (_, count) => format!("{service} on {groups}, {count} pending"),
+    }
+}
+
+impl fmt::Display for Counterexample {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.lines().join("\n"))
+    }
+}
+
+impl SearchSpace {
+    /// Leaves out the operations that are not needed to break a requirement. The first sequence of a sample may
+    /// have some.
+    fn shortened(
+        &self,
+        player: &mut SequencePlayer,
+        seed: u64,
+        mut path: Vec<usize>,
+        requirement: usize,
+    ) -> Vec<usize> {
+        let mut breaks = |path: &Vec<usize>| {
+            let is_valid = (0..path.len()).all(|at| self.may_follow(&path[..at], path[at]));
+            is_valid
+                && self
+                    .result(player.reach(self, seed, path))
+                    .broken
+                    .contains(&requirement)
+        };
+        let without = |path: &[usize], at: usize| [&path[..at], &path[at + 1..]].concat();
+        while let Some(fewer) = (0..path.len())
+            .map(|at| without(&path, at))
+            .find(&mut breaks)
+        {
+            path = fewer;
+        }
+        path
+    }
+
+    /// Tells how a sequence breaks a requirement.
+    pub(super) fn story(
+        &self,
+        player: &mut SequencePlayer,
+        (seed, path): SequencePath,
+        requirement: usize,
+    ) -> Counterexample {
+        let path = self.shortened(player, seed, path, requirement);
+        let operations: Vec<&Operation> = path.iter().map(|&it| &self.operations[it]).collect();
+        let steps = (0..=path.len())
+            .map(|count| {
+                StoryStep::of(
+                    player.reach(self, seed, &path[..count]).run.swarm(),
+                    operations[..count].last().copied(),
+                )
+            })
+            .collect();
+        let (judged, branch) = (
+            &self.requirements[requirement],
+            player.reach(self, seed, &path),
+        );
+        let until = if branch.run.is_settled() {
+            next_second(&branch.run)
+        } else {
+            branch.run.moment().time
+        };
+        let mut scenario = Scenario {
+            title: (!path.is_empty()).then(|| self.name(&path)),
+            description: Some(format!("What this breaks: {}", judged.expectation.claim)),
+            seed,
+            until: Some(until),
+            expectations: vec![judged.expectation.clone()],
+            ..self.scenario.clone()
+        };
+        let is_refused = |at| branch.run.failed_lines().iter().any(|it| it.at_ns == at);
+        scenario.steps.extend(branch.steps.iter().map(|step| Step {
+            fails: is_refused(step.at),
+            ..step.clone()
+        }));
+        scenario.nodes.retain(|it| {
+            self.spare.as_ref() != Some(&it.name)
+                || operations.contains(&&Operation::join(&it.name))
+        });
+        for client in &mut scenario.traffic {
+            client.until = until.max(client.from);
+        }
+        // The effect is read from a run of the scenario itself, so the two cannot disagree.
+        let options = Options {
+            forget_past: true,
+            untraced: true,
+            ..Options::default()
+        };
+        let cost = Simulation::new(&scenario, options)
+            .ok()
+            .and_then(|mut run| {
+                run.run_to_end();
+                judged.cost(0, &run)
+            });
+        let effect = match (cost, path.len(), judged.expectation.when) {
+            (None, ..) => "the scenario of these operations does not show it again".to_owned(),
+            (Some(cost), 0, _) => format!("without any operation: {}", cost.text),
+            (Some(cost), last, When::End) => format!("after step {last}: {}", cost.text),
+            (Some(cost), last, _) => format!("during step {last}: {}", cost.text),
+        };
+        Counterexample::new(
+            steps,
+            &judged.expectation.claim.services(),
+            effect,
+            scenario,
+        )
+    }
+}
