@@ -2,8 +2,8 @@
 //! for tests.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`, `run`.
-//! Modules, each using only those before it: `explore`, `rehearse`, `plan`, `import`, `lab`, `course`,
-//! `maintenance`, `sizing`, `playground_schema`, `strategies`.
+//! Modules, each using only those before it: `explore`, `rehearse`, `plan`, `import`,
+//! `maintenance`, `sizing`, `lab`, `course`, `playground_schema`, `strategies`.
 
 pub(crate) mod course;
 pub(crate) mod explore;

@@ -16,6 +16,7 @@ mod complete;
 mod container;
 mod engine;
 mod files;
+mod invariants;
 mod overview;
 mod play;
 mod ports;
@@ -98,6 +99,11 @@ pub struct Console {
 type Said = Result<String, String>;
 
 impl Console {
+    /// The conditions of a test that have been false.
+    pub(crate) fn violations(&self) -> &[String] {
+        &self.state.invariants.violations
+    }
+
     /// A console at the beginning of a scenario.
     pub fn new(scenario: Scenario) -> Result<Self, Diagnostics> {
         let interrupter = Interrupter::default();

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use super::invariants::CallerInvariants;
 use super::{Said, moment, short};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
@@ -78,6 +79,7 @@ pub(super) enum StopReason {
 pub(crate) struct ConsoleState {
     pub(super) scenario: Arc<Scenario>,
     pub(crate) simulation: Simulation,
+    pub(crate) invariants: CallerInvariants,
     pub(super) interrupter: Interrupter,
     pub(super) node: String,
     /// Whether nothing has happened at the current moment.
@@ -106,6 +108,7 @@ impl ConsoleState {
             scenario: Arc::new(scenario),
             simulation,
             interrupter,
+            invariants: CallerInvariants::default(),
             is_free: true,
             reported_count,
             answered: FlatSet::new(),
@@ -220,6 +223,7 @@ impl ConsoleState {
     pub(crate) fn act(&mut self, action: Action) {
         self.find_free_moment();
         self.simulation.act(action);
+        self.invariants.check(self.simulation.swarm());
     }
 
     /// Runs until a moment, without a limit.
@@ -476,13 +480,14 @@ impl ConsoleState {
     }
 
     /// Runs while a condition holds. None if it is interrupted.
-    fn run_while(
+    pub(crate) fn run_while(
         &mut self,
         limit: RunLimit,
         mut condition: impl FnMut(&mut Simulation) -> bool,
     ) -> Option<Halt> {
         let (before, mut is_interrupted) = (self.simulation.moment(), false);
         let halt = self.simulation.run_while(limit, |run| {
+            self.invariants.check(run.swarm());
             let goes_on = condition(run);
             let has_more = run.next_at().is_some_and(|at| at <= limit.until);
             is_interrupted = goes_on && has_more && self.interrupter.take();

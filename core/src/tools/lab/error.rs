@@ -2,13 +2,13 @@
 
 use std::fmt;
 
-use super::Report;
+use super::{Counterexample, Report};
 use crate::base::diagnostic::Diagnostics;
 use crate::run::report::problems::Problem;
 use crate::run::simulation::FailedLine;
 
 /// An error of a lab or a session.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 #[non_exhaustive]
 pub enum Error {
     /// The scenario has errors. The text shows each with its line.
@@ -24,6 +24,26 @@ pub enum Error {
     NotConverged(Vec<Problem>),
     /// There is no such node, service or task. For nodes and services, the text suggests existing names.
     Unknown(String),
+    /// Operations have broken an invariant or an expectation.
+    Violated(Box<Counterexample>),
+}
+
+impl Error {
+    /// The run that has failed as a scenario file, for `swarmlab run` and the playground.
+    pub fn replay(&self) -> Option<String> {
+        match self {
+            Self::Violated(story) => Some(story.scenario.to_yaml()),
+            Self::Failed(report) => Some(report.end.scenario().to_yaml()),
+            _ => None,
+        }
+    }
+}
+
+/// The same text as `Display`, because `unwrap` and a test that returns an error print this one.
+impl fmt::Debug for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(self, f)
+    }
 }
 
 impl From<Diagnostics> for Error {
@@ -53,6 +73,11 @@ impl fmt::Display for Error {
                 f.write_str("not converged:")?;
                 write_problems(f, problems)
             }
+            Self::Violated(story) => write!(
+                f,
+                "a property is broken:\n  {}",
+                story.to_string().replace('\n', "\n  ")
+            ),
             Self::Fault(text) | Self::Unknown(text) => f.write_str(text),
         }
     }

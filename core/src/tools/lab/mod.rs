@@ -21,31 +21,44 @@
 //!
 //! Core does no I/O: files come from [`Lab::files`].
 
+mod apply;
 mod error;
 mod fault;
+mod property;
+mod questions;
 mod session;
+mod view;
 
 use std::fmt;
 use std::sync::Arc;
 
 pub use error::Error;
 pub use fault::Fault;
+pub use property::Property;
 pub use session::{Output, Session, Task};
+pub use view::{ClusterSnapshot, NodeSnapshot};
 
 pub use crate::run::report::outcome::Outcome;
 pub use crate::run::report::problems::Problem;
 pub use crate::run::report::verdict::{Assumption, Verdict};
-pub use crate::run::scenario::Scenario;
+pub use crate::run::scenario::{
+    ClusterBuilder, NodeBuilder, Operation, OperationKind, Scenario, node,
+};
 pub use crate::state::model::TaskState;
 pub use crate::tools::explore::check::Search;
 pub use crate::tools::explore::findings::Findings;
+pub use crate::tools::explore::sequences::{Counterexample, SequenceFindings, SequenceSearch};
 
+use crate::base::collections::BTreeMap;
 use crate::run::report::document::Document;
 use crate::run::report::outcome_document::{self, Story};
 use crate::run::report::{availability, traffic};
+use crate::run::scenario::{Action, OperationFilter, Step, When};
 use crate::run::simulation;
 use crate::run::simulation::Options;
+use crate::tools::explore::batch::BatchInput;
 use crate::tools::explore::check::check;
+use crate::tools::explore::sequences::perform::next_second;
 
 /// Returns the content of a file by its name.
 type ReadFile = Arc<dyn Fn(&str) -> Option<String> + Send + Sync>;
@@ -55,6 +68,9 @@ type ReadFile = Arc<dyn Fn(&str) -> Option<String> + Send + Sync>;
 pub struct Lab {
     scenario: Result<Scenario, Error>,
     files: ReadFile,
+    filter: OperationFilter,
+    /// What has to hold from the moment at which the scenario has settled.
+    always: Vec<Property>,
 }
 
 /// The result of a run.
@@ -81,12 +97,17 @@ impl Report {
 
 /// The source of a scenario: its text, or a parsed [`Scenario`].
 #[derive(Clone, Debug)]
-pub struct Source(Result<Scenario, Error>);
+pub struct Source(Result<Scenario, Error>, OperationFilter);
 
 impl From<&str> for Source {
     fn from(text: &str) -> Self {
-        let parsed = Scenario::parse(text).map(|(scenario, _warnings)| scenario);
-        Self(parsed.map_err(|mistakes| Error::Scenario(mistakes.render(text, "scenario", false))))
+        match Scenario::parse_whole(text, &[], &BTreeMap::new()) {
+            Ok((scenario, filter, _warnings)) => Self(Ok(scenario), filter),
+            Err(mistakes) => Self(
+                Err(Error::Scenario(mistakes.render(text, "scenario", false))),
+                OperationFilter::default(),
+            ),
+        }
     }
 }
 
@@ -104,7 +125,36 @@ impl From<String> for Source {
 
 impl From<Scenario> for Source {
     fn from(scenario: Scenario) -> Self {
-        Self(Ok(scenario))
+        Self(Ok(scenario), OperationFilter::default())
+    }
+}
+
+impl From<ClusterBuilder> for Source {
+    fn from(cluster: ClusterBuilder) -> Self {
+        let scenario = cluster.build().map_err(|errors| {
+            // They have no place in a text.
+            let messages: Vec<&str> = errors.iter().map(|error| &*error.message).collect();
+            Error::Scenario(messages.join("\n"))
+        });
+        Self(scenario, OperationFilter::default())
+    }
+}
+
+impl From<&BatchInput> for Source {
+    fn from(input: &BatchInput) -> Self {
+        let Options {
+            seed, ties, until, ..
+        } = input.options;
+        let scenario = input.scenario(&[]).map(|it| Scenario {
+            seed: seed.unwrap_or(it.seed),
+            ties: ties.unwrap_or(it.ties),
+            until: until.or(it.until),
+            ..it
+        });
+        Self(
+            scenario.map_err(Error::from),
+            OperationFilter::parse(&input.text, &input.settings, &input.files).unwrap_or_default(),
+        )
     }
 }
 
@@ -112,8 +162,11 @@ impl Lab {
     /// A lab for a scenario: the text of a scenario file, or a [`Scenario`]. [`run`](Self::run),
     /// [`start`](Self::start) and [`check`](Self::check) return its errors.
     pub fn new(scenario: impl Into<Source>) -> Self {
+        let Source(scenario, filter) = scenario.into();
         Self {
-            scenario: scenario.into().0,
+            scenario,
+            filter,
+            always: Vec::new(),
             files: Arc::new(|_| None),
         }
     }
@@ -135,6 +188,55 @@ impl Lab {
     #[must_use]
     pub fn files(mut self, read: impl Fn(&str) -> Option<String> + Send + Sync + 'static) -> Self {
         self.files = Arc::new(read);
+        self
+    }
+
+    /// Provides one file, such as `include_str!("shop.yml")`.
+    #[must_use]
+    pub fn file(self, name: &str, text: &str) -> Self {
+        self.edited(|it| drop(it.files.insert(name.to_owned(), text.to_owned())))
+    }
+
+    /// Deploys a stack file after the other steps. The stack has the name of the file: the service `web` of
+    /// `shop.yml` is `shop_web`. [`file`](Self::file) or [`files`](Self::files) provides its text.
+    #[must_use]
+    pub fn stack(self, file: &str) -> Self {
+        self.edited(|it| {
+            let action = Action::Run {
+                on: it.first_manager().to_owned(),
+                line: questions::deployment(file).line(it),
+            };
+            it.steps.push(Step::new(
+                it.steps.last().map(|last| last.at).unwrap_or_default(),
+                action,
+            ));
+        })
+    }
+
+    /// Expects a property at every moment, once the cluster has settled after the last step.
+    #[must_use]
+    pub fn always(mut self, property: Property) -> Self {
+        self.always.push(property);
+        self
+    }
+
+    /// Expects a property at the end of the run, and after each operation.
+    #[must_use]
+    pub fn at_end(self, property: impl Into<Property>) -> Self {
+        self.edited(|it| it.expectations.push(property.into().expectation(When::End)))
+    }
+
+    /// Lets searches and strategies use only these operations.
+    #[must_use]
+    pub fn only(mut self, operations: impl IntoIterator<Item = Operation>) -> Self {
+        self.filter = OperationFilter::only(operations);
+        self
+    }
+
+    fn edited(mut self, edit: impl FnOnce(&mut Scenario)) -> Self {
+        if let Ok(scenario) = &mut self.scenario {
+            edit(scenario);
+        }
         self
     }
 
@@ -191,9 +293,27 @@ impl Lab {
     }
 
     /// The scenario with the files that its commands read.
+    /// The lab as a scenario file, with its files, properties and operations.
+    pub fn to_yaml(&self) -> Result<String, Error> {
+        Ok(self.scenario()?.to_yaml_with(&self.filter))
+    }
+
     fn scenario(&self) -> Result<Scenario, Error> {
         let mut scenario = self.scenario.clone()?;
         simulation::bring_files(&mut scenario, |name| (self.files)(name));
+        let commands: Vec<_> = self.filter.commands().map(Into::into).collect();
+        simulation::bring_files_of(&mut scenario, &commands, |name| (self.files)(name));
+        if !self.always.is_empty() {
+            let mut setup = Session::new(scenario.clone(), Arc::clone(&self.files))?;
+            setup.finish_setup()?;
+            let when = When::Always {
+                from: next_second(setup.simulation()),
+                to: None,
+            };
+            scenario
+                .expectations
+                .extend(self.always.iter().map(|it| it.expectation(when)));
+        }
         Ok(scenario)
     }
 }

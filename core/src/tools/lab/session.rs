@@ -3,6 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
+use super::view::{ClusterSnapshot, NodeSnapshot, find_service};
 use super::{Error, Fault, Problem, ReadFile};
 use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::base::diagnostic::nearest;
@@ -15,7 +16,8 @@ use crate::run::report::why::{self, Why};
 use crate::run::report::{picture, problems};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{FailedLine, Simulation};
-use crate::state::model::{Service, SlotKey, TaskState};
+use crate::state::model::{SlotKey, TaskState};
+use crate::tools::explore::sequences::StoryStep;
 
 /// A simulated cluster at a point in time.
 ///
@@ -23,8 +25,12 @@ use crate::state::model::{Service, SlotKey, TaskState};
 /// [`converge`](Self::converge) ask for it.
 #[derive(Clone)]
 pub struct Session {
-    console: Console,
+    pub(super) console: Console,
     files: ReadFile,
+    /// The cluster before the first operation, and after each.
+    pub(super) story: Vec<StoryStep>,
+    /// The operations that did not come to an end.
+    pub(super) cut_short: Vec<String>,
 }
 
 /// What a command printed.
@@ -54,7 +60,12 @@ pub struct Task {
 impl Session {
     pub(super) fn new(scenario: Scenario, files: ReadFile) -> Result<Self, Error> {
         let console = Console::new(scenario)?;
-        Ok(Self { console, files })
+        Ok(Self {
+            console,
+            files,
+            story: Vec::new(),
+            cut_short: Vec::new(),
+        })
     }
 
     /// Runs a command on the first manager and waits until it returns. A failed command is an error:
@@ -67,18 +78,7 @@ impl Session {
     /// Runs a command on a node and waits until it returns.
     pub fn docker_at(&mut self, node: &str, line: &str) -> Result<Output, Error> {
         self.check_node(node)?;
-        let mut asked = BTreeSet::new();
-        // The files that a stack file refers to are known only after it has been read.
-        while let Some(name) = self
-            .console
-            .files_of(line)
-            .into_iter()
-            .find(|name| asked.insert(name.clone()))
-        {
-            if let Some(text) = (self.files)(&name) {
-                self.console.bring(line, &name, &text);
-            }
-        }
+        self.bring_files(line);
         let typed_at_ns = self.now_ns();
         let failed_count = self.simulation().failed_lines().len();
         let typed = self.console.state_mut().enter(node, line.into());
@@ -156,7 +156,7 @@ impl Session {
     /// The newest task of each slot of a service, or of each node of a global one, sorted by name. An older
     /// task that still runs while its replacement is prepared is listed, too.
     pub fn tasks(&self, service: &str) -> Result<Vec<Task>, Error> {
-        let service = self.service(service)?;
+        let service = find_service(self.simulation().swarm(), service)?;
         let store = &self.simulation().swarm().kernel.store;
         let mut places: BTreeSet<SlotKey> = BTreeSet::new();
         let mut tasks: Vec<_> = store.tasks_of_service(service.id).collect();
@@ -181,7 +181,24 @@ impl Session {
         Ok(tasks)
     }
 
-    /// The number of running tasks of a service.
+    /// The number of tasks of a service that really run and are healthy.
+    pub fn serving(&self, service: &str) -> Result<usize, Error> {
+        self.snapshot().serving(service)
+    }
+
+    /// The nodes with their labels, free resources and serving tasks.
+    pub fn nodes(&self) -> Vec<NodeSnapshot> {
+        self.snapshot().nodes()
+    }
+
+    fn snapshot(&self) -> ClusterSnapshot<'_> {
+        ClusterSnapshot {
+            swarm: self.simulation().swarm(),
+        }
+    }
+
+    /// The number of tasks of a service that the managers see running. They count those of a dead node until its
+    /// heartbeat times out; [`serving`](Self::serving) does not.
     pub fn running(&self, service: &str) -> Result<usize, Error> {
         let tasks = self.tasks(service)?.into_iter();
         Ok(tasks
@@ -241,13 +258,20 @@ impl Session {
         self.simulation().moment().time.as_nanos()
     }
 
-    fn service(&self, name: &str) -> Result<&Service, Error> {
-        let store = &self.simulation().swarm().kernel.store;
-        let service = store.service_by_name(name);
-        service.map(|service| &**service).ok_or_else(|| {
-            let names: Vec<&str> = store.services().map(|service| service.name()).collect();
-            unknown("service", name, &names)
-        })
+    /// Gives the machines the files that a command reads.
+    pub(super) fn bring_files(&mut self, line: &str) {
+        let mut asked = BTreeSet::new();
+        // The files that a stack file refers to are known only after it has been read.
+        while let Some(name) = self
+            .console
+            .files_of(line)
+            .into_iter()
+            .find(|name| asked.insert(name.clone()))
+        {
+            if let Some(text) = (self.files)(&name) {
+                self.console.bring(line, &name, &text);
+            }
+        }
     }
 
     fn check_node(&self, name: &str) -> Result<(), Error> {

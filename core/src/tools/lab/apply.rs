@@ -1,0 +1,162 @@
+//! Operations and invariants in a session.
+
+use super::{
+    ClusterSnapshot, Counterexample, Error, Operation, OperationKind, Outcome, Problem, Session,
+    Verdict,
+};
+use crate::base::time::{MINUTE, SimTime};
+use crate::run::report::problems;
+use crate::run::scenario::{Action, Scenario, When};
+use crate::run::simulation::{End, ExpectationOutcome, RunLimit, Simulation};
+use crate::tools::explore::sequences::perform::{OperationTarget, PATIENCE_NS, perform};
+use crate::tools::explore::sequences::{StoryStep, operations};
+
+impl OperationTarget for Session {
+    fn simulation(&self) -> &Simulation {
+        self.console.simulation()
+    }
+
+    fn act_at(&mut self, at: SimTime, action: Action) {
+        self.console.state_mut().go_to_moment(at);
+        self.console.state_mut().act(action);
+    }
+
+    fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool {
+        self.console
+            .state_mut()
+            .run_while(RunLimit::until(limit), |run| !is_done(run))
+            .is_some_and(|it| !it.is_cut_short())
+    }
+}
+
+impl Session {
+    /// Adds a condition that is checked now and after every event. Once it is false or an error,
+    /// [`apply`](Self::apply) and [`verdict`](Self::verdict) fail.
+    pub fn invariant(
+        &mut self,
+        name: &str,
+        holds: impl Fn(ClusterSnapshot<'_>) -> Result<bool, Error> + Send + Sync + 'static,
+    ) {
+        let (name, state) = (name.to_owned(), self.console.state_mut());
+        state.invariants.add(Box::new(move |swarm| {
+            match holds(ClusterSnapshot { swarm }) {
+                Ok(holds) => (!holds).then(|| format!("the invariant \"{name}\" is false")),
+                Err(error) => Some(format!(
+                    "the invariant \"{name}\" cannot be checked: {error}"
+                )),
+            }
+        }));
+        state.invariants.check(state.simulation.swarm());
+    }
+
+    /// Does an operation from beginning to end, after the scenario's own steps. A node is away for a minute.
+    /// If an invariant or an expectation is broken, the error tells the story so far.
+    pub fn apply(&mut self, operation: &Operation) -> Result<(), Error> {
+        self.begin_story()?;
+        operations::check(self.simulation().swarm(), self.script(), operation)
+            .map_err(|why| Error::Unknown(format!("{operation}: {why}")))?;
+        if operation.kind == OperationKind::Run {
+            self.bring_files(&operation.subject);
+        }
+        let failed_count = self.simulation().failed_lines().len();
+        if !perform(self, operation, MINUTE, PATIENCE_NS) {
+            self.cut_short.push(format!(
+                "what follows `{operation}`: the cluster was still busy"
+            ));
+        }
+        self.story
+            .push(StoryStep::of(self.simulation().swarm(), Some(operation)));
+        match self.simulation().failed_lines().get(failed_count) {
+            Some(line) => Err(Error::Command(Box::new((**line).clone()))),
+            None => self.judge(),
+        }
+    }
+
+    /// The verdict if the session ended now: on its invariants, and on the scenario's commands and expectations.
+    pub fn verdict(&self) -> Verdict {
+        let mut end = self.simulation().fork();
+        end.finish();
+        let mut verdict =
+            Outcome::of(&self.scenario(), &end, End::Until, Vec::new(), Vec::new()).verdict;
+        verdict.fail(self.console.violations().iter().cloned());
+        verdict.cut_short.extend_from_slice(&self.cut_short);
+        verdict
+    }
+
+    /// Runs until the scenario has nothing more to do, and all its periods have begun.
+    pub(super) fn finish_setup(&mut self) -> Result<(), Error> {
+        let moments = self
+            .script()
+            .expectations
+            .iter()
+            .filter_map(|it| match it.when {
+                When::At(at)
+                | When::Eventually(at)
+                | When::Always { from: at, .. }
+                | When::Within { from: at, .. } => Some(at),
+                When::End => None,
+            });
+        let last = moments
+            .chain(self.script().steps.iter().map(|it| it.at))
+            .fold(self.simulation().moment().time, SimTime::max);
+        self.console.state_mut().go_to_moment(last);
+        self.wait(last + PATIENCE_NS, &Simulation::is_settled);
+        match self
+            .simulation()
+            .failed_lines()
+            .iter()
+            .find(|it| it.line.is_some())
+        {
+            Some(line) => Err(Error::Command(Box::new((**line).clone()))),
+            None => Ok(()),
+        }
+    }
+
+    pub(super) fn begin_story(&mut self) -> Result<(), Error> {
+        if self.story.is_empty() {
+            self.finish_setup()?;
+            self.story
+                .push(StoryStep::of(self.simulation().swarm(), None));
+            self.judge()?;
+        }
+        Ok(())
+    }
+
+    fn judge(&self) -> Result<(), Error> {
+        let (mut end, expectations) = (self.simulation().fork(), &self.script().expectations);
+        end.finish();
+        let failed = || {
+            expectations
+                .iter()
+                .zip(end.judgements())
+                .filter(|(_, it)| it.outcome == ExpectationOutcome::Fails)
+        };
+        let lines = failed().map(|(expectation, it)| {
+            format!(
+                "at {}: expected {}; seen {}",
+                it.at.unwrap_or_default(),
+                expectation.claim,
+                it.seen
+            )
+        });
+        let unknown = problems::of_containers(&end);
+        let lines: Vec<String> = lines
+            .chain(self.console.violations().iter().cloned())
+            .chain(unknown.iter().map(Problem::to_string))
+            .collect();
+        if lines.is_empty() {
+            return Ok(());
+        }
+        let named: Vec<&str> = failed().flat_map(|(it, _)| it.claim.services()).collect();
+        let scenario = Scenario {
+            description: Some(lines.join("\n")),
+            ..self.scenario()
+        };
+        Err(Error::Violated(Box::new(Counterexample::new(
+            self.story.clone(),
+            &named,
+            lines.join("\n"),
+            scenario,
+        ))))
+    }
+}

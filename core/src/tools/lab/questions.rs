@@ -1,0 +1,99 @@
+//! The questions of the program as functions of a lab: the search, `plan`, `maintain` and `size`.
+
+use std::time::Duration;
+
+use super::session::nanoseconds;
+use super::{Error, Lab, Operation, Scenario, SequenceFindings, SequenceSearch, Session};
+use crate::run::simulation::{Options, Simulation, bring_files_of};
+use crate::tools::explore::sequences::{SequenceBatch, operations};
+use crate::tools::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
+use crate::tools::plan::{self, Deployment, DeploymentPlan};
+use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
+
+/// The deployment of a file, as a stack with its name.
+pub(super) fn deployment(file: &str) -> Deployment {
+    let name = file.rsplit('/').next().unwrap_or(file);
+    Deployment {
+        stack: name.rsplit_once('.').map_or(name, |it| it.0).to_owned(),
+        files: vec![file.to_owned()],
+        prune: false,
+        assumed: Vec::new(),
+    }
+}
+
+impl Lab {
+    /// The operations that can be done to its cluster.
+    pub fn operations(&self) -> Result<Vec<Operation>, Error> {
+        let mut session = self.start()?;
+        session.finish_setup()?;
+        let (swarm, scenario) = (session.simulation().swarm(), session.script());
+        Ok(operations::derive(swarm, scenario, &self.filter)?)
+    }
+
+    /// Runs the scenario and then these operations. It fails at the first broken expectation.
+    pub fn play(&self, operations: &[Operation]) -> Result<Session, Error> {
+        let mut session = self.start()?;
+        session.begin_story()?;
+        operations.iter().try_for_each(|it| session.apply(it))?;
+        Ok(session)
+    }
+
+    /// Finds the shortest sequence of operations that breaks each requirement, and a remedy, as `swarmlab check
+    /// --depth` does. Tests assert [`SequenceFindings::hold`].
+    pub fn search(&self, search: &SequenceSearch) -> Result<SequenceFindings, Error> {
+        let (scenario, filter) = (self.scenario()?, self.filter.clone());
+        Ok(SequenceBatch::search(&scenario, filter, search)?)
+    }
+
+    /// What deploying a file as this stack would do, as `swarmlab plan` tells it.
+    pub fn plan(&self, file: &str, stack: &str) -> Result<DeploymentPlan, Error> {
+        let question = Deployment {
+            stack: stack.to_owned(),
+            ..deployment(file)
+        };
+        let scenario = self.cluster_for(std::slice::from_ref(&question))?;
+        let mut simulation = Simulation::new(&scenario, Options::default())?;
+        simulation.run_to_end();
+        Ok(plan::plan(&simulation, &scenario, &question))
+    }
+
+    /// Drains and reboots each node in the best order that `swarmlab maintain` finds.
+    pub fn maintain(&self, reboot: Duration) -> Result<Maintenance, Error> {
+        let options = MaintenanceOptions {
+            reboot_ns: nanoseconds(reboot),
+            order: Order::Best,
+        };
+        let rehearsal = Rehearsal::new(&self.scenario()?, Options::default(), &options)
+            .map_err(|it| Error::Scenario(it.to_string()))?;
+        let orders = rehearsal.orders().iter();
+        let played = orders.map(|(by, nodes)| rehearsal.play(*by, nodes));
+        let (best, _others) = maintenance::best(played.collect());
+        Ok(best)
+    }
+
+    /// How many workers its services and these stack files need to survive a loss, as `swarmlab size` tells it.
+    pub fn size(&self, files: &[&str], lose: &Lose) -> Result<Sizing, Error> {
+        let stacks: Vec<Deployment> = files.iter().map(|file| deployment(file)).collect();
+        sizing::size(
+            &ResizableCluster::existing(self.cluster_for(&stacks)?),
+            &stacks,
+            lose,
+        )
+        .map_err(|it| Error::Scenario(it.to_string()))
+    }
+
+    /// The scenario with the files of deployments, and without an end or expectations.
+    fn cluster_for(&self, stacks: &[Deployment]) -> Result<Scenario, Error> {
+        let mut scenario = Scenario {
+            expectations: Vec::new(),
+            until: None,
+            ..self.scenario()?
+        };
+        let lines: Vec<_> = stacks
+            .iter()
+            .map(|it| it.line(&scenario).as_str().into())
+            .collect();
+        bring_files_of(&mut scenario, &lines, |name| (self.files)(name));
+        Ok(scenario)
+    }
+}
