@@ -139,7 +139,7 @@ impl Shell {
         if variables.values().any(|own| !own.is_exported) {
             Arc::make_mut(&mut variables).retain(|_, own| own.is_exported);
         }
-        Self {
+        let mut shell = Self {
             variables,
             directory: Arc::clone(&self.directory),
             arguments: arguments.into(),
@@ -147,7 +147,11 @@ impl Shell {
             hears_sigterm: self.hears_sigterm,
             user: self.user.clone(),
             ..Self::default()
+        };
+        if shell.value("PWD") != Some(&self.directory) {
+            shell.set("PWD", &*self.directory);
         }
+        shell
     }
 
     /// Restores directory and variables, and keeps the exit code.

@@ -17,16 +17,22 @@ use crate::state::context::Context;
 use crate::state::model::{ContainerSpec, Labels, Mount, Task, TaskSpec};
 use crate::state::naming::container_name;
 
-/// The spec of a task with its templates expanded.
+/// The spec of a task with its templates expanded. In the network `host`, it has the node's hostname by default.
 pub(crate) fn expand_templates(
     context: &Context,
     node: NodeId,
     task: &Task,
 ) -> Result<Arc<TaskSpec>, String> {
-    if !has_templates(&task.spec.container) {
+    let is_on_host = task.networks.iter().any(|it| it.network.name() == "host");
+    if !has_templates(&task.spec.container) && !is_on_host {
         return Ok(Arc::clone(&task.spec));
     }
-    let container = expand(&task.spec.container, &names(context, node, task))?;
+    let mut container = expand(&task.spec.container, &names(context, node, task))?;
+    if is_on_host && container.hostname.is_empty() {
+        container
+            .hostname
+            .clone_from(&context.machine(node).hostname);
+    }
     Ok(Arc::new(TaskSpec {
         container,
         ..TaskSpec::clone(&task.spec)

@@ -207,3 +207,49 @@ fn an_exec_is_one_process_that_gets_its_input_as_it_arrives() {
         )
     );
 }
+
+#[test]
+fn exec_fails_as_docker_does_if_a_base_image_lacks_the_program() {
+    let mut swarm = Lab::cluster(1, 0).start().expect("a cluster");
+    swarm
+        .docker("docker run -d --name box alpine sleep 1d")
+        .expect("a container");
+    swarm
+        .docker("docker exec box sh -c 'echo echo mine > /tmp/run.sh'")
+        .expect("a file");
+    let mut told = String::new();
+    for words in [
+        "-it box bash",
+        "box slep 1",
+        "box /tmp/none.sh",
+        "box /tmp/run.sh",
+        "-w /tmp box sh -c 'echo $PWD'",
+    ] {
+        let line = format!("docker exec {words} || echo exit $?");
+        told += &swarm.docker(&line).expect("an expected failure").stdout;
+    }
+    expect_test::expect![[r#"
+        OCI runtime exec failed: exec failed: unable to start container process: exec: "bash": executable file not found in $PATH: unknown
+        exit 127
+        OCI runtime exec failed: exec failed: unable to start container process: exec: "slep": executable file not found in $PATH: unknown
+        exit 127
+        OCI runtime exec failed: exec failed: unable to start container process: exec: "/tmp/none.sh": stat /tmp/none.sh: no such file or directory: unknown
+        exit 127
+        mine
+        /tmp
+    "#]].assert_eq(&told);
+}
+
+#[test]
+fn a_container_in_the_network_of_its_host_has_its_name() {
+    let mut swarm = Lab::cluster(1, 0).start().expect("a cluster");
+    let job =
+        "docker service create --name job --mode replicated-job --network host alpine hostname";
+    swarm.docker(job).expect("a job");
+    for line in [
+        "docker service logs --raw job",
+        "docker run --network host alpine hostname",
+    ] {
+        assert_eq!(swarm.docker(line).expect(line).stdout, "manager1\n");
+    }
+}

@@ -1,7 +1,7 @@
 //! `docker exec`: runs programs in containers.
 //!
 //! Upstream: moby `daemon/exec.go`. A program runs in its own shell with the environment and the files of
-//! the container. Every image has every program.
+//! the container. Every image has every simulated program, except for bash.
 //!
 //! An interactive shell ends at once; a console continues it.
 //!
@@ -11,11 +11,11 @@ use super::{ContainerProcess, Execution, container};
 use crate::base::ids::{NodeId, TaskId};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::ContainerExec;
-use crate::docker::container_fs::hostname;
+use crate::docker::container_fs::{container_files, hostname};
 use crate::docker::daemon::service::complete_environment;
 use crate::manager::control::{GrpcCode, Refusal};
-use crate::node::agent::first_shell;
-use crate::shell::{Process, Shell};
+use crate::node::agent::{first_shell, missing_program};
+use crate::shell::{Process, Shell, absolute};
 use crate::state::template::spec_on_node;
 use crate::swarm::Swarm;
 
@@ -47,7 +47,8 @@ pub(super) fn exec(
     let mut started = start(swarm, at, &command)?;
     let config = &command.config;
     if config.attach_stdin && !command.detach {
-        started.is_interactive = client.input().is_none() && is_shell(&config.cmd);
+        let has_started = started.process.shell().status == 0;
+        started.is_interactive = has_started && client.input().is_none() && is_shell(&config.cmd);
         started.process = started.process.with_input(client.input());
     }
     Ok(Execution::Process(Box::new(started)))
@@ -74,13 +75,36 @@ pub(crate) fn start(
     if !config.working_dir.is_empty() {
         shell.directory = config.working_dir.as_str().into();
     }
+    let process = match start_error(swarm, task, &config.cmd, &shell.directory) {
+        Some(text) => Process::failed(text, 127, shell),
+        None => Process::of_words(config.cmd.clone(), shell),
+    };
     Ok(ContainerProcess {
-        process: Process::of_words(config.cmd.clone(), shell),
+        process,
         task,
         container: command.container.clone(),
         is_interactive: false,
         is_main: false,
         is_detached: command.detach,
+    })
+}
+
+/// What the engine prints if a program is neither in the image nor among the container's own files.
+fn start_error(swarm: &Swarm, task: TaskId, words: &[String], directory: &str) -> Option<String> {
+    let word = words.first()?;
+    let why = missing_program(&swarm.kernel.settings, &swarm.task_of(task)?.spec, word)?;
+    let (files, path, in_path) = (
+        container_files(swarm, task),
+        absolute(directory, word),
+        format!("bin/{word}"),
+    );
+    let exists = if word.contains('/') {
+        files.exists(&path)
+    } else {
+        files.names().any(|name| name.ends_with(&in_path))
+    };
+    (!exists).then(|| {
+        format!("OCI runtime exec failed: exec failed: unable to start container process: {why}\n")
     })
 }
 

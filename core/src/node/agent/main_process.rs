@@ -145,30 +145,32 @@ fn is_absent_bash(settings: &Settings, spec: &TaskSpec, word: &str) -> bool {
         )
 }
 
-/// The error of the runtime if the first program of a container does not exist.
-pub(crate) fn check_program(settings: &Settings, spec: &TaskSpec) -> Result<(), String> {
-    let Some(words) = script_of(settings, spec) else {
-        return Ok(());
-    };
-    let word = &words[0];
-    // With `--init`, the runtime starts another program, which then reports the mistake.
+/// The end of the runtime's error if the image lacks a program.
+pub(crate) fn missing_program(settings: &Settings, spec: &TaskSpec, word: &str) -> Option<String> {
     let is_there = shell::find(word).is_some()
         || ForeignProgram::of(settings, spec, word) != ForeignProgram::Missing;
-    if is_there && !is_absent_bash(settings, spec, word)
-        || spec.container.runtime.init == Some(true)
-    {
-        return Ok(());
+    if is_there && !is_absent_bash(settings, spec, word) {
+        return None;
     }
     let why = if word.contains('/') {
         format!("stat {word}: no such file or directory")
     } else {
         "executable file not found in $PATH".to_owned()
     };
-    Err(format!(
-        "failed to create task for container: failed to create shim task: OCI runtime create failed: runc \
-         create failed: unable to start container process: error during container init: exec: {word:?}: \
-         {why}: unknown"
-    ))
+    Some(format!("exec: {word:?}: {why}: unknown"))
+}
+
+/// The error of the runtime if the first program of a container does not exist.
+pub(crate) fn check_program(settings: &Settings, spec: &TaskSpec) -> Result<(), String> {
+    // With `--init`, the runtime starts another program, which then reports the mistake.
+    let words = script_of(settings, spec).filter(|_| spec.container.runtime.init != Some(true));
+    match words.and_then(|words| missing_program(settings, spec, &words[0])) {
+        None => Ok(()),
+        Some(why) => Err(format!(
+            "failed to create task for container: failed to create shim task: OCI runtime create failed: runc \
+             create failed: unable to start container process: error during container init: {why}"
+        )),
+    }
 }
 
 /// The initial shell of a program in a container: the environment that every container has

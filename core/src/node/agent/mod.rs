@@ -37,7 +37,7 @@ pub(crate) use log::LogCursor;
 pub use log::LogLine;
 pub(crate) use main_process::{
     ForeignProgram, check_program, first_shell, has_declared_port, has_input, is_base_image,
-    is_well_known, note_image_program, script_of,
+    is_well_known, missing_program, note_image_program, script_of,
 };
 pub(crate) use port::Listening;
 

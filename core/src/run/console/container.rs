@@ -58,8 +58,12 @@ impl Inside {
                 .then(|| format!("(exit {}); ", self.shell.status)),
         );
         let line = &(restored.concat() + line);
-        // A plain command needs no shell.
-        if split(line).is_ok() {
+        // A plain command needs no shell, except to say that its program is unknown.
+        if split(line).is_ok_and(|words| {
+            words
+                .first()
+                .is_none_or(|it| crate::shell::find(it).is_some())
+        }) {
             return format!("{text} {line}");
         }
         format!("{text} sh -c {}", quoted(line))

@@ -173,6 +173,16 @@ impl Process {
         }
     }
 
+    /// A program that could not be started. As with `docker exec`, the error goes to standard output.
+    pub(crate) fn failed(error: String, exit_code: u8, mut shell: Shell) -> Self {
+        shell.status = exit_code;
+        let exit = Frame::Words(vec!["exit".to_owned(), exit_code.to_string()]);
+        Self {
+            printed: vec![(false, error)],
+            ..Self::begin(exit, shell)
+        }
+    }
+
     fn begin(frame: Frame, shell: Shell) -> Self {
         Self {
             shell,

@@ -49,6 +49,9 @@ pub(in crate::docker) fn create(
     let host = swarm.kernel.machine(at).hostname.clone();
     let image = image::find_at(&swarm.kernel, &host, &settings.config.image, pulled_at)?.content;
     spec.container.pull.origin = origin_of(&swarm.kernel, &settings.config.image, &image);
+    if settings.host.network_mode == "host" && spec.container.hostname.is_empty() {
+        spec.container.hostname.clone_from(&host);
+    }
     let name = match name {
         "" => {
             let first = swarm.kernel.hosts.next_serial() as usize;
