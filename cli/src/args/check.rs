@@ -10,8 +10,12 @@ use super::{Overrides, Parts, ReportFile, ReportFormat, duration, report_file};
 
 pub(super) const HELP: &str = "\
 Injects failures (power, network, engine, process, a whole zone), one at a time, whenever something
-happens in the scenario. Each run must still meet the scenario's `always` and `end` expectations. In addition, every
-service must keep at least one serving task and recover, updates must finish, and no request may fail.
+happens in the scenario. Each run must still meet the scenario's `always` and `end` expectations.
+In addition, every service must keep at least one serving task and recover, updates must finish,
+and no request may fail.
+
+With --depth, it tries operations in a row instead, the shortest sequences first, and tests
+remedies for what it finds.
 
 Examples:
   swarmlab check scenario.yaml

@@ -106,7 +106,7 @@ pub(crate) enum Command {
     /// Explain why a task runs on its node, or why it is pending
     #[command(after_long_help = explain::HELP)]
     Explain(Explain),
-    /// Inject every possible failure and report what breaks
+    /// Inject failures, or try operations in a row, and report what breaks
     #[command(after_long_help = check::HELP)]
     Check(Check),
     /// Run a scenario with many parameter values and tabulate the results

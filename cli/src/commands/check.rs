@@ -143,7 +143,7 @@ fn run_sequences(
         batch.verdict().clone()
     } else {
         let mut findings = batch.findings(&results);
-        if reports && !arguments.no_remedies && !arguments.quiet {
+        if reports {
             let indexes: Vec<usize> = (0..findings.requirements.len()).collect();
             let remedies = crate::many::map(&indexes, |&index| {
                 batch.remedy(&findings, index, &|_, _| !batch::is_interrupted())
@@ -193,6 +193,7 @@ fn sequence_search(arguments: &args::Check, depth: u8) -> SequenceSearch {
     search.run_count_max = arguments.runs as usize;
     search.seed_count = arguments.seeds.into();
     search.only_expected = arguments.only_expected;
+    search.tries_remedies = !arguments.no_remedies && !arguments.quiet;
     search
 }
 

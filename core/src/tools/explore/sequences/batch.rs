@@ -66,11 +66,20 @@ impl SequenceBatch {
         let results: Vec<_> = (0..batch.run_count())
             .map(|number| batch.result(&mut player, number))
             .collect();
-        let mut findings = batch.findings(&results);
+        Ok(batch.findings_with_remedies(&results, &|_, _| true))
+    }
+
+    /// [`findings`](Self::findings), and then the [`remedy`](Self::remedy) of each.
+    pub fn findings_with_remedies(
+        &self,
+        results: &[SequenceResult],
+        go_on: GoOn<'_>,
+    ) -> SequenceFindings {
+        let mut findings = self.findings(results);
         for index in 0..findings.requirements.len() {
-            findings.requirements[index].remedy = batch.remedy(&findings, index, &|_, _| true);
+            findings.requirements[index].remedy = self.remedy(&findings, index, go_on);
         }
-        Ok(findings)
+        findings
     }
 
     fn of(input: &BatchInput, space: SearchSpace, go_on: GoOn<'_>) -> Self {

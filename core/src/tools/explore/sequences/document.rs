@@ -86,8 +86,8 @@ impl SequenceFindings {
             }
             0 if bad == 0 => "No requirement was put to the test".to_owned(),
             0 => format!("{bad} of {all} requirements break"),
-            good if bad > 0 => {
-                format!("{bad} of {all} requirements break; {good} hold for {coverage}")
+            _ if bad > 0 => {
+                format!("{bad} of {all} requirements break; nothing else does in {coverage}")
             }
             _ if !self.hold() => "The scenario has problems even without an operation".to_owned(),
             good if good < all => format!(
@@ -114,7 +114,7 @@ impl SequenceFindings {
         };
         format!(
             "{} runs cover {}: {}. A node is away for {}. The scheduler's ties are broken {ties}.",
-            grouped(self.coverage.runs as u64),
+            grouped(self.coverage.runs.saturating_sub(self.seeds.len()) as u64),
             self.coverage,
             kinds.collect::<Vec<_>>().join("; "),
             format_duration(self.lasting_ns)

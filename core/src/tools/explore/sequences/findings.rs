@@ -8,10 +8,18 @@ use super::batch::SequenceBatch;
 use super::remedy::RemedyTrial;
 use super::space::{SequencePlayer, SequenceResult};
 use super::story::Counterexample;
-use crate::run::report::verdict::Verdict;
-use crate::run::scenario::{Operation, OperationKind};
+use crate::run::report::json::SCHEMA_VERSION;
+use crate::run::report::verdict::{AssumptionText, Verdict};
+use crate::run::scenario::Operation;
 use crate::state::context::Ties;
 use crate::tools::explore::requirement::Requirement;
+
+const NOTHING_TESTED: &str = "nothing was put to the test: it takes an operation, and an expectation with `always` or `at: end`";
+const NEW_NODE: AssumptionText = [
+    "new-node",
+    "a node that joins is like the last active one",
+    "a node with `joined: false`",
+];
 
 /// The result of a search for sequences.
 #[derive(Clone, Debug, Serialize)]
@@ -114,103 +122,102 @@ pub(super) fn grouped(number: u64) -> String {
 impl SequenceBatch {
     /// The findings from the results of the first runs, without remedies. They do not hold unless these are all.
     pub fn findings(&self, results: &[SequenceResult]) -> SequenceFindings {
-        let (space, tree, mut player) = (&self.space, &self.tree, SequencePlayer::default());
+        let (space, tree) = (&self.space, &self.tree);
         let results = if results.len() < tree.results.len() {
             &tree.results
         } else {
             results
         };
         let coverage = tree.coverage(space, results.len());
-        let requirements = space
-            .requirements
-            .iter()
-            .chain(&space.untested)
-            .enumerate()
-            .map(|(index, judged)| {
-                let first = results
-                    .iter()
-                    .zip(&tree.runs)
-                    .find(|(result, _)| result.broken.contains(&index));
-                SequenceFinding {
-                    requirement: judged.promise.clone(),
-                    text: judged.promise.to_string(),
-                    is_tested: first.is_some()
-                        || index < space.requirements.len() && coverage.covered > 0,
-                    counterexample: first
-                        .map(|(_, run)| space.story(&mut player, run.path.clone(), index)),
-                    remedy: None,
-                }
+        let mut player = SequencePlayer::default();
+        let mut requirements = Vec::new();
+        for (index, judged) in space.requirements.iter().chain(&space.untested).enumerate() {
+            let first = results
+                .iter()
+                .position(|result| result.broken.contains(&index));
+            let story =
+                first.map(|run| space.story(&mut player, tree.runs[run].path.clone(), index));
+            requirements.push(SequenceFinding {
+                requirement: judged.promise.clone(),
+                text: judged.promise.to_string(),
+                is_tested: story.is_some()
+                    || index < space.requirements.len() && coverage.covered > 0,
+                counterexample: story,
+                remedy: None,
             });
-        let requirements: Vec<SequenceFinding> = requirements.collect();
-        let is_interrupted = tree.is_interrupted || results.len() < tree.runs.len();
-        let mut verdict = space.calm.clone();
-        verdict.fail(
-            requirements
-                .iter()
-                .filter(|it| it.counterexample.is_some())
-                .map(|it| it.text.clone()),
-        );
-        verdict.cut_short.extend(
-            space
-                .untested
-                .iter()
-                .map(|it| format!("{}: it applies only before the first operation", it.promise)),
-        );
-        if is_interrupted {
-            verdict.abort("the search was interrupted".to_owned());
-        } else if !requirements.iter().any(|it| it.is_tested) {
-            verdict.abort("nothing was put to the test: it takes an operation, and an expectation with `always` or `at: end`".to_owned());
-        } else if coverage.covered < coverage.sequences {
-            verdict.cut_short.push(format!(
-                "only {coverage} were sampled: `--runs` allows more"
-            ));
         }
-        let busy = results.iter().filter(|it| it.is_cut_short).count();
-        verdict.cut_short.extend((busy > 0).then(|| format!("what follows {busy} of the runs: the cluster was still busy when the search went on")));
-        let refused = results
-            .iter()
-            .zip(&tree.runs)
-            .filter(|(it, _)| it.is_refused);
-        let mut refused = refused.map(|(_, run)| space.name(&run.path.1));
-        if let Some(first) = refused.next() {
-            let count = 1 + refused.count();
-            verdict.cut_short.push(format!(
-                "docker refused the last command of {count} of the runs, first of: {first}"
-            ));
-        }
-        let joins = space.operations.iter().filter(|it| {
-            it.kind == OperationKind::Join && space.spare.as_ref() == Some(&it.subject)
-        });
-        let is_told = |join: &&Operation| {
-            requirements
-                .iter()
-                .filter_map(|it| it.counterexample.as_ref())
-                .any(|story| story.operations().any(|it| it == *join))
-        };
-        verdict.assume(
-            [
-                "new-node",
-                "a node that joins is like the last active one",
-                "a node with `joined: false`",
-            ],
-            joins.filter(is_told).map(|it| it.subject.clone()),
-        );
-        SequenceFindings {
-            schema_version: 1,
+        let starts = tree.runs.iter().take_while(|run| run.path.1.is_empty());
+        let mut findings = SequenceFindings {
+            schema_version: SCHEMA_VERSION,
             title: space.scenario.title.clone(),
             operations: space.operations.clone(),
             lasting_ns: space.search.lasting_ns,
             ties: space.scenario.ties,
-            seeds: tree
-                .runs
-                .iter()
-                .take_while(|it| it.path.1.is_empty())
-                .map(|it| it.path.0)
-                .collect(),
+            seeds: starts.map(|run| run.path.0).collect(),
             coverage,
-            is_interrupted,
+            is_interrupted: tree.is_interrupted || results.len() < tree.runs.len(),
             requirements,
+            verdict: space.calm.clone(),
+        };
+        self.judge(&mut findings);
+        let mut note = |what: &str, has_it: fn(&SequenceResult) -> bool| {
+            let Some(first) = results.iter().position(has_it) else {
+                return;
+            };
+            let count = results.iter().filter(|it| has_it(it)).count();
+            let first = match &tree.runs[first].path.1[..] {
+                [] => "the start".to_owned(),
+                path => format!("`{}`", space.name(path)),
+            };
+            findings
+                .verdict
+                .cut_short
+                .push(format!("in {count} of the runs {what}, first at {first}"));
+        };
+        note(
+            "the cluster stayed busy or a node did not come back",
+            |it| it.is_cut_short,
+        );
+        note("docker refused a command", |it| it.is_refused);
+        findings
+    }
+
+    /// Adds what breaks, what was left out and what the stories assume to the verdict.
+    fn judge(&self, findings: &mut SequenceFindings) {
+        let SequenceFindings {
             verdict,
+            requirements,
+            coverage,
+            ..
+        } = findings;
+        let broken = requirements.iter().filter(|it| it.counterexample.is_some());
+        verdict.fail(broken.map(|it| it.text.clone()));
+        for judged in &self.space.untested {
+            verdict.cut_short.push(format!(
+                "{}: it applies only before the first operation",
+                judged.promise
+            ));
         }
+        if findings.is_interrupted {
+            verdict.abort("the search was interrupted".to_owned());
+        } else if !requirements.iter().any(|it| it.is_tested) {
+            verdict.abort(NOTHING_TESTED.to_owned());
+        } else if coverage.covered < coverage.sequences {
+            verdict.cut_short.push(
+                "what the other sequences do: this is a sample, and `--runs` allows more"
+                    .to_owned(),
+            );
+        }
+        let stories = requirements
+            .iter()
+            .filter_map(|it| it.counterexample.as_ref());
+        let told = stories
+            .flat_map(Counterexample::operations)
+            .map(|it| &it.subject);
+        verdict.assume(
+            NEW_NODE,
+            told.filter(|&name| self.space.spare.as_ref() == Some(name))
+                .cloned(),
+        );
     }
 }

@@ -42,6 +42,9 @@ pub struct SequenceSearch {
     pub only_expected: bool,
     /// Whether states that were seen before, and equal nodes, are skipped.
     pub prunes: bool,
+    /// Whether remedies are tried. That does not change the runs of a batch.
+    #[serde(skip)]
+    pub tries_remedies: bool,
 }
 
 impl SequenceSearch {
@@ -57,6 +60,7 @@ impl SequenceSearch {
             seed_count: 1,
             only_expected: false,
             prunes: true,
+            tries_remedies: true,
         }
     }
 

@@ -7,6 +7,7 @@ use crate::run::scenario::{Action, Operation, OperationKind};
 use crate::run::simulation::Simulation;
 use crate::shell::quoted;
 use crate::state::model::{Availability, Node, NodeRole, NodeState};
+use crate::swarm::Swarm;
 
 /// How long an operator waits for the cluster to settle.
 pub(crate) const PATIENCE_NS: u64 = 15 * MINUTE;
@@ -26,7 +27,7 @@ pub(crate) fn next_second(simulation: &Simulation) -> SimTime {
     SimTime(simulation.moment().time.as_nanos() / SECOND * SECOND) + SECOND
 }
 
-/// Does an operation. False if it went on without the cluster having settled.
+/// Does an operation. False if the cluster has not settled, or a node has not come back.
 pub(crate) fn perform(
     target: &mut dyn OperationTarget,
     operation: &Operation,
@@ -98,17 +99,13 @@ pub(crate) fn perform(
         at = next_second(target.simulation()).max(at + after_ns);
         target.act_at(at, action);
     }
-    let is_done = |run: &Simulation| {
-        let swarm = run.swarm();
-        let is_back = |&id: &NodeId| {
-            swarm.has_session(id)
-                && swarm
-                    .kernel
-                    .store
-                    .node(id)
-                    .is_some_and(|it| it.status.state == NodeState::Ready)
-        };
-        run.is_settled() && !run.has_lapse() && lost.iter().all(is_back)
-    };
-    target.wait(at + patience_ns, &is_done) && has_settled
+    let are_back = |run: &Simulation| lost.iter().all(|&node| is_ready(run.swarm(), node));
+    let is_done = |run: &Simulation| run.is_settled() && !run.has_lapse() && are_back(run);
+    // With autolock, a manager stays locked.
+    target.wait(at + patience_ns, &is_done) && has_settled && are_back(target.simulation())
+}
+
+fn is_ready(swarm: &Swarm, node: NodeId) -> bool {
+    let stored = swarm.kernel.store.node(node);
+    swarm.has_session(node) && stored.is_some_and(|it| it.status.state == NodeState::Ready)
 }

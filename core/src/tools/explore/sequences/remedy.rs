@@ -83,7 +83,7 @@ impl RemedyChange {
 }
 
 impl SequenceBatch {
-    /// Tries remedies for the requirement with this index. None unless operations break it. All findings share as
+    /// Tries remedies for the requirement with this index. None unless operations break it and the search asks for them. All findings share as
     /// many runs as the search may have.
     pub fn remedy(
         &self,
@@ -96,7 +96,10 @@ impl SequenceBatch {
             .get(index)?
             .counterexample
             .as_ref()
-            .filter(|it| it.steps.len() > 1 && !findings.is_interrupted)?;
+            .filter(|it| it.steps.len() > 1)?;
+        if findings.is_interrupted || !self.space.search.tries_remedies {
+            return None;
+        }
         let mut left = self.space.search.run_count_max
             / findings
                 .requirements

@@ -59,7 +59,7 @@ pub(super) struct SearchSpace {
 pub struct SequenceResult {
     /// The indexes of the requirements that it breaks.
     pub broken: Vec<usize>,
-    /// Whether the cluster was still busy when the last operation was taken for finished.
+    /// Whether the last operation did not end: the cluster stayed busy, or a node did not come back.
     pub is_cut_short: bool,
     /// Whether docker refused a command of the last operation.
     pub is_refused: bool,

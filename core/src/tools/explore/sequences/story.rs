@@ -7,9 +7,11 @@ use serde::Serialize;
 use super::perform::next_second;
 use super::space::{SearchSpace, SequencePath, SequencePlayer};
 use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
+use crate::base::time::SimTime;
 use crate::run::scenario::{Operation, Scenario, Step, When};
-use crate::run::simulation::{Options, Simulation};
+use crate::run::simulation::{Halt, Options, RunLimit, Simulation};
 use crate::swarm::Swarm;
+use crate::tools::explore::requirement::{Cost, Judged};
 
 /// A story shows this many services besides those that the requirement names.
 const OTHERS_SHOWN: usize = 3;
@@ -181,7 +183,7 @@ impl SearchSpace {
     ) -> Counterexample {
         let path = self.shortened(player, seed, path, requirement);
         let operations: Vec<&Operation> = path.iter().map(|&it| &self.operations[it]).collect();
-        let steps = (0..=path.len())
+        let mut steps: Vec<StoryStep> = (0..=path.len())
             .map(|count| {
                 StoryStep::of(
                     player.reach(self, seed, &path[..count]).run.swarm(),
@@ -218,29 +220,41 @@ impl SearchSpace {
         for client in &mut scenario.traffic {
             client.until = until.max(client.from);
         }
+        let named = judged.expectation.claim.services();
         // The effect is read from a run of the scenario itself, so the two cannot disagree.
-        let options = Options {
-            forget_past: true,
-            untraced: true,
-            ..Options::default()
-        };
-        let cost = Simulation::new(&scenario, options)
-            .ok()
-            .and_then(|mut run| {
-                run.run_to_end();
-                judged.cost(0, &run)
-            });
+        let (cost, has_waited) = replay(&scenario, until, judged).unwrap_or_default();
+        if !has_waited && !named.is_empty() {
+            // Other services only explain why a task found no node.
+            for step in &mut steps {
+                step.placement
+                    .retain(|name, _| named.contains(&name.as_str()));
+            }
+        }
         let effect = match (cost, path.len(), judged.expectation.when) {
             (None, ..) => "the scenario of these operations does not show it again".to_owned(),
             (Some(cost), 0, _) => format!("without any operation: {}", cost.text),
             (Some(cost), last, When::End) => format!("after step {last}: {}", cost.text),
             (Some(cost), last, _) => format!("during step {last}: {}", cost.text),
         };
-        Counterexample::new(
-            steps,
-            &judged.expectation.claim.services(),
-            effect,
-            scenario,
-        )
+        Counterexample::new(steps, &named, effect, scenario)
     }
+}
+
+/// Plays a story: what breaking its requirement costs, and whether a task of that ever found no node.
+fn replay(scenario: &Scenario, until: SimTime, judged: &Judged) -> Option<(Option<Cost>, bool)> {
+    let options = Options {
+        forget_past: true,
+        untraced: true,
+        ..Options::default()
+    };
+    let mut run = Simulation::new(scenario, options).ok()?;
+    let named = judged.expectation.claim.services();
+    let halt = run.run_while(RunLimit::until(until), |run| {
+        let store = &run.swarm().kernel.store;
+        let services = named.iter().filter_map(|name| store.service_by_name(name));
+        let mut tasks = services.flat_map(|service| store.tasks_of_service(service.id));
+        !tasks.any(|task| task.node_id.is_none() && !task.status.err.is_empty())
+    });
+    run.run_to_end();
+    Some((judged.cost(0, &run), halt == Halt::Condition))
 }
