@@ -35,7 +35,7 @@ pub(crate) struct Size {
     #[arg(long, value_name = "CLUSTER")]
     pub(crate) against: Option<PathBuf>,
     /// What may fail: node, zone=LABEL or nothing
-    #[arg(long, value_name = "WHAT", default_value = "node", value_parser = lose)]
+    #[arg(long, value_name = "WHAT", default_value = "node")]
     pub(crate) lose: Lose,
     /// Number of managers of a new cluster
     #[arg(long, value_name = "N", default_value_t = 3, conflicts_with = "against",
@@ -59,14 +59,4 @@ pub(crate) struct Size {
     pub(crate) memory: Bytes,
     #[command(flatten)]
     pub(crate) reports: Reports,
-}
-
-fn lose(text: &str) -> Result<Lose, String> {
-    match text.split_once('=') {
-        None if text == "node" => Ok(Lose::Node),
-        None if text == "nothing" => Ok(Lose::Nothing),
-        None if text == "zone" => Ok(Lose::Zone("zone".to_owned())),
-        Some(("zone", label)) if !label.is_empty() => Ok(Lose::Zone(label.to_owned())),
-        _ => Err("expected node, nothing, or zone= and the label that names the zones".to_owned()),
-    }
 }

@@ -61,7 +61,7 @@ impl Session {
         let failed_count = self.simulation().failed_lines().len();
         if !perform(self, operation, MINUTE, PATIENCE_NS) {
             self.cut_short.push(format!(
-                "what follows `{operation}`: the cluster was still busy"
+                "`{operation}` did not end: the cluster stayed busy, or a node did not come back"
             ));
         }
         self.story

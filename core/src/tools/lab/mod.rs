@@ -26,6 +26,7 @@ mod error;
 mod fault;
 mod property;
 mod questions;
+mod reports;
 mod session;
 mod view;
 
@@ -48,6 +49,7 @@ pub use crate::state::model::TaskState;
 pub use crate::tools::explore::check::Search;
 pub use crate::tools::explore::findings::Findings;
 pub use crate::tools::explore::sequences::{Counterexample, SequenceFindings, SequenceSearch};
+pub use crate::tools::sizing::Lose;
 
 use crate::base::collections::BTreeMap;
 use crate::run::report::document::Document;

@@ -39,6 +39,22 @@ pub enum Lose {
     Zone(String),
 }
 
+impl std::str::FromStr for Lose {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        match text.split_once('=') {
+            None if text == "node" => Ok(Self::Node),
+            None if text == "nothing" => Ok(Self::Nothing),
+            None if text == "zone" => Ok(Self::Zone("zone".to_owned())),
+            Some(("zone", label)) if !label.is_empty() => Ok(Self::Zone(label.to_owned())),
+            _ => Err(
+                "expected node, nothing, or zone= and the label that names the zones".to_owned(),
+            ),
+        }
+    }
+}
+
 /// Why no size can be found.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Error {
