@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use crate::{check, plan::directory, run};
+use crate::{check, plan::directory, run, run_in};
 
 const SCENARIO: &str = "\
 cluster: {managers: 1, workers: 1}
@@ -23,13 +23,25 @@ fn everything_goes_wrong_once() {
             What breaks if something fails
 
               ✗ If worker1 fails
+                  no task serves: web for 1m2.5s [power, engine]
                   line 5: web: serving at least 1: serving 0 for 1m2.5s [power, engine]
+                  runs twice: web for 250ms [network, freeze]
               ✗ If the process of a task ends
+                  no task serves: web for 5.6s
                   line 5: web: serving at least 1: serving 0 for 5.6s
+              ✗ If manager1 fails
+                  runs twice: web for 250ms [network]
+
+            What helps:
+              no task serves: replicas on several nodes would go on serving
+              runs twice: swarm does not stop what it cannot reach: whatever keeps the data has to refuse the
+                second one
 
             19 runs, 18 of them with one failure that lasts 1m0s
 
-            ✗ 1 of 3 requirements do not hold in every run
+            Only single failures were tried. `--depth 2` also tries one operation after another.
+
+            ✗ 3 of 5 requirements do not hold in every run
         "#]],
     );
     let calm = ["check", "--kind", "freeze", "--only-expected", "-"];
@@ -41,6 +53,8 @@ fn everything_goes_wrong_once() {
             What breaks if something fails
 
             5 runs, 4 of them with one failure that lasts 1m0s
+
+            Only single failures were tried. `--depth 2` also tries one operation after another.
 
             ✓ Nothing breaks: 2 of 2 requirements hold in every run
         "#]],
@@ -77,4 +91,36 @@ fn findings_are_data_too() {
     let own = promises.iter().find(|one| one["promise"]["line"] == 5);
     let own = own.expect("what the scenario expects");
     assert_eq!(own["ways"][0]["mishaps"][0]["kind"], "power");
+}
+
+#[test]
+fn a_sequence_is_kept_with_the_files_of_its_commands() {
+    let scenario = "\
+cluster: {managers: 1}
+steps: [{run: docker service create -d --name shop_web --label com.docker.stack.namespace=shop nginx}]
+operations: {only: [], commands: [docker stack deploy -c none.yml shop]}
+expect: [{at: end, service: shop_web, serving: 1}]
+";
+    let stack = "services: {web: {image: nginx, deploy: {replicas: 0}}}";
+    let directory = directory("sequence", &[("a.yaml", scenario), ("none.yml", stack)]);
+    let search = [
+        "check",
+        "--depth",
+        "1",
+        "--only-expected",
+        "--keep",
+        "kept",
+        "a.yaml",
+    ];
+    let (_, stderr, code) = run_in(&directory, &search, &[]);
+    assert_eq!(code, Some(1));
+    let file = stderr.trim().strip_prefix("written: ").expect("one file");
+    std::fs::remove_file(directory.join("none.yml")).expect("it is there");
+    let (stdout, _, code) = run_in(&directory, &["run", "--quiet", file], &[]);
+    assert!(
+        stdout.contains("shop_web: serving 1: seen serving 0"),
+        "{stdout}"
+    );
+    assert_eq!(code, Some(1));
+    std::fs::remove_dir_all(&directory).expect("it is there");
 }

@@ -16,6 +16,7 @@ expect:
 ";
 const SWEEP: &str = "sweep a.yaml --vary N=1,2,x --seeds 2";
 const CHECK: &str = "check a.yaml --kind power --moments 2 --faults 2 --runs 12";
+const SEQUENCES: &str = "check a.yaml --depth 2 --runs 30 --no-remedies";
 
 struct Folder(tempfile::TempDir);
 
@@ -42,7 +43,7 @@ impl Folder {
 
 #[test]
 fn merged_shards_equal_one_process() {
-    for (command, table) in [(SWEEP, "csv"), (CHECK, "markdown")] {
+    for (command, table) in [(SWEEP, "csv"), (CHECK, "markdown"), (SEQUENCES, "junit")] {
         let folder = Folder::new();
         let (whole, ..) = folder.run(command, "--format jsonl --jobs 1");
         for part in 1..=3 {
@@ -225,9 +226,38 @@ fn a_file_of_the_first_version_is_finished_with_a_warning() {
         let (all, warning, _) = folder.run("merge", "1 2");
         assert!(warning.contains("mixes two models"), "{warning}");
         folder.write("all", all);
-        let (report, warning, _) = folder.run(command, "--resume all");
-        assert!(warning.contains("mixes two models"), "{warning}");
-        assert_eq!(report, folder.run(command, "").0);
+        let (report, warning, code) = folder.run(command, "--resume all");
+        if command == CHECK {
+            // The new shard has pairs of faults that 0.1.0 did not try.
+            assert!(
+                code == Some(2) && warning.contains("has other faults"),
+                "{warning}"
+            );
+        } else {
+            assert!(warning.contains("mixes two models"), "{warning}");
+            assert_eq!(report, folder.run(command, "").0);
+        }
         assert_eq!(folder.run(command, "--seed 9 --resume all").2, Some(2));
     }
+}
+
+#[test]
+fn a_check_of_the_first_version_is_finished_with_its_own_runs() {
+    let folder = Folder::new();
+    let old = include_str!("stored/check-0.1.0.jsonl");
+    let (first, third) = old.split_once('\n').expect("two records");
+    folder.write("all", format!("{first}\n"));
+    let (report, warning, code) = folder.run(CHECK, "--resume all");
+    assert!(code == Some(1) && report.contains("12 runs"), "{report}");
+    assert!(warning.contains("mixes two models"), "{warning}");
+    let faults = |record: &str| {
+        record
+            .split_once("\"faults\"")
+            .map(|it| it.1.trim().to_owned())
+    };
+    assert_eq!(
+        folder.read("all").lines().nth(2).and_then(faults),
+        faults(third)
+    );
+    assert_eq!(folder.run(CHECK, "--resume all").0, report);
 }

@@ -37,6 +37,10 @@ fn outputs_follow_their_schemas() {
             &["compare", &world, "--seed", "2", "--ties", "seeded"],
         ),
         ("check", &["check", "--runs", "20", &world]),
+        (
+            "sequences",
+            &["check", "--depth", "1", "--runs", "6", &world],
+        ),
         ("sweep", &["sweep", &world, "--vary", "seed=1,2"]),
         ("mark", &["mark", &world]),
     ] {

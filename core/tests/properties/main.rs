@@ -19,6 +19,7 @@ mod reports;
 mod run;
 mod runner;
 mod scene;
+mod sequences;
 mod spread;
 mod stack_files;
 mod store;

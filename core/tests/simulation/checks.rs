@@ -59,6 +59,8 @@ fn one_thing_at_a_time() {
 
             54 runs, 53 of them with one failure that lasts 1m0s
 
+            Only single failures were tried. `--depth 2` also tries one operation after another.
+
             ✗ 3 of 4 requirements do not hold in every run
         "#]],
     );
@@ -95,6 +97,8 @@ expect:
 
             63 runs, 62 of them with one failure that lasts 5s
 
+            Only single failures were tried. `--depth 2` also tries one operation after another.
+
             ✗ 1 of 2 requirements do not hold in every run
         "#]],
     );
@@ -124,6 +128,8 @@ fn what_needs_two_faults_is_told_only_once() {
                   the update does not end: shop (paused) [power]
               ✗ If a loses its power and b loses its power
                   no task serves: shop for 1m2.5s
+              ✗ If b loses its power, and after its repair a loses its power
+                  no task serves: shop for 18.9s
               ✗ If m loses its power and a loses its power
                   no task serves: shop for 553ms
               ✗ If m fails
@@ -135,7 +141,7 @@ fn what_needs_two_faults_is_told_only_once() {
                 --update-max-failure-ratio let it go on by itself
               requests fail: clients that try again, or a load balancer that asks its nodes for life
 
-            18 runs, 6 of them with one failure that lasts 1m0s, 11 with several
+            26 runs, 6 of them with one failure that lasts 1m0s, 19 with several
 
             ✗ 3 of 4 requirements do not hold in every run
         "#]],
@@ -242,4 +248,84 @@ fn an_expectation_about_tasks_does_not_hide_a_paused_update() {
     };
     let findings = search(&scenario, Options::default(), &few).expect("a valid scenario");
     assert!(findings.to_string().contains("shop (paused)"), "{findings}");
+}
+
+#[test]
+fn a_period_after_the_last_change_is_put_to_the_test() {
+    let text = "\
+cluster: {managers: 1, workers: 2}
+steps: [{at: 1s, run: docker service create -d --name web --replicas 3 nginx}]
+expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
+";
+    let mut wanted = Search {
+        kinds: vec![Kind::Power],
+        only_expected: true,
+        ..Search::default()
+    };
+    check(
+        text,
+        &wanted,
+        &expect![[r#"
+        What breaks if something fails
+
+          ✗ If manager1 fails
+              line 3: web: serving at least 3: serving 2 for 1m7s [power]
+          ✗ If worker1 fails
+              line 3: web: serving at least 3: serving 2 for 15.4s [power]
+          ✗ If worker2 fails
+              line 3: web: serving at least 3: serving 2 for 15.4s [power]
+
+        10 runs, 9 of them with one failure that lasts 1m0s
+
+        Only single failures were tried. `--depth 2` also tries one operation after another.
+
+        ✗ 1 of 1 requirements do not hold in every run
+    "#]],
+    );
+    wanted.kinds = vec![Kind::Zone];
+    check(
+        text,
+        &wanted,
+        &expect![[r#"
+        What breaks if something fails
+
+        1 run without a failure
+
+        Not known:
+          ✗ line 3: web: serving at least 3: no run has a failure while it applies; allow more `--runs` or
+            another `--kind`
+
+        ✗ 1 of 1 requirements were not put to the test
+    "#]],
+    );
+}
+
+#[test]
+fn the_second_fault_may_follow_the_repair_of_the_first() {
+    let text = "\
+cluster: {managers: [{name: m, availability: drain}], workers: 2}
+steps: [{at: 1s, run: docker service create -d --name app --restart-max-attempts 1 nginx}]
+expect: [{at: end, service: app, serving: 1}]
+";
+    let wanted = Search {
+        kinds: vec![Kind::Power],
+        fault_count_max: 2,
+        moment_count_max: 1,
+        only_expected: true,
+        ..Search::default()
+    };
+    check(
+        text,
+        &wanted,
+        &expect![[r#"
+        What breaks if something fails
+
+          ✗ If worker1 loses its power, and after its repair worker2 loses its power
+              line 3: app: serving 1: serving 0
+
+        16 runs, 3 of them with one failure that lasts 1m0s, 12 with several
+
+        ✗ 1 of 1 requirements do not hold in every run
+    "#]],
+    );
 }

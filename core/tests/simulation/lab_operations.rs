@@ -1,0 +1,167 @@
+//! Operations, invariants and the questions of the program in the Rust API.
+
+use std::time::Duration;
+
+use expect_test::expect;
+use proptest::strategy::{Strategy as _, ValueTree as _};
+use proptest::test_runner::TestRunner;
+use swarmlab_core::lab::{ClusterBuilder, Error, Fault, Lab, Lose, Operation, Property, node};
+use swarmlab_core::strategies::{clusters, stories};
+
+const SHOP: &str = "services: {web: {image: nginx, deploy: {replicas: 2, resources: {reservations: {memory: 1G}}}}}";
+
+fn shop(cluster: ClusterBuilder) -> Lab {
+    Lab::new(cluster).file("shop.yml", SHOP).stack("shop.yml")
+}
+
+fn two_workers() -> ClusterBuilder {
+    let workers = node("w")
+        .count(2)
+        .label("zone", "a")
+        .memory_mib(4096)
+        .cpus(2);
+    ClusterBuilder::new()
+        .manager(node("m").drained())
+        .worker(workers)
+}
+
+#[test]
+fn a_built_cluster_equals_a_written_one() -> Result<(), Error> {
+    let written = "cluster:
+  managers: [{name: m, availability: drain}]
+  workers: [{name: w, count: 2, labels: {zone: a}, memory: 4GiB, cpus: 2}, {name: new, joined: false}]";
+    let built = Lab::new(two_workers().worker(node("new").outside()));
+    assert_eq!(built.to_yaml()?, Lab::new(written).to_yaml()?);
+    let error = Lab::new(two_workers().worker(node("w1")))
+        .to_yaml()
+        .expect_err("a name is taken");
+    assert_eq!(
+        format!("{error:?}"),
+        "the scenario has mistakes:\ntwo nodes are called `w1`"
+    );
+    Ok(())
+}
+
+#[test]
+fn a_dead_task_runs_but_does_not_serve() -> Result<(), Error> {
+    let mut swarm = shop(two_workers()).play(&[])?;
+    let w1 = &swarm.nodes()[1];
+    assert_eq!((&*w1.name, &*w1.labels["zone"]), ("w1", "a"));
+    assert_eq!(
+        (w1.memory_free_bytes, &w1.serving[..]),
+        (3 << 30, &["shop_web".to_owned()][..])
+    );
+    swarm.inject(Fault::crash("w1"))?;
+    assert_eq!(
+        (swarm.running("shop_web")?, swarm.serving("shop_web")?),
+        (2, 1)
+    );
+    Ok(())
+}
+
+#[test]
+fn an_invariant_is_checked_after_every_event() -> Result<(), Error> {
+    let mut swarm = shop(two_workers()).play(&[])?;
+    swarm.invariant(
+        "both serve",
+        |cluster| Ok(cluster.serving("shop_web")? == 2),
+    );
+    let mut waited = swarm.fork();
+    assert!(swarm.verdict().passes);
+    let error = swarm
+        .apply(&Operation::update("shop_web"))
+        .expect_err("one task stops first");
+    assert_eq!(swarm.serving("shop_web")?, 2);
+    assert!(!swarm.verdict().passes);
+    expect![[r#"
+        a property is broken:
+          at first shop_web on w1 w2
+          1. update shop_web, then shop_web on w1 w2
+          at 5.400s: the invariant "both serve" is false"#]]
+    .assert_eq(&format!("{error:?}"));
+
+    waited.docker("docker service update --force shop_web")?;
+    assert!(!waited.verdict().passes);
+    Ok(())
+}
+
+#[test]
+fn an_impossible_operation_names_the_possible_ones() -> Result<(), Error> {
+    let mut swarm = shop(two_workers()).play(&[])?;
+    let wrong = [
+        Operation::outage("w3"),
+        Operation::scale("web"),
+        Operation::join("w1"),
+    ];
+    let told = wrong.map(|it| swarm.apply(&it).expect_err("it is impossible").to_string());
+    expect![[r#"
+        outage w3: `w3` is no node or label of a node that is ready: expected `m`, `w1` or `w2`
+        scale web: `web` is no replicated service: expected `shop_web`
+        join w1: there is no machine outside of the swarm (`joined: false`)"#]]
+    .assert_eq(&told.join("\n"));
+    Ok(())
+}
+
+#[test]
+fn a_lab_is_saved_with_its_properties_and_operations() -> Result<(), Error> {
+    let spread = Property::distinct("shop_web", "node", 2..).tolerate(Duration::from_secs(90));
+    let lab = shop(two_workers())
+        .always(spread)
+        .only([Operation::maintain("w1")]);
+    let saved = Lab::new(lab.to_yaml()?);
+    let operations = saved.operations()?;
+    assert_eq!(operations, [Operation::maintain("w1")]);
+    for lab in [lab, saved] {
+        assert!(matches!(lab.play(&operations), Err(Error::Violated(_))));
+    }
+    Ok(())
+}
+
+#[test]
+fn every_generated_story_can_be_played_and_ends_with_tasks() -> Result<(), Error> {
+    let with_spare = |cluster: ClusterBuilder| shop(cluster.worker(node("spare").outside()));
+    let (strategy, mut runner) = (
+        stories(clusters(2..=4), with_spare, 5),
+        TestRunner::deterministic(),
+    );
+    for _ in 0..24 {
+        let story = strategy.new_tree(&mut runner).expect("a story").current();
+        assert_eq!(story.play()?.serving("shop_web")?, 2, "{story:?}");
+    }
+    expect!["[manager m drain, worker w×2 zone=a 2 CPUs 4GiB]"]
+        .assert_eq(&format!("{:?}", two_workers()));
+    Ok(())
+}
+
+#[test]
+fn plan_maintain_and_size_are_functions() -> Result<(), Error> {
+    let lab = shop(two_workers()).file("more.yml", &SHOP.replace("replicas: 2", "replicas: 9"));
+    assert!(lab.plan("shop.yml", "shop")?.succeeds());
+    let (plan, maintenance) = (
+        lab.plan("more.yml", "shop")?,
+        lab.maintain(Duration::from_secs(60))?,
+    );
+    let sizing = lab.size(&["more.yml"], &Lose::Node)?;
+
+    let texts = [
+        plan.to_string(),
+        maintenance.to_string(),
+        sizing.to_string(),
+    ];
+    expect![[r#"
+        ✗ Not everything would run: shop_web lacks tasks.
+        ✗ It takes 3m20s, and 1 node takes the quorum with it, 1 service is interrupted.
+          size."#]]
+    .assert_eq(
+        &texts
+            .map(|it| {
+                it.rsplit("\n\n")
+                    .next()
+                    .unwrap_or_default()
+                    .trim()
+                    .to_owned()
+            })
+            .join("\n"),
+    );
+    Ok(())
+}

@@ -1,0 +1,191 @@
+//! `swarmlab check --depth`: scenarios in, the shortest stories that break them out.
+
+use std::fmt::Write as _;
+
+use expect_test::{expect, expect_file};
+use swarmlab_core::lab::{Error, Lab, SequenceFindings, SequenceSearch};
+
+/// Two workers share four replicas.
+const WEB: &str = "\
+cluster: {managers: [{name: m, availability: drain}], workers: [{name: w, count: 2}]}
+steps: [{at: 1s, run: docker service create -d --name web --replicas 4 nginx}]
+expect:
+- {always: {from: 10s}, service: web, serving: {at_least: 1}}
+";
+
+fn without_remedies(depth: usize) -> SequenceSearch {
+    let mut search = SequenceSearch::new(depth).only_expected();
+    search.tries_remedies = false;
+    search
+}
+
+fn search(text: &str, search: &SequenceSearch) -> SequenceFindings {
+    Lab::new(text).search(search).expect("a valid scenario")
+}
+
+/// Each scenario in `data/hazards` survives any single operation.
+#[test]
+fn hazards_are_found_replayed_and_remedied() {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/hazards");
+    let mut paths: Vec<_> = std::fs::read_dir(folder)
+        .expect(folder)
+        .map(|it| it.expect(folder).path())
+        .collect();
+    paths.sort();
+    let mut told = String::new();
+    for path in paths {
+        let text = std::fs::read_to_string(&path).expect("a text");
+        let findings = search(&text, &SequenceSearch::new(3).only_expected());
+        let _ = writeln!(told, "{findings}");
+        let story = findings.requirements[0]
+            .counterexample
+            .as_ref()
+            .expect("a story");
+        assert!(story.operations().count() > 1, "{story}");
+        let Err(Error::Failed(report)) = Lab::new(story.scenario.to_yaml()).run() else {
+            panic!("it does not fail again: {story}");
+        };
+        assert_eq!(report.outcome.verdict.failed.len(), 1, "{story}");
+    }
+    expect_file!["../data/hazards.expected"].assert_eq(&told);
+}
+
+#[test]
+fn a_search_says_what_it_has_covered() {
+    let safe = WEB.replace("nginx", "--replicas-max-per-node 2 nginx");
+    let (mut sampled, mut seeded) = (without_remedies(3), without_remedies(2));
+    (sampled.run_count_max, seeded.seed_count) = (40, 3);
+    let told = [without_remedies(2), sampled, seeded].map(|it| search(&safe, &it).to_string());
+    expect![[r#"
+        Search for sequences of operations
+
+        21 runs cover all 91 sequences of up to 2 operations: maintain w1, w2, new-node; outage m, w1, w2,
+        new-node; update web; rollback web; scale web; join new-node. A node is away for 1m0s. The
+        scheduler's ties are broken by name; `--seeds` tries random orders.
+
+        ✓ Every requirement holds for all 91 sequences of up to 2 operations
+
+        Search for sequences of operations
+
+        39 runs cover 699 of 847 sequences (82.5 %) of up to 3 operations: maintain w1, w2, new-node; outage
+        m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node is away for 1m0s.
+        The scheduler's ties are broken by name; `--seeds` tries random orders.
+
+        Not known:
+          ! what the other sequences do: this is a sample, and `--runs` allows more
+
+        ! Every requirement holds for 699 of 847 sequences (82.5 %) of up to 3 operations
+
+        Search for sequences of operations
+
+        171 runs cover all 273 sequences of up to 2 operations: maintain w1, w2, new-node; outage m, w1, w2,
+        new-node; update web; rollback web; scale web; join new-node. A node is away for 1m0s. The
+        scheduler's ties are broken by the seeds 1 to 3.
+
+        ✓ Every requirement holds for all 273 sequences of up to 2 operations
+    "#]].assert_eq(&told.join("\n"));
+}
+
+#[test]
+fn the_scenario_selects_operations_and_adds_commands() {
+    let mut told = String::new();
+    for key in [
+        "{only: [maintain, update web]}",
+        "{except: [outage, join, rollback web]}",
+        "{only: [join, outage new-node], commands: [docker service scale -d web=1]}",
+        "{only: [outage new-node]}",
+        "{only: [maintian]}",
+        "{except: [scale wbe]}",
+    ] {
+        let lab = Lab::new(format!("{WEB}operations: {key}"));
+        let _ = match lab.search(&without_remedies(1)) {
+            Ok(findings) => writeln!(told, "{:?}", findings.operations),
+            Err(error) => writeln!(
+                told,
+                "{}",
+                error.to_string().lines().nth(1).unwrap_or_default()
+            ),
+        };
+    }
+    expect![[r#"
+        [maintain w1, maintain w2, update web]
+        [maintain w1, maintain w2, update web, scale web]
+        [outage new-node, join new-node, run docker service scale -d web=1]
+        line 5, column 21: outage new-node: `new-node` is no node or label of a node that is ready: expected `m`, `w1` or `w2`
+        scenario:5:21: error[E0006]: there is no operation `maintian`: expected `maintain`, `outage`, `update`, `rollback`, `scale`, `join` or `run`
+        line 5, column 23: scale wbe: `wbe` is no replicated service: expected `web`
+    "#]]
+    .assert_eq(&told);
+}
+
+#[test]
+fn what_was_not_tried_is_told() {
+    let locked = "cluster: {managers: 3}
+steps:
+- {run: docker swarm update --autolock}
+- {at: 5s, run: docker service create -d --name web --replicas 3 nginx}
+expect: [{at: end, service: web, serving: {at_least: 1}}]
+operations: {only: [outage manager2]}";
+    let labelled = WEB.replace(
+        "{name: w, count: 2}",
+        "{name: w, count: 2, labels: {host: x}}, {name: v, labels: {host: y}}",
+    );
+    let mut told = String::new();
+    for (text, depth) in [
+        (WEB.replace("always: {from: 10s}", "at: 10s"), 1),
+        (
+            format!("{WEB}operations: {{only: [], commands: [docker servce ls]}}"),
+            1,
+        ),
+        (
+            format!(
+                "{WEB}operations: {{only: [], commands: [docker network create -d overlay once]}}"
+            ),
+            2,
+        ),
+        (locked.to_owned(), 1),
+        (labelled, 1),
+    ] {
+        let verdict = search(&text, &without_remedies(depth)).verdict;
+        let assumed = verdict.assumed.iter().map(ToString::to_string);
+        let lines: Vec<String> = verdict
+            .failed
+            .into_iter()
+            .chain(verdict.cut_short)
+            .chain(assumed)
+            .collect();
+        let _ = writeln!(told, "passes: {}; {}", verdict.passes, lines.join("; "));
+    }
+    expect![[r#"
+        passes: false; nothing was put to the test: it takes an operation, and an expectation with `always` or `at: end`
+        passes: false; m$ docker servce ls: docker: unknown command: docker servce; in 1 of the runs docker refused a command, first at `run docker servce ls`
+        passes: true; in 1 of the runs docker refused a command, first at `run docker network create -d overlay once, run docker network create -d overlay once`
+        passes: true; in 1 of the runs the cluster stayed busy or a node did not come back, first at `outage manager2`
+        passes: true; nodes with these labels do not fail together: host=x
+    "#]].assert_eq(&told);
+}
+
+#[test]
+fn it_says_so_if_no_remedy_helps() {
+    let pinned = WEB.replace(
+        "--replicas 4",
+        "--constraint node.hostname==w1 --mount target=/data",
+    );
+    let findings = search(&pinned, &SequenceSearch::new(1).only_expected());
+    expect![[r#"
+        Search for sequences of operations
+
+          ✗ line 4: web: serving at least 1
+              at first web on w1
+              1. maintain w1, then web on w1
+              during step 1: serving 0 for 59.6s
+              → none of these removes it without adding another: update web after each maintenance and
+                outage
+
+        8 runs cover all 8 sequences of up to 1 operation: maintain w1, w2, new-node; outage m, w1, w2,
+        new-node; update web; rollback web; join new-node. A node is away for 1m0s. The scheduler's ties are
+        broken by name; `--seeds` tries random orders.
+
+        ✗ 1 of 1 requirements break
+    "#]].assert_eq(&findings.to_string());
+}
