@@ -2,8 +2,12 @@
 
 from . import _native
 from ._check import Findings, Search, check
+from ._cluster import Machines, Node
 from ._frames import Rows
 from ._lab import Lab, Report
+from ._property import Property
+from ._questions import Answer, maintain, plan, size
+from ._search import SequenceFindings, SequenceSearch, search
 from ._session import Session
 from ._sweep import Sweep, sweep
 from .errors import (
@@ -15,25 +19,37 @@ from .errors import (
     RunError,
     ScenarioError,
     SwarmlabError,
+    ViolationError,
 )
 
 __version__ = _native.VERSION
 __all__ = [
+    "Answer",
     "CommandError",
     "FaultError",
     "Findings",
     "Lab",
+    "Machines",
+    "Node",
     "NotConvergedError",
     "NotFoundError",
+    "Property",
     "RecordError",
     "Report",
     "Rows",
     "RunError",
     "ScenarioError",
     "Search",
+    "SequenceFindings",
+    "SequenceSearch",
     "Session",
     "SwarmlabError",
     "Sweep",
+    "ViolationError",
     "check",
+    "maintain",
+    "plan",
+    "search",
+    "size",
     "sweep",
 ]

@@ -12,7 +12,7 @@ from .results import Verdict
 class Document:
     """Prints as text, and shows as a page in notebooks."""
 
-    _core: _native.Report | _native.Findings
+    _core: _native.Report | _native.Findings | _native.Answer
 
     def render(self, format: Literal["text", "markdown", "html"] = "text") -> str:
         """The report. As HTML it is one page with nothing to load."""

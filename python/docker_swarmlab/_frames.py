@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Iterator
 from dataclasses import is_dataclass
@@ -67,7 +68,10 @@ class Table(ABC):
 
 
 class Rows(list[T], Table):
-    """A list of results. In frames, nested fields are columns such as `counts.sent`."""
+    """A list of results. In frames, nested fields are columns such as `counts.sent`.
+
+    Plain lists and dictionaries become JSON texts there.
+    """
 
     def __init__(self, rows: Iterable[T] = (), kind: type = object) -> None:
         super().__init__(rows)
@@ -92,7 +96,7 @@ def decode(kind: type[T], data: dict[str, Any]) -> T:
         if get_origin(field) is Rows:
             # The core leaves out some empty lists.
             values[name] = decode_rows(get_args(field)[0], data.get(name, ()))
-        elif isinstance(data[name], dict):
+        elif isinstance(data[name], dict) and get_origin(field) is not dict:
             values[name] = decode(field, data[name])
         else:
             values[name] = data[name]
@@ -120,5 +124,7 @@ def _flatten(kind: Any, rows: list[Any], prefix: str) -> Iterator[Column]:
         values = [None if row is None else getattr(row, name) for row in rows]
         if is_dataclass(field):
             yield from _flatten(field, values, f"{prefix}{name}.")
+        elif get_origin(field) in (list, dict):
+            yield Column(prefix + name, str, [json.dumps(value) for value in values])
         elif get_origin(field) is not Rows:
             yield Column(prefix + name, field, values)

@@ -3,14 +3,16 @@
 import json
 import shlex
 import warnings
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from pathlib import Path
 from typing import Literal, Self, TypedDict, Unpack
 
 from . import _native
+from ._cluster import Nodes, cluster_text
 from ._document import Document
 from ._frames import decode
+from ._property import Property
 from ._session import Session
 from ._source import Duration, Source, StrPath, Value, read, written
 from .errors import RunError
@@ -90,9 +92,9 @@ class Lab:
         return cls(read(Path(path)), **options)
 
     @classmethod
-    def cluster(cls, managers: int = 1, workers: int = 2, **options: Unpack[Options]) -> Self:
-        """A cluster without steps. Its nodes are `manager1`, `worker1` and so on."""
-        return cls(_cluster(managers, workers), **options)
+    def cluster(cls, managers: Nodes = 1, workers: Nodes = 2, **options: Unpack[Options]) -> Self:
+        """A cluster without steps. Counted nodes are `manager1`, `worker1` and so on."""
+        return cls(cluster_text(managers, workers), **options)
 
     @classmethod
     def stack(
@@ -100,8 +102,8 @@ class Lab:
         path: StrPath,
         stack: str | None = None,
         *,
-        managers: int = 1,
-        workers: int = 2,
+        managers: Nodes = 1,
+        workers: Nodes = 2,
         **options: Unpack[Options],
     ) -> Self:
         """A cluster that deploys a stack file, by default under the name of the file."""
@@ -110,7 +112,34 @@ class Lab:
         options["files"] = {path.name: read(path), **(options.get("files") or {})}
         line = "docker stack deploy --detach -c " + shlex.join([path.name, stack or path.stem])
         step = json.dumps(line, ensure_ascii=False)
-        return cls(f"{_cluster(managers, workers)}steps:\n- run: {step}\n", **options)
+        return cls(f"{cluster_text(managers, workers)}steps:\n- run: {step}\n", **options)
+
+    def always(self, *properties: Property) -> Self:
+        """A lab that also expects these at every moment, once its steps have settled."""
+        return self._with_text(self._core.extended(properties, (), None))
+
+    def at_end(self, *properties: Property) -> Self:
+        """A lab that also expects these at the end of a run, and after each operation."""
+        return self._with_text(self._core.extended((), properties, None))
+
+    def only(self, *operations: str) -> Self:
+        """A lab whose searches and strategies use only these: `"maintain"`, `"outage zone=a"`."""
+        return self._with_text(self._core.extended((), (), operations))
+
+    def _with_text(self, text: str) -> Self:
+        lab = object.__new__(type(self))
+        lab.__setstate__(replace(self._source, text=text, settings=[]))
+        return lab
+
+    def operations(self) -> list[str]:
+        """The operations that can be done to its cluster, such as `maintain w1`."""
+        return self._core.operations()
+
+    def play(self, operations: Iterable[str] = ()) -> Session:
+        """Run the steps, and then these operations. Raises `ViolationError`."""
+        if isinstance(operations, str):
+            raise TypeError("play takes a list of operations")
+        return Session(self._core.play(list(operations)))
 
     def run(self, *, check: bool = True) -> Report:
         """Run to the end. With `check`, raise `RunError` if a command or an expectation fails.
@@ -137,7 +166,3 @@ class Lab:
 
     def __repr__(self) -> str:
         return f"<Lab {self._source.name}>"
-
-
-def _cluster(managers: int, workers: int) -> str:
-    return f"cluster: {{managers: {managers}, workers: {workers}}}\n"

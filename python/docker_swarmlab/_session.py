@@ -1,12 +1,13 @@
 """A running cluster."""
 
 import json
+from collections.abc import Callable
 from datetime import timedelta
 
 from . import _native
-from ._frames import Rows, decode_rows
+from ._frames import Rows, decode, decode_rows
 from ._source import Duration, written
-from .results import Event, Output, Task
+from .results import ClusterSnapshot, Event, NodeSnapshot, Output, Task, Verdict
 
 
 class Session:
@@ -44,6 +45,32 @@ class Session:
     def running(self, service: str) -> int:
         """The number of running tasks of a service, as the managers see it."""
         return self._core.running(service)
+
+    def serving(self, service: str) -> int:
+        """The number of tasks of a service that really run and are healthy."""
+        return self._core.serving(service)
+
+    def nodes(self) -> Rows[NodeSnapshot]:
+        """The nodes with their labels, free resources and serving tasks."""
+        return decode_rows(NodeSnapshot, json.loads(self._core.nodes()))
+
+    def apply(self, operation: str) -> None:
+        """Do an operation such as `maintain w1` from beginning to end.
+
+        Raises `ViolationError` if an invariant or an expectation is broken.
+        """
+        self._core.apply(operation)
+
+    def invariant(self, name: str, holds: Callable[[ClusterSnapshot], object]) -> None:
+        """Check a condition now and after every event. It must not use this session.
+
+        Once it is false or raises an exception, `apply` and `verdict` fail.
+        """
+        self._core.invariant(name, lambda text: holds(decode(ClusterSnapshot, json.loads(text))))
+
+    def verdict(self) -> Verdict:
+        """The verdict if the session ended now: on invariants, commands and expectations."""
+        return decode(Verdict, json.loads(self._core.verdict()))
 
     def explain(self, task: str) -> str:
         """Why a task, such as `web.3`, is on its node or on none."""

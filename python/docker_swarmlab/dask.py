@@ -1,4 +1,4 @@
-"""`sweep` and `check` on a Dask cluster, with the same results as in one process.
+"""`sweep`, `check` and `search` on a Dask cluster, with the same results as in one process.
 
 The workers need the same version of this package, but none of the scenario's files. If a worker
 is lost, Dask gives its runs to another one.
@@ -16,13 +16,14 @@ from . import _native
 from ._batch import Chunk, Pending, Progress, Recipe, play
 from ._check import Findings, Search, check_on
 from ._lab import Lab
+from ._search import SequenceFindings, SequenceSearch, search_on
 from ._source import StrPath
 from ._sweep import Sweep, Vary, sweep_on
 
 if TYPE_CHECKING:
     from distributed import Client
 
-__all__ = ["check", "sweep"]
+__all__ = ["check", "search", "sweep"]
 
 
 def sweep(
@@ -49,6 +50,18 @@ def check(
 ) -> Findings:
     """`docker_swarmlab.check` on a cluster. The file `resume` is on this machine."""
     return check_on(partial(_Cluster, client), lab, search, resume, progress)
+
+
+def search(
+    lab: Lab,
+    limits: SequenceSearch | None = None,
+    *,
+    client: Client,
+    resume: StrPath | None = None,
+    progress: Progress | None = None,
+) -> SequenceFindings:
+    """`docker_swarmlab.search` on a cluster. Remedies are tried on this machine."""
+    return search_on(partial(_Cluster, client), lab, limits, resume, progress)
 
 
 class _Cluster:

@@ -44,3 +44,12 @@ class NotFoundError(SwarmlabError, LookupError):
 
 class RecordError(SwarmlabError):
     """A file to resume, or a worker's result, is not from this sweep or check."""
+
+
+class ViolationError(SwarmlabError, AssertionError):
+    """Operations have broken an invariant or an expectation. The text tells the story."""
+
+    def __init__(self, text: str, scenario: str = "") -> None:
+        super().__init__(text)
+        self.scenario = scenario
+        """The run as a scenario file, for `swarmlab run` and the playground."""

@@ -240,3 +240,55 @@ class Violation:
     """Nanoseconds or a number of requests. Greater is worse."""
     seed: int
     faults: Rows[Fault]
+
+
+@dataclass(frozen=True, slots=True)
+class NodeSnapshot:
+    """A node, with the resources that no task reserves."""
+
+    name: str
+    role: str
+    state: str
+    availability: str
+    labels: dict[str, str]
+    cpu_free_nano: int
+    memory_free_bytes: int
+    serving: list[str]
+    """The service of each task that serves on it."""
+
+
+@dataclass(frozen=True, slots=True)
+class ClusterSnapshot:
+    """The cluster at one moment, as an invariant sees it."""
+
+    services: list[str]
+    nodes: Rows[NodeSnapshot]
+
+    def serving(self, service: str) -> int:
+        """The number of tasks of a service that really run and are healthy."""
+        if service not in self.services:
+            raise LookupError(f"there is no service {service}, only {', '.join(self.services)}")
+        return sum(node.serving.count(service) for node in self.nodes)
+
+
+@dataclass(frozen=True, slots=True)
+class Coverage:
+    """How many of all `sequences` of up to `depth` operations a search has `covered`."""
+
+    depth: int
+    sequences: int
+    covered: int
+    runs: int
+
+
+@dataclass(frozen=True, slots=True)
+class Counterexample:
+    """Operations that break a requirement."""
+
+    requirement: str
+    operations: list[str]
+    effect: str
+    remedy: str | None
+    """The smallest change that was found to remove it."""
+    scenario: str
+    """The run as a scenario file, which fails when it is run."""

@@ -1,6 +1,7 @@
-//! Sweeps and checks. Threads and Dask workers turn ranges of runs into records, and [`Results`] reads
+//! Sweeps, checks and searches. Threads and Dask workers turn ranges of runs into records, and [`Results`] reads
 //! them as it reads a resumed file.
 
+use std::cell::OnceCell;
 use std::io;
 use std::ops::Range;
 use std::path::PathBuf;
@@ -15,10 +16,12 @@ use swarmlab_core::explore::check_batch::CheckBatch;
 use swarmlab_core::explore::document::{Extent, document};
 use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::explore::findings;
+use swarmlab_core::explore::sequences::{GoOn, SequenceBatch, SequenceResult, SequenceSearch};
 use swarmlab_core::explore::sweep::{self, Summary, Sweep, SweepBatch, Variation};
 
 use crate::error;
 use crate::lab::{Lab, WIDTH, render};
+use crate::questions::Answer;
 
 /// A batch with the players that no thread uses at the moment.
 struct Pool<B: batch::Batch> {
@@ -50,6 +53,7 @@ impl<B: batch::Batch> Pool<B> {
 enum Runs {
     Sweep(Arc<Pool<SweepBatch>>),
     Check(Arc<Pool<CheckBatch>>),
+    Sequences(Arc<Pool<SequenceBatch>>),
 }
 
 /// The values of a parameter: as `--vary` takes them, or one by one.
@@ -69,6 +73,31 @@ struct Wanted {
     seeds: u32,
     runs: usize,
     only_expected: bool,
+}
+
+/// `docker_swarmlab.SequenceSearch`, with its duration as text.
+#[derive(FromPyObject)]
+struct WantedSequences {
+    depth: usize,
+    lasting: String,
+    seeds: u64,
+    runs: usize,
+    only_expected: bool,
+    remedies: bool,
+}
+
+/// Works without the GIL, and stops between two runs at Ctrl-C.
+fn interruptible<T: Send>(py: Python<'_>, work: impl FnOnce(GoOn<'_>) -> T + Send) -> PyResult<T> {
+    py.detach(|| {
+        let interrupt = OnceCell::new();
+        let result = work(&|_, _| {
+            if let Err(error) = Python::attach(|py| py.check_signals()) {
+                interrupt.get_or_init(|| error);
+            }
+            interrupt.get().is_none()
+        });
+        interrupt.into_inner().map_or(Ok(result), Err)
+    })
 }
 
 #[pyclass(frozen, module = "docker_swarmlab._native")]
@@ -135,12 +164,45 @@ impl Batch {
         })
     }
 
+    #[staticmethod]
+    fn sequences(py: Python<'_>, lab: Py<Lab>, wanted: WantedSequences) -> PyResult<Self> {
+        let WantedSequences {
+            depth,
+            lasting,
+            seeds,
+            runs,
+            only_expected,
+            remedies,
+        } = wanted;
+        let mut search = SequenceSearch::new(depth);
+        search.lasting_ns = error::duration_ns(&lasting)?;
+        (search.seed_count, search.run_count_max) = (seeds, runs);
+        (search.only_expected, search.tries_remedies) = (only_expected, remedies);
+        let Lab {
+            name,
+            input,
+            scenario,
+            ..
+        } = lab.get();
+        let batch = interruptible(py, |go_on| {
+            SequenceBatch::new(input, scenario, &search, go_on)
+        })?
+        .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))?;
+        Ok(Self {
+            lab,
+            run_count: batch.run_count(),
+            warning: None,
+            runs: Runs::Sequences(Pool::new(batch)),
+        })
+    }
+
     /// The records of a range of runs.
     fn play(&self, py: Python<'_>, start: usize, stop: usize) -> PyResult<String> {
         let numbers = start..stop.min(self.run_count);
         let records = py.detach(|| match &self.runs {
             Runs::Sweep(pool) => pool.play(numbers),
             Runs::Check(pool) => pool.play(numbers),
+            Runs::Sequences(pool) => pool.play(numbers),
         });
         let Lab { name, input, .. } = self.lab.get();
         records.map_err(|invalid| {
@@ -167,6 +229,7 @@ pub(crate) struct Results {
     journal: Option<Journal>,
     summaries: Vec<Summary>,
     verdicts: Vec<Violations>,
+    sequences: Vec<SequenceResult>,
 }
 
 impl Results {
@@ -174,6 +237,7 @@ impl Results {
         match &self.runs {
             Runs::Sweep(pool) => self.summaries.push(self.cursor.read(&pool.batch, record)?),
             Runs::Check(pool) => self.verdicts.push(self.cursor.read(&pool.batch, record)?),
+            Runs::Sequences(pool) => self.sequences.push(self.cursor.read(&pool.batch, record)?),
         }
         Ok(())
     }
@@ -185,6 +249,9 @@ impl Results {
                 .summaries
                 .push(self.cursor.resume(&pool.batch, record)?),
             Runs::Check(pool) => self.verdicts.push(self.cursor.resume(&pool.batch, record)?),
+            Runs::Sequences(pool) => self
+                .sequences
+                .push(self.cursor.resume(&pool.batch, record)?),
         }
         Ok(())
     }
@@ -192,7 +259,7 @@ impl Results {
     fn sweep(&self) -> PyResult<&Sweep> {
         match &self.runs {
             Runs::Sweep(pool) => Ok(pool.batch.sweep()),
-            Runs::Check(_) => Err(error::of_value("a check has no table")),
+            Runs::Check(_) | Runs::Sequences(_) => Err(error::of_value("a check has no table")),
         }
     }
 }
@@ -207,6 +274,7 @@ impl Results {
             journal: None,
             summaries: Vec::new(),
             verdicts: Vec::new(),
+            sequences: Vec::new(),
         };
         if let Some(path) = resume {
             let journal = py.detach(|| Journal::open(&path, |record| results.resume(record)));
@@ -259,6 +327,15 @@ impl Results {
         mistakes
             .map(|(mistake, count)| (&*mistake.text, count))
             .collect()
+    }
+
+    fn stories(&self, py: Python<'_>) -> PyResult<Answer> {
+        let Runs::Sequences(pool) = &self.runs else {
+            return Err(error::of_value("only a search has stories"));
+        };
+        let (batch, results) = (&pool.batch, &self.sequences);
+        let findings = interruptible(py, |go_on| batch.findings_with_remedies(results, go_on))?;
+        Answer::of_search(&findings)
     }
 
     fn findings(&mut self, py: Python<'_>) -> PyResult<Findings> {

@@ -15,6 +15,7 @@ use swarmlab_core::terminal;
 use swarmlab_core::time::SimTime;
 
 use crate::error;
+use crate::property::{self, PropertyFields};
 use crate::session::Session;
 
 /// The width of reports as text.
@@ -102,6 +103,53 @@ impl Lab {
         py.detach(|| self.lab().start().map(Session::new).map_err(error::of_lab))
     }
 
+    /// The text of a scenario with these properties, and with only these operations.
+    fn extended(
+        &self,
+        py: Python<'_>,
+        always: Vec<PropertyFields>,
+        at_end: Vec<PropertyFields>,
+        only: Option<Vec<String>>,
+    ) -> PyResult<String> {
+        let mut lab = self.lab();
+        for fields in always {
+            lab = lab.always(fields.property()?);
+        }
+        for fields in at_end {
+            lab = lab.at_end(fields.property()?);
+        }
+        if let Some(only) = only {
+            lab = lab.only(property::operations(only)?);
+        }
+        py.detach(|| lab.to_yaml().map_err(error::of_lab))
+    }
+
+    fn operations(&self, py: Python<'_>) -> PyResult<Vec<String>> {
+        let all = py.detach(|| self.lab().operations().map_err(error::of_lab))?;
+        Ok(all.into_iter().map(String::from).collect())
+    }
+
+    /// Those of all operations that can follow the ones that are done.
+    #[staticmethod]
+    fn following(done: Vec<String>, operations: Vec<String>) -> PyResult<Vec<String>> {
+        let (done, all) = (
+            property::operations(done)?,
+            property::operations(operations)?,
+        );
+        let valid = all.iter().filter(|it| it.can_follow(&done, &all));
+        Ok(valid.map(ToString::to_string).collect())
+    }
+
+    fn play(&self, py: Python<'_>, operations: Vec<String>) -> PyResult<Session> {
+        let operations = property::operations(operations)?;
+        py.detach(|| {
+            self.lab()
+                .play(&operations)
+                .map(Session::new)
+                .map_err(error::of_lab)
+        })
+    }
+
     /// The report, and why the run has failed if it has.
     fn run(&self, py: Python<'_>) -> PyResult<(Report, Option<String>)> {
         py.detach(|| {
@@ -117,16 +165,9 @@ impl Lab {
 }
 
 impl Lab {
-    fn lab(&self) -> lab::Lab {
-        let Options {
-            seed, ties, until, ..
-        } = self.input.options;
-        let mut scenario = self.scenario.clone();
-        scenario.seed = seed.unwrap_or(scenario.seed);
-        scenario.ties = ties.unwrap_or(scenario.ties);
-        scenario.until = until.or(scenario.until);
+    pub(crate) fn lab(&self) -> lab::Lab {
         let (files, directory) = (self.input.files.clone(), self.directory.clone());
-        lab::Lab::new(scenario).files(move |name| {
+        lab::Lab::new(&self.input).files(move |name| {
             files
                 .get(name)
                 .cloned()

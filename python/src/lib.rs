@@ -9,6 +9,8 @@
 mod batch;
 mod error;
 mod lab;
+mod property;
+mod questions;
 mod session;
 
 #[global_allocator]
@@ -24,6 +26,8 @@ mod _native {
     use crate::batch::{Batch, Findings, Results};
     #[pymodule_export]
     use crate::lab::{Lab, Report};
+    #[pymodule_export]
+    use crate::questions::Answer;
     #[pymodule_export]
     use crate::session::Session;
 

@@ -3,6 +3,7 @@
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use pyo3::exceptions::PyKeyboardInterrupt;
 use pyo3::prelude::*;
 use serde_json::{Value, json};
 use swarmlab_core::lab::{self, Error, Fault};
@@ -75,6 +76,34 @@ impl Session {
         self.with(py, |session| session.running(service))
     }
 
+    fn serving(&self, py: Python<'_>, service: &str) -> PyResult<usize> {
+        self.with(py, |session| session.serving(service))
+    }
+
+    fn nodes(&self, py: Python<'_>) -> PyResult<String> {
+        self.with(py, |session| Ok(json!(session.nodes()).to_string()))
+    }
+
+    fn apply(&self, py: Python<'_>, operation: &str) -> PyResult<()> {
+        let operation = crate::property::operation(operation)?;
+        self.with(py, |session| session.apply(&operation))
+    }
+
+    /// `holds` gets the cluster as JSON.
+    fn invariant(&self, py: Python<'_>, name: &str, holds: Py<PyAny>) -> PyResult<()> {
+        self.with(py, |session| {
+            session.invariant(name, move |cluster| {
+                let cluster = json!({"services": cluster.services(), "nodes": cluster.nodes()});
+                Python::attach(|py| ask(py, &holds, cluster.to_string()))
+            });
+            Ok(())
+        })
+    }
+
+    fn verdict(&self, py: Python<'_>) -> PyResult<String> {
+        self.with(py, |session| Ok(json!(session.verdict()).to_string()))
+    }
+
     fn explain(&self, py: Python<'_>, task: &str) -> PyResult<String> {
         self.with(py, |session| Ok(session.explain(task)?.to_string()))
     }
@@ -98,4 +127,18 @@ impl Session {
     fn picture(&self, py: Python<'_>) -> PyResult<String> {
         self.with(py, |session| Ok(session.picture()))
     }
+}
+
+/// Calls an invariant. An exception cannot pass through the simulation, so it becomes the text of a violation.
+fn ask(py: Python<'_>, holds: &Py<PyAny>, cluster: String) -> Result<bool, Error> {
+    let answer = holds.call1(py, (cluster,)).and_then(|it| it.is_truthy(py));
+    answer.map_err(|error| {
+        if error.is_instance_of::<PyKeyboardInterrupt>(py) {
+            // Python raises it again as soon as it runs.
+            let _ = py
+                .import("_thread")
+                .and_then(|it| it.call_method0("interrupt_main"));
+        }
+        Error::Unknown(error.to_string())
+    })
 }

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from distributed import Client, LocalCluster
 
-from docker_swarmlab import Lab, ScenarioError, Search, check, dask, sweep
+from docker_swarmlab import Lab, ScenarioError, Search, SequenceSearch, check, dask, search, sweep
 
 
 @pytest.fixture(scope="module")
@@ -30,10 +30,12 @@ def client() -> Iterator[Client]:
 
 def test_workers_need_no_files(lab: Lab, client: Client) -> None:
     Path("shop.yml").unlink()
-    search = Search(faults=2, moments=1, runs=30)
-    findings = dask.check(lab, search, client=client)
+    pairs = Search(faults=2, moments=1, runs=30)
+    findings = dask.check(lab, pairs, client=client)
     assert findings.runs[2] > 0
-    assert findings.data() == check(lab, search, jobs=1).data()
+    assert findings.data() == check(lab, pairs, jobs=1).data()
+    limits = SequenceSearch(2, remedies=False)
+    assert dask.search(lab, limits, client=client).data() == search(lab, limits, jobs=1).data()
 
 
 def test_errors_reach_the_client(lab: Lab, client: Client) -> None:

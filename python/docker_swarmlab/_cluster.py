@@ -1,0 +1,60 @@
+"""Machines, without YAML."""
+
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import TypedDict
+
+
+@dataclass(frozen=True, repr=False)
+class Node:
+    """A machine, or `count` equal ones that are numbered from 1: `w1`, `w2`."""
+
+    name: str
+    count: int | None = field(default=None, kw_only=True)
+    labels: Mapping[str, str] = field(default_factory=dict, kw_only=True)
+    cpus: float | None = field(default=None, kw_only=True)
+    """4 by default."""
+    memory: str | None = field(default=None, kw_only=True)
+    """Such as `16GiB`; `8GiB` by default."""
+    drained: bool = field(default=False, kw_only=True)
+    outside: bool = field(default=False, kw_only=True)
+    """It is not in the swarm until the operation `join NAME`."""
+
+    def _keys(self) -> dict[str, object]:
+        keys = {
+            "name": self.name,
+            "count": self.count,
+            "labels": dict(self.labels) or None,
+            "cpus": self.cpus,
+            "memory": self.memory,
+            "availability": "drain" if self.drained else None,
+            "joined": False if self.outside else None,
+        }
+        return {key: value for key, value in keys.items() if value is not None}
+
+    def __repr__(self) -> str:
+        given = (f"{key}={value!r}" for key, value in vars(self).items() if value and key != "name")
+        return f"Node({', '.join([repr(self.name), *given])})"
+
+
+Nodes = int | Sequence[Node]
+"""A number of machines with default names, or the machines."""
+
+
+class Machines(TypedDict):
+    """The arguments of `Lab.cluster` and `Lab.stack` that describe the cluster."""
+
+    managers: Nodes
+    workers: Nodes
+
+
+def cluster_text(managers: Nodes, workers: Nodes) -> str:
+    """The section `cluster` of a scenario."""
+
+    def listed(nodes: Nodes) -> str:
+        if not isinstance(nodes, Sequence):
+            return str(nodes)
+        return json.dumps([node._keys() for node in nodes], ensure_ascii=False)
+
+    return f"cluster: {{managers: {listed(managers)}, workers: {listed(workers)}}}\n"

@@ -1,0 +1,87 @@
+"""The search for sequences of operations that break a requirement."""
+
+from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import Any
+
+from . import _native
+from ._batch import Engine, Progress, Threads, collect
+from ._frames import Rows, decode
+from ._lab import Lab
+from ._questions import Answer
+from ._source import Duration, StrPath, check_count, written
+from .results import Counterexample, Coverage
+
+
+@dataclass(frozen=True)
+class SequenceSearch:
+    """The limits of a search, as the flags of `swarmlab check --depth`."""
+
+    depth: int = 2
+    """The maximum number of operations in a sequence."""
+    lasting: Duration = field(default="1m", kw_only=True)
+    """How long a node is away."""
+    seeds: int = field(default=1, kw_only=True)
+    runs: int = field(default=100_000, kw_only=True)
+    """Beyond this many runs, sequences are sampled."""
+    only_expected: bool = field(default=False, kw_only=True)
+    """Check only the lab's own expectations and properties."""
+    remedies: bool = field(default=True, kw_only=True)
+
+    def __post_init__(self) -> None:
+        if not 1 <= self.depth <= 8:
+            raise ValueError(f"depth must be from 1 to 8, found {self.depth}")
+        check_count("seeds", self.seeds)
+        check_count("runs", self.runs)
+
+
+class SequenceFindings(Answer):
+    """The result of `search`. It is true if nothing breaks."""
+
+    def __init__(self, native: _native.Answer) -> None:
+        super().__init__(native)
+        data = self.data()
+        self.coverage = decode(Coverage, data["coverage"])
+        found = zip(data["requirements"], native.scenarios(), strict=True)
+        stories = (_story(finding, scenario) for finding, scenario in found if scenario)
+        self.counterexamples = Rows(stories, Counterexample)
+        """For each broken requirement, the shortest sequence that breaks it."""
+
+
+def _story(finding: dict[str, Any], scenario: str) -> Counterexample:
+    story, remedy = finding["counterexample"], (finding["remedy"] or {}).get("found")
+    return Counterexample(
+        requirement=finding["text"],
+        operations=[step["operation"] for step in story["steps"][1:]],
+        effect=story["effect"],
+        remedy=remedy["what"] if remedy else None,
+        scenario=scenario,
+    )
+
+
+def search(
+    lab: Lab,
+    limits: SequenceSearch | None = None,
+    *,
+    resume: StrPath | None = None,
+    progress: Progress | None = None,
+    jobs: int | None = None,
+) -> SequenceFindings:
+    """Try sequences of operations, the shortest first, on `jobs` threads, and then remedies."""
+    return search_on(partial(Threads, jobs), lab, limits, resume, progress)
+
+
+def search_on(
+    engine: Engine,
+    lab: Lab,
+    limits: SequenceSearch | None,
+    resume: StrPath | None,
+    progress: Progress | None,
+) -> SequenceFindings:
+    """`search` on threads or on Dask."""
+    _, results = collect(partial(_batch, lab, limits or SequenceSearch()), engine, resume, progress)
+    return SequenceFindings(results.stories())
+
+
+def _batch(lab: Lab, limits: SequenceSearch) -> _native.Batch:
+    return _native.Batch.sequences(lab._core, replace(limits, lasting=written(limits.lasting)))

@@ -1,0 +1,54 @@
+//! Properties and operations, from their Python forms.
+
+use std::ops::Bound;
+use std::time::Duration;
+
+use pyo3::prelude::*;
+use swarmlab_core::lab::{Operation, Property};
+
+use crate::error;
+
+/// `docker_swarmlab.Property`.
+#[derive(FromPyObject)]
+pub(crate) struct PropertyFields {
+    kind: String,
+    service: String,
+    per: String,
+    other: String,
+    at_least: Option<u64>,
+    at_most: Option<u64>,
+    tolerance: Option<String>,
+}
+
+impl PropertyFields {
+    pub(crate) fn property(&self) -> PyResult<Property> {
+        let Self {
+            service,
+            per,
+            other,
+            ..
+        } = self;
+        let bound = |limit: Option<u64>| limit.map_or(Bound::Unbounded, Bound::Included);
+        let count = (bound(self.at_least), bound(self.at_most));
+        let property = match self.kind.as_str() {
+            "serving" => Property::serving(service, count),
+            "serving_per" => Property::serving_per(service, per, count),
+            "distinct" => Property::distinct(service, per, count),
+            "together" => Property::together(service, other, per),
+            "apart" => Property::apart(service, other, per),
+            kind => return Err(error::of_value(format!("there is no property `{kind}`"))),
+        };
+        Ok(match &self.tolerance {
+            Some(text) => property.tolerate(Duration::from_nanos(error::duration_ns(text)?)),
+            None => property,
+        })
+    }
+}
+
+pub(crate) fn operation(text: &str) -> PyResult<Operation> {
+    text.parse().map_err(error::of_value)
+}
+
+pub(crate) fn operations(texts: Vec<String>) -> PyResult<Vec<Operation>> {
+    texts.into_iter().map(|text| operation(&text)).collect()
+}

@@ -1,0 +1,85 @@
+//! The results of `plan`, `maintain`, `size` and the search for sequences.
+
+use std::time::Duration;
+
+use pyo3::prelude::*;
+use serde::Serialize;
+use swarmlab_core::explore::document::Extent;
+use swarmlab_core::lab::{Lose, SequenceFindings};
+use swarmlab_core::report::document::Document;
+use swarmlab_core::{maintenance, plan, sizing};
+
+use crate::error;
+use crate::lab::{Lab, render};
+
+/// A result as data and as a report.
+#[pyclass(frozen, module = "docker_swarmlab._native")]
+pub(crate) struct Answer {
+    json: String,
+    document: Document,
+    /// For each requirement of a search, the scenario that breaks it.
+    scenarios: Vec<Option<String>>,
+}
+
+impl Answer {
+    fn new(result: &impl Serialize, document: Document) -> PyResult<Self> {
+        let json = serde_json::to_string(result).map_err(error::of_value)?;
+        Ok(Self {
+            json,
+            document,
+            scenarios: Vec::new(),
+        })
+    }
+
+    pub(crate) fn of_search(findings: &SequenceFindings) -> PyResult<Self> {
+        let stories = findings
+            .requirements
+            .iter()
+            .map(|it| it.counterexample.as_ref());
+        Ok(Self {
+            scenarios: stories
+                .map(|story| Some(story?.scenario.to_yaml()))
+                .collect(),
+            ..Self::new(findings, findings.document("", Extent::FULL))?
+        })
+    }
+}
+
+#[pymethods]
+impl Answer {
+    #[staticmethod]
+    fn plan(py: Python<'_>, lab: &Lab, file: &str, stack: &str) -> PyResult<Self> {
+        let mut found = py.detach(|| lab.lab().plan(file, stack).map_err(error::of_lab))?;
+        found.relative_to(&std::env::current_dir()?.to_string_lossy());
+        Self::new(&found, plan::document(&found))
+    }
+
+    #[staticmethod]
+    fn maintain(py: Python<'_>, lab: &Lab, reboot: &str) -> PyResult<Self> {
+        let reboot = Duration::from_nanos(error::duration_ns(reboot)?);
+        let found = py.detach(|| lab.lab().maintain(reboot).map_err(error::of_lab))?;
+        Self::new(&found, maintenance::document(&found, &[]))
+    }
+
+    #[staticmethod]
+    fn size(py: Python<'_>, lab: &Lab, files: Vec<String>, lose: &str) -> PyResult<Self> {
+        let lose: Lose = lose.parse().map_err(error::of_value)?;
+        let found = py.detach(move || {
+            let files: Vec<&str> = files.iter().map(String::as_str).collect();
+            lab.lab().size(&files, &lose).map_err(error::of_lab)
+        })?;
+        Self::new(&found, sizing::document(&found))
+    }
+
+    fn json(&self) -> &str {
+        &self.json
+    }
+
+    fn scenarios(&self) -> &[Option<String>] {
+        &self.scenarios
+    }
+
+    fn render(&self, format: &str) -> PyResult<String> {
+        render(&self.document, format)
+    }
+}
