@@ -86,12 +86,17 @@ struct WantedSequences {
     remedies: bool,
 }
 
+/// Unlike the method, it takes a token of any lifetime.
+fn check_signals(py: Python<'_>) -> PyResult<()> {
+    py.check_signals()
+}
+
 /// Works without the GIL, and stops between two runs at Ctrl-C.
 fn interruptible<T: Send>(py: Python<'_>, work: impl FnOnce(GoOn<'_>) -> T + Send) -> PyResult<T> {
     py.detach(|| {
         let interrupt = OnceCell::new();
         let result = work(&|_, _| {
-            if let Err(error) = Python::attach(|py| py.check_signals()) {
+            if let Err(error) = Python::attach(check_signals) {
                 interrupt.get_or_init(|| error);
             }
             interrupt.get().is_none()

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use clap::builder::{ArgPredicate, PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
 use swarmlab_core::explore::fault::Kind;
 
@@ -40,12 +40,14 @@ Exit codes:
   2  invalid arguments or an unreadable file";
 
 #[derive(Debug, Args)]
+#[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub(crate) struct Check {
     /// Scenario file, or - for standard input
     #[arg(value_name = "FILE")]
     pub(crate) file: PathBuf,
     /// Search sequences of up to N operations: maintenance, outage, update, rollback, scaling, a new node
-    #[arg(long, value_name = "N", conflicts_with_all = ["faults", "kind", "moments"], value_parser = clap::value_parser!(u8).range(1..=8))]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=8))]
+    #[arg(conflicts_with_all = ["faults", "kind", "moments"])]
     pub(crate) depth: Option<u8>,
     /// Do not try remedies for what --depth finds
     #[arg(long, requires = "depth")]
@@ -66,7 +68,8 @@ pub(crate) struct Check {
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) seeds: u32,
     /// Maximum number of runs; beyond it, cases are sampled. With --depth, the default is 100000
-    #[arg(long, value_name = "N", default_value_t = 1000, default_value_if("depth", clap::builder::ArgPredicate::IsPresent, "100000"), value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, value_name = "N", default_value_t = 1000, value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(default_value_if("depth", ArgPredicate::IsPresent, "100000"))]
     pub(crate) runs: u32,
     /// Check only the scenario's own expectations
     #[arg(long)]

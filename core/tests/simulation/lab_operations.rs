@@ -139,7 +139,7 @@ fn plan_maintain_and_size_are_functions() -> Result<(), Error> {
     assert!(lab.plan("shop.yml", "shop")?.succeeds());
     let (plan, maintenance) = (
         lab.plan("more.yml", "shop")?,
-        lab.maintain(Duration::from_secs(60))?,
+        lab.maintain(Duration::from_mins(1))?,
     );
     let sizing = lab.size(&["more.yml"], &Lose::Node)?;
 
@@ -151,6 +151,7 @@ fn plan_maintain_and_size_are_functions() -> Result<(), Error> {
     expect![[r#"
         ✗ Not everything would run: shop_web lacks tasks.
         ✗ It takes 3m20s, and 1 node takes the quorum with it, 1 service is interrupted.
+        ✗ The cluster is too small: it needs 4 workers, and has 2. One failure cannot be survived at any
           size."#]]
     .assert_eq(
         &texts

@@ -88,7 +88,7 @@ fn keys_that_do_not_fit_are_refused() {
         "{at: end, node: a1, apart_from: web}",
     ] {
         let errors = Scenario::parse(&format!("{START}- {claim}")).expect_err(claim);
-        for error in errors.iter() {
+        for error in &errors {
             let _ = writeln!(told, "{}", error.message);
         }
     }

@@ -134,7 +134,10 @@ impl Findings {
                 .map(|it| it.promise.to_string()),
         );
         for finding in promises.iter().filter(|it| !it.is_tested) {
-            verdict.abort(format!("{}: no run has a failure while it applies; allow more `--runs` or another `--kind`", finding.promise));
+            verdict.abort(format!(
+                "{}: no run has a failure while it applies; allow more `--runs` or another `--kind`",
+                finding.promise
+            ));
         }
         let mut runs = Vec::new();
         for case in &check.cases {

@@ -262,7 +262,7 @@ impl Expectations {
                     self.settle(stage, index);
                 }
                 (When::Always { .. }, _) if !self.tolerate(index, now, holds) => {
-                    self.settle(stage, index)
+                    self.settle(stage, index);
                 }
                 _ => {}
             }

@@ -4,8 +4,9 @@
 
 // `operations` derives what can be done, and `perform` does it. A `space` has the requirements and the start. The
 // `tree` lists the runs, shortest first, and skips each `state` that it has seen. `batch` plays them. `findings`
-// has a `story` and a `remedy` for what breaks.
+// has a `story` for what breaks, and a `remedy` among the `changes`.
 mod batch;
+mod changes;
 mod document;
 mod findings;
 pub(crate) mod operations;

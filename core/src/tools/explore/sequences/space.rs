@@ -164,30 +164,15 @@ impl SearchSpace {
         scenario.expectations = all.iter().map(|it| it.expectation.clone()).collect();
         let written = Outcome::play(&scenario, Options::default())?;
         scenario.steps.retain(|step| step.at <= written.ended_at_ns);
-        let last_step_at = scenario.steps.last().map(|it| it.at).unwrap_or_default();
         let begins_at = all
             .iter()
             .map(|it| it.from)
             .fold(written.ended_at_ns, SimTime::max);
-        if !all
-            .iter()
-            .any(|it| matches!(it.expectation.claim.strict(), Claim::Traffic(_)))
-        {
-            scenario.traffic.clear();
-        }
-        for client in &mut scenario.traffic {
-            client.until = begins_at + TRAFFIC_NS;
-        }
-        let model = scenario
-            .nodes
-            .iter()
-            .rfind(|it| it.availability == Availability::Active)
-            .filter(|_| scenario.nodes.iter().all(|it| it.joined));
-        let spare = model.map(|model| operations::twin(&scenario, model, "new-node"));
-        scenario.nodes.extend(spare.clone());
+        prolong_traffic(&mut scenario, begins_at);
+        let spare = add_spare(&mut scenario);
         let mut space = Self {
             scenario,
-            spare: spare.map(|it| it.name),
+            spare,
             filter,
             operations: Vec::new(),
             search: SequenceSearch {
@@ -205,17 +190,7 @@ impl SearchSpace {
         if !start.has_settled {
             space.patience_ns = PATIENCE_RESTLESS_NS;
         }
-        // What holds as written, but not beyond its own period, is about the set-up.
-        let broken = space.result(&start).broken;
-        for (index, judged) in all.into_iter().enumerate().rev() {
-            let is_over = matches!(judged.expectation.when, When::Always { to: Some(to), .. } if to < last_step_at);
-            if written.expectations[index].judgement.outcome == ExpectationOutcome::Holds
-                && (is_over || broken.contains(&index))
-            {
-                space.requirements.remove(index);
-                space.untested.insert(0, judged);
-            }
-        }
+        space.set_aside_untested(all, &written, &start);
         space.derive_operations(&start)?;
         space.try_commands(&start);
         if space.filter.allows(&Operation::outage("")) {
@@ -224,6 +199,25 @@ impl SearchSpace {
             space.calm.assume(NO_ZONE, labels);
         }
         Ok(space)
+    }
+
+    /// What holds as written, but not beyond its own period, is about the set-up.
+    fn set_aside_untested(&mut self, all: Vec<Judged>, written: &Outcome, start: &SequenceBranch) {
+        let last_step_at = self
+            .scenario
+            .steps
+            .last()
+            .map(|it| it.at)
+            .unwrap_or_default();
+        let broken = self.result(start).broken;
+        for (index, judged) in all.into_iter().enumerate().rev() {
+            let holds = written.expectations[index].judgement.outcome == ExpectationOutcome::Holds;
+            let is_over = matches!(judged.expectation.when, When::Always { to: Some(to), .. } if to < last_step_at);
+            if holds && (is_over || broken.contains(&index)) {
+                self.requirements.remove(index);
+                self.untested.insert(0, judged);
+            }
+        }
     }
 
     pub(super) fn derive_operations(&mut self, start: &SequenceBranch) -> Result<(), Diagnostics> {
@@ -324,6 +318,32 @@ impl SearchSpace {
     }
 }
 
+/// Lets clients go on during the operations if an expectation is about them, and removes them otherwise.
+fn prolong_traffic(scenario: &mut Scenario, begins_at: SimTime) {
+    let mut claims = scenario.expectations.iter().map(|it| it.claim.strict());
+    if !claims.any(|it| matches!(it, Claim::Traffic(_))) {
+        scenario.traffic.clear();
+    }
+    for client in &mut scenario.traffic {
+        client.until = begins_at + TRAFFIC_NS;
+    }
+}
+
+/// Adds a machine that can join, unless the scenario has one. Returns its name.
+fn add_spare(scenario: &mut Scenario) -> Option<String> {
+    if scenario.nodes.iter().any(|it| !it.joined) {
+        return None;
+    }
+    let model = scenario
+        .nodes
+        .iter()
+        .rfind(|it| it.availability == Availability::Active)?;
+    let spare = operations::twin(scenario, model, "new-node");
+    let name = spare.name.clone();
+    scenario.nodes.push(spare);
+    Some(name)
+}
+
 /// A requirement for a run that goes on after the scenario's end.
 fn prolonged(judged: &Judged, calm: &Outcome) -> Judged {
     let mut judged = judged.clone();
@@ -350,7 +370,7 @@ fn prolonged(judged: &Judged, calm: &Outcome) -> Judged {
                 .then_some(Count::Exactly(0));
         }
         (_, Claim::Traffic(claim)) if claim.node.is_none() => {
-            (claim.sent, claim.ok) = (or_more(claim.sent), or_more(claim.ok))
+            (claim.sent, claim.ok) = (or_more(claim.sent), or_more(claim.ok));
         }
         _ => {}
     }
