@@ -36,7 +36,8 @@ fn is_control(letter: char) -> bool {
     turns || (letter.is_control() && !matches!(letter, '\n' | '\t'))
 }
 
-/// Escapes text for the content or an attribute of an HTML page.
+/// Escapes text for the content or an attribute of an HTML page or an SVG picture. Characters that XML
+/// forbids even as references are written as escapes (`\u001b`).
 pub fn html(text: &str) -> Cow<'_, str> {
     const SPECIAL: [(char, &str); 5] = [
         ('&', "&amp;"),
@@ -46,13 +47,20 @@ pub fn html(text: &str) -> Cow<'_, str> {
         ('\'', "&#39;"),
     ];
     let special = |letter: char| SPECIAL.iter().find(|(own, _)| *own == letter);
-    if !text.contains(|letter| special(letter).is_some()) {
+    let is_forbidden = |letter: char| {
+        letter < ' ' && !matches!(letter, '\t' | '\n' | '\r')
+            || matches!(letter, '\u{fffe}' | '\u{ffff}')
+    };
+    if !text.contains(|letter| special(letter).is_some() || is_forbidden(letter)) {
         return text.into();
     }
     let mut escaped = String::with_capacity(text.len());
     for letter in text.chars() {
         match special(letter) {
             Some((_, entity)) => escaped.push_str(entity),
+            None if is_forbidden(letter) => {
+                let _ = write!(escaped, "\\u{:04x}", u32::from(letter));
+            }
             None => escaped.push(letter),
         }
     }
@@ -100,6 +108,7 @@ mod tests {
             "a\\u001b[31mb\\u009bc\\u202e"
         );
         assert_eq!(html("<b title='&'>"), "&lt;b title=&#39;&amp;&#39;&gt;");
+        assert_eq!(html("a\u{1}\u{ffff}\r\n"), "a\\u0001\\uffff\r\n");
         assert_eq!(cell("=HYPERLINK(\"x\")"), "'=HYPERLINK(\"x\")");
         assert_eq!(cell("-2+3"), "'-2+3");
     }
