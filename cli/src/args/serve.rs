@@ -3,6 +3,7 @@
 use clap::Args;
 
 use super::Swarm;
+use crate::commands::serve::guard;
 
 pub(super) const HELP: &str = "\
 Examples:
@@ -13,7 +14,7 @@ Examples:
   swarmlab serve --nodes 3+5              one port per node
   swarmlab serve --speed 10 cluster.yaml  run ten times as fast as real time
 
-Listens on loopback only. Any client of the Docker Engine API can connect.";
+Listens on loopback only. Any client of the Docker Engine API can connect, but no web page.";
 
 #[derive(Debug, Args)]
 pub(crate) struct Serve {
@@ -28,6 +29,14 @@ pub(crate) struct Serve {
     /// Do not bind published ports on this machine
     #[arg(long)]
     pub(crate) no_publish: bool,
+    /// Also answer requests with this name as their Host or Origin, as from a proxy
+    #[arg(long, value_name = "NAME", value_parser = host_name)]
+    pub(crate) allow_host: Vec<String>,
+}
+
+fn host_name(text: &str) -> Result<String, String> {
+    let name = text.parse().map(|it| guard::name_of(&it));
+    name.map_err(|_| "expected a name such as docker.example.com".to_owned())
 }
 
 fn speed(text: &str) -> Result<f64, String> {

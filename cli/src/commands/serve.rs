@@ -6,12 +6,13 @@
 //!
 //! Upstream: moby `daemon/server`. Not supported: Unix sockets.
 //! `http` answers requests, `stream` those that are followed, `exec` those about `docker exec`.
-//! `archive` answers `docker cp`, and `ports` the requests to published ports.
+//! `archive` answers `docker cp`, and `ports` the requests to published ports. `guard` keeps web pages out.
 
 mod archive;
 mod attach;
 mod clock;
 mod exec;
+pub(crate) mod guard;
 mod http;
 mod output;
 mod ports;
@@ -44,6 +45,8 @@ struct Served {
     output: Output,
     /// Signals that something happened in the swarm.
     changed: Notify,
+    /// The names of `--allow-host`.
+    allowed_hosts: Vec<String>,
 }
 
 struct State {
@@ -89,6 +92,7 @@ pub(crate) fn run(arguments: &Serve, color: Color) -> io::Result<ExitCode> {
         }),
         output: Output::new(),
         changed: Notify::new(),
+        allowed_hosts: arguments.allow_host.clone(),
     });
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()

@@ -60,7 +60,7 @@ impl Served {
         };
         write!(
             stream,
-            "{head}\r\nHost: here\r\nContent-Type: application/json\r\nContent-Length: \
+            "{head}\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: \
              {length}\r\n\r\n{body}"
         )
         .expect("it is sent");
@@ -248,7 +248,7 @@ fn a_program_reads_what_its_client_sends() {
     let exec = exec["Id"].as_str().expect("an id");
     let mut stream = TcpStream::connect(&served.addresses[node]).expect("a connection");
     let head = format!(
-        "POST /exec/{exec}/start HTTP/1.1\r\nHost: here\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\
+        "POST /exec/{exec}/start HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\
          Content-Length: 2\r\n\r\n{{}}"
     );
     stream.write_all(head.as_bytes()).expect("it is sent");
@@ -310,7 +310,7 @@ fn a_client_runs_a_container_with_its_streams_and_exit_code() {
     served.json(1, "POST /containers/create?name=box", settings);
     let mut stream = TcpStream::connect(&served.addresses[1]).expect("a connection");
     let request = "POST /containers/box/attach?stream=1&stdin=1&stdout=1&stderr=1 HTTP/1.1\r\n\
-                   Host: here\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n";
+                   Host: localhost\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n";
     stream.write_all(request.as_bytes()).expect("it is sent");
     let mut reader = BufReader::new(&stream);
     let head = reader.by_ref().lines().map_while(Result::ok);

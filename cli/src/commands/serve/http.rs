@@ -14,7 +14,7 @@ use swarmlab_core::api::{ErrorResponse, ExecCreated};
 use swarmlab_core::docker::http::{Request as Asked, RequestTarget, Response as Answer, headers};
 
 use super::clock::Times;
-use super::{Served, State, attach, exec, stream};
+use super::{Served, State, attach, exec, guard, stream};
 
 /// The engine of one node.
 #[derive(Clone)]
@@ -34,6 +34,9 @@ pub(super) fn router(served: Arc<Served>, node: String) -> Router {
 }
 
 async fn answer(Shared(engine): Shared<Engine>, request: Request) -> Response<Body> {
+    if let Some(why) = guard::refusal(&request, &engine.served.allowed_hosts) {
+        return refuse(StatusCode::FORBIDDEN, &why);
+    }
     let method = request.method().to_string();
     let address = request.uri().to_string();
     let target = RequestTarget::read(&address);

@@ -1,0 +1,58 @@
+//! Refuses the requests that a browser makes for a page of another site.
+//!
+//! Listening on loopback does not keep them out. A page can send requests there, which then name it as their
+//! `Origin`. It can also point its own name at loopback and read the answers, and then that name is the `Host`.
+
+use std::net::IpAddr;
+
+use axum::extract::Request;
+use axum::http::header::{HOST, ORIGIN};
+use axum::http::uri::{Authority, Uri};
+
+/// Why a request is refused, if it is. `allowed` are the names of `--allow-host`.
+pub(super) fn refusal(request: &Request, allowed: &[String]) -> Option<String> {
+    let texts = |name| {
+        let values = request.headers().get_all(name).iter();
+        values.map(|value| String::from_utf8_lossy(value.as_bytes()).into_owned())
+    };
+    let is_allowed = |it: &Authority| allowed.contains(&name_of(it));
+    let mut port = None;
+    for text in texts(HOST).chain(request.uri().authority().map(ToString::to_string)) {
+        match text.parse() {
+            Ok(host) if is_local(&host) || is_allowed(&host) => port = host.port_u16(),
+            // No browser sends that.
+            Err(_) if text.is_empty() => {}
+            host => return Some(message("Host", &text, host.ok().as_ref())),
+        }
+    }
+    texts(ORIGIN).find_map(|text| {
+        let uri = text.parse::<Uri>().ok().filter(|it| it.scheme().is_some());
+        match uri.as_ref().and_then(Uri::authority) {
+            // Other ports of this machine have other pages, such as those that a scenario publishes.
+            Some(it) if is_local(it) && it.port_u16() == port || is_allowed(it) => None,
+            origin => Some(message("Origin", &text, origin)),
+        }
+    })
+}
+
+/// A host name as it is compared: in lower case, and without a port.
+pub(crate) fn name_of(authority: &Authority) -> String {
+    authority.host().trim_end_matches('.').to_ascii_lowercase()
+}
+
+/// Whether no name server decides where a name leads.
+fn is_local(authority: &Authority) -> bool {
+    let name = name_of(authority);
+    let address = name.trim_matches(['[', ']']).parse::<IpAddr>();
+    name == "localhost"
+        || name.ends_with(".localhost")
+        || address.is_ok_and(|it| it.to_canonical().is_loopback() || it.is_unspecified())
+}
+
+fn message(header: &str, text: &str, authority: Option<&Authority>) -> String {
+    let remedy = authority.map(|it| format!("; `--allow-host {}` allows it", name_of(it)));
+    format!(
+        "swarmlab serve refuses the {header} {text}, which is not its own{}",
+        remedy.unwrap_or_default()
+    )
+}
