@@ -113,9 +113,10 @@ impl HostShells {
         self.shell = self.here().shell.clone();
     }
 
-    /// Writes a file on every host.
+    /// Writes a file on every host. A name that ends with a slash is a directory.
     pub fn give(&mut self, name: &str, content: impl Into<Arc<str>>) {
-        let (name, content) = (absolute(WORKING_DIRECTORY, name), content.into());
+        let end = if name.ends_with('/') { "/" } else { "" };
+        let (name, content) = (absolute(WORKING_DIRECTORY, name) + end, content.into());
         self.everywhere(|machine| machine.files.write(name.as_str(), Arc::clone(&content)));
     }
 

@@ -14,38 +14,121 @@ use crate::docker::cli::service::ServiceCommand;
 use crate::docker::cli::stack::StackCommand;
 use crate::docker::compose;
 use crate::shell::{
-    HostShells, Line, Process, ProcessStep, WORKING_DIRECTORY, absolute, directory,
+    Files, HostShells, Line, Process, ProcessStep, WORKING_DIRECTORY, absolute, below,
 };
 
-/// The maximum number of steps of the dry run that finds the files of a line.
+/// The maximum number of calls and pauses in the dry run that finds the files of a line.
 const STEPS_MAX: usize = 200;
 
-/// The files that a line reads, named relative to where it is typed. Files that a stack file refers to are
-/// found once the client has the stack file.
+/// The files that a line reads, named relative to the directory in which shells begin. Files that a stack file
+/// refers to are found once the client has the stack file. A name that ends with a slash is a folder that the
+/// line enters and the client lacks.
 pub fn files_of(line: &Line, client: &HostShells) -> Vec<String> {
-    let Ok(script) = line.script() else {
-        return Vec::new();
-    };
-    // A dry run, without the programs outside of the shell: files that the line writes exist when it
-    // reads them.
-    let mut files = client.files().clone();
-    let mut process = Process::new(Arc::clone(script), client.shell().clone()).noting_files();
-    let mut names = Vec::new();
-    for _ in 0..STEPS_MAX {
-        match process.next(&mut files, 0) {
-            ProcessStep::Run(call) => {
-                let mut client = client.clone();
-                client.set_files(files.clone());
-                names.extend(ParsedCall::of(call).files(&client));
-                process.resume(&mut files, "", "", 0);
-            }
-            ProcessStep::Sleep(_) => {}
-            ProcessStep::Watch(_) | ProcessStep::Ended => break,
+    DryRun::default().line(line, &mut client.clone())
+}
+
+/// Runs lines without the programs outside of the shell, to find their files. So files that a line writes exist
+/// when it reads them.
+#[derive(Debug, Default)]
+pub(crate) struct DryRun {
+    /// The folders of the disk that were entered. Above the first directory, a machine has only one level, so
+    /// its path does not tell `../a` from `../../a`.
+    folders: Vec<String>,
+}
+
+impl DryRun {
+    /// Continues after these names were provided.
+    pub(crate) fn after<'n>(names: impl Iterator<Item = &'n String>) -> Self {
+        Self {
+            folders: names.filter(|name| name.ends_with('/')).cloned().collect(),
         }
     }
-    names.extend_from_slice(process.read_files());
-    names.retain(|name| name != "-");
-    names
+
+    /// As [`files_of`]. The client is left as the line leaves it.
+    pub(crate) fn line(&mut self, line: &Line, client: &mut HostShells) -> Vec<String> {
+        let Ok(script) = line.script() else {
+            return Vec::new();
+        };
+        let mut files = client.files().clone();
+        let mut process = Process::new(Arc::clone(script), client.shell().clone()).noting_files();
+        let mut names = Vec::new();
+        for _ in 0..STEPS_MAX {
+            let step = process.next(&mut files, 0);
+            for (directory, name) in process.take_sought() {
+                if !name.ends_with('/') || !files.is_directory(&absolute(&directory, &name)) {
+                    names.extend(self.on_disk(&directory, &name));
+                }
+            }
+            match step {
+                ProcessStep::Run(call) => {
+                    let (mut caller, host) = (client.clone(), client.hostname());
+                    caller.stand_in(host, &call.shell);
+                    caller.set_files(files.clone());
+                    for name in ParsedCall::of(call).files(&caller) {
+                        if name != "-" {
+                            names.extend(self.on_disk(caller.directory(), &name));
+                        }
+                    }
+                    process.resume(&mut files, "", "", 0);
+                }
+                ProcessStep::Sleep(_) => {}
+                ProcessStep::Watch(_) => break,
+                ProcessStep::Ended => {
+                    client.keep_shell(process.shell().clone());
+                    break;
+                }
+            }
+        }
+        client.set_files(files);
+        names
+    }
+
+    /// The name on the disk for a name in a directory of a machine. None in the machine's own directories.
+    fn on_disk(&mut self, directory: &str, name: &str) -> Option<String> {
+        let name = match below(directory, WORKING_DIRECTORY) {
+            _ if name.starts_with('/') => name.to_owned(),
+            Some(rest) => joined(rest.trim_start_matches('/'), name),
+            None => joined(&self.outer_folder(directory)?, name),
+        };
+        if name.ends_with('/') && !self.folders.contains(&name) {
+            self.folders.push(name.clone());
+        }
+        Some(name)
+    }
+
+    /// The folder on the disk for a directory that is not below the first one.
+    fn outer_folder(&self, directory: &str) -> Option<String> {
+        let mut folders = self.folders.iter().rev();
+        let entered = folders.find_map(|folder| {
+            let rest = below(directory, &absolute(WORKING_DIRECTORY, folder))?;
+            Some(format!("{folder}{rest}"))
+        });
+        let top = directory.split('/').nth(1).unwrap_or_default();
+        let is_own = !top.is_empty() && Files::default().is_directory(&format!("/{top}"));
+        entered.or_else(|| (!is_own).then(|| format!("..{directory}")))
+    }
+}
+
+/// A name in a folder, without `.` and with `..` only at the start (Go's `filepath.Join`).
+fn joined(folder: &str, name: &str) -> String {
+    if folder.is_empty() || name.starts_with('/') {
+        return name.to_owned();
+    }
+    if folder.starts_with('/') {
+        return absolute(folder, name);
+    }
+    let mut parts: Vec<&str> = Vec::new();
+    for part in folder.split('/').chain(name.split('/')) {
+        match part {
+            "" | "." => {}
+            ".." if parts.last().is_some_and(|last| *last != "..") => drop(parts.pop()),
+            part => parts.push(part),
+        }
+    }
+    if name.ends_with('/') {
+        parts.push("");
+    }
+    parts.join("/")
 }
 
 /// The files that a docker command reads.
@@ -69,25 +152,11 @@ pub(super) fn of_command(command: &DockerCommand, client: &HostShells) -> Vec<St
         }
         _ => return Vec::new(),
     };
-    let further = compose::further_files(client, &files);
     let first = files.first().map_or("", String::as_str);
-    let further = further.iter().map(|name| beside(first, name));
-    let further: Vec<String> = further.collect();
+    let folder = format!("{}.", &first[..first.rfind('/').map_or(0, |at| at + 1)]);
+    let further = compose::referred_files(client, &files).into_values();
+    let further: Vec<String> = further.map(|name| joined(&folder, &name)).collect();
     files.into_iter().chain(further).collect()
-}
-
-/// Converts the absolute name of a file next to the stack file to a relative one, if the stack file was given
-/// by a relative name.
-fn beside(stack_file: &str, name: &str) -> String {
-    let there = absolute(WORKING_DIRECTORY, stack_file);
-    let rest = name.strip_prefix(directory(&there));
-    match rest.and_then(|rest| rest.strip_prefix('/')) {
-        Some(rest) if !stack_file.starts_with('/') => {
-            let folder = stack_file.rfind('/').map_or(0, |at| at + 1);
-            format!("{}{rest}", &stack_file[..folder])
-        }
-        _ => name.to_owned(),
-    }
 }
 
 #[cfg(test)]
@@ -111,12 +180,7 @@ mod tests {
             "services: {web: {image: web, env_file: ./web.env}}\n\
              secrets: {key: {file: /run/key}, word: {file: ../word}}\n",
         );
-        let all = [
-            "stacks/shop.yml",
-            "stacks/web.env",
-            "/root/word",
-            "/run/key",
-        ];
+        let all = ["stacks/shop.yml", "stacks/web.env", "word", "/run/key"];
         check(&client, "docker stack deploy -c stacks/shop.yml shop", &all);
         check(
             &client,
@@ -137,5 +201,10 @@ mod tests {
         );
         check(&client, "cat /etc/hostname", &[]);
         check(&client, "docker service ls", &[]);
+        check(&client, "cd stacks; cat a ../../b", &["stacks/a", "../b"]);
+        check(&client, "cd ../other && cat a", &["../other/"]);
+        check(&client, "cd ..; cat a; cd /etc; cat b", &["../a"]);
+        check(&client, "[ -f a ] || cp b c || ./d", &["a", "b", "./d"]);
+        check(&client, "N=a; docker config create c $N", &["a"]);
     }
 }

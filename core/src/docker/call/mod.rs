@@ -5,6 +5,7 @@ mod files;
 mod host;
 mod read_only;
 
+pub(crate) use files::DryRun;
 pub use files::files_of;
 pub use host::{EngineHandle, run_at_engine};
 

@@ -20,7 +20,7 @@ use super::volume;
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, StableSort as _};
 use crate::base::diagnostic::Span;
 use crate::manager::control::is_image_reference;
-use crate::shell::{HostShells, WORKING_DIRECTORY, absolute, directory};
+use crate::shell::{HostShells, absolute, directory};
 
 /// The newest version of the format, which is also the default.
 const NEWEST: &str = "3.13";
@@ -76,7 +76,7 @@ pub fn load(
             "a stack file that is typed at the terminal is not simulated",
         ));
     }
-    let first = absolute(WORKING_DIRECTORY, first);
+    let first = client.path(first);
     let working_directory = directory(&first);
     let mut files = Vec::new();
     for name in names {
@@ -137,12 +137,17 @@ pub fn check_images(config: &StackConfig) -> Result<(), StackError> {
 /// The absolute paths of the files that stack files refer to: env files, and the data of secrets and configs.
 /// Invalid stack files are skipped.
 pub fn further_files(client: &HostShells, names: &[String]) -> Vec<String> {
-    let mut found = BTreeSet::new();
+    referred_files(client, names).into_keys().collect()
+}
+
+/// The same, each with its name in the stack file, which is relative to the first of them.
+pub(crate) fn referred_files(client: &HostShells, names: &[String]) -> BTreeMap<String, String> {
+    let mut found = BTreeMap::new();
     let Some(first) = names.first() else {
-        return Vec::new();
+        return found;
     };
-    let first = absolute(WORKING_DIRECTORY, first);
-    let mut add = |name: &str| found.insert(absolute(directory(&first), name));
+    let first = client.path(first);
+    let mut add = |name: &str| found.insert(absolute(directory(&first), name), name.to_owned());
     for name in names {
         let root = client.read(name).ok().and_then(|text| parse(text).ok());
         let Some(ParsedFile { mut root, .. }) = root else {
@@ -163,7 +168,7 @@ pub fn further_files(client: &HostShells, names: &[String]) -> Vec<String> {
             }
         }
     }
-    found.into_iter().collect()
+    found
 }
 
 /// The variables in a string that are unset or empty, and its location.

@@ -35,7 +35,7 @@ pub use convert::{
     secrets, service,
 };
 pub use error::StackError;
-pub(crate) use load::env_file;
 pub use load::{Purpose, check_images, further_files, load};
+pub(crate) use load::{env_file, referred_files};
 pub use types::{ServiceConfig, StackConfig};
 pub use yaml::to_yaml;

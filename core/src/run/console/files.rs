@@ -7,34 +7,78 @@
 use std::sync::Arc;
 
 use super::{Console, commands_of};
-use crate::docker::call::files_of;
-use crate::shell::{WORKING_DIRECTORY, quoted};
+use crate::docker::call::DryRun;
+use crate::run::simulation::follow_lines;
+use crate::shell::{Files, HostShells, Line, WORKING_DIRECTORY, absolute, quoted};
 
 impl Console {
-    /// The files that a line reads, named relative to where it is typed. Files that a stack file refers
-    /// to are found once the stack file has been brought.
+    /// The files that a line reads, named relative to the directory in which the session began. Files that a
+    /// stack file refers to are found once the stack file has been brought. A name that ends with a slash is a
+    /// folder that the line enters.
     pub fn files_of(&self, line: &str) -> Vec<String> {
-        let commands = commands_of(line.trim().into()).into_iter();
-        let files = commands.flat_map(|(_, command)| match self.addressed(command.text()) {
-            (node, text) if text.len() < command.text().len() => {
-                files_of(&text.into(), &self.state.host(node))
+        self.dry_run(line, |_| {})
+    }
+
+    /// Whether the user has named one of those files. Otherwise its name comes from another file, or from a
+    /// variable or a directory that the scenario has set.
+    pub fn is_typed(&self, line: &str, name: &str) -> bool {
+        let scenario = follow_lines(&self.state.scenario).client;
+        let plain = HostShells::default();
+        let names = self.dry_run(line, |client| {
+            let mut empty = Files::default();
+            for path in client.files().names() {
+                empty.write(path, "");
             }
-            (node, _) => files_of(&command, &self.state.host(node)),
+            client.set_files(empty);
+            let mut left = scenario.clone();
+            left.stand_at(client.hostname());
+            if !left.shell().has_same_state(plain.shell()) {
+                client.keep_shell(plain.shell().clone());
+            }
         });
-        files.collect()
+        names.iter().any(|own| own == name)
+    }
+
+    /// The files of a line, with each machine as `prepare` leaves it.
+    fn dry_run(&self, line: &str, prepare: impl Fn(&mut HostShells)) -> Vec<String> {
+        let brought = self.state.brought.keys().map(|(_, name)| name);
+        let mut dry_run = DryRun::after(self.state.scenario.files.keys().chain(brought));
+        let (mut names, mut last) = (Vec::new(), None::<HostShells>);
+        for (_, command) in commands_of(line.trim().into()) {
+            let (node, text) = self.addressed(command.text());
+            let client = last.take().filter(|client| client.hostname() == node);
+            let client = last.insert(client.unwrap_or_else(|| {
+                let mut client = self.state.host(node);
+                if let Some(shell) = self.state.shells.get(node) {
+                    client.keep_shell(shell.clone());
+                }
+                prepare(&mut client);
+                client
+            }));
+            let rest = (text.len() < command.text().len()).then(|| Line::from(text));
+            names.extend(dry_run.line(rest.as_ref().unwrap_or(&command), client));
+        }
+        names
     }
 
     /// Writes a file to where a line will read it, unless it is already there or a command wrote another one.
     pub fn bring(&mut self, line: &str, name: &str, content: &str) {
         let node = self.addressed(line.trim()).0.to_owned();
-        let place = (node, name.to_owned());
-        let client = self.state.host(&place.0);
-        let there = client.read(name).ok();
+        self.state.hand_over_shell(&node);
+        let (client, place) = (self.state.host(&node), (node, name.to_owned()));
+        let path = absolute(WORKING_DIRECTORY, name);
+        let there = client.files().read(&path);
         let is_own = there.is_none() || there == self.state.brought.get(&place);
-        if !is_own || there.is_some_and(|there| **there == *content) || name.contains(['\'', '"']) {
+        if !is_own || there.is_some_and(|there| **there == *content) {
             return;
         }
-        let write = format!("printf %s {} > {name}", quoted(content));
+        let is_plain = client.path(name) == path && !name.starts_with('-');
+        let target = quoted(if is_plain { name } else { &path });
+        let write = if name.ends_with('/') {
+            format!("mkdir -p {target}")
+        } else {
+            format!("printf %s {} > {target}", quoted(content))
+        };
         let (_, exit_code) = self.state.docker(&place.0, write.as_str().into());
         if exit_code == 0 {
             let content: Arc<str> = content.into();

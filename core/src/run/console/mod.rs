@@ -203,9 +203,23 @@ impl Console {
 
     /// Starts over with the text of a scenario, as requested by [`CallerRequest::Load`].
     pub fn load(&mut self, yaml: &str, name: &str) -> Answer {
+        self.load_with(yaml, name, &mut |_| Ok(()))
+    }
+
+    /// The same for a caller with a disk: `bring` gives the scenario its files, or says why it cannot.
+    pub fn load_with(
+        &mut self,
+        yaml: &str,
+        name: &str,
+        bring: &mut dyn FnMut(&mut Scenario) -> Result<(), String>,
+    ) -> Answer {
         let from = self.now();
-        let loaded = Scenario::parse(yaml)
-            .and_then(|(scenario, _)| ConsoleState::new(scenario, self.interrupter()));
+        let render = |mistakes: Diagnostics| mistakes.render(yaml, name, false);
+        let parsed = Scenario::parse(yaml).map_err(render);
+        let loaded = parsed.and_then(|(mut scenario, _)| {
+            bring(&mut scenario).map_err(|why| why + "\n")?;
+            ConsoleState::new(scenario, self.interrupter()).map_err(render)
+        });
         let (text, exit_code) = match loaded {
             Ok(state) => {
                 self.undoable(|console| console.replace_state(state));
@@ -219,7 +233,7 @@ impl Console {
                 };
                 (format!("{title}: {steps} steps{next}\n"), 0)
             }
-            Err(mistakes) => (mistakes.render(yaml, name, false), 2),
+            Err(why) => (why, 2),
         };
         Answer {
             text,

@@ -44,7 +44,7 @@ pub use client_call::{ClientCall, TerminalInput};
 pub(crate) use convergence::ConvergenceWatch;
 pub use expectations::{ExpectationOutcome, Judgement};
 pub use explain::Subject;
-pub(crate) use files::bring_files_of;
+pub(crate) use files::{bring_files_of, follow_lines};
 pub use files::{bring_files, missing_files};
 pub(crate) use limit::{Halt, RunLimit};
 pub use lines::{FailedLine, IdleFault};

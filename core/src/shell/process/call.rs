@@ -6,7 +6,7 @@ use super::super::files::{Files, absolute};
 use super::super::parse::parse;
 use super::super::programs::{self, Io, ProgramKind, ShellEffect};
 use super::super::syntax::Script;
-use super::{Call, Frame, Process, ProcessStep, Snag};
+use super::{Call, Frame, Process, ProcessStep, Snag, note_sought};
 use crate::shell::SyntaxError;
 use crate::shell::programs::InputUse;
 use std::cell::RefCell;
@@ -21,6 +21,9 @@ impl Process {
             Some(ProgramKind::Inside(run)) => run,
             other => {
                 self.reads.files |= other.is_none();
+                if other.is_none() && name.contains('/') {
+                    note_sought(&mut self.noted, &self.shell.directory, name);
+                }
                 if other.is_none()
                     && let Some(text) = self.find_script(name, files)
                 {
@@ -126,7 +129,7 @@ impl Process {
             now_ns: self.now_ns,
             is_mistaken: false,
             snag: None,
-            read_files: &mut self.read_files,
+            noted: &mut self.noted,
             next: None,
         };
         let mut code = if io.arguments == ["--help"] && name != "echo" {

@@ -9,10 +9,12 @@
 mod advance;
 mod call;
 mod expanded;
+mod noted;
 mod redirect;
 mod stdin;
 
 pub(crate) use advance::{Reads, Snag};
+pub(super) use noted::{NotedFiles, note, note_sought};
 
 use std::sync::Arc;
 
@@ -22,9 +24,6 @@ use super::programs::{self, Outside};
 use super::state::{Shell, Variable};
 use super::syntax::{Command, CommandKind, Item, ListOperator, Script};
 use expanded::Expanded;
-
-/// The maximum number of file names in `read_files`.
-const NOTED_FILES_MAX: usize = 100;
 
 /// What a script needs next.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -83,8 +82,8 @@ pub struct Process {
     is_mistaken: bool,
     /// The same for any program so far.
     was_mistaken: bool,
-    /// The files that were read by relative path, if they are recorded.
-    read_files: Option<Vec<String>>,
+    /// The files that were named by relative path, if they are recorded.
+    noted: Option<NotedFiles>,
     /// What the last step has run into.
     snag: Option<Snag>,
     reads: Reads,
@@ -204,7 +203,7 @@ impl Process {
             has_exited: false,
             is_mistaken: false,
             was_mistaken: false,
-            read_files: None,
+            noted: None,
             snag: None,
             earlier_round: None,
             reads: Reads::default(),
@@ -221,18 +220,6 @@ impl Process {
             0
         });
         self
-    }
-
-    /// Records the files that are read by relative path from now on.
-    #[must_use]
-    pub fn noting_files(mut self) -> Self {
-        self.read_files = Some(Vec::new());
-        self
-    }
-
-    /// The recorded files, as named by the script.
-    pub fn read_files(&self) -> &[String] {
-        self.read_files.as_deref().unwrap_or_default()
     }
 
     /// The current state of the shell, with which the next line starts.
@@ -659,16 +646,5 @@ impl Process {
         let last = if was_asked { 0 } else { self.shell.status };
         self.frames.push(Frame::While(command, !was_asked, last));
         self.frames.push(next);
-    }
-}
-
-/// Records a file that is read by relative path, if the process records them.
-pub(super) fn note(read_files: &mut Option<Vec<String>>, name: &str) {
-    if let Some(read_files) = read_files.as_mut()
-        && !name.starts_with('/')
-        && read_files.len() < NOTED_FILES_MAX
-        && !read_files.iter().any(|noted| noted == name)
-    {
-        read_files.push(name.to_owned());
     }
 }

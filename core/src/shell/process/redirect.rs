@@ -25,7 +25,7 @@ impl Process {
                     Target::Text(_) => text.into(),
                     _ if name == "/dev/null" => "".into(),
                     _ => {
-                        note(&mut self.read_files, &text);
+                        note(&mut self.noted, &self.shell.directory, &text);
                         self.reads.files = true;
                         let content = files.read(&name).map(Arc::clone);
                         self.snag = content.is_none().then_some(Snag::MissingFile(name));

@@ -17,6 +17,7 @@ pub(super) fn cd(io: &mut Io<'_>) -> u8 {
         Some("-") => io.shell.value("OLDPWD").unwrap_or("/").to_owned(),
         Some(name) => name.to_owned(),
     };
+    io.seek(&format!("{}/", target.trim_end_matches('/')));
     let path = io.path(&target);
     if !io.files.is_directory(&path) {
         let is_file = io.files.read(&path).is_some();
@@ -182,6 +183,7 @@ fn transfer(io: &mut Io<'_>, moves: bool) -> u8 {
     }
     let mut code = 0;
     for name in sources {
+        io.seek(name);
         let source = io.path(name);
         let own = source.rsplit('/').next().unwrap_or_default();
         let to = if is_directory {

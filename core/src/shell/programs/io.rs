@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use super::ShellEffect;
-use crate::shell::process::note;
+use crate::shell::process::{NotedFiles, note, note_sought};
 use crate::shell::{Files, Shell, Snag, absolute};
 
 /// The environment of a program, and its results.
@@ -27,7 +27,7 @@ pub(in crate::shell) struct Io<'p> {
     pub(in crate::shell) now_ns: u64,
     /// Whether it fails because of its arguments.
     pub(in crate::shell) is_mistaken: bool,
-    pub(in crate::shell) read_files: &'p mut Option<Vec<String>>,
+    pub(in crate::shell) noted: &'p mut Option<NotedFiles>,
     /// What the shell does after it.
     pub(in crate::shell) next: Option<ShellEffect>,
 }
@@ -149,6 +149,11 @@ impl Io<'_> {
         path
     }
 
+    /// Notes that it looks for a file, or for a folder if the name ends with a slash.
+    pub(super) fn seek(&mut self, name: &str) {
+        note_sought(self.noted, &self.shell.directory, name);
+    }
+
     /// The first path that it has used and that does not exist.
     pub(in crate::shell) fn missing_path(&self) -> Option<String> {
         self.paths
@@ -210,7 +215,7 @@ impl Io<'_> {
         if path == "/dev/null" {
             return Some("".into());
         }
-        note(self.read_files, name);
+        note(self.noted, &self.shell.directory, name);
         if let Some(content) = self.files.read(&path) {
             return Some(Arc::clone(content));
         }

@@ -487,6 +487,11 @@ pub(super) fn test(io: &mut Io<'_>) -> u8 {
     if io.name == "[" && words.pop() != Some("]") {
         return io.reject("missing ']'");
     }
+    for pair in words.windows(2) {
+        if let ["-e" | "-f" | "-r" | "-s", name] = pair {
+            io.seek(name);
+        }
+    }
     let mut rest = words.as_slice();
     match either(io, &mut rest) {
         Ok(is_true) if rest.is_empty() => {

@@ -1,0 +1,64 @@
+//! Notes the files that a script uses, so that a caller with a disk can provide them.
+
+use std::sync::Arc;
+
+use super::Process;
+
+/// The maximum number of files that are noted between two calls.
+const NOTED_FILES_MAX: usize = 100;
+
+/// The files that a script has named by relative paths.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(in crate::shell) struct NotedFiles {
+    /// Those that it has read.
+    read: Vec<String>,
+    /// Those that it has looked for in any way, each with its directory. Folders end with a slash.
+    sought: Vec<(Arc<str>, String)>,
+}
+
+impl Process {
+    /// Records the files that are read by relative path from now on.
+    #[must_use]
+    pub fn noting_files(mut self) -> Self {
+        self.noted = Some(NotedFiles::default());
+        self
+    }
+
+    /// The recorded files, as named by the script.
+    pub fn read_files(&self) -> &[String] {
+        self.noted.as_ref().map_or(&[], |noted| &noted.read)
+    }
+
+    /// The files and folders that it has looked for since the last call, each with the directory it was in.
+    pub(crate) fn take_sought(&mut self) -> Vec<(Arc<str>, String)> {
+        let noted = self.noted.as_mut();
+        noted.map_or_else(Vec::new, |noted| std::mem::take(&mut noted.sought))
+    }
+}
+
+/// Records a file that is read, if the process records them.
+pub(in crate::shell) fn note(noted: &mut Option<NotedFiles>, directory: &Arc<str>, name: &str) {
+    note_sought(noted, directory, name);
+    if let Some(NotedFiles { read, .. }) = noted
+        && !name.starts_with('/')
+        && read.len() < NOTED_FILES_MAX
+        && !read.iter().any(|known| known == name)
+    {
+        read.push(name.to_owned());
+    }
+}
+
+/// Records a file or a folder whose absence need not be a mistake.
+pub(in crate::shell) fn note_sought(
+    noted: &mut Option<NotedFiles>,
+    directory: &Arc<str>,
+    name: &str,
+) {
+    if let Some(NotedFiles { sought, .. }) = noted
+        && !name.starts_with('/')
+        && sought.len() < NOTED_FILES_MAX
+        && !sought.iter().any(|it| it.0 == *directory && it.1 == name)
+    {
+        sought.push((Arc::clone(directory), name.to_owned()));
+    }
+}
