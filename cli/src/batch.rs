@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::time::{Duration, Instant};
 
-use swarmlab_core::explore::batch::{Batch, BatchInput, Cursor, Invalid, Shard, parse};
+use swarmlab_core::explore::batch::{Batch, BatchInput, Cursor, Invalid, Shard};
 use swarmlab_core::scenario::Scenario;
 
 use crate::args::{Color, Overrides, Parts};
@@ -31,9 +31,7 @@ pub(crate) fn load(
     color: Color,
 ) -> io::Result<Option<(BatchInput, Scenario)>> {
     let text = files::read(path)?;
-    let parsed = parse(&text, &overrides.set, |scenario| {
-        input::bring_files(scenario, path);
-    });
+    let parsed = input::parse_beside(&text, &overrides.set, path)?;
     let (Ok((_, diagnostics)) | Err(diagnostics)) = &parsed;
     input::report_with(
         &overrides.set,
@@ -72,11 +70,6 @@ pub(crate) fn run<B: Batch>(
     mut sink: Option<Sink<'_>>,
     mut see: impl FnMut(B::Summary),
 ) -> io::Result<End> {
-    if parts.resume.as_deref().is_some_and(is_stdout) {
-        return Err(io::Error::other(
-            "--resume writes its file itself: do not redirect the output to it",
-        ));
-    }
     let shard = parts.shard.unwrap_or(Shard::ALL);
     let total = shard.run_count(batch.run_count());
     let prints = sink.is_some() && output::is_watched();
@@ -151,13 +144,6 @@ pub(crate) fn run<B: Batch>(
         );
     }
     Ok(End::Complete)
-}
-
-/// Whether standard output goes to this file, as with `--resume runs.jsonl >> runs.jsonl`.
-fn is_stdout(path: &Path) -> bool {
-    same_file::Handle::stdout().is_ok_and(|out| {
-        path.is_file() && same_file::Handle::from_path(path).is_ok_and(|file| file == out)
-    })
 }
 
 static IS_INTERRUPTED: AtomicBool = AtomicBool::new(false);

@@ -27,11 +27,11 @@ pub(crate) fn lessons() -> ArgValueCandidates {
 /// The tasks at the end of the scenario that the command line names.
 pub(crate) fn tasks() -> ArgValueCandidates {
     ArgValueCandidates::new(|| {
-        let files = std::env::args().skip(1);
+        let files = std::env::args_os().skip(1);
         let mut scenarios = files.filter_map(|file| {
             let text = files::read(Path::new(&file)).ok()?;
             let (mut scenario, _) = Scenario::parse(&text).ok()?;
-            input::bring_files(&mut scenario, Path::new(&file));
+            input::bring_files(&mut scenario, Path::new(&file)).ok()?;
             Some(scenario)
         });
         let simulation = scenarios

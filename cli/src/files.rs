@@ -8,10 +8,12 @@ use std::path::{Path, PathBuf};
 
 use swarmlab_core::scenario::Scenario;
 
+use crate::claims;
 use crate::commands::example;
 
 /// Reads a text file, or standard input for `-`.
 pub(crate) fn read(path: &Path) -> io::Result<String> {
+    claims::input(path)?;
     if path == Path::new("-") {
         let mut bytes = Vec::new();
         io::stdin().read_to_end(&mut bytes)?;
@@ -39,10 +41,11 @@ pub(crate) fn lines(mut input: impl BufRead) -> impl Iterator<Item = io::Result<
     whole.into_iter().chain(input.lines())
 }
 
-const UTF8_MARK: &[u8] = &[0xef, 0xbb, 0xbf];
+pub(crate) const UTF8_MARK: &[u8] = &[0xef, 0xbb, 0xbf];
 
+/// An encoding in which people and programs save text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Encoding {
+pub(crate) enum Encoding {
     Utf8,
     Utf16Little,
     Utf16Big,
@@ -51,7 +54,7 @@ enum Encoding {
 impl Encoding {
     /// The encoding of a text by its first bytes. UTF-16 is recognized by its byte order mark, or by the
     /// zero in its first character, since text starts with a character of ASCII here.
-    fn of(start: &[u8]) -> Self {
+    pub(crate) fn of(start: &[u8]) -> Self {
         match start {
             [0xff, 0xfe, ..] => Self::Utf16Little,
             [0xfe, 0xff, ..] => Self::Utf16Big,
@@ -59,6 +62,38 @@ impl Encoding {
             [0, second, ..] if *second != 0 => Self::Utf16Big,
             _ => Self::Utf8,
         }
+    }
+
+    /// The bytes of a text.
+    pub(crate) fn encode(self, text: &str) -> Vec<u8> {
+        match self {
+            Self::Utf8 => text.as_bytes().to_vec(),
+            Self::Utf16Little => text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+            Self::Utf16Big => text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        }
+    }
+
+    /// Reads a line with its line break, as UTF-8. Returns it and how many bytes it has in the input.
+    pub(crate) fn read_line(self, input: &mut impl BufRead) -> io::Result<(Vec<u8>, u64)> {
+        let unit: fn([u8; 2]) -> u16 = match self {
+            Self::Utf8 => {
+                let mut line = Vec::new();
+                let length = input.read_until(b'\n', &mut line)?;
+                return Ok((line, length as u64));
+            }
+            Self::Utf16Little => u16::from_le_bytes,
+            Self::Utf16Big => u16::from_be_bytes,
+        };
+        let (mut units, mut pair) = (Vec::new(), [0; 2]);
+        while units.last() != Some(&u16::from(b'\n')) {
+            match input.read_exact(&mut pair) {
+                Ok(()) => units.push(unit(pair)),
+                Err(error) if error.kind() == ErrorKind::UnexpectedEof => break,
+                Err(error) => return Err(error),
+            }
+        }
+        let line = String::from_utf16_lossy(&units);
+        Ok((line.into_bytes(), 2 * units.len() as u64))
     }
 }
 
@@ -158,7 +193,7 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
 const LINKS_MAX: usize = 40;
 
 /// The file that a path leads to through symbolic links, whether or not it exists.
-fn target(path: &Path) -> PathBuf {
+pub(crate) fn target(path: &Path) -> PathBuf {
     if let Ok(path) = path.canonicalize() {
         return path;
     }

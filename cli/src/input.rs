@@ -1,9 +1,11 @@
 //! Loads scenarios, and reports errors in them.
 
+use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
 
 use swarmlab_core::console::{self, Console};
 use swarmlab_core::context;
@@ -12,12 +14,29 @@ use swarmlab_core::explore::batch;
 use swarmlab_core::scenario::{Scenario, Setting};
 use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::{Options, Simulation};
-use swarmlab_core::terminal;
 use swarmlab_core::time::format_duration;
 
 use crate::args::{Color, Overrides, Swarm, Ties};
-use crate::files::read;
+use crate::files::{self, read};
+use crate::loader::Loader;
 use crate::output::{self, complain};
+
+/// The paths of `--allow-read`, which hold for whatever the command loads.
+static ALLOWED: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
+
+/// Lets every loader read these paths, too.
+pub(crate) fn allow(paths: &[PathBuf]) -> io::Result<()> {
+    for path in paths {
+        std::fs::metadata(path).map_err(|error| files::explained(path, &error))?;
+    }
+    *ALLOWED.lock().unwrap_or_else(PoisonError::into_inner) = paths.to_vec();
+    Ok(())
+}
+
+/// The loader for names that are relative to the current directory.
+pub(crate) fn loader() -> Loader {
+    Loader::new(&ALLOWED.lock().unwrap_or_else(PoisonError::into_inner))
+}
 
 /// How much of a run's history is needed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,17 +57,18 @@ pub(crate) fn load(
     past: Past,
     color: Color,
 ) -> Option<(Scenario, Simulation)> {
-    let text = match read(path) {
-        Ok(text) => text,
+    let settings = &overrides.set;
+    let read = read(path).and_then(|text| Ok((parse_beside(&text, settings, path)?, text)));
+    let (parsed, text) = match read {
+        Ok(read) => read,
         Err(error) => {
             complain!("swarmlab: {error}");
             return None;
         }
     };
     let name = path.to_string_lossy();
-    let settings = &overrides.set;
     let report = |mistakes: &Diagnostics| report_with(settings, mistakes, &text, &name, color);
-    let scenario = match batch::parse(&text, settings, |scenario| bring_files(scenario, path)) {
+    let scenario = match parsed {
         Ok((scenario, warnings)) => {
             report(&warnings);
             scenario
@@ -76,7 +96,7 @@ pub(crate) fn load(
 pub(crate) fn scenario(path: &Path, color: Color) -> io::Result<Option<Scenario>> {
     let mut scenario = parse(&read(path)?, &path.to_string_lossy(), color);
     if let Some(scenario) = &mut scenario {
-        bring_files(scenario, path);
+        bring_files(scenario, path)?;
     }
     Ok(scenario)
 }
@@ -97,12 +117,22 @@ pub(crate) fn parse(text: &str, name: &str, color: Color) -> Option<Scenario> {
 
 /// Adds the files that a scenario's commands read, looked up next to the scenario. A missing file
 /// makes its command fail.
-pub(crate) fn bring_files(scenario: &mut Scenario, path: &Path) {
-    let folder = path.parent().unwrap_or(Path::new(""));
-    terminal::bring_files(scenario, |name| {
-        let text = std::fs::read(folder.join(name)).ok()?;
-        Some(swarmlab_core::shell::file_text(&text))
+pub(crate) fn bring_files(scenario: &mut Scenario, path: &Path) -> io::Result<()> {
+    let brought = loader().beside(path).bring(scenario);
+    brought.map_err(|why| io::Error::other(format!("{}: {}", path.display(), why.for_program())))
+}
+
+/// Parses the text of the scenario in a file with its `--set` values, and adds its files.
+pub(crate) fn parse_beside(
+    text: &str,
+    settings: &[Setting],
+    path: &Path,
+) -> io::Result<Result<(Scenario, Diagnostics), Diagnostics>> {
+    let brought = RefCell::new(Ok(()));
+    let parsed = batch::parse(text, settings, |scenario| {
+        *brought.borrow_mut() = bring_files(scenario, path);
     });
+    brought.into_inner().map(|()| parsed)
 }
 
 /// The first name that is not in `asked` yet; adds it.
@@ -119,14 +149,14 @@ pub(crate) fn console(swarm: &Swarm, color: Color) -> io::Result<Option<Console>
             (console::beginning(managers, workers), "--nodes".into())
         }
     };
-    let console = Scenario::parse(&text).and_then(|(mut scenario, warnings)| {
-        report(&warnings, &text, &name, color);
-        scenario.seed = swarm.seed.unwrap_or(scenario.seed);
-        if let Some(path) = &swarm.file {
-            bring_files(&mut scenario, path);
-        }
-        Console::new(scenario)
-    });
+    let Some(mut scenario) = parse(&text, &name, color) else {
+        return Ok(None);
+    };
+    scenario.seed = swarm.seed.unwrap_or(scenario.seed);
+    if let Some(path) = &swarm.file {
+        bring_files(&mut scenario, path)?;
+    }
+    let console = Console::new(scenario);
     Ok(console
         .map_err(|mistakes| report(&mistakes, &text, &name, color))
         .ok())

@@ -8,6 +8,7 @@
 
 mod args;
 mod batch;
+mod claims;
 mod commands;
 mod complete;
 mod docker;
@@ -15,6 +16,8 @@ mod exit_code;
 mod files;
 mod input;
 mod lessons;
+#[doc(hidden)]
+pub mod loader;
 mod many;
 mod output;
 mod plugin;
@@ -61,7 +64,7 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> u8 {
                     | Command::Explain(_)
             );
             output::unless_closed(
-                dispatch(arguments),
+                claims::within(&arguments.command.outputs(), || dispatch(arguments)),
                 if only_prints {
                     ExitCode::Ok
                 } else {
@@ -104,6 +107,7 @@ fn parse(args: Vec<OsString>) -> Result<Option<Arguments>, clap::Error> {
 }
 
 fn dispatch(arguments: Arguments) -> io::Result<ExitCode> {
+    input::allow(&arguments.allow_read)?;
     match arguments.command {
         Command::Run(run) => commands::run::run(&run, arguments.color),
         Command::Shell(shell) => commands::shell::run(&shell, arguments.color),

@@ -8,13 +8,15 @@ use std::path::{Path, PathBuf};
 use crate::output::complain;
 use swarmlab_core::explore::batch::{Header, Merge};
 
-use crate::files::{self, explained};
+use crate::files::{self, Encoding, UTF8_MARK, explained};
 
 /// A file that records are appended to.
 #[derive(Debug)]
 pub struct Journal {
     path: PathBuf,
     file: File,
+    /// That of the records which are there.
+    encoding: Encoding,
 }
 
 impl Journal {
@@ -37,41 +39,56 @@ impl Journal {
             return Err(at_path(io::Error::other(why)));
         }
         let mut reader = BufReader::new(&file);
-        let (mut line, mut length) = (Vec::new(), 0);
+        let encoding = Encoding::of(reader.fill_buf().map_err(at_path)?);
+        let mut length = 0;
         for number in 1.. {
-            line.clear();
-            reader.read_until(b'\n', &mut line).map_err(at_path)?;
-            if Header::is_cut_off(&line) {
+            let (line, size) = encoding.read_line(&mut reader).map_err(at_path)?;
+            let line = line.strip_prefix(UTF8_MARK).unwrap_or(&line);
+            let is_blank = line.trim_ascii().is_empty();
+            if Header::is_cut_off(line) || is_blank && !line.ends_with(b"\n") {
                 break;
             }
-            let record = str::from_utf8(&line).map_err(|_| "expected text in UTF-8".to_owned());
-            record
-                .and_then(&mut read)
-                .map_err(|why| invalid(path, number, &why))?;
+            if !is_blank {
+                str::from_utf8(line)
+                    .map_err(|_| "expected text in UTF-8".to_owned())
+                    .and_then(|record| read(&format!("{}\n", record.trim())))
+                    .map_err(|why| invalid(path, number, &why))?;
+            }
             if !line.ends_with(b"\n") {
                 return Err(invalid(path, number, "expected a line break at the end"));
             }
-            length += line.len() as u64;
+            length += size;
         }
+        let encoding = if length == 0 {
+            Encoding::Utf8
+        } else {
+            encoding
+        };
         file.set_len(length).map_err(at_path)?;
         file.seek(SeekFrom::End(0)).map_err(at_path)?;
         Ok(Self {
             path: path.to_owned(),
             file,
+            encoding,
         })
     }
 
     /// Appends whole lines without buffering them, so that they survive if the process is killed.
     pub fn append(&mut self, records: &str) -> io::Result<()> {
-        let written = self.file.write_all(records.as_bytes());
+        let written = self.file.write_all(&self.encoding.encode(records));
         written.map_err(|error| explained(&self.path, &error))
     }
 }
 
-/// The first line of a file to resume; empty if there is none. [`Journal::open`] reports errors.
+/// The first record of a file to resume; empty if there is none. [`Journal::open`] reports errors.
 pub fn first_record(path: &Path) -> String {
     let file = path.is_file().then(|| File::open(path).ok()).flatten();
-    file.and_then(|file| files::lines(BufReader::new(file)).next()?.ok())
+    let lines = file
+        .into_iter()
+        .flat_map(|file| files::lines(BufReader::new(file)));
+    let mut records = lines.map_while(Result::ok);
+    records
+        .find(|line| !line.trim().is_empty())
         .unwrap_or_default()
 }
 
@@ -120,7 +137,9 @@ pub fn merge(paths: &[PathBuf]) -> io::Result<impl Iterator<Item = io::Result<St
                 record => record.map_err(at_path)?,
             };
             let is_json = || serde_json::from_str::<serde::de::IgnoredAny>(&record).is_ok();
-            if record.is_empty() || is_last && Header::is_cut_off(record.as_bytes()) && !is_json() {
+            if record.trim().is_empty()
+                || is_last && Header::is_cut_off(record.as_bytes()) && !is_json()
+            {
                 continue;
             }
             let length = record.len() + 1;

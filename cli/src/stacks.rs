@@ -1,14 +1,14 @@
 //! Stack files that are deployed to a simulated cluster.
 
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use swarmlab_core::plan::Deployment;
 use swarmlab_core::scenario::Scenario;
-use swarmlab_core::shell::{HostShells, absolute};
+use swarmlab_core::shell::{HostShells, absolute, file_text};
 use swarmlab_core::stack;
 
-use crate::files;
+use crate::{files, input};
 
 /// The deployment of stack files as one stack, which by default has the name of the first file.
 pub(crate) fn question(files: &[PathBuf], name: Option<&str>, here: &str) -> Deployment {
@@ -33,19 +33,22 @@ pub(crate) fn bring_files(
     names: &[String],
 ) -> io::Result<HostShells> {
     let mut client = HostShells::default();
-    for (name, value) in std::env::vars() {
+    for (name, value) in std::env::vars_os() {
+        let [name, value] = [name, value].map(|text| file_text(text.as_encoded_bytes()));
         client.set_variable(&name, value.clone());
         scenario.environment.entry(name).or_insert(value);
     }
+    let mut loader = input::loader();
     for (path, name) in files.iter().zip(names) {
+        loader.trust(path);
         let text = files::read(path)?;
         client.give(name, text.as_str());
         scenario.files.insert(name.clone(), text);
     }
     for name in stack::further_files(&client, names) {
         // Skip missing files: the simulated docker reports them.
-        if let Ok(bytes) = std::fs::read(Path::new(&name)) {
-            let text = swarmlab_core::shell::file_text(&bytes);
+        let text = loader.read(&name);
+        if let Some(text) = text.map_err(|why| io::Error::other(why.for_program()))? {
             client.give(&name, text.as_str());
             scenario.files.insert(name, text);
         }

@@ -58,6 +58,9 @@ pub(crate) struct Arguments {
     /// When to use colours
     #[arg(long, global = true, value_enum, default_value_t = Color::Auto, value_name = "WHEN")]
     pub(crate) color: Color,
+    /// Let scenarios and stack files read this file or folder, too
+    #[arg(long, global = true, value_name = "PATH")]
+    pub(crate) allow_read: Vec<PathBuf>,
 }
 
 const ABOUT: &str = "Simulate a Docker Swarm cluster and see what a change or a failure does to it";
@@ -152,6 +155,24 @@ pub(crate) enum Command {
     /// Print a man page
     #[command(after_long_help = man::HELP)]
     Man(Man),
+}
+
+impl Command {
+    /// The files that its arguments name as outputs.
+    pub(crate) fn outputs(&self) -> Vec<PathBuf> {
+        let (reports, others): (&[ReportFile], Vec<&PathBuf>) = match self {
+            Self::Run(run) => (&run.report, run.picture.iter().map(|it| &it.path).collect()),
+            Self::Check(check) => (&check.report, check.parts.resume.iter().collect()),
+            Self::Sweep(sweep) => (&[], sweep.parts.resume.iter().collect()),
+            Self::Plan(plan) => (&plan.reports.report, plan.save.iter().collect()),
+            Self::Maintain(maintain) => (&maintain.reports.report, Vec::new()),
+            Self::Size(size) => (&size.reports.report, Vec::new()),
+            Self::Import(import) => (&[], import.output.iter().collect()),
+            _ => return Vec::new(),
+        };
+        let reports = reports.iter().map(|report| &report.path);
+        reports.chain(others).cloned().collect()
+    }
 }
 
 /// Which swarm an interactive command starts with.

@@ -1,6 +1,5 @@
 //! `swarmlab check`
 
-use std::collections::BTreeMap;
 use std::io::{self, Write as _};
 use std::path::Path;
 
@@ -18,10 +17,8 @@ use crate::batch::{self, End, Sink};
 use crate::exit_code::ExitCode;
 use crate::output::{self, complain};
 use crate::progress::Counter;
-use crate::{files, input, report};
+use crate::{claims, files, input, report};
 
-/// File systems allow 255 bytes.
-const NAME_BYTES_MAX: usize = 200;
 const TEXT: CheckFormat = CheckFormat::Report(ReportFormat::Text);
 
 pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode> {
@@ -246,22 +243,12 @@ fn keep(
     forced: bool,
 ) -> io::Result<()> {
     std::fs::create_dir_all(directory).map_err(|error| files::explained(directory, &error))?;
-    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
     for (requirement, scenario) in kept {
         let words: Vec<&str> = requirement
             .split(|c: char| !c.is_alphanumeric())
             .filter(|word| !word.is_empty())
             .collect();
-        let mut name = words.join("-");
-        name.truncate(name.floor_char_boundary(NAME_BYTES_MAX));
-        // Some file systems ignore case.
-        let count = counts.entry(name.to_lowercase()).or_default();
-        *count += 1;
-        let path = directory.join(if *count == 1 {
-            format!("{name}.yaml")
-        } else {
-            format!("{name}.{count}.yaml")
-        });
+        let path = claims::output_named(directory, &words.join("-"), "yaml");
         files::write_scenario(&path, &scenario.to_yaml(), forced)?;
         complain!("written: {}", path.display());
     }

@@ -17,6 +17,7 @@ use swarmlab_core::{escape, shell};
 
 use crate::args::{Color, Shell};
 use crate::exit_code::ExitCode;
+use crate::loader::Refusal;
 use crate::{files, input, output};
 
 pub(crate) fn run(arguments: &Shell, color: Color) -> io::Result<ExitCode> {
@@ -102,7 +103,11 @@ pub(super) fn enter(
     may_overwrite: impl FnOnce(&str) -> io::Result<bool>,
 ) -> io::Result<Next> {
     let mut out = output::stdout(Color::Auto);
-    bring_files(console, line);
+    if let Err(why) = bring_files(console, line) {
+        writeln!(out, "{}", why.for_program())?;
+        out.flush()?;
+        return Ok(Next::Failed);
+    }
     let mut answer = console.type_line(line);
     // What the line has printed before it asks for a file or ends the session.
     output::write_shown(&mut out, &std::mem::take(&mut answer.text))?;
@@ -125,7 +130,11 @@ pub(super) fn enter(
             }
         }
         Some(CallerRequest::Load { path }) => match files::read(Path::new(&path)) {
-            Ok(text) => answer = console.load(&text, &path),
+            Ok(text) => {
+                answer = console.load_with(&text, &path, &mut |scenario| {
+                    input::bring_files(scenario, Path::new(&path)).map_err(|why| why.to_string())
+                });
+            }
             Err(error) => (answer.text, answer.exit_code) = (format!("{error}\n"), 1),
         },
     }
@@ -139,14 +148,21 @@ pub(super) fn enter(
 }
 
 /// Gives the console the local files that a line reads, as if they had been copied to the nodes.
-fn bring_files(console: &mut Console, line: &str) {
-    let mut asked = BTreeSet::new();
+fn bring_files(console: &mut Console, line: &str) -> Result<(), Refusal> {
+    let (mut asked, mut loader) = (BTreeSet::new(), input::loader());
     // A stack file can name further files, so look again after each one.
     while let Some(name) = input::first_new(console.files_of(line), &mut asked) {
-        if let Ok(text) = std::fs::read(&name) {
-            console.bring(line, &name, &shell::file_text(&text));
+        let text = if console.is_typed(line, &name) {
+            loader.trust(Path::new(&name));
+            loader.read_typed(&name)?
+        } else {
+            loader.read(&name)?
+        };
+        if let Some(text) = text {
+            console.bring(line, &name, &text);
         }
     }
+    Ok(())
 }
 
 /// Runs the lines of a file or a pipe, and echoes them, so that the output is a complete

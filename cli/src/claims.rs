@@ -1,0 +1,135 @@
+//! The files that a command reads and writes, so that no output replaces an input or another output.
+//!
+//! Outputs are claimed before anything is read. A clash then ends the command before it has written a file.
+
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use same_file::Handle;
+
+use crate::files::target;
+
+/// The files of the running command.
+struct Claims {
+    inputs: Vec<PathBuf>,
+    outputs: Vec<PathBuf>,
+}
+
+/// `None` unless a command runs: the Python package reads files without one.
+static CLAIMS: Mutex<Option<Claims>> = Mutex::new(None);
+
+fn claims() -> MutexGuard<'static, Option<Claims>> {
+    CLAIMS.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Runs a command that writes these files.
+pub(crate) fn within<T>(
+    outputs: &[PathBuf],
+    command: impl FnOnce() -> io::Result<T>,
+) -> io::Result<T> {
+    *claims() = Some(Claims {
+        inputs: Vec::new(),
+        outputs: Vec::new(),
+    });
+    let result = outputs.iter().try_for_each(|path| output(path));
+    let result = result.and_then(|()| command());
+    *claims() = None;
+    result
+}
+
+/// Notes a file that is read, or standard input for `-`.
+pub(crate) fn input(path: &Path) -> io::Result<()> {
+    let mut claims = claims();
+    let Some(Claims { inputs, outputs }) = claims.as_mut() else {
+        return Ok(());
+    };
+    if let Some(output) = outputs.iter().find(|output| is_read_from(path, output)) {
+        return Err(clash(output, "reads"));
+    }
+    if !inputs.iter().any(|known| known == path) {
+        inputs.push(path.to_owned());
+    }
+    Ok(())
+}
+
+/// Claims a file that is to be written.
+pub(crate) fn output(path: &Path) -> io::Result<()> {
+    let mut claims = claims();
+    // A device or a pipe loses nothing when it is written twice.
+    let is_device = is_stream(path) || path.exists() && !path.is_file();
+    let Some(Claims { inputs, outputs }) = claims.as_mut().filter(|_| !is_device) else {
+        return Ok(());
+    };
+    if inputs.iter().any(|input| is_read_from(input, path)) {
+        return Err(clash(path, "reads"));
+    }
+    if outputs.iter().any(|other| is_same(other, path)) {
+        return Err(clash(path, "already writes"));
+    }
+    if is_open_as(Handle::stdout(), path) {
+        return Err(io::Error::other(format!(
+            "{}: the command writes this file itself: do not redirect the output to it",
+            path.display()
+        )));
+    }
+    outputs.push(path.to_owned());
+    Ok(())
+}
+
+/// Claims `STEM.EXTENSION` in a folder, or `STEM.2.EXTENSION` and so on if that is taken.
+pub(crate) fn output_named(folder: &Path, stem: &str, extension: &str) -> PathBuf {
+    /// File systems allow 255 bytes.
+    const STEM_BYTES_MAX: usize = 200;
+    let stem = &stem[..stem.floor_char_boundary(STEM_BYTES_MAX)];
+    let mut path = folder.join(format!("{stem}.{extension}"));
+    let mut number = 1_u64;
+    // The folder may be copied to a file system that ignores case.
+    let is_alike = |path: &Path| {
+        let lower = |path: &Path| path.to_string_lossy().to_lowercase();
+        let claims = claims();
+        let mut outputs = claims.iter().flat_map(|claims| &claims.outputs);
+        outputs.any(|other| lower(other) == lower(path))
+    };
+    while is_alike(&path) || output(&path).is_err() {
+        number += 1;
+        path = folder.join(format!("{stem}.{number}.{extension}"));
+    }
+    path
+}
+
+/// Whether a path stands for an open stream, as `/dev/stdout` does.
+pub(crate) fn is_stream(path: &Path) -> bool {
+    let folders = [Path::new("/dev"), Path::new("/dev/fd")];
+    path.parent().is_some_and(|it| folders.contains(&it)) || path.starts_with("/proc")
+}
+
+fn clash(path: &Path, what: &str) -> io::Error {
+    io::Error::other(format!(
+        "{}: this command {what} the file, so an output cannot replace it; choose another name",
+        path.display()
+    ))
+}
+
+fn is_read_from(input: &Path, file: &Path) -> bool {
+    if input == Path::new("-") {
+        is_open_as(Handle::stdin(), file)
+    } else {
+        input.is_file() && is_same(input, file)
+    }
+}
+
+fn is_open_as(stream: io::Result<Handle>, path: &Path) -> bool {
+    stream.is_ok_and(|it| path.is_file() && Handle::from_path(path).is_ok_and(|file| file == it))
+}
+
+/// Whether two paths lead to one file, which need not exist.
+fn is_same(a: &Path, b: &Path) -> bool {
+    let place = |path: &Path| {
+        let path = target(&Path::new(".").join(path));
+        let folder = path.parent().and_then(|folder| folder.canonicalize().ok());
+        let whole = folder.zip(path.file_name()).map(|(it, name)| it.join(name));
+        whole.unwrap_or(path)
+    };
+    same_file::is_same_file(a, b).unwrap_or_else(|_| place(a) == place(b))
+}
