@@ -3,7 +3,7 @@
 import json
 import shlex
 import warnings
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Literal, Self, TypedDict, Unpack
@@ -28,6 +28,7 @@ class Options(TypedDict, total=False):
     until: Duration | None
     files: Mapping[str, str] | None
     directory: StrPath | None
+    allow_read: Sequence[StrPath]
     name: str
 
 
@@ -59,23 +60,28 @@ class Lab:
         until: Duration | None = None,
         files: Mapping[str, str] | None = None,
         directory: StrPath | None = None,
+        allow_read: Sequence[StrPath] = (),
         name: str = "scenario",
     ) -> None:
         """Parse the text of a scenario. Raises `ScenarioError`.
 
         `set`, `seed`, `ties` and `until` override it as the flags of `swarmlab run` do. Commands
-        read their files from `files`, then from `directory`. Errors call the scenario `name`.
+        read their files from `files`, then from `directory`. Outside of the project's folders they
+        read only the files and folders in `allow_read`. Errors call the scenario `name`.
         """
         if not isinstance(text, str) or (": " not in text and text.endswith((".yaml", ".yml"))):
             raise TypeError("Lab takes the text of a scenario; Lab.load reads a file")
         if seed is not None and not 0 <= seed < 2**64:
             raise ValueError(f"seed must be from 0 to 2**64 - 1, found {seed}")
+        if isinstance(allow_read, str):
+            raise TypeError("allow_read takes a list of paths")
         source = Source(
             text=text,
             name=name,
             settings=[(key, written(value)) for key, value in (set or {}).items()],
             files=dict(files or {}),
             directory=None if directory is None else Path(directory).absolute(),
+            allow_read=tuple(Path(path).absolute() for path in allow_read),
             seed=seed,
             ties=ties,
             until=None if until is None else written(until),
@@ -158,7 +164,7 @@ class Lab:
 
     def __getstate__(self) -> Source:
         # Another machine gets the files that the steps read, and never looks at its own disk.
-        return replace(self._source, files=self._core.files(), directory=None)
+        return replace(self._source, files=self._core.files(), directory=None, allow_read=())
 
     def __setstate__(self, source: Source) -> None:
         self._source = source

@@ -24,6 +24,7 @@ class Source:
     seed: int | None
     ties: str | None
     until: str | None
+    allow_read: tuple[Path, ...] = ()
 
 
 def written(value: Value) -> str:

@@ -1,22 +1,23 @@
 //! A scenario with its overrides, and the report of a run.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use pyo3::prelude::*;
 use serde::Deserialize;
+use swarmlab::loader::Loader;
 use swarmlab_core::context::Ties;
 use swarmlab_core::explore::batch::{self, BatchInput};
 use swarmlab_core::lab;
 use swarmlab_core::report::document::{self, Document};
 use swarmlab_core::scenario::{Scenario, Setting};
 use swarmlab_core::simulation::Options;
-use swarmlab_core::terminal;
 use swarmlab_core::time::SimTime;
 
-use crate::error;
 use crate::property::{self, PropertyFields};
 use crate::session::Session;
+use crate::{error, files};
 
 /// The width of reports as text.
 pub(crate) const WIDTH: usize = 100;
@@ -29,6 +30,7 @@ struct Source {
     settings: Vec<(String, String)>,
     files: BTreeMap<String, String>,
     directory: Option<PathBuf>,
+    allow_read: Vec<PathBuf>,
     seed: Option<u64>,
     ties: Option<String>,
     until: Option<String>,
@@ -39,7 +41,7 @@ pub(crate) struct Lab {
     pub(crate) name: String,
     pub(crate) input: BatchInput,
     pub(crate) scenario: Scenario,
-    directory: Option<PathBuf>,
+    loader: Option<Loader>,
     /// Warnings about the scenario; empty if there are none.
     #[pyo3(get)]
     warnings: String,
@@ -49,12 +51,8 @@ pub(crate) struct Lab {
 impl Lab {
     #[new]
     fn new(py: Python<'_>, source: Source) -> PyResult<Self> {
-        let Source {
-            text,
-            name,
-            directory,
-            ..
-        } = source;
+        let Source { text, name, .. } = source;
+        let loader = files::loader(source.directory.as_deref(), &source.allow_read);
         let settings = source
             .settings
             .into_iter()
@@ -71,14 +69,18 @@ impl Lab {
             ..Options::default()
         };
         py.detach(|| {
+            let brought = RefCell::new(Ok(()));
             let bring = |scenario: &mut Scenario| {
                 for (name, content) in source.files.clone() {
                     scenario.files.entry(name).or_insert(content);
                 }
-                terminal::bring_files(scenario, |name| read(directory.as_ref()?, name));
+                if let Some(loader) = &loader {
+                    *brought.borrow_mut() = loader.bring(scenario);
+                }
             };
             let (scenario, warnings) = batch::parse(&text, &settings, bring)
                 .map_err(|errors| error::of_scenario(&errors, &text, &name, &settings))?;
+            brought.into_inner().map_err(|why| files::refused(&why))?;
             Ok(Self {
                 warnings: warnings.render(&text, &name, false),
                 input: BatchInput {
@@ -89,7 +91,7 @@ impl Lab {
                 },
                 name,
                 scenario,
-                directory,
+                loader,
             })
         })
     }
@@ -166,19 +168,12 @@ impl Lab {
 
 impl Lab {
     pub(crate) fn lab(&self) -> lab::Lab {
-        let (files, directory) = (self.input.files.clone(), self.directory.clone());
+        let (given, loader) = (self.input.files.clone(), self.loader.clone());
         lab::Lab::new(&self.input).files(move |name| {
-            files
-                .get(name)
-                .cloned()
-                .or_else(|| read(directory.as_ref()?, name))
+            let given = given.get(name).cloned();
+            given.or_else(|| files::read(loader.as_ref()?, name))
         })
     }
-}
-
-fn read(directory: &Path, name: &str) -> Option<String> {
-    let bytes = std::fs::read(directory.join(name)).ok()?;
-    Some(String::from_utf8_lossy(&bytes).into_owned())
 }
 
 #[pyclass(frozen, module = "docker_swarmlab._native")]

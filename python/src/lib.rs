@@ -8,6 +8,7 @@
 
 mod batch;
 mod error;
+mod files;
 mod lab;
 mod property;
 mod questions;

@@ -8,7 +8,7 @@ use pyo3::prelude::*;
 use serde_json::{Value, json};
 use swarmlab_core::lab::{self, Error, Fault};
 
-use crate::error;
+use crate::{error, files};
 
 #[pyclass(frozen, module = "docker_swarmlab._native")]
 pub(crate) struct Session(Mutex<lab::Session>);
@@ -33,9 +33,11 @@ impl Session {
 #[pymethods]
 impl Session {
     fn docker(&self, py: Python<'_>, line: &str, on: Option<&str>) -> PyResult<(String, String)> {
-        let output = self.with(py, |session| match on {
-            Some(node) => session.docker_at(node, line),
-            None => session.docker(line),
+        let output = files::with_command(line, || {
+            self.with(py, |session| match on {
+                Some(node) => session.docker_at(node, line),
+                None => session.docker(line),
+            })
         })?;
         Ok((output.stdout, output.stderr))
     }
