@@ -3,9 +3,10 @@
 //!
 //! May use: nothing.
 //! Modules, each using only those before it: `time`, `rng`, `collections`, `ids`, `units`, `escape`,
-//! `kernel`, `diagnostic`, `yaml`, `go_template`.
+//! `credentials`, `kernel`, `diagnostic`, `yaml`, `go_template`.
 
 pub(crate) mod collections;
+pub(crate) mod credentials;
 pub(crate) mod diagnostic;
 pub mod escape;
 pub(crate) mod go_template;

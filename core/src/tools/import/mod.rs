@@ -18,7 +18,7 @@ mod task;
 #[cfg(test)]
 mod tests;
 
-pub use summary::ImportSummary;
+pub use summary::{ImportSummary, holds_secrets, shows_credentials};
 
 use crate::base::diagnostic::Diagnostics;
 use crate::run::scenario::Scenario;
@@ -46,8 +46,8 @@ pub fn import(inputs: &[InspectOutput<'_>], redact: bool) -> Imported {
     let found = reader.read();
     let mut scenario = cluster::assemble(&found, &mut reader);
     let diagnostics = reader.finish();
-    if redact && let Some(scenario) = &mut scenario {
-        redact::redact(scenario);
+    if redact {
+        scenario = scenario.as_ref().map(redact::redact);
     }
     if diagnostics.iter().any(Diagnostics::has_errors) {
         scenario = None;

@@ -2,8 +2,9 @@
 
 use std::fmt;
 
+use crate::base::credentials::{TextKind, found_in, is_password, masked};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::{Action, Scenario};
 use crate::state::api::ServiceSpec;
 use crate::state::model::NodeRole;
 
@@ -77,65 +78,33 @@ fn passwords(service: &ServiceSpec) -> impl Iterator<Item = String> {
     secret.map(|(name, _)| format!("{name} of {}", service.name))
 }
 
-/// Whether a variable looks as if it held a password: by its name, or as a URL with one.
-fn is_password(name: &str, value: &str) -> bool {
-    const WORDS: [&str; 8] = [
-        "PASSWORD",
-        "PASSWD",
-        "PASSPHRASE",
-        "SECRET",
-        "TOKEN",
-        "CREDENTIAL",
-        "APIKEY",
-        "PRIVATEKEY",
+/// Whether the file of a scenario may hold secrets or the values of environment variables, so that only its
+/// owner should read it.
+pub fn holds_secrets(scenario: &Scenario) -> bool {
+    const SIGNS: [&str; 6] = [
+        "secret",
+        "environment",
+        "env_file",
+        "--env",
+        " -e",
+        "export ",
     ];
-    let name = name.to_ascii_uppercase();
-    let letters: String = name.chars().filter(char::is_ascii_alphanumeric).collect();
-    // `DB_PASSWORD_FILE=/run/secrets/db` names a file.
-    let is_plain = value.is_empty()
-        || value.starts_with('/')
-        || value.contains("{{")
-        || ["true", "false"].contains(&value)
-        || value.bytes().all(|byte| byte.is_ascii_digit()) && value.len() < 4;
-    if !is_plain
-        && (WORDS.iter().any(|word| letters.contains(word))
-            || ["_PASS", "_PWD", "_KEY"]
-                .iter()
-                .any(|end| name.ends_with(end)))
-    {
-        return true;
-    }
-    let authority = value
-        .split_once("://")
-        .map(|(_, rest)| rest.split('/').next());
-    let user = authority.flatten().and_then(|it| it.rsplit_once('@'));
-    user.and_then(|(user, _)| user.split_once(':'))
-        .is_some_and(|(_, password)| !password.is_empty())
+    let existing = &scenario.existing;
+    let mut specs = existing.services.iter().map(|it| &it.what.task_template);
+    let mut objects = existing.configs.iter().chain(&existing.secrets);
+    let lines = scenario.steps.iter().filter_map(|step| match &step.action {
+        Action::Run { line, .. } => Some(line),
+        _ => None,
+    });
+    let mut texts = lines.chain(scenario.files.values());
+    !scenario.environment.is_empty()
+        || specs.any(|spec| !spec.container_spec.env.is_empty())
+        || objects.any(|object| !object.what.data.is_empty())
+        || texts.any(|text| SIGNS.iter().any(|sign| text.contains(sign)))
+        || !found_in(&[scenario.to_yaml()]).is_empty()
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn passwords_are_recognized_by_name_or_url() {
-        let variables = [
-            ("POSTGRES_PASSWORD=hunter2", true),
-            ("apiKey=abc", true),
-            ("AWS_SECRET_ACCESS_KEY=abc", true),
-            ("DB_PASS=x", true),
-            ("DATABASE_URL=postgres://app:hunter2@db/app", true),
-            ("POSTGRES_PASSWORD_FILE=/run/secrets/db", false),
-            ("POSTGRES_PASSWORD=", false),
-            ("DATABASE_URL=postgres://app@db/app", false),
-            ("USE_TOKENS=true", false),
-            ("PWD=home", false),
-            ("MONKEY=banana", false),
-            ("TITLE=a:b@c", false),
-        ];
-        for (variable, expected) in variables {
-            let (name, value) = variable.split_once('=').expect("a value");
-            assert_eq!(is_password(name, value), expected, "{variable}");
-        }
-    }
+/// Whether a text, such as a report, has something that looks like a credential.
+pub fn shows_credentials(text: &str) -> bool {
+    masked(text, TextKind::Prose) != text
 }

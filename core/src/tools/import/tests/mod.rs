@@ -261,7 +261,7 @@ fn a_cluster_without_its_names() {
             platform: linux/aarch64
             availability: drain
             plugins:
-            - Volume/rexray
+            - Volume/driver1
           networks:
           - Name: ingress
             Driver: overlay

@@ -1,0 +1,37 @@
+//! The words that a redacted cluster keeps, because they do not tell whose cluster it is.
+
+/// The socket of the engine, which many services mount.
+pub(super) const SOCKET: &str = "/var/run/docker.sock";
+
+pub(super) const LABEL_KEYS: &str =
+    "arch az cpu database db dc disk env gpu os rack region role ssd storage tier type zone";
+
+/// Options of network and volume drivers.
+pub(super) const OPTIONS: &str = "com.docker.network.driver.mtu device encrypted o type";
+
+pub(super) const RESOURCES: &str = "fpga gpu nvidia-gpu slot ssd";
+
+pub(super) const PLATFORMS: &str = "386 aarch64 amd64 arm arm64 armv6l armv7l i386 i686 linux mips64le ppc64le \
+                                    riscv64 s390x unknown windows x86_64";
+
+pub(super) const ROLES: &str = "manager worker";
+
+/// What constraints and preferences can ask about, apart from labels.
+pub(super) const PROPERTIES: &str =
+    "node.hostname node.id node.ip node.platform.arch node.platform.os node.role";
+
+/// The first words of health checks.
+pub(super) const TESTS: &str = "CMD CMD-SHELL NONE";
+
+/// Signals, without `SIG`.
+pub(super) const SIGNALS: &str = "1 2 3 9 15 HUP INT KILL QUIT RTMIN+3 TERM USR1 USR2 WINCH";
+
+/// The fields of templates in a hostname.
+pub(super) const PLACEHOLDERS: &str =
+    ".Node.Hostname .Node.ID .Service.ID .Service.Name .Task.ID .Task.Name .Task.Slot";
+
+/// Whether one of these lists has a word, in any case.
+pub(super) fn has(list: &str, word: &str) -> bool {
+    list.split_whitespace()
+        .any(|own| own.eq_ignore_ascii_case(word))
+}

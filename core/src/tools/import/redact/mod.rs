@@ -1,0 +1,305 @@
+//! Builds a cluster again without its names, addresses and values. Equal ones get the same replacement, so
+//! that the cluster still behaves as before.
+//!
+//! Each object starts empty and gets the fields that are named here, so any other field is left out. Of texts,
+//! only the names of variables, the tags of images and the words of `known` are kept.
+
+mod known;
+mod service;
+
+use crate::base::collections::{FlatMap, StableSort as _};
+use crate::docker::cli::stack::LABEL_NAMESPACE;
+use crate::docker::compose::LABEL_IMAGE;
+use crate::run::scenario::{
+    Action, Existing, ExistingTask, Located, NodeSetup, Scenario, Step, default_address,
+};
+use crate::run::simulation::BUILT_IN;
+use crate::state::api::{DataSpec, Ipam, IpamRange, Network};
+use crate::state::model::{Cidr, GenericResource, Labels, OVERLAY, Platform, Plugin};
+
+/// A scenario of the import, redacted.
+pub(super) fn redact(scenario: &Scenario) -> Scenario {
+    let (mut words, existing) = (Words::default(), &scenario.existing);
+    for service in &existing.services {
+        let labels = service.what.labels.iter();
+        let stack = labels.filter_map(|labels| labels.get(LABEL_NAMESPACE));
+        words.stacks.extend(stack.cloned());
+    }
+    // Longer names first: `shop_eu_web` may belong to the stack `shop_eu`, not `shop`.
+    words
+        .stacks
+        .order_by_key(|name| std::cmp::Reverse(name.len()));
+    let nodes = scenario.nodes.iter().enumerate();
+    let nodes = nodes.map(|(index, node)| words.node(index, node)).collect();
+    let steps = scenario.steps.iter().filter_map(|step| match &step.action {
+        Action::Crash { node } => Some(Step {
+            action: Action::Crash {
+                node: words.word("node", node),
+            },
+            ..step.clone()
+        }),
+        _ => None,
+    });
+    Scenario {
+        // The import has written the title and the notes of the steps itself.
+        title: scenario.title.clone(),
+        seed: scenario.seed,
+        task_history_limit: scenario.task_history_limit,
+        timing: scenario.timing.clone(),
+        nodes,
+        steps: steps.collect(),
+        existing: Existing {
+            networks: each(&existing.networks, |it| words.network(it)),
+            configs: each(&existing.configs, |it| words.data("config", it)),
+            secrets: each(&existing.secrets, |it| words.data("secret", it)),
+            services: each(&existing.services, |it| words.service(it)),
+            tasks: existing.tasks.as_ref().map(|tasks| {
+                let tasks = tasks.iter().map(|task| ExistingTask {
+                    service: words.scoped("service", &task.service),
+                    slot: task.slot,
+                    node: words.word("node", &task.node),
+                    is_complete: task.is_complete,
+                });
+                tasks.collect()
+            }),
+        },
+        ..Scenario::default()
+    }
+}
+
+fn each<T>(all: &[Located<T>], mut redact: impl FnMut(&T) -> T) -> Vec<Located<T>> {
+    let all = all.iter().map(|one| Located {
+        what: redact(&one.what),
+        span: one.span,
+    });
+    all.collect()
+}
+
+/// Another subnet of the same size, if it is valid.
+fn other_subnet(range: &IpamRange) -> Option<IpamRange> {
+    let subnet = range.subnet.parse::<Cidr>().ok()?;
+    let other = Cidr::new([10, 255, 0, 0].into(), subnet.prefix_bits);
+    Some(IpamRange {
+        subnet: other.subnet().to_string(),
+        ..IpamRange::default()
+    })
+}
+
+/// The replacements so far.
+#[derive(Default)]
+struct Words {
+    /// By kind and original word.
+    known: FlatMap<(&'static str, String), String>,
+    counts: FlatMap<&'static str, u32>,
+    stacks: Vec<String>,
+    addresses: FlatMap<String, String>,
+}
+
+impl Words {
+    fn word(&mut self, kind: &'static str, word: &str) -> String {
+        if word.is_empty() {
+            return String::new();
+        }
+        // Constraints ignore case.
+        let key = match kind {
+            "node" | "value" => (kind, word.to_lowercase()),
+            _ => (kind, word.to_owned()),
+        };
+        if let Some(known) = self.known.get(&key) {
+            return known.clone();
+        }
+        let count = self.counts.entry(kind).or_default();
+        *count += 1;
+        let new = format!("{kind}{count}");
+        self.known.insert(key, new.clone());
+        new
+    }
+
+    fn all(&mut self, kind: &'static str, words: &[String]) -> Vec<String> {
+        words.iter().map(|word| self.word(kind, word)).collect()
+    }
+
+    /// Replaces a word unless it is on a list.
+    fn unless_known(&mut self, kind: &'static str, word: &str, list: &str) -> String {
+        if known::has(list, word) {
+            word.to_owned()
+        } else {
+            self.word(kind, word)
+        }
+    }
+
+    /// Replaces a name that may begin with the name of a stack.
+    fn scoped(&mut self, kind: &'static str, name: &str) -> String {
+        let own = self.stacks.iter().find_map(|stack| {
+            let rest = name.strip_prefix(stack.as_str())?.strip_prefix('_')?;
+            Some((stack.clone(), rest.to_owned()))
+        });
+        match own {
+            Some((stack, rest)) => {
+                format!("{}_{}", self.word("stack", &stack), self.word(kind, &rest))
+            }
+            None => self.word(kind, name),
+        }
+    }
+
+    fn value(&mut self, value: &str) -> String {
+        let is_small = value.len() <= 3 && value.bytes().all(|byte| byte.is_ascii_digit());
+        let is_switch = ["true", "false"]
+            .iter()
+            .any(|word| value.eq_ignore_ascii_case(word));
+        if is_small || is_switch {
+            value.to_owned()
+        } else {
+            self.word("value", value)
+        }
+    }
+
+    fn labels(&mut self, labels: &Labels) -> Labels {
+        let mut redacted = Labels::new();
+        for (key, value) in labels {
+            let value = match key.as_str() {
+                LABEL_NAMESPACE => self.word("stack", value),
+                LABEL_IMAGE => self.image(value),
+                _ => self.value(value),
+            };
+            redacted.insert(self.key(key), value);
+        }
+        redacted
+    }
+
+    /// Replaces the key of a label, unless it is common or docker's own.
+    fn key(&mut self, key: &str) -> String {
+        match key {
+            LABEL_NAMESPACE | LABEL_IMAGE => key.to_owned(),
+            key => self.unless_known("label", key, known::LABEL_KEYS),
+        }
+    }
+
+    /// The well-known options of a driver, with other values. An engine refuses names that it does not know,
+    /// so the rest is left out.
+    fn options(&mut self, options: &Labels) -> Labels {
+        let mut redacted = Labels::new();
+        for (key, value) in options.iter().filter(|it| known::has(known::OPTIONS, it.0)) {
+            redacted.insert(key.clone(), self.value(value));
+        }
+        redacted
+    }
+
+    /// Replaces the name of a driver that is not built in.
+    fn driver(&mut self, name: &str) -> String {
+        if name == "none" || BUILT_IN.iter().any(|(_, names)| names.contains(&name)) {
+            return name.to_owned();
+        }
+        self.word("driver", name.strip_suffix(":latest").unwrap_or(name))
+    }
+
+    /// Replaces the name of an image, and keeps its tag.
+    fn image(&mut self, image: &str) -> String {
+        let whole = image.split('@').next().unwrap_or_default();
+        let at = whole.rfind('/').map_or(0, |slash| slash + 1);
+        let (name, tag) = match whole[at..].find(':') {
+            Some(colon) => whole.split_at(at + colon),
+            None => (whole, ""),
+        };
+        format!("{}{tag}", self.word("image", name))
+    }
+
+    fn path(&mut self, path: &str) -> String {
+        match path {
+            "" | "/" | known::SOCKET => path.to_owned(),
+            path => format!("/{}", self.word("path", path)),
+        }
+    }
+
+    fn address(&mut self, address: &str) -> String {
+        self.addresses
+            .get(address)
+            .cloned()
+            .unwrap_or_else(|| "192.0.2.1".to_owned())
+    }
+
+    fn resource(&mut self, kind: &str) -> String {
+        self.unless_known("resource", kind, known::RESOURCES)
+    }
+
+    /// Replaces an operating system or an architecture, if there is none of that name.
+    fn platform(&mut self, word: &str) -> String {
+        self.unless_known("value", word, known::PLATFORMS)
+    }
+
+    fn node(&mut self, index: usize, node: &NodeSetup) -> NodeSetup {
+        let address = default_address(index);
+        self.addresses.insert(node.address.clone(), address.clone());
+        let name = self.word("node", &node.name);
+        let (labels, engine_labels) = (self.labels(&node.labels), self.labels(&node.engine_labels));
+        let generic = node.generic.iter().map(|resource| match resource {
+            GenericResource::Discrete { kind, value } => GenericResource::Discrete {
+                kind: self.resource(kind),
+                value: *value,
+            },
+            GenericResource::Named { kind, value } => GenericResource::Named {
+                kind: self.resource(kind),
+                value: self.word("unit", value),
+            },
+        });
+        let mut generic: Vec<GenericResource> = generic.collect();
+        generic.order_by(|a, b| a.kind().cmp(b.kind()));
+        let plugins = node.plugins.iter().map(|plugin| Plugin {
+            // The import takes only docker's kinds.
+            kind: plugin.kind.clone(),
+            name: self.driver(&plugin.name),
+        });
+        NodeSetup {
+            plugins: plugins.collect(),
+            name,
+            role: node.role,
+            address,
+            labels,
+            engine_labels,
+            cpu_nano: node.cpu_nano,
+            memory_bytes: node.memory_bytes,
+            generic,
+            platform: Platform {
+                architecture: self.platform(&node.platform.architecture),
+                os: self.platform(&node.platform.os),
+            },
+            availability: node.availability,
+            joined: node.joined,
+            ..NodeSetup::default()
+        }
+    }
+
+    fn network(&mut self, network: &Network) -> Network {
+        // The size of the ingress subnet limits the number of nodes, so it is kept.
+        let ranges = network.ipam.config.iter().filter(|_| network.ingress);
+        Network {
+            name: self.network_name(&network.name),
+            driver: OVERLAY.to_owned(),
+            ipam: Ipam {
+                config: ranges.filter_map(other_subnet).collect(),
+                ..Ipam::default()
+            },
+            ingress: network.ingress,
+            internal: network.internal,
+            attachable: network.attachable,
+            labels: self.labels(&network.labels),
+            options: self.options(&network.options),
+            ..Network::default()
+        }
+    }
+
+    fn network_name(&mut self, name: &str) -> String {
+        match name {
+            "bridge" | "host" | "ingress" | "none" => name.to_owned(),
+            name => self.scoped("network", name),
+        }
+    }
+
+    fn data(&mut self, kind: &'static str, object: &DataSpec) -> DataSpec {
+        DataSpec {
+            name: self.scoped(kind, &object.name),
+            labels: object.labels.as_ref().map(|labels| self.labels(labels)),
+            ..DataSpec::default()
+        }
+    }
+}

@@ -1,0 +1,256 @@
+//! Redacts a service. Settings that change nothing in a simulation are left out: capabilities, privileges,
+//! sysctls, ulimits, and the options of logs, DNS, bind mounts and tmpfs.
+
+use super::{Words, known};
+use crate::state::api::{
+    Amounts, BindOptions, ConfigReference, ContainerSpec, Discrete, Dns, Driver, EndpointSpec,
+    Generic, Healthcheck, Mount, Networking, Placement, PlatformSpec, Port, Preference, Reference,
+    Resources, SecretReference, ServiceSpec, Spread, TaskSpec, VolumeOptions,
+};
+use crate::state::constraint::{Constraint, ENGINE_LABEL_PREFIX, NODE_LABEL_PREFIX, Operator};
+use crate::state::model::MountType;
+
+fn map<T>(all: &[T], redact: impl FnMut(&T) -> T) -> Vec<T> {
+    all.iter().map(redact).collect()
+}
+
+impl Words {
+    pub(super) fn service(&mut self, service: &ServiceSpec) -> ServiceSpec {
+        let port = |port: &Port| Port {
+            protocol: port.protocol,
+            target_port: port.target_port,
+            published_port: port.published_port,
+            publish_mode: port.publish_mode,
+            ..Port::default()
+        };
+        ServiceSpec {
+            name: self.scoped("service", &service.name),
+            labels: service.labels.as_ref().map(|labels| self.labels(labels)),
+            task_template: self.task(&service.task_template),
+            // These three have only numbers and docker's own words.
+            mode: service.mode.clone(),
+            update_config: service.update_config.clone(),
+            rollback_config: service.rollback_config.clone(),
+            endpoint_spec: service.endpoint_spec.as_ref().map(|it| EndpointSpec {
+                mode: it.mode,
+                ports: map(&it.ports, port),
+            }),
+            networks: map(&service.networks, |it| self.attachment(it)),
+        }
+    }
+
+    fn task(&mut self, task: &TaskSpec) -> TaskSpec {
+        TaskSpec {
+            networks: map(&task.networks, |it| self.attachment(it)),
+            placement: task.placement.as_ref().map(|it| self.placement(it)),
+            log_driver: task.log_driver.as_ref().map(|it| Driver {
+                name: self.driver(&it.name),
+                ..Driver::default()
+            }),
+            container_spec: self.container(&task.container_spec),
+            resources: task.resources.as_ref().map(|it| Resources {
+                limits: it.limits.as_ref().map(|it| self.amounts(it)),
+                reservations: it.reservations.as_ref().map(|it| self.amounts(it)),
+            }),
+            restart_policy: task.restart_policy.clone(),
+            force_update: task.force_update,
+            ..TaskSpec::default()
+        }
+    }
+
+    fn attachment(&mut self, network: &Networking) -> Networking {
+        Networking {
+            target: self.network_name(&network.target),
+            aliases: self.all("service", &network.aliases),
+            driver_opts: self.options(&network.driver_opts),
+        }
+    }
+
+    fn amounts(&mut self, amounts: &Amounts) -> Amounts {
+        Amounts {
+            nano_cpus: amounts.nano_cpus,
+            memory_bytes: amounts.memory_bytes,
+            pids: amounts.pids,
+            generic_resources: map(&amounts.generic_resources, |it| Generic {
+                discrete: Discrete {
+                    kind: self.resource(&it.discrete.kind),
+                    value: it.discrete.value,
+                },
+            }),
+        }
+    }
+
+    fn placement(&mut self, placement: &Placement) -> Placement {
+        Placement {
+            constraints: map(&placement.constraints, |it| self.constraint(it)),
+            preferences: map(&placement.preferences, |it| Preference {
+                spread: Spread {
+                    spread_descriptor: self.property(&it.spread.spread_descriptor),
+                },
+            }),
+            max_replicas: placement.max_replicas,
+            platforms: map(&placement.platforms, |it| PlatformSpec {
+                architecture: self.platform(&it.architecture),
+                os: self.platform(&it.os),
+            }),
+        }
+    }
+
+    /// Replaces the label key in `node.labels.zone`, or a property that nodes do not have.
+    fn property(&mut self, name: &str) -> String {
+        for prefix in [NODE_LABEL_PREFIX, ENGINE_LABEL_PREFIX] {
+            if let Some((start, key)) = name.split_at_checked(prefix.len())
+                && start.eq_ignore_ascii_case(prefix)
+            {
+                return format!("{prefix}{}", self.key(key));
+            }
+        }
+        self.unless_known("property", name, known::PROPERTIES)
+    }
+
+    fn constraint(&mut self, expression: &str) -> String {
+        let Ok(constraint) = Constraint::parse(expression) else {
+            return self.word("constraint", expression);
+        };
+        let (key, value) = (constraint.key(), constraint.value());
+        let value = match key.to_ascii_lowercase().as_str() {
+            "node.hostname" | "node.id" => self.word("node", value),
+            "node.ip" => self.address(value),
+            "node.role" => self.unless_known("value", value, known::ROLES),
+            "node.platform.arch" | "node.platform.os" => self.platform(value),
+            _ => self.value(value),
+        };
+        let operator = match constraint.operator() {
+            Operator::Equal => "==",
+            Operator::NotEqual => "!=",
+        };
+        format!("{} {operator} {value}", self.property(key))
+    }
+
+    fn container(&mut self, container: &ContainerSpec) -> ContainerSpec {
+        let signal = &container.stop_signal;
+        let is_known = known::has(known::SIGNALS, signal.strip_prefix("SIG").unwrap_or(signal));
+        ContainerSpec {
+            image: self.image(&container.image),
+            labels: self.labels(&container.labels),
+            command: self.all("word", &container.command),
+            args: self.all("word", &container.args),
+            hostname: self.hostname(&container.hostname),
+            env: map(&container.env, |variable| match variable.split_once('=') {
+                Some((name, value)) => format!("{name}={}", self.word("value", value)),
+                None => variable.clone(),
+            }),
+            dir: self.path(&container.dir),
+            user: self.word("user", &container.user),
+            groups: self.all("group", &container.groups),
+            healthcheck: container
+                .healthcheck
+                .as_ref()
+                .map(|it| self.health_check(it)),
+            mounts: map(&container.mounts, |it| self.mount(it)),
+            hosts: map(&container.hosts, |line| {
+                let (address, name) = line.split_once(' ').unwrap_or((line, ""));
+                format!("{} {}", self.address(address), self.word("host", name))
+            }),
+            dns_config: container.dns_config.as_ref().map(|dns| Dns {
+                nameservers: map(&dns.nameservers, |it| self.address(it)),
+                search: self.all("domain", &dns.search),
+                ..Dns::default()
+            }),
+            secrets: map(&container.secrets, |it| SecretReference {
+                secret_name: self.scoped("secret", &it.secret_name),
+                file: self.file(&it.file),
+                ..SecretReference::default()
+            }),
+            configs: map(&container.configs, |it| ConfigReference {
+                config_name: self.scoped("config", &it.config_name),
+                file: self.file(&it.file),
+                ..ConfigReference::default()
+            }),
+            stop_signal: if is_known {
+                signal.clone()
+            } else {
+                String::new()
+            },
+            init: container.init,
+            tty: container.tty,
+            open_stdin: container.open_stdin,
+            read_only: container.read_only,
+            stop_grace_period: container.stop_grace_period,
+            oom_score_adj: container.oom_score_adj,
+            ..ContainerSpec::default()
+        }
+    }
+
+    /// Keeps the placeholders of a hostname, which make it differ between tasks.
+    fn hostname(&mut self, hostname: &str) -> String {
+        let (mut kept, mut has_text) = (Vec::new(), false);
+        for part in hostname.split("{{").flat_map(|it| it.split("}}")) {
+            if hostname.contains("{{") && known::has(known::PLACEHOLDERS, part.trim()) {
+                kept.push(format!("{{{{{}}}}}", part.trim()));
+            } else {
+                has_text |= part.contains(char::is_alphanumeric);
+            }
+        }
+        kept.extend(has_text.then(|| self.word("host", hostname)));
+        kept.join("-")
+    }
+
+    fn health_check(&mut self, check: &Healthcheck) -> Healthcheck {
+        // The first word is the kind of command.
+        let kind = check
+            .test
+            .first()
+            .map(|it| self.unless_known("word", it, known::TESTS));
+        let words = self.all("word", check.test.get(1..).unwrap_or_default());
+        Healthcheck {
+            test: kind.into_iter().chain(words).collect(),
+            interval: check.interval,
+            timeout: check.timeout,
+            start_period: check.start_period,
+            start_interval: check.start_interval,
+            retries: check.retries,
+        }
+    }
+
+    fn mount(&mut self, mount: &Mount) -> Mount {
+        let bind = mount
+            .bind_options
+            .as_ref()
+            .filter(|it| it.create_mountpoint);
+        Mount {
+            kind: mount.kind,
+            source: if mount.kind == MountType::Bind {
+                self.path(&mount.source)
+            } else {
+                self.scoped("volume", &mount.source)
+            },
+            target: self.path(&mount.target),
+            read_only: mount.read_only,
+            bind_options: bind.map(|_| BindOptions {
+                create_mountpoint: true,
+                ..BindOptions::default()
+            }),
+            volume_options: mount.volume_options.as_ref().map(|it| VolumeOptions {
+                no_copy: it.no_copy,
+                labels: self.labels(&it.labels),
+                subpath: self.word("path", &it.subpath),
+                driver_config: it.driver_config.as_ref().map(|driver| Driver {
+                    name: self.driver(&driver.name),
+                    options: self.options(&driver.options),
+                }),
+            }),
+            ..Mount::default()
+        }
+    }
+
+    fn file(&mut self, file: &Reference) -> Reference {
+        let id = |text: &str| text.parse::<u16>().unwrap_or(0).to_string();
+        Reference {
+            name: self.path(&file.name),
+            uid: id(&file.uid),
+            gid: id(&file.gid),
+            mode: file.mode,
+        }
+    }
+}
