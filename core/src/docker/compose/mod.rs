@@ -8,7 +8,7 @@
 //! (`value`) until specs are made. Variables are replaced
 //! (`interpolate`, `template`), the tree is validated (`schema`) and brought into its normal form (`normal`,
 //! `volume`), and files are merged (`merge`). The table of keys (`tables`) drives these steps. `advice` has
-//! hints where docker only refuses.
+//! hints where docker only refuses, and `variables` tells which variables are used.
 
 mod advice;
 mod convert;
@@ -27,6 +27,7 @@ mod tests;
 mod timestamp;
 mod types;
 mod value;
+mod variables;
 mod volume;
 mod yaml;
 
@@ -38,4 +39,5 @@ pub use error::StackError;
 pub use load::{Purpose, check_images, further_files, load};
 pub(crate) use load::{env_file, referred_files};
 pub use types::{ServiceConfig, StackConfig};
+pub(crate) use variables::{VariableUse, variable_uses};
 pub use yaml::to_yaml;

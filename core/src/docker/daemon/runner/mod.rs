@@ -4,12 +4,14 @@
 //! uses it for the command of a task or a standalone container, `monitor` for health checks. Both sleep
 //! without events while nothing that they have read changes (`wake`).
 
+mod credentials;
 mod monitor;
 mod script;
 mod site;
 mod unknown;
 mod wake;
 
+pub(crate) use credentials::{credentials_of, without_credentials};
 pub(super) use monitor::HealthMonitor;
 pub(super) use script::ContainerScript;
 pub(crate) use site::ContainerSite;

@@ -1,5 +1,6 @@
 //! The container in which a process runs: that of a task, or a standalone one.
 
+use super::{credentials_of, without_credentials};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::node::agent::{Container, ContainerOf};
@@ -60,6 +61,7 @@ impl ContainerSite {
                 .standalone
                 .map_or(of.service_name, |it| &it.name)
                 .to_owned();
+            let detail = &without_credentials(detail, &credentials_of(of.spec));
             swarm
                 .kernel
                 .gaps

@@ -1,0 +1,51 @@
+//! The environment variables that a saved rehearsal needs. It must not hold any other.
+
+use super::Deployment;
+use crate::base::collections::BTreeSet;
+use crate::docker::compose::{referred_files, variable_uses};
+use crate::run::scenario::{Action, Scenario};
+use crate::run::simulation::follow_lines;
+
+/// The variables that a deployment uses, and the steps of its cluster.
+pub(super) fn used(cluster: &Scenario, question: &Deployment) -> BTreeSet<String> {
+    let mut uses = variable_uses(&cluster.client(), &question.files).unwrap_or_default();
+    let followed = follow_lines(cluster);
+    let (client, mut others) = (&followed.client, followed.paths.clone());
+    for path in followed.paths.iter().map(std::slice::from_ref) {
+        if let Some(more) = variable_uses(client, path) {
+            uses.extend(more);
+            let referred = referred_files(client, path);
+            others.retain(|other| *other != path[0] && !referred.contains_key(other));
+        }
+    }
+    // What else the steps read may be a script.
+    let scripts = others.iter().filter_map(|path| client.files().read(path));
+    let lines = cluster.steps.iter().filter_map(|step| match &step.action {
+        Action::Run { line, .. } => Some(line.as_str()),
+        _ => None,
+    });
+    let mut names = BTreeSet::new();
+    for script in scripts.map(|text| &**text).chain(lines) {
+        names.extend(in_script(script).map(str::to_owned));
+    }
+    names.extend(uses.into_iter().map(|it| it.name));
+    names
+}
+
+/// The names in `$NAME`, `${NAME}` and `--env NAME`, and those that are a line of their own, as in an env file.
+fn in_script(script: &str) -> impl Iterator<Item = &str> {
+    let is_of_name = |letter: char| letter.is_ascii_alphanumeric() || letter == '_';
+    let lines = script.lines().map(str::trim);
+    lines
+        .filter(|line| !line.starts_with('#'))
+        .flat_map(move |line| {
+            let expanded = line.split('$').skip(1).filter_map(move |rest| {
+                rest.trim_start_matches('{')
+                    .split(|it| !is_of_name(it))
+                    .next()
+            });
+            let pairs = line.split_whitespace().zip(line.split_whitespace().skip(1));
+            let passed = pairs.filter(|(option, _)| ["-e", "--env", "--env-add"].contains(option));
+            expanded.chain(passed.map(|(_, name)| name)).chain([line])
+        })
+}
