@@ -208,6 +208,18 @@ impl Verdict {
         self.passes = false;
     }
 
+    /// Changes all texts that may quote the user's files.
+    pub(crate) fn edit_texts(&mut self, edit: &dyn Fn(&mut String)) {
+        let subjects = self.assumed.iter_mut().map(|it| &mut it.subjects);
+        let lists = [
+            &mut self.failed,
+            &mut self.not_simulated,
+            &mut self.cut_short,
+            &mut self.setup,
+        ];
+        lists.into_iter().chain(subjects).flatten().for_each(edit);
+    }
+
     /// Adds an assumption about some subjects, if there are any.
     pub(crate) fn assume(
         &mut self,

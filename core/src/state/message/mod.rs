@@ -64,6 +64,19 @@ impl Message {
         self.wording.names.iter().copied().zip(&self.args)
     }
 
+    /// Changes all texts among its arguments.
+    pub(crate) fn edit_texts(&mut self, edit: &dyn Fn(&mut String)) {
+        for argument in &mut self.args {
+            match argument {
+                Argument::Text(text) | Argument::CommandLine(text) => edit(text),
+                Argument::Names(names) | Argument::AnyOf(names) => names.iter_mut().for_each(edit),
+                Argument::Message(message) => message.edit_texts(edit),
+                Argument::Messages(all) => all.iter_mut().for_each(|it| it.edit_texts(edit)),
+                Argument::Word(_) | Argument::Count(_) | Argument::Duration(_) => {}
+            }
+        }
+    }
+
     /// The argument with this name.
     pub fn arg(&self, name: &str) -> Option<&Argument> {
         self.args()

@@ -177,9 +177,6 @@ fn compare(before: &Store, context: &Context, old: &Service, new: &Service) -> O
     });
     let replaced_tasks = replaced.count() as u64;
     for field in &mut fields {
-        if field.path.ends_with("ContainerSpec.Env") {
-            hide_values(field);
-        }
         field.replaces_tasks = replaced_tasks > 0 && replaces_tasks(&field.path);
     }
     let action = if fields.is_empty() {
@@ -210,31 +207,6 @@ fn name_networks(spec: &mut Value, context: &Context) {
             *target = Value::from(network.name());
         }
     }
-}
-
-/// Replaces the values of environment variables, which may be passwords: plans are passed on.
-fn hide_values(field: &mut Field) {
-    let lines = |value: &Option<Value>| -> Vec<String> {
-        let list = value.iter().filter_map(Value::as_array).flatten();
-        list.filter_map(Value::as_str).map(str::to_owned).collect()
-    };
-    let name = |line: &str| line.split('=').next().unwrap_or_default().to_owned();
-    let (before, after) = (lines(&field.before), lines(&field.after));
-    let hidden = |own: &[String], others: &[String], changed: &str| {
-        let shown = own.iter().map(|line| {
-            let is_changed = !others.contains(line);
-            let was_there = others.iter().any(|other| name(other) == name(line));
-            let note = if is_changed && was_there { changed } else { "" };
-            Value::from(format!("{}{note}", name(line)))
-        });
-        Value::Array(shown.collect())
-    };
-    let (old, new) = (
-        hidden(&before, &after, " (old value)"),
-        hidden(&after, &before, " (new value)"),
-    );
-    field.before = field.before.as_ref().map(|_| old);
-    field.after = field.after.as_ref().map(|_| new);
 }
 
 /// Whether tasks are created from a field. A changed placement alone replaces only the tasks whose node

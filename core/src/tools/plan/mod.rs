@@ -13,10 +13,12 @@ mod document;
 mod external;
 mod failures;
 mod losses;
+mod mask;
 mod networks;
 mod rehearsal;
 mod risks;
 mod values;
+mod variables;
 
 use serde::Serialize;
 
@@ -26,6 +28,7 @@ pub use changes::{ChangeKind, Field, ObjectChange};
 pub use document::{document, render};
 pub use external::assume_external;
 pub use losses::Loss;
+pub use mask::plan;
 pub use rehearsal::rehearsal;
 pub(crate) use risks::possible_nodes;
 pub use risks::{Risk, RiskKind};
@@ -308,8 +311,12 @@ pub fn json_schema() -> serde_json::Value {
     crate::run::report::schema::of::<DeploymentPlan>("swarmlab plan")
 }
 
-/// Plans a deployment from the present state of a simulation.
-pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Deployment) -> DeploymentPlan {
+/// Like [`plan`], with passwords and the values of variables.
+pub fn plan_with_values(
+    simulation: &Simulation,
+    scenario: &Scenario,
+    question: &Deployment,
+) -> DeploymentPlan {
     let stack = &question.stack;
     let mut fork = simulation.fork();
     let begun_at = fork.moment().time;

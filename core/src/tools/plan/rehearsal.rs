@@ -9,14 +9,14 @@ use crate::run::scenario::{Action, Scenario, Step};
 const ASIDE: &str = "new/";
 
 /// The scenario of the cluster, with the deployment as a step after it has settled. Files in `directory`
-/// get paths relative to it. Only variables that the scenario mentions are kept.
+/// get paths relative to it. Only variables that the scenario uses are kept.
 pub fn rehearsal(
     cluster: &Scenario,
     question: &Deployment,
     rested_at: SimTime,
     directory: &str,
 ) -> Scenario {
-    let mut scenario = cluster.clone();
+    let (mut scenario, used) = (cluster.clone(), super::variables::used(cluster, question));
     let inside = |name: &str| {
         let name = name.strip_prefix(directory)?.strip_prefix('/')?;
         Some(name.to_owned())
@@ -47,16 +47,6 @@ pub fn rehearsal(
         line: question.line(cluster),
     };
     scenario.steps.push(Step::new(at, action));
-    let variables = std::mem::take(&mut scenario.environment);
-    let text = scenario.to_yaml();
-    let is_of_name = |letter: char| letter.is_ascii_alphanumeric() || letter == '_';
-    let is_named = |name: &str| {
-        text.split(|letter| !is_of_name(letter))
-            .any(|word| word == name)
-    };
-    scenario.environment = variables
-        .into_iter()
-        .filter(|(name, _)| is_named(name))
-        .collect_tree();
+    scenario.environment.retain(|name, _| used.contains(name));
     scenario
 }
