@@ -3,9 +3,13 @@
 //! Text comes in the encodings in which people and programs save it. A file that is written appears
 //! as a whole or not at all.
 
+use std::fs::Permissions;
 use std::io::{self, BufRead, ErrorKind, Read as _, Write as _};
+#[cfg(unix)]
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
+use swarmlab_core::import::{holds_secrets, shows_credentials};
 use swarmlab_core::scenario::Scenario;
 
 use crate::claims;
@@ -123,14 +127,49 @@ fn text_of(bytes: Vec<u8>) -> io::Result<String> {
     })
 }
 
+/// Who may read a file that is written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Readers {
+    /// Those of the file that it replaces, or whom the umask allows.
+    Usual,
+    /// Only its owner.
+    Owner,
+}
+
+impl Readers {
+    /// For the file of a scenario.
+    pub(crate) fn of(scenario: &Scenario) -> Self {
+        Self::only_owner_if(holds_secrets(scenario))
+    }
+
+    pub(crate) fn only_owner_if(is_private: bool) -> Self {
+        if is_private { Self::Owner } else { Self::Usual }
+    }
+
+    /// The permissions without those of other readers. Windows takes them from the folder.
+    fn restrict(self, permissions: Permissions) -> Permissions {
+        #[cfg(unix)]
+        if self == Self::Owner {
+            return Permissions::from_mode(permissions.mode() & 0o600);
+        }
+        permissions
+    }
+}
+
 /// Writes a scenario. Refuses to replace a file that is not one, unless that is `forced`.
-pub(crate) fn write_scenario(path: &Path, scenario: &str, forced: bool) -> io::Result<()> {
+pub(crate) fn write_scenario(path: &Path, scenario: &Scenario, forced: bool) -> io::Result<()> {
+    check_replaceable(path, forced)?;
+    write_for(Readers::of(scenario), path, &scenario.to_yaml())
+}
+
+/// Refuses a path that holds something other than a scenario, unless that is `forced`.
+pub(crate) fn check_replaceable(path: &Path, forced: bool) -> io::Result<()> {
     if !forced && holds_other(path) {
         let why = "the file is there already and is not a scenario; --force replaces it";
         let error = io::Error::new(ErrorKind::AlreadyExists, why);
         return Err(explained(path, &error));
     }
-    write(path, scenario)
+    Ok(())
 }
 
 /// Whether a path holds a file with something other than a scenario.
@@ -145,12 +184,18 @@ fn holds_other(path: &Path) -> bool {
     }
 }
 
-/// Writes a file. An existing file keeps its content if the write fails.
+/// Writes a file, for its owner alone if it shows a credential. An existing file keeps its content if the write
+/// fails.
 pub(crate) fn write(path: &Path, text: &str) -> io::Result<()> {
-    replace(path, text).map_err(|error| explained(path, &error))
+    write_for(Readers::only_owner_if(shows_credentials(text)), path, text)
 }
 
-fn replace(path: &Path, text: &str) -> io::Result<()> {
+/// The same for certain readers.
+pub(crate) fn write_for(readers: Readers, path: &Path, text: &str) -> io::Result<()> {
+    replace(path, text, readers).map_err(|error| explained(path, &error))
+}
+
+fn replace(path: &Path, text: &str, readers: Readers) -> io::Result<()> {
     let present = std::fs::metadata(path).ok();
     // Devices such as /dev/stdout, and pipes, are written to directly.
     if present.as_ref().is_some_and(|present| !present.is_file()) {
@@ -161,15 +206,22 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
         Some(folder) if folder != Path::new("") => folder,
         _ => Path::new("."),
     };
+    let overwrite = || {
+        let permissions = std::fs::metadata(&path)?.permissions();
+        if readers.restrict(permissions.clone()) != permissions {
+            std::fs::set_permissions(&path, readers.restrict(permissions))?;
+        }
+        std::fs::write(&path, text)
+    };
     let mut builder = tempfile::Builder::new();
     builder.prefix(".swarmlab-");
     #[cfg(unix)]
-    builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
+    builder.permissions(readers.restrict(Permissions::from_mode(0o666)));
     let mut new = match builder.tempfile_in(folder) {
         Ok(new) => new,
         // The file may be writable where its folder is not.
         Err(error) if error.kind() == ErrorKind::PermissionDenied && present.is_some() => {
-            return std::fs::write(&path, text);
+            return overwrite();
         }
         Err(error) => return Err(error),
     };
@@ -178,13 +230,14 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
         if present.permissions().readonly() {
             return Err(ErrorKind::PermissionDenied.into());
         }
-        new.as_file().set_permissions(present.permissions())?;
+        new.as_file()
+            .set_permissions(readers.restrict(present.permissions()))?;
     }
     new.as_file().sync_all()?;
     match new.persist(&path) {
         Ok(_) => Ok(()),
         // A file that is mounted on its own, as into a container, cannot be replaced.
-        Err(error) if error.error.kind() == ErrorKind::ResourceBusy => std::fs::write(&path, text),
+        Err(error) if error.error.kind() == ErrorKind::ResourceBusy => overwrite(),
         Err(error) => Err(error.error),
     }
 }

@@ -8,6 +8,7 @@ use serde::Serialize;
 use swarmlab_core::report::document::{self, Document, Rating};
 
 use crate::args::{Color, ReportFile, ReportFormat, Reports};
+use crate::files::Readers;
 use crate::{files, output};
 
 /// The width of text that no terminal shows.
@@ -22,7 +23,24 @@ pub(crate) fn write(
     reports: &Reports,
     color: Color,
 ) -> io::Result<()> {
-    write_files(document, data, &reports.report)?;
+    write_for(Readers::Usual, document, data, reports, color)
+}
+
+/// The same with files for certain readers.
+pub(crate) fn write_for(
+    readers: Readers,
+    document: &Document,
+    data: &impl Serialize,
+    reports: &Reports,
+    color: Color,
+) -> io::Result<()> {
+    for file in &reports.report {
+        let text = rendered(document, data, file.format)?;
+        match readers {
+            Readers::Owner => files::write_for(readers, &file.path, &text)?,
+            Readers::Usual => files::write(&file.path, &text)?,
+        }
+    }
     let mut out = output::stdout(color);
     print(&mut out, document, data, reports.format)?;
     out.flush()

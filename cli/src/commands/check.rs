@@ -249,7 +249,7 @@ fn keep(
             .filter(|word| !word.is_empty())
             .collect();
         let path = claims::output_named(directory, &words.join("-"), "yaml");
-        files::write_scenario(&path, &scenario.to_yaml(), forced)?;
+        files::write_scenario(&path, &scenario, forced)?;
         complain!("written: {}", path.display());
     }
     Ok(())

@@ -12,6 +12,7 @@ use swarmlab_core::simulation::{Options, Simulation};
 use crate::args::{self, Color};
 use crate::docker::{self, Endpoint};
 use crate::exit_code::ExitCode;
+use crate::files::Readers;
 use crate::output::{self, complain};
 use crate::{files, input};
 
@@ -53,7 +54,11 @@ pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode
         }
     }
     match &arguments.output {
-        Some(path) => files::write_scenario(path, &text, arguments.force)?,
+        Some(path) if arguments.redact => {
+            files::check_replaceable(path, arguments.force)?;
+            files::write_for(Readers::Usual, path, &text)?;
+        }
+        Some(path) => files::write_scenario(path, &scenario, arguments.force)?,
         None => output::write_document(&text)?,
     }
     summarize(&ImportSummary::of(&scenario), arguments);

@@ -9,6 +9,7 @@ use swarmlab_core::simulation::{Options, Simulation};
 
 use crate::args::{self, Color};
 use crate::exit_code::ExitCode;
+use crate::files::Readers;
 use crate::output::complain;
 use crate::{files, input, report, stacks};
 
@@ -53,14 +54,25 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
             simulation.run_to_end();
         }
     }
-    let mut plan = plan::plan(&simulation, &scenario, &question);
+    let mut plan = if arguments.show_values {
+        plan::plan_with_values(&simulation, &scenario, &question)
+    } else {
+        plan::plan(&simulation, &scenario, &question)
+    };
     plan.relative_to(&here);
     if let Some(path) = &arguments.save {
         let rested_at = simulation.moment().time;
         let rehearsal = plan::rehearsal(&scenario, &question, rested_at, &here);
-        files::write_scenario(path, &rehearsal.to_yaml(), arguments.force)?;
+        files::write_scenario(path, &rehearsal, arguments.force)?;
     }
-    report::write(&plan::document(&plan), &plan, &arguments.reports, color)?;
+    let readers = Readers::only_owner_if(arguments.show_values);
+    report::write_for(
+        readers,
+        &plan::document(&plan),
+        &plan,
+        &arguments.reports,
+        color,
+    )?;
     Ok(exit_code(&plan, arguments.detailed_exitcode))
 }
 

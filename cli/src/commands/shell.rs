@@ -17,6 +17,7 @@ use swarmlab_core::{escape, shell};
 
 use crate::args::{Color, Shell};
 use crate::exit_code::ExitCode;
+use crate::files::Readers;
 use crate::loader::Refusal;
 use crate::{files, input, output};
 
@@ -123,7 +124,9 @@ pub(super) fn enter(
             if !overwrites && Path::new(&path).exists() && !may_overwrite(&path)? {
                 answer.text = format!("{path} is there already; `save! {path}` overwrites it\n");
                 answer.exit_code = 1;
-            } else if let Err(error) = files::write(Path::new(&path), &text) {
+            } else if let Err(error) =
+                files::write_for(Readers::of(&console.scenario()), Path::new(&path), &text)
+            {
                 (answer.text, answer.exit_code) = (format!("{error}\n"), 1);
             } else {
                 answer.text = format!("saved in {path}\n");
