@@ -2,9 +2,10 @@
 //! readers of YAML and Go templates.
 //!
 //! May use: nothing.
-//! Modules, each using only those before it: `time`, `rng`, `collections`, `ids`, `units`, `escape`,
+//! Modules, each using only those before it: `budget`, `time`, `rng`, `collections`, `ids`, `units`, `escape`,
 //! `credentials`, `kernel`, `diagnostic`, `yaml`, `go_template`.
 
+pub(crate) mod budget;
 pub(crate) mod collections;
 pub(crate) mod credentials;
 pub(crate) mod diagnostic;

@@ -283,6 +283,14 @@ impl<W: World> History<W> {
         }
     }
 
+    /// Changes the world and all snapshots of it, in a way that changes no event that has happened.
+    pub(crate) fn amend(&mut self, change: impl Fn(&mut W)) {
+        change(&mut self.world);
+        for snapshot in &mut self.snapshots {
+            change(Arc::make_mut(&mut snapshot.world));
+        }
+    }
+
     /// The current point of the run.
     pub(crate) fn position(&self) -> HistoryPosition {
         HistoryPosition {

@@ -68,6 +68,8 @@ pub struct Trace<W> {
     hasher: Option<Arc<blake3::Hasher>>,
     buffer: Vec<u8>,
     count: u64,
+    /// The sizes of all encoded records together, and of the largest.
+    sizes_bytes: (u64, u64),
     keep: bool,
     outbox: Vec<Record<W>>,
 }
@@ -89,6 +91,7 @@ impl<W: Encode> Trace<W> {
             hasher: Some(Arc::default()),
             buffer: vec![format],
             count: 0,
+            sizes_bytes: (0, 0),
             keep,
             outbox: Vec::new(),
         }
@@ -110,6 +113,16 @@ impl<W: Encode> Trace<W> {
     /// The number of records so far.
     pub fn count(&self) -> u64 {
         self.count
+    }
+
+    /// The size of all encoded records. A trace that is off encodes none.
+    pub(crate) fn size_bytes(&self) -> u64 {
+        self.sizes_bytes.0
+    }
+
+    /// The size of the largest of them.
+    pub(crate) fn largest_bytes(&self) -> u64 {
+        self.sizes_bytes.1
     }
 
     /// Adds a record.
@@ -160,9 +173,12 @@ impl<W: Encode> Trace<W> {
         let Some(hasher) = &mut self.hasher else {
             return;
         };
+        let before = self.buffer.len();
         let mut encoder = Encoder(&mut self.buffer);
         encoder.u64(at.0);
         what.encode(&mut encoder);
+        let ((all, largest), size) = (self.sizes_bytes, (self.buffer.len() - before) as u64);
+        self.sizes_bytes = (all + size, largest.max(size));
         if self.buffer.len() >= BUFFER_BYTES {
             let length = self.buffer.len() / BUFFER_BYTES * BUFFER_BYTES;
             Arc::make_mut(hasher).update(&self.buffer[..length]);
