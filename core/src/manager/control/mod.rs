@@ -3,6 +3,7 @@
 //! Upstream: `manager/controlapi`. Every change of the swarm passes through here: docker commands, scenario
 //! steps, API requests. Checks run in upstream's order, since only the first error is reported.
 
+mod admission;
 mod amendment;
 mod cluster;
 mod data_object;

@@ -21,6 +21,7 @@ pub fn create_service(context: &mut Context, spec: ServiceSpec) -> Result<Servic
     validate::ports(&context.store, &context.ids, &spec, None)?;
     ingress(context, &spec)?;
     data_object::check_existence(&context.store, &spec.task)?;
+    super::admission::admit(context, &spec, None)?;
     let (now, is_job) = (context.now, spec.mode.is_job());
     context.store.update(now, |tx| {
         let name = &spec.annotations.name;
@@ -98,6 +99,7 @@ pub fn update_service(
         ));
     }
     ingress(context, &spec)?;
+    super::admission::admit(context, &spec, Some(&current.spec))?;
     let now = context.now;
     context.store.update(now, |tx| {
         tx.update_service(id, |service| {
@@ -140,6 +142,8 @@ pub fn rollback_service(
             "update out of sequence",
         ));
     }
+    let present = Arc::clone(&current.spec);
+    super::admission::admit(context, &previous, Some(&present))?;
     let now = context.now;
     context.store.update(now, |tx| {
         tx.update_service(id, |service| {

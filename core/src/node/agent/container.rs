@@ -11,7 +11,7 @@ use super::pause::Pause;
 use super::preview::Preview;
 use super::signal::{KILL, TERM, signal_number};
 use super::{first_shell, has_input, script_of, timing};
-use crate::base::collections::FlatMap;
+use crate::base::collections::{BinaryHeap, StableSort as _};
 use crate::base::ids::TaskId;
 use crate::base::rng::Stream;
 use crate::base::time::{SECOND, SimTime};
@@ -415,7 +415,8 @@ impl Container {
             return Vec::new();
         };
         let ended_at = self.end.map_or(now, |(at, _)| at.min(now));
-        let mut lines: FlatMap<(SimTime, usize), String> = FlatMap::new();
+        // The newest lines, each as its time and its number, with the oldest on top.
+        let mut newest = BinaryHeap::new();
         for (index, output) in output.iter().enumerate() {
             let first = started_at + output.after.0;
             if first > ended_at {
@@ -432,24 +433,25 @@ impl Container {
                 Some(repeat) => repeat,
                 None => u64::from(early > 0),
             };
-            let skipped = repeats
-                .saturating_sub(OUTPUT_LINES_MAX as u64 - 1)
-                .max(early);
-            for repeat in skipped..=repeats {
-                lines.insert((first + repeat * step_ns, index), output.line.clone());
+            for repeat in (early..=repeats).rev() {
+                let line = std::cmp::Reverse((first + repeat * step_ns, index));
+                newest.push(line);
+                if newest.len() > OUTPUT_LINES_MAX && newest.pop() == Some(line) {
+                    break;
+                }
             }
         }
-        let skipped = lines.len().saturating_sub(OUTPUT_LINES_MAX);
+        let mut lines: Vec<(SimTime, usize)> = newest.into_iter().map(|line| line.0).collect();
+        lines.order();
         lines
             .into_iter()
-            .skip(skipped)
-            .filter(|((at, _), _)| {
+            .filter(|(at, _)| {
                 !self
                     .pauses
                     .iter()
                     .any(|pause| pause.from < *at && pause.until.is_none_or(|until| *at < until))
             })
-            .map(|((at, _), line)| (at, line))
+            .map(|(at, index)| (at, output[index].line.clone()))
             .collect()
     }
 

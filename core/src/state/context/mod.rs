@@ -23,6 +23,7 @@ pub use settings::{Amendment, Components, Settings, Ties};
 use crate::base::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::base::budget::Meter;
 use crate::base::ids::{IdTexts, NodeId, TaskId};
 use crate::base::kernel::{EventQueue, Timer};
 use crate::base::rng::Stream;
@@ -81,6 +82,8 @@ pub struct Context {
     pub(crate) edit_count: u64,
     /// What the run has assumed or could not simulate.
     pub(crate) gaps: Gaps,
+    /// What the run has used of its budget.
+    pub(crate) meter: Meter,
     /// What the runner of containers has not seen yet.
     pub(crate) container_news: ContainerNews,
     /// Decisions taken from a recording, if the run follows one.
@@ -129,6 +132,7 @@ impl Context {
             discards_output: false,
             edit_count: 0,
             gaps: Gaps::default(),
+            meter: Meter::default(),
             container_news: ContainerNews::default(),
             followed: settings.choices.clone().map(Replay::new),
             settings: Arc::new(settings),

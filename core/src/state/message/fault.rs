@@ -77,6 +77,10 @@ messages! {
     /// A task has moved, and its volume has not.
     volume_left_behind(task: &str, volume: &str, new: &str, old: &str) =
         "{task} finds an empty volume {volume} on {new}: what it had is on {old}";
+    /// The run stops, because it has done all the work that it may.
+    over_work(steps: u64) = "the run is over its budget of work, {steps} steps";
+    /// The run stops, because it needs more memory than it may hold.
+    over_memory(mebibytes: u64) = "the run is over its budget of memory, {mebibytes} MiB";
     /// A node cannot come back, because its certificate has expired.
     certificate_ended(node: &str) = "the certificate of {node} has ended while it was away";
 }

@@ -206,6 +206,8 @@ export const ko: Wording = {
   "fault.no_line_waits": ({ node }) => `${node}에서 기다리는 명령이 없어 중단할 것이 없습니다`,
   "fault.volume_left_behind": ({ task, volume, new: here, old }) =>
     `${josa(task, "이/가")} ${here}에서 빈 볼륨 ${josa(volume, "을/를")} 만났습니다. 데이터는 ${old}에 있습니다`,
+  "fault.over_work": ({ steps }) => `실행이 작업량 한도(${steps}단계)를 넘었습니다`,
+  "fault.over_memory": ({ mebibytes }) => `실행이 메모리 한도(${mebibytes} MiB)를 넘었습니다`,
   "fault.certificate_ended": ({ node }) => `떠나 있는 동안 ${node}의 인증서가 만료되었습니다`,
 
   "expect.fails": ({ claim, seen }) => `${say(claim)} (실제: ${say(seen)})`,
