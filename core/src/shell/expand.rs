@@ -3,6 +3,7 @@
 //! A command substitution may take simulated time. So an expansion stops at one whose output is missing, and
 //! starts again once the output is there.
 
+use std::cell::Cell;
 use std::sync::Arc;
 
 use super::arithmetic;
@@ -10,9 +11,14 @@ use super::files::{Files, absolute};
 use super::pattern::matches;
 use super::state::Shell;
 use super::syntax::{Expansion, Part, PartKind, Script, Word};
+use crate::base::budget::{Allowance, Expense, NESTING_MAX};
 
 /// The maximum total length of the words of a command.
 const LENGTH_MAX: usize = 1 << 20;
+/// The same for all texts that are made on the way there.
+const MADE_BYTES_MAX: usize = 8 * LENGTH_MAX;
+/// What a list of words needs for each.
+const WORD_BYTES: usize = 16;
 /// The maximum length of a value in `${NAME#...}` and `${NAME%...}`, which try every possible length.
 const CUT_LENGTH_MAX: usize = 1 << 12;
 /// The maximum number of words from `{1..N}` and `{a,b}`.
@@ -42,6 +48,9 @@ pub(super) struct Expander<'e> {
     length: usize,
     /// Whether the operand of `${NAME:-...}` is expanded.
     is_operand: bool,
+    /// The size of the texts that it has made.
+    made_bytes: Cell<usize>,
+    allowance: &'e Allowance,
 }
 
 /// A field as text, and as a pattern in which quoted letters are escaped.
@@ -98,7 +107,12 @@ impl ExpandedFields {
 }
 
 impl<'e> Expander<'e> {
-    pub(super) fn new(shell: &Shell, files: &'e Files, results: &'e [Arc<str>]) -> Self {
+    pub(super) fn new(
+        shell: &Shell,
+        files: &'e Files,
+        results: &'e [Arc<str>],
+        allowance: &'e Allowance,
+    ) -> Self {
         Self {
             shell: shell.clone(),
             files,
@@ -107,18 +121,48 @@ impl<'e> Expander<'e> {
             has_listed_files: false,
             length: 0,
             is_operand: false,
+            made_bytes: Cell::new(0),
+            allowance,
         }
+    }
+
+    /// Pays for the expansion, and returns the shell with its assignments.
+    pub(super) fn finish(self) -> Shell {
+        let bytes = self.made_bytes.get().min(MADE_BYTES_MAX);
+        self.allowance.spend(Expense::passing(bytes as u64));
+        // An assignment copies the list of variables.
+        self.allowance
+            .spend(Expense::work(self.shell.variable_count()));
+        self.shell
+    }
+
+    /// Notes a text that is about to be made.
+    fn make(&self, bytes: usize) -> Result<(), Stop> {
+        self.made_bytes
+            .set(self.made_bytes.get().saturating_add(bytes));
+        if self.made_bytes.get() > MADE_BYTES_MAX || !self.allowance.lasts() {
+            return Err(Stop::Fails("argument list too long".to_owned()));
+        }
+        Ok(())
+    }
+
+    /// Whether a text matches a pattern. False if the allowance ends.
+    pub(super) fn matches(&self, pattern: &str, text: &str) -> bool {
+        self.allowance
+            .spend_product(pattern.len() + 8, text.len() + 8)
+            && matches(pattern, text)
     }
 
     /// Appends the fields of a word: none, one or several.
     pub(super) fn fields(&mut self, word: &Word, all: &mut Vec<String>) -> Result<(), Stop> {
         if let Some(text) = word.plain().filter(|_| !self.is_operand) {
+            self.make(text.len() + WORD_BYTES)?;
             all.push(text.to_owned());
             self.length += text.len() + 1;
             return self.check_length();
         }
         let start = all.len();
-        for word in self.braces(word)? {
+        for word in self.braces(word, 0)? {
             let mut fields = ExpandedFields {
                 splits: true,
                 ..ExpandedFields::default()
@@ -128,7 +172,7 @@ impl<'e> Expander<'e> {
             for field in fields.done {
                 let found = if field.is_pattern {
                     self.has_listed_files |= field.text != "[";
-                    self.file_names(&field.pattern)
+                    self.file_names(&field.pattern)?
                 } else {
                     Vec::new()
                 };
@@ -177,15 +221,17 @@ impl<'e> Expander<'e> {
             let is_quoted = part.is_quoted;
             match &part.kind {
                 PartKind::Text(text) => {
+                    self.make(text.len())?;
                     let home = text.strip_prefix('~').filter(|_| index == 0 && !is_quoted);
                     let home = home.filter(|rest| rest.is_empty() || rest.starts_with('/'));
                     match home.zip(self.shell.value("HOME")) {
                         Some((rest, home)) => {
+                            self.make(home.len())?;
                             fields.push(home, true);
                             fields.push(rest, false);
                         }
                         // The operand of `${NAME:-...}` is split like a value.
-                        None if self.is_operand => self.push_value(text, is_quoted, fields),
+                        None if self.is_operand => self.push_value(text, is_quoted, fields)?,
                         None => fields.push(text, is_quoted),
                     }
                 }
@@ -204,12 +250,12 @@ impl<'e> Expander<'e> {
                         return Err(Stop::Needs(Arc::clone(script)));
                     };
                     self.used += 1;
-                    self.push_value(result, is_quoted, fields);
+                    self.push_value(result, is_quoted, fields)?;
                 }
                 PartKind::Arithmetic(expression) => {
                     let text = self.text(expression)?;
                     let value = arithmetic::value(&text, &mut self.shell).map_err(Stop::Fails)?;
-                    self.push_value(&value.to_string(), is_quoted, fields);
+                    self.push_value(&value.to_string(), is_quoted, fields)?;
                 }
             }
         }
@@ -223,9 +269,21 @@ impl<'e> Expander<'e> {
         pushed
     }
 
-    fn push_value(&self, value: &str, is_quoted: bool, fields: &mut ExpandedFields) {
+    fn push_value(
+        &self,
+        value: &str,
+        is_quoted: bool,
+        fields: &mut ExpandedFields,
+    ) -> Result<(), Stop> {
         let separators = self.shell.value("IFS").unwrap_or(" \t\n");
+        self.make(value.len())?;
+        if !is_quoted && fields.splits {
+            self.allowance.spend_product(value.len(), separators.len());
+            self.make(0)?;
+            self.make(value.matches(|it| separators.contains(it)).count() * WORD_BYTES)?;
+        }
         fields.push_value(value, is_quoted, separators);
+        Ok(())
     }
 
     fn variable(
@@ -239,10 +297,11 @@ impl<'e> Expander<'e> {
         let arguments = arguments.get(1..).unwrap_or_default();
         if name == "@" && operation.is_none() && fields.splits {
             for (index, argument) in arguments.iter().enumerate() {
+                self.make(WORD_BYTES)?;
                 if index > 0 {
                     fields.end();
                 }
-                self.push_value(argument, is_quoted, fields);
+                self.push_value(argument, is_quoted, fields)?;
             }
             return Ok(());
         }
@@ -258,9 +317,10 @@ impl<'e> Expander<'e> {
             },
         };
         let Some((operation, operand)) = operation else {
-            self.push_value(&value.unwrap_or_default(), is_quoted, fields);
+            self.push_value(&value.unwrap_or_default(), is_quoted, fields)?;
             return Ok(());
         };
+        self.make(value.as_ref().map_or(0, String::len))?;
         let is_missing = |counts_empty: bool| match &value {
             None => true,
             Some(value) => counts_empty && value.is_empty(),
@@ -268,7 +328,7 @@ impl<'e> Expander<'e> {
         match *operation {
             Expansion::Length => {
                 let length = value.unwrap_or_default().chars().count();
-                self.push_value(&length.to_string(), is_quoted, fields);
+                self.push_value(&length.to_string(), is_quoted, fields)?;
             }
             Expansion::Default(counts_empty) if is_missing(counts_empty) => {
                 self.operand(operand, fields)?;
@@ -280,7 +340,7 @@ impl<'e> Expander<'e> {
             }
             Expansion::Assign(counts_empty) if is_missing(counts_empty) => {
                 let text = self.text(operand)?;
-                self.push_value(&text, is_quoted, fields);
+                self.push_value(&text, is_quoted, fields)?;
                 self.shell.set(name, text);
             }
             Expansion::Require(counts_empty) if is_missing(counts_empty) => {
@@ -300,36 +360,42 @@ impl<'e> Expander<'e> {
                 }
                 let pattern = self.pattern(operand)?;
                 let is_start = matches!(operation, Expansion::CutStart(_));
+                self.allowance
+                    .spend_product(value.len() * value.len() / 2 + 8, pattern.len() + 1);
+                self.make(0)?;
                 let rest = cut(&value, &pattern, is_start, is_longest);
-                self.push_value(rest, is_quoted, fields);
+                self.push_value(rest, is_quoted, fields)?;
             }
             Expansion::Default(_) | Expansion::Assign(_) | Expansion::Require(_) => {
-                self.push_value(&value.unwrap_or_default(), is_quoted, fields);
+                self.push_value(&value.unwrap_or_default(), is_quoted, fields)?;
             }
         }
         Ok(())
     }
 
     /// The sorted names of the files that match a pattern.
-    fn file_names(&self, pattern: &str) -> Vec<String> {
+    fn file_names(&self, pattern: &str) -> Result<Vec<String>, Stop> {
         let mut found = vec![String::new()];
         let mut components = pattern.split('/').peekable();
         while let Some(component) = components.next() {
             let is_last = components.peek().is_none();
             let mut next = Vec::new();
             for before in found {
+                self.make(self.shell.directory.len() + before.len())?;
                 let place = absolute(&self.shell.directory, &before);
                 let names = if component.contains(['*', '?', '[']) {
+                    self.allowance.spend(Expense::work(self.files.count()));
                     let mut names = self.files.list(&place);
                     names.retain(|name| {
                         (component.starts_with('.') || !name.starts_with('.'))
-                            && matches(component, name)
+                            && self.matches(component, name)
                     });
                     names
                 } else {
                     vec![component.replace('\\', "")]
                 };
                 for name in names {
+                    self.make(before.len() + name.len() + WORD_BYTES)?;
                     let path = format!("{before}{name}");
                     if is_last {
                         if self.files.exists(&absolute(&self.shell.directory, &path)) {
@@ -342,11 +408,17 @@ impl<'e> Expander<'e> {
             }
             found = next;
         }
-        found
+        Ok(found)
     }
 
     /// Brace expansion: `{1..3}` and `{a,b}`.
-    fn braces(&self, word: &Word) -> Result<Vec<Word>, Stop> {
+    fn braces(&self, word: &Word, depth: usize) -> Result<Vec<Word>, Stop> {
+        if depth > NESTING_MAX {
+            self.allowance
+                .refuse("stopped: braces are over the limit of nesting, 64 levels");
+        }
+        let size = size_of_word(word);
+        self.make(size)?;
         if !self.shell.is_bash {
             return Ok(vec![word.clone()]);
         }
@@ -363,6 +435,7 @@ impl<'e> Expander<'e> {
                 continue;
             };
             for choice in choices(inside)? {
+                self.make(size)?;
                 let mut word = word.clone();
                 word.parts[index].kind = PartKind::Text(format!("{before}{choice}"));
                 let mut rest = Word {
@@ -377,7 +450,8 @@ impl<'e> Expander<'e> {
                         },
                     );
                 }
-                for rest in self.braces(&rest)? {
+                for rest in self.braces(&rest, depth + 1)? {
+                    self.make(size)?;
                     let mut word = word.clone();
                     word.parts.extend(rest.parts);
                     words.push(word);
@@ -390,6 +464,17 @@ impl<'e> Expander<'e> {
         }
         Ok(vec![word.clone()])
     }
+}
+
+/// The size of a copy of a word.
+fn size_of_word(word: &Word) -> usize {
+    let sizes = word.parts.iter().map(|part| match &part.kind {
+        PartKind::Text(text) | PartKind::Variable(text, None) => text.len(),
+        PartKind::Variable(name, Some((_, operand))) => name.len() + size_of_word(operand),
+        PartKind::Arithmetic(expression) => size_of_word(expression),
+        PartKind::Command(_) => 0,
+    });
+    sizes.map(|size| size + WORD_BYTES).sum()
 }
 
 /// Splits a text at its first braces, if they contain `,` or `..`: before, inside, after.
@@ -407,7 +492,7 @@ fn choices(inside: &str) -> Result<Vec<String>, Stop> {
     let (Ok(from), Ok(to)) = (from.parse::<i64>(), to.parse::<i64>()) else {
         return Ok(vec![format!("{{{inside}}}")]);
     };
-    if usize::try_from(from.abs_diff(to)).is_ok_and(|count| count >= BRACES_MAX) {
+    if from.abs_diff(to) >= BRACES_MAX as u64 {
         return Err(Stop::Fails("argument list too long".to_owned()));
     }
     let mut numbers: Vec<String> = (from.min(to)..=from.max(to))

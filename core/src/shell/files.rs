@@ -16,6 +16,11 @@ impl Files {
         Arc::ptr_eq(&self.0, &other.0)
     }
 
+    /// The number of files and empty directories.
+    pub(crate) fn count(&self) -> u64 {
+        self.0.len() as u64
+    }
+
     /// The content of a file.
     pub fn read(&self, name: &str) -> Option<&Arc<str>> {
         self.0.get(name)
@@ -43,7 +48,14 @@ impl Files {
         let is_usual = [
             "/", "/root", "/tmp", "/etc", "/srv", "/var", "/home", "/opt", "/usr",
         ];
-        is_usual.contains(&name) || self.0.keys().any(|own| own.starts_with(&inside))
+        is_usual.contains(&name) || self.names_from(&inside).next().is_some()
+    }
+
+    /// The paths that begin with a text.
+    fn names_from(&self, start: &str) -> impl Iterator<Item = &String> {
+        let from = self.0.range(start.to_owned()..);
+        from.map(|(name, _)| name)
+            .take_while(move |name| name.starts_with(start))
     }
 
     /// Whether there is a file or a directory with this name.
@@ -80,7 +92,9 @@ impl Files {
     /// The names in a directory, in order.
     pub fn list(&self, directory: &str) -> Vec<String> {
         let inside = format!("{}/", directory.trim_end_matches('/'));
-        let names = self.names().filter_map(|name| name.strip_prefix(&inside));
+        let names = self
+            .names_from(&inside)
+            .filter_map(|name| name.strip_prefix(&inside));
         let names = names.filter_map(|name| name.split('/').next());
         let mut names: Vec<String> = names
             .filter(|name| !name.is_empty())

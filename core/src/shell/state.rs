@@ -116,6 +116,10 @@ impl Shell {
         };
     }
 
+    pub(super) fn variable_count(&self) -> u64 {
+        self.variables.len() as u64
+    }
+
     /// All variables, in order of name.
     pub fn variables(&self) -> impl Iterator<Item = (&str, &str)> {
         let variables = self.variables.iter();

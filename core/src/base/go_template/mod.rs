@@ -12,9 +12,12 @@ pub(crate) mod fields;
 use action::end_of_action;
 pub(crate) use action::is_unsupported;
 
+use std::cell::Cell;
+
 use serde_json::Value;
 use serde_json::value::RawValue;
 
+use crate::base::budget::{NESTING_MAX, TEXT_BYTES_MAX};
 use crate::base::collections::FlatMap;
 use fields::{RAW, SPEC_CONTEXT, field, nil};
 
@@ -187,7 +190,13 @@ impl Template {
             let word = action.split_whitespace().next().unwrap_or_default();
             let after = action.trim_start().len() - word.len();
             let kind = BlockKind::named(word).filter(|_| place != TemplateUse::Spec);
+            let depth = open_blocks.len();
             match (kind, word, open_blocks.last_mut()) {
+                (Some(_), ..) if depth >= NESTING_MAX => {
+                    let what =
+                        format!("blocks are over the limit of nesting, {NESTING_MAX} levels");
+                    return Err(place.misread(&what));
+                }
                 (Some(kind), ..) => open_blocks.push(OpenBlock {
                     block: Block {
                         kind,
@@ -245,6 +254,7 @@ impl Template {
             ordered: None,
             type_name: SPEC_CONTEXT,
             sources: Some(sources),
+            made_bytes: &Cell::new(0),
         };
         dot.fill(&Self::read(place, text)?.parts, &mut expanded)?;
         Ok(expanded)
@@ -286,6 +296,7 @@ impl Template {
         let dot = Dot {
             place: self.place,
             sources: None,
+            made_bytes: &Cell::new(0),
             value,
             ordered,
             type_name,
@@ -303,6 +314,8 @@ struct Dot<'v> {
     ordered: Option<&'v str>,
     type_name: &'v str,
     sources: Option<&'v PayloadSources>,
+    /// The size of the values that the template has made so far.
+    made_bytes: &'v Cell<usize>,
 }
 
 impl<'v> Dot<'v> {
@@ -338,6 +351,7 @@ impl<'v> Dot<'v> {
                 },
                 TemplatePart::Block(block) => self.fill_block(block, text)?,
             }
+            check_size(text.len())?;
         }
         Ok(())
     }
@@ -384,8 +398,40 @@ impl<'v> Dot<'v> {
                 Some(json) => Value::from(json),
                 None => call.run(self, result)?,
             });
+            self.pay(result.as_ref().map_or(0, size_of_value))?;
         }
         Ok(result.unwrap_or(Value::Null))
+    }
+
+    /// Counts a value that is made. Functions can double a text, so a short template could fill any memory.
+    fn pay(self, bytes: usize) -> Result<(), String> {
+        self.made_bytes
+            .set(self.made_bytes.get().saturating_add(bytes));
+        check_size(self.made_bytes.get())
+    }
+}
+
+/// Refuses a text that is too long to be made by a template.
+pub(crate) fn check_size(bytes: usize) -> Result<(), String> {
+    if bytes > TEXT_BYTES_MAX {
+        return Err(format!(
+            "template: it is over the limit of {} MiB of text",
+            TEXT_BYTES_MAX >> 20
+        ));
+    }
+    Ok(())
+}
+
+/// About the size of a value as text.
+fn size_of_value(value: &Value) -> usize {
+    8 + match value {
+        Value::String(text) => text.len(),
+        Value::Array(items) => items.iter().map(size_of_value).sum(),
+        Value::Object(fields) => fields
+            .iter()
+            .map(|(key, it)| key.len() + size_of_value(it))
+            .sum(),
+        _ => 0,
     }
 }
 
@@ -432,6 +478,7 @@ impl PipeStage {
                     .map(|(value, _)| value)
                     .map_err(|what| place.stopped(*at, &format!(".{}", path.join(".")), &what))?,
             });
+            dot.pay(values.last().map_or(0, size_of_value))?;
         }
         values.extend(piped);
         let mut values = values.into_iter();
@@ -491,12 +538,14 @@ impl PipeStage {
             // SwarmKit's `join` takes the separator first, then the parts.
             Some(Function::Join) if is_for_swarmkit => {
                 let parts: Vec<String> = values.map(|value| shown(&value)).collect();
+                dot.pay(parts.len().saturating_mul(size_of_value(&first)))?;
                 Value::from(parts.join(&shown(&first)))
             }
             Some(Function::Join) => {
                 let separator = values.next().map(|value| shown(&value)).unwrap_or_default();
                 let items: Vec<String> =
                     first.as_array().into_iter().flatten().map(shown).collect();
+                dot.pay(items.len().saturating_mul(separator.len()))?;
                 Value::from(items.join(&separator))
             }
         })

@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use super::ParsedCall;
+use crate::base::budget::{Budget, Meter};
 use crate::docker::cli::DockerCommand;
 use crate::docker::cli::container::ContainerCommand;
 use crate::docker::cli::data_object::DataCommand;
@@ -24,16 +25,17 @@ const STEPS_MAX: usize = 200;
 /// refers to are found once the client has the stack file. A name that ends with a slash is a folder that the
 /// line enters and the client lacks.
 pub fn files_of(line: &Line, client: &HostShells) -> Vec<String> {
-    DryRun::default().line(line, &mut client.clone())
+    DryRun::after(std::iter::empty()).line(line, &mut client.clone())
 }
 
 /// Runs lines without the programs outside of the shell, to find their files. So files that a line writes exist
 /// when it reads them.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(crate) struct DryRun {
     /// The folders of the disk that were entered. Above the first directory, a machine has only one level, so
     /// its path does not tell `../a` from `../../a`.
     folders: Vec<String>,
+    meter: Meter,
 }
 
 impl DryRun {
@@ -41,6 +43,7 @@ impl DryRun {
     pub(crate) fn after<'n>(names: impl Iterator<Item = &'n String>) -> Self {
         Self {
             folders: names.filter(|name| name.ends_with('/')).cloned().collect(),
+            meter: Meter::new(Budget::RUN),
         }
     }
 
@@ -53,7 +56,7 @@ impl DryRun {
         let mut process = Process::new(Arc::clone(script), client.shell().clone()).noting_files();
         let mut names = Vec::new();
         for _ in 0..STEPS_MAX {
-            let step = process.next(&mut files, 0);
+            let step = process.next_within(&mut files, 0, &mut self.meter);
             for (directory, name) in process.take_sought() {
                 if !name.ends_with('/') || !files.is_directory(&absolute(&directory, &name)) {
                     names.extend(self.on_disk(&directory, &name));

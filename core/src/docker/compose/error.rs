@@ -19,6 +19,14 @@ pub struct StackError {
 }
 
 impl StackError {
+    /// The error for a file that takes in more text than the simulation holds.
+    pub(super) fn too_large(what: &str) -> Self {
+        let mebibytes = crate::base::budget::TEXT_BYTES_MAX >> 20;
+        Self::new(format!(
+            "the {what} that the stack file takes in are over the limit of {mebibytes} MiB"
+        ))
+    }
+
     /// An error without a location.
     pub(crate) fn new(message: impl Into<String>) -> Self {
         Self {

@@ -4,9 +4,12 @@
 //! Upstream: docker/cli `cli/compose/interpolation/interpolation.go`,
 //! `cli/compose/loader/interpolate.go`.
 
+use std::cell::Cell;
+
 use super::error::StackError;
 use super::template::substitute;
 use super::value::{ComposeNode, ComposeValue};
+use crate::base::budget::TEXT_BYTES_MAX;
 
 /// The type to which a string is converted after its variables are replaced.
 #[derive(Clone, Copy)]
@@ -63,7 +66,18 @@ pub(super) fn interpolate<'v>(
     root: &mut ComposeNode,
     variable: &impl Fn(&str) -> Option<&'v str>,
 ) -> Result<(), StackError> {
-    walk(root, &mut Vec::new(), variable)
+    // A long value in many places could fill any memory.
+    let bytes = Cell::new(0_usize);
+    let counted = |name: &str| {
+        let value = variable(name)?;
+        bytes.set(bytes.get().saturating_add(value.len()));
+        (bytes.get() <= TEXT_BYTES_MAX).then_some(value)
+    };
+    let result = walk(root, &mut Vec::new(), &counted);
+    if bytes.get() > TEXT_BYTES_MAX {
+        return Err(StackError::too_large("variables"));
+    }
+    result
 }
 
 fn walk<'v>(

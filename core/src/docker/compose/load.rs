@@ -17,6 +17,7 @@ use super::template::substitute;
 use super::types::{ServiceConfig, StackConfig, is_external};
 use super::value::{ComposeEntry, ComposeNode, ComposeValue};
 use super::volume;
+use crate::base::budget::TEXT_BYTES_MAX;
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, StableSort as _};
 use crate::base::diagnostic::Span;
 use crate::manager::control::is_image_reference;
@@ -155,20 +156,23 @@ pub(crate) fn referred_files(client: &HostShells, names: &[String]) -> BTreeMap<
         };
         // Loading the files reports invalid variables.
         let _ = interpolate(&mut root, &|variable: &str| client.variable(variable));
-        for service in section(&root, "services") {
-            for file in texts(service.value.at("env_file")) {
-                add(&file);
-            }
-        }
-        for kind in ["secrets", "configs"] {
-            for object in section(&root, kind) {
-                if let Some(file) = object.value.get("file").and_then(ComposeNode::text) {
-                    add(file);
-                }
-            }
+        for file in named_files(&root) {
+            add(&file);
         }
     }
     found
+}
+
+/// The files that a stack file names, each as often as it does.
+fn named_files(root: &ComposeNode) -> impl Iterator<Item = String> {
+    let services = section(root, "services").iter();
+    let objects = section(root, "secrets")
+        .iter()
+        .chain(section(root, "configs"));
+    let data = objects.filter_map(|it| it.value.get("file")?.text().map(str::to_owned));
+    services
+        .flat_map(|it| texts(it.value.at("env_file")))
+        .chain(data)
 }
 
 /// The variables in a string that are unset or empty, and its location.
@@ -211,6 +215,11 @@ fn one(
         return Err(error);
     }
     validate(root, minor, FILE)?;
+    let files =
+        named_files(root).filter_map(|it| client.read(&absolute(working_directory, &it)).ok());
+    if files.map(|text| text.len() as u64).sum::<u64>() > TEXT_BYTES_MAX as u64 {
+        return Err(StackError::too_large("files"));
+    }
     let context = LoadContext {
         client,
         directory: working_directory,

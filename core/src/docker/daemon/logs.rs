@@ -9,6 +9,7 @@
 
 use super::wait::Wait;
 use super::{Execution, find};
+use crate::base::budget::TEXT_BYTES_MAX;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
@@ -247,8 +248,11 @@ pub(super) fn service_logs(swarm: &Swarm, command: &ServiceLogs) -> Execution {
         slot_digits: largest_slot.to_string().len(),
     };
     let mut printed = CommandOutput::default();
-    for line in past(swarm, target, &layout, from, context.now, tail) {
-        printed.push(line.is_error, &line.text);
+    match past(swarm, target, &layout, from, context.now, tail) {
+        Ok(lines) => lines
+            .iter()
+            .for_each(|line| printed.push(line.is_error, &line.text)),
+        Err(refusal) => return refusal.into(),
     }
     answer(swarm, target, layout, command.follow, printed, || {
         missing(swarm, target)
@@ -272,7 +276,7 @@ pub(in crate::docker) fn sent(
     };
     let from = since("since", &options.since, context.now)?.unwrap_or(SimTime::ZERO);
     let tail = service_tail(&options.tail)?;
-    Ok(past(swarm, target, &layout, from, context.now, tail))
+    past(swarm, target, &layout, from, context.now, tail)
 }
 
 /// The output so far: the last `tail` lines of every container.
@@ -283,8 +287,8 @@ fn past(
     from: SimTime,
     until: SimTime,
     tail: Option<usize>,
-) -> Vec<LogLine> {
-    let mut all = Vec::new();
+) -> Result<Vec<LogLine>, Refusal> {
+    let (mut all, mut bytes) = (Vec::new(), 0);
     let mut sources = FlatMap::new();
     for (node, task) in places(&swarm.kernel, target) {
         let Some(output) = ContainerOutput::of(swarm, node, task) else {
@@ -293,15 +297,22 @@ fn past(
         let lines = output.lines(from, until);
         let skipped = tail.map_or(0, |tail| lines.len().saturating_sub(tail));
         for line in &lines[skipped..] {
+            let text = layout.line(&swarm.kernel, &mut sources, task, line.at, &line.text);
+            bytes += text.len();
             all.push(LogLine {
-                text: layout
-                    .line(&swarm.kernel, &mut sources, task, line.at, &line.text)
-                    .into(),
+                text: text.into(),
                 ..*line
             });
         }
+        // Repeated lines are not stored, so no budget has paid for them.
+        if bytes > TEXT_BYTES_MAX {
+            return Err(Refusal::not_simulated(format!(
+                "the logs are over the limit of {} MiB; --tail and --since ask for less",
+                TEXT_BYTES_MAX >> 20
+            )));
+        }
     }
-    all
+    Ok(all)
 }
 
 fn answer(

@@ -2,7 +2,7 @@
 
 use crate::manager::control::Refusal;
 
-/// Method and path, without the API version. `*` stands for one segment, `**` for one or more.
+/// Method and path, without the API version. `*` stands for one segment, `**` for one or more, at most once.
 const NOT_SIMULATED: &[(&str, &str)] = &[
     ("DELETE", "plugins/**"),
     ("GET", "containers/*/archive"),
@@ -42,8 +42,8 @@ pub(super) fn refuse(method: &str, path: &[&str]) -> Refusal {
 fn matches(pattern: &[&str], path: &[&str]) -> bool {
     match (pattern, path) {
         ([], []) => true,
-        (["**", rest @ ..], [_, others @ ..]) => {
-            matches(rest, others) || !others.is_empty() && matches(pattern, others)
+        (["**", rest @ ..], _) => {
+            path.len() > rest.len() && matches(rest, &path[path.len() - rest.len()..])
         }
         ([part, rest @ ..], [own, others @ ..]) => {
             (*part == "*" || part == own) && matches(rest, others)

@@ -4,6 +4,7 @@
 //! returns to an earlier state loops forever. One that uses files, the clock, the network or its input has no
 //! preview: `docker::daemon::runner` runs it step by step.
 
+use crate::base::budget::{Budget, Meter};
 use crate::base::units::Duration;
 use crate::shell::{Files, Process, ProcessStep, Reads, Shell};
 use crate::state::engine::OutputLine;
@@ -29,8 +30,9 @@ impl Preview {
             (Process::of_words(words, shell), Self::default(), 0);
         // The state in each pause, with the age at its end and the number of lines.
         let mut pauses: Vec<(Process, u64, usize)> = Vec::new();
+        let mut meter = Meter::new(Budget::PREVIEW);
         while pauses.len() < SLEEPS_MAX {
-            let step = process.advance(&mut files, age_ns).ok()?;
+            let step = process.advance(&mut files, age_ns, &mut meter).ok()?;
             if process.take_reads() != Reads::default() {
                 return None;
             }

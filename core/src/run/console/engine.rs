@@ -30,10 +30,22 @@ pub struct ExecOutput {
 }
 
 impl Console {
-    /// Lets time pass, and returns the events since the last report.
+    /// Lets time pass, and returns the events since the last report. If that exceeds the budget, the last command
+    /// is undone, as the likely cause.
     pub fn wait(&mut self, duration_ns: u64) -> String {
+        if self.simulation().is_over_budget() {
+            return String::new();
+        }
+        self.state.simulation.renew_budget();
         let moment = self.now().0.saturating_add(duration_ns);
-        self.state.go_on(SimTime(moment))
+        let text = self.state.go_on(SimTime(moment));
+        let Some((_, why)) = self.simulation().over_budget() else {
+            return text;
+        };
+        match self.undoable(Self::undo) {
+            Ok(at) => format!("{text}stopped: {why}\nthe last command is undone; {at}"),
+            Err(_) => format!("{text}stopped: {why}\n"),
+        }
     }
 
     /// Sends a request to the engine of a node. Returns the response and how many nanoseconds the client
@@ -41,11 +53,12 @@ impl Console {
     pub fn ask(&mut self, node: &str, request: &Request) -> Result<(Response, u64), String> {
         if !request.is_read_only() {
             // The swarm has already advanced while this request ran.
-            return self.undoable(|console| {
+            let answer = self.undoable(|console| {
                 let response = console.state.ask(node, request)?;
                 console.steps.has_changed = response.status < 400;
                 Ok((response, 0))
             });
+            return self.steps.excess.take().map_or(answer, Err);
         }
         let simulation = &self.state.simulation;
         if let Some(at) = simulation.answers_at_once(node, request) {
@@ -72,7 +85,7 @@ impl Console {
         });
         ExecOutput {
             stdout: typed.stdout,
-            stderr: typed.stderr + &typed.note,
+            stderr: typed.stderr + &typed.note + &self.steps.excess.take().unwrap_or_default(),
             exit_code: typed.exit_code,
         }
     }

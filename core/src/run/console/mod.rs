@@ -41,7 +41,7 @@ use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::{SimTime, parse_duration};
 use crate::run::scenario::Scenario;
-use crate::run::simulation::Simulation;
+use crate::run::simulation::{Budget, Simulation};
 use crate::shell::syntax::{ListOperator, Script};
 use crate::shell::{Line, is_script};
 use container::Inside;
@@ -106,8 +106,13 @@ impl Console {
 
     /// A console at the beginning of a scenario.
     pub fn new(scenario: Scenario) -> Result<Self, Diagnostics> {
+        Self::within(scenario, Budget::RUN)
+    }
+
+    /// The same with another budget for each line. A line that exceeds it is taken back.
+    pub fn within(scenario: Scenario, budget: Budget) -> Result<Self, Diagnostics> {
         let interrupter = Interrupter::default();
-        let state = ConsoleState::new(scenario, interrupter.clone())?;
+        let state = ConsoleState::new(scenario, interrupter.clone(), budget)?;
         Ok(Self {
             state,
             interrupter,
@@ -159,6 +164,7 @@ impl Console {
     pub fn type_line(&mut self, line: &str) -> Answer {
         let from = self.now();
         let mut request = None;
+        self.steps.excess = None;
         // YAML treats these as line breaks, shells do not, so a saved file would lose them.
         let line = line.replace(['\u{85}', '\u{2028}', '\u{2029}'], " ");
         let (mut text, mut exit_code) = (String::new(), 0);
@@ -189,6 +195,11 @@ impl Console {
                 .answer(&command, &mut request)
                 .unwrap_or_else(|refusal| (format!("{refusal}\n"), 1));
             text.push_str(&more);
+            if let Some(why) = self.steps.excess.take() {
+                text += &why;
+                (exit_code, self.exit_code) = (1, 1);
+                break;
+            }
             has_failed = code != 0;
             (exit_code, self.exit_code) = (code, code);
         }
@@ -218,11 +229,15 @@ impl Console {
         let parsed = Scenario::parse(yaml).map_err(render);
         let loaded = parsed.and_then(|(mut scenario, _)| {
             bring(&mut scenario).map_err(|why| why + "\n")?;
-            ConsoleState::new(scenario, self.interrupter()).map_err(render)
+            ConsoleState::new(scenario, self.interrupter(), self.simulation().budget())
+                .map_err(render)
+        });
+        let loaded = loaded.and_then(|state| {
+            self.undoable(|console| console.replace_state(state));
+            self.steps.excess.take().map_or(Ok(()), Err)
         });
         let (text, exit_code) = match loaded {
-            Ok(state) => {
-                self.undoable(|console| console.replace_state(state));
+            Ok(()) => {
                 self.inside = None;
                 let title = self.state.scenario.title.as_deref().unwrap_or(name);
                 let steps = self.state.scenario.steps.len();

@@ -15,7 +15,7 @@ pub enum Ahead {
     More,
     /// The limit is reached.
     Limit,
-    /// Nothing more happens by itself.
+    /// Nothing more happens by itself, or within the budget.
     Quiet,
 }
 
@@ -55,6 +55,7 @@ impl Console {
                 simulation.run_until(limit);
                 Ahead::Limit
             }
+            Halt::EventLimit if simulation.is_over_budget() => Ahead::Quiet,
             Halt::EventLimit => Ahead::More,
         }
     }

@@ -119,7 +119,7 @@ impl Console {
             .map_err(|_| format!("`{rest}` is no seed: a whole number is"))?;
         let mut scenario = Scenario::clone(&self.state.scenario);
         scenario.seed = seed;
-        let state = ConsoleState::new(scenario, self.interrupter())
+        let state = ConsoleState::new(scenario, self.interrupter(), self.simulation().budget())
             .map_err(|_| "this cannot be played".to_owned())?;
         self.replace_state(state);
         self.inside = None;

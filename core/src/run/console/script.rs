@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use super::state::{EVENTS_PER_LINE_MAX, FOLLOW_NS, StopReason, follow_note};
 use super::{CallerRequest, Console, words};
+use crate::base::budget::Meter;
 use crate::docker::cli::CommandOutput;
 use crate::shell::replay::{file_changes, literal, shell_changes};
 use crate::shell::syntax::Script;
@@ -28,10 +29,10 @@ impl Console {
         let mut process = Process::new(Arc::clone(script), first.clone());
         let events_max = self.simulation().moment().events + EVENTS_PER_LINE_MAX;
         let (mut text, mut returned, mut watched_ns) = (String::new(), None, 0_u64);
-        let mut has_travelled = false;
+        let (mut has_travelled, mut meter) = (false, Meter::new(self.simulation().budget()));
         for count in 0.. {
             self.state.was_interrupted = false;
-            let step = self.continue_script(&mut process, returned.take());
+            let step = self.continue_script(&mut process, returned.take(), &mut meter);
             text.extend(process.take_printed().into_iter().map(|(_, text)| text));
             match step {
                 ProcessStep::Ended => break,
@@ -39,6 +40,7 @@ impl Console {
                     *request = None;
                     process.abort("`save`, `load` and `quit` have to be the last call of a line");
                 }
+                _ if self.simulation().is_over_budget() => break,
                 _ if count >= CALL_COUNT_MAX || self.simulation().moment().events > events_max => {
                     let limits = format!("{CALL_COUNT_MAX} calls or {EVENTS_PER_LINE_MAX} events");
                     process.abort(&format!("stopped: more than {limits} in one line"));
@@ -93,6 +95,7 @@ impl Console {
         &mut self,
         process: &mut Process,
         returned: Option<CommandOutput>,
+        meter: &mut Meter,
     ) -> ProcessStep {
         let node = self.state.node.clone();
         let before = self.state.host(&node).files().clone();
@@ -100,7 +103,7 @@ impl Console {
         if let Some(it) = returned {
             process.resume(&mut files, &it.stdout, &it.stderr, it.exit_code);
         }
-        let step = process.next(&mut files, self.now().0);
+        let step = process.next_within(&mut files, self.now().0, meter);
         match self.write_files(&node, &before, &files) {
             Ok(()) => step,
             Err(why) => process.abort(why.trim_end()),
@@ -125,6 +128,7 @@ impl Console {
         match self.state.advance(self.now() + duration_ns) {
             StopReason::Arrived => {}
             StopReason::Interrupted => process.interrupt(INTERRUPTED),
+            StopReason::TooLong if self.simulation().is_over_budget() => {}
             StopReason::TooLong => drop(process.abort(&format!(
                 "stopped: {EVENTS_PER_LINE_MAX} events in one line"
             ))),

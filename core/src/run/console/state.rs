@@ -15,7 +15,7 @@ use crate::run::report::stalls::{self, StallKind};
 use crate::run::report::timeline;
 use crate::run::scenario::{Action, Scenario, Step};
 use crate::run::simulation::{
-    ClientCall, ConvergenceWatch, Halt, Input, Options, RunLimit, Simulation,
+    Budget, ClientCall, ConvergenceWatch, Halt, Input, Options, RunLimit, Simulation,
 };
 use crate::shell::{HostShells, Line, Shell, replay};
 use crate::state::context::{Record, RecordKind};
@@ -100,8 +100,13 @@ pub(crate) struct ConsoleState {
 }
 
 impl ConsoleState {
-    pub(super) fn new(scenario: Scenario, interrupter: Interrupter) -> Result<Self, Diagnostics> {
-        let simulation = Simulation::new(&scenario, Options::default())?;
+    pub(super) fn new(
+        scenario: Scenario,
+        interrupter: Interrupter,
+        budget: Budget,
+    ) -> Result<Self, Diagnostics> {
+        let simulation =
+            Simulation::within(&scenario, Options::default(), budget)?.into_session(&scenario);
         let reported_count = simulation.record_count();
         Ok(Self {
             node: scenario.first_manager().to_owned(),
@@ -226,9 +231,9 @@ impl ConsoleState {
         self.invariants.check(self.simulation.swarm());
     }
 
-    /// Runs until a moment, without a limit.
+    /// Runs until a moment, with no limit but the budget.
     pub(crate) fn go_to_moment(&mut self, moment: SimTime) {
-        while self.advance(moment) != StopReason::Arrived {}
+        while self.advance(moment) != StopReason::Arrived && !self.simulation.is_over_budget() {}
     }
 
     /// Runs until every service has converged. False if nothing more happens or an hour passes before that.
@@ -336,6 +341,7 @@ impl ConsoleState {
         });
         self.simulation.is_waiting(process).then(|| match halt {
             None => "^C\n".to_owned(),
+            Some(_) if self.simulation.is_over_budget() => String::new(),
             Some(halt) if halt.is_cut_short() => self.give_up(began),
             Some(_) if shown_until.is_some() && self.simulation.next_at().is_some() => {
                 follow_note()
@@ -422,6 +428,7 @@ impl ConsoleState {
                         "not converged, and nothing is left to happen\n"
                     }
                     (false, StopReason::Interrupted) => "^C\n",
+                    (false, StopReason::TooLong) if self.simulation.is_over_budget() => "",
                     (false, StopReason::TooLong) => {
                         "not converged, and it goes on; `run until converged` goes on, too\n"
                     }
@@ -443,6 +450,7 @@ impl ConsoleState {
                 match reason {
                     StopReason::Arrived => text.push_str(&(self.ending() + &self.stalls())),
                     StopReason::Interrupted => text.push_str("^C\n"),
+                    StopReason::TooLong if self.simulation.is_over_budget() => {}
                     StopReason::TooLong => {
                         text.push_str(&self.ending());
                         let duration = format_duration(RUN_NS_MAX);
@@ -516,6 +524,7 @@ impl ConsoleState {
         match reason {
             StopReason::Arrived => {}
             StopReason::Interrupted => text.push_str("^C\n"),
+            StopReason::TooLong if self.simulation.is_over_budget() => {}
             StopReason::TooLong => {
                 let _ = writeln!(text, "stopped: {EVENTS_PER_LINE_MAX} events in one line");
             }

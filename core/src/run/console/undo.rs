@@ -29,6 +29,8 @@ pub(super) struct UndoSteps {
     open: Option<Bookmark>,
     /// Whether that command has made a change that the swarm does not count.
     pub(super) has_changed: bool,
+    /// If the last command has ended over the budget: what the user is told.
+    pub(super) excess: Option<String>,
 }
 
 /// A state of a console.
@@ -54,10 +56,21 @@ impl Console {
         (self.steps.undo.len(), self.steps.redo.len())
     }
 
-    /// Runs a command, which becomes an undo step if it changes something.
+    /// Runs a command, which becomes an undo step if it changes something. One that exceeds the budget is taken
+    /// back.
     pub(super) fn undoable<T>(&mut self, act: impl FnOnce(&mut Self) -> T) -> T {
+        self.state.simulation.renew_budget();
         self.open_step();
         let result = act(self);
+        self.steps.excess = self.simulation().over_budget().map(|(_, why)| {
+            self.restart_step();
+            self.steps.has_changed = false;
+            if self.simulation().is_over_budget() {
+                format!("stopped: {why}\n`undo`, `goto` and `load` lead back\n")
+            } else {
+                format!("stopped: {why}\nthe command is taken back\n")
+            }
+        });
         self.close_step();
         result
     }

@@ -66,6 +66,7 @@ impl Stage {
                 shown.unwrap_or_else(|| CommandOutput::refused("the engine does not answer"))
             }
         };
+        self.note_asked(&copy);
         Some(AskedOutput { output, error })
     }
 

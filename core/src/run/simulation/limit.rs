@@ -1,7 +1,10 @@
 //! Runs a simulation while a condition holds, within limits.
 
 use super::Simulation;
+use super::stage::Account;
+use crate::base::budget::Budget;
 use crate::base::time::SimTime;
+use crate::run::scenario::Scenario;
 
 /// How far a simulation may run.
 #[derive(Clone, Copy, Debug)]
@@ -21,7 +24,7 @@ pub(crate) enum Halt {
     Idle,
     /// The next event is after [`RunLimit::until`].
     TimeLimit,
-    /// It has reached [`RunLimit::events`].
+    /// It has reached [`RunLimit::events`], or the end of its budget.
     EventLimit,
 }
 
@@ -43,6 +46,37 @@ impl Halt {
 }
 
 impl Simulation {
+    /// If the run has exceeded its [`Budget`]: when, and a message that names the limit. No event happens after
+    /// that, and every command fails.
+    pub fn over_budget(&self) -> Option<(SimTime, String)> {
+        let (at, message) = self.history.world().excess()?;
+        Some((at, format!("{message}{}", self.budget().remedy())))
+    }
+
+    pub(crate) fn is_over_budget(&self) -> bool {
+        self.history.world().is_over_budget()
+    }
+
+    pub(crate) fn budget(&self) -> Budget {
+        self.swarm().kernel.meter.budget()
+    }
+
+    /// Makes it the run of a console, which sheds its records, so that they do not count as memory.
+    pub(crate) fn into_session(mut self, scenario: &Scenario) -> Self {
+        self.history
+            .amend(|stage| stage.account = Account::new(&scenario.traffic, false));
+        self
+    }
+
+    /// Gives a session most of its budget back, so that it can last for any time.
+    pub(crate) fn renew_budget(&mut self) {
+        let meter = self.swarm().kernel.meter;
+        if meter.is_worn() && meter.exceeded().is_none() {
+            self.history
+                .amend(|stage| stage.swarm.kernel.meter.forgive(meter.spent()));
+        }
+    }
+
     /// Processes events while a condition holds. It is asked before the first event and after each, and may
     /// take records. The clock stays at the last event.
     pub(crate) fn run_while(
@@ -52,6 +86,7 @@ impl Simulation {
     ) -> Halt {
         while condition(self) {
             match self.next_at() {
+                None if self.is_over_budget() => return Halt::EventLimit,
                 None => return Halt::Idle,
                 Some(at) if at > limit.until => return Halt::TimeLimit,
                 Some(_) if self.moment().events >= limit.events => return Halt::EventLimit,

@@ -40,6 +40,7 @@ use crate::state::context::{Amendment, Choices, Record, Ties};
 use crate::swarm::Swarm;
 use std::borrow::Cow;
 
+pub use crate::base::budget::Budget;
 pub use client_call::{ClientCall, TerminalInput};
 pub(crate) use convergence::ConvergenceWatch;
 pub use expectations::{ExpectationOutcome, Judgement};
@@ -54,8 +55,8 @@ pub use stage::{ContainerShell, Stage};
 
 /// A run without `until` ends at the latest this long after its last step.
 pub const OVERTIME_NS: u64 = HOUR;
-/// Maximum number of events in a run.
-pub const EVENT_COUNT_MAX: u64 = 50_000_000;
+/// No run within [`Budget::RUN`] has more events.
+pub const EVENT_COUNT_MAX: u64 = Budget::RUN.steps();
 
 /// Options that override a scenario.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -88,7 +89,7 @@ pub enum End {
     Quiet,
     /// It exceeded [`OVERTIME_NS`] after the last step.
     Overtime,
-    /// It reached [`EVENT_COUNT_MAX`] events.
+    /// It exceeded its budget of work or memory.
     TooManyEvents,
 }
 
@@ -103,6 +104,16 @@ impl Simulation {
     /// Prepares a scenario, or returns what in it cannot be simulated.
     pub fn new(scenario: &Scenario, options: Options) -> Result<Self, Diagnostics> {
         Self::following(scenario, options, None)
+    }
+
+    /// Like [`Self::new`], with another budget than [`Budget::RUN`].
+    pub fn within(
+        scenario: &Scenario,
+        options: Options,
+        budget: Budget,
+    ) -> Result<Self, Diagnostics> {
+        let stage = setup::stage(scenario, &Prepared::new(scenario), options, None, budget)?;
+        Ok(Self::of(stage, scenario, options))
     }
 
     /// Like [`Self::new`], with choices taken from a recording.
@@ -121,14 +132,18 @@ impl Simulation {
         options: Options,
         choices: Option<Arc<Choices>>,
     ) -> Result<Self, Diagnostics> {
-        let stage = setup::stage(scenario, prepared, options, choices)?;
+        let stage = setup::stage(scenario, prepared, options, choices, Budget::RUN)?;
+        Ok(Self::of(stage, scenario, options))
+    }
+
+    fn of(stage: Stage, scenario: &Scenario, options: Options) -> Self {
         let until = options.until.or(scenario.until);
         let history = if options.forget_past {
             History::without_snapshots(stage)
         } else {
             History::new(stage)
         };
-        Ok(Self { history, until })
+        Self { history, until }
     }
 
     /// The current state of the swarm.
@@ -241,11 +256,11 @@ impl Simulation {
             until: self
                 .until
                 .unwrap_or_else(|| self.last_moment() + OVERTIME_NS),
-            events: EVENT_COUNT_MAX.min(self.moment().events.saturating_add(count)),
+            events: self.moment().events.saturating_add(count),
         };
         let end = match self.run_while(limit, |run| run.until.is_some() || !run.is_quiet()) {
-            Halt::EventLimit if self.moment().events < EVENT_COUNT_MAX => return None,
-            Halt::EventLimit => End::TooManyEvents,
+            _ if self.is_over_budget() => End::TooManyEvents,
+            Halt::EventLimit => return None,
             _ if self.until.is_some() => End::Until,
             Halt::TimeLimit => End::Overtime,
             Halt::Condition | Halt::Idle => End::Quiet,

@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use super::machines::Machines;
 use super::prepared::{Prepared, StagedStep};
+use super::stage::Account;
 use super::{Options, Stage, existing};
+use crate::base::budget::{Budget, Meter};
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, StableSort as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics};
 use crate::base::ids::NodeId;
@@ -56,6 +58,7 @@ pub(super) fn stage(
     prepared: &Prepared,
     options: Options,
     choices: Option<Arc<Choices>>,
+    budget: Budget,
 ) -> Result<Stage, Diagnostics> {
     let steps = Arc::clone(&prepared.steps);
     let problems = problems(scenario, &steps);
@@ -79,6 +82,7 @@ pub(super) fn stage(
         is_traced: !options.untraced,
     };
     let mut swarm = Swarm::new(settings);
+    swarm.kernel.meter = Meter::new(budget);
     if let Some(latency) = scenario.timing.network_latency {
         swarm.kernel.network = crate::state::network::HostNetwork::new(latency.0);
     }
@@ -125,6 +129,7 @@ pub(super) fn stage(
     }
     let machines = Machines::new(&scenario.nodes, nodes);
     let mut stage = Stage::new(swarm, machines, scenario, steps);
+    stage.account = Account::new(&scenario.traffic, !options.forget_past);
     stage.supervise();
     Ok(stage)
 }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::{Frame, Process, ProcessStep, Sink};
+use crate::base::budget::{Allowance, Budget, BudgetPart, Expense, Meter};
 use crate::shell::syntax::{Command, CommandKind, ListOperator};
 use crate::shell::{Files, ReadOnlyPaths, find};
 
@@ -49,8 +50,18 @@ pub(crate) struct Reads {
 impl Process {
     /// Runs until it needs its caller.
     pub fn next(&mut self, files: &mut Files, now_ns: u64) -> ProcessStep {
+        self.next_within(files, now_ns, &mut Meter::new(Budget::RUN))
+    }
+
+    /// The same, and pays for it.
+    pub(crate) fn next_within(
+        &mut self,
+        files: &mut Files,
+        now_ns: u64,
+        meter: &mut Meter,
+    ) -> ProcessStep {
         loop {
-            match self.advance(files, now_ns) {
+            match self.advance(files, now_ns, meter) {
                 Ok(step) => return step,
                 Err(Snag::Input) => return ProcessStep::Sleep(None),
                 Err(_) => {}
@@ -58,8 +69,13 @@ impl Process {
         }
     }
 
-    /// Like [`Self::next`], but also returns at each snag.
-    pub(crate) fn advance(&mut self, files: &mut Files, now_ns: u64) -> Result<ProcessStep, Snag> {
+    /// Like [`Self::next_within`], but also returns at each snag.
+    pub(crate) fn advance(
+        &mut self,
+        files: &mut Files,
+        now_ns: u64,
+        meter: &mut Meter,
+    ) -> Result<ProcessStep, Snag> {
         if self.now_ns != now_ns {
             (self.now_ns, self.steps, self.printed_bytes) = (now_ns, 0, 0);
             self.earlier_round = None;
@@ -74,23 +90,54 @@ impl Process {
             {
                 return Err(Snag::Spin);
             }
+            meter.spend(std::mem::take(&mut self.unpaid));
             let Some(frame) = self.frames.pop() else {
                 self.shell.status = self.interrupted.unwrap_or(self.shell.status);
                 return Ok(ProcessStep::Ended);
             };
             self.steps += 1;
-            if let Some(why) = self.exceeded_limit() {
-                self.frames.clear();
-                (self.streams.error, self.shell.on_exit) = (Sink::Error, None);
-                self.fail(files, why, 1);
-                return Err(Snag::Limit(why));
+            meter.spend(Expense::steps(1));
+            if let Some(why) = meter
+                .exceeded()
+                .map(BudgetPart::reason)
+                .or(self.exceeded_limit())
+            {
+                return Err(self.stop(files, why));
             }
-            match (self.step(frame, files), self.snag.take()) {
+            self.left = meter.left();
+            let step = self.step(frame, files);
+            meter.spend(std::mem::take(&mut self.unpaid));
+            match (step, self.snag.take()) {
+                (_, Some(Snag::Limit(why))) => return Err(self.stop(files, why)),
                 (Some(step), _) => return Ok(step),
                 (None, Some(snag)) => return Err(snag),
                 (None, None) => {}
             }
         }
+    }
+
+    /// Ends it at a limit.
+    fn stop(&mut self, files: &mut Files, why: &'static str) -> Snag {
+        self.frames.clear();
+        (self.streams.error, self.shell.on_exit) = (Sink::Error, None);
+        self.fail(files, why, 1);
+        Snag::Limit(why)
+    }
+
+    /// What the current step may use.
+    pub(super) fn allowance(&self) -> Allowance {
+        let allowance = Allowance::new(self.left);
+        allowance.spend(self.unpaid);
+        allowance
+    }
+
+    /// Takes over what was spent of [`Self::allowance`]. False if the step has met a limit, which ends the process.
+    pub(super) fn settle(&mut self, allowance: &Allowance) -> bool {
+        self.unpaid = allowance.spent();
+        if let Some(why) = allowance.reason() {
+            self.snag = Some(Snag::Limit(why));
+        }
+        allowance.lasts()
     }
 
     /// Whether it was in the same state before, at this moment (Brent's cycle detection).

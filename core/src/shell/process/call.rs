@@ -7,6 +7,7 @@ use super::super::parse::parse;
 use super::super::programs::{self, Io, ProgramKind, ShellEffect};
 use super::super::syntax::Script;
 use super::{Call, Frame, Process, ProcessStep, Snag, note_sought};
+use crate::base::budget::Expense;
 use crate::shell::SyntaxError;
 use crate::shell::programs::InputUse;
 use std::cell::RefCell;
@@ -39,6 +40,9 @@ impl Process {
                     return None;
                 }
                 let input = input.and_then(|input| self.inputs.get(input));
+                self.unpaid.add(Expense::work(
+                    input.map_or(0, |(text, _)| text.len() as u64),
+                ));
                 return Some(ProcessStep::Run(Call {
                     program,
                     input: input.map(|(text, from)| text[*from..].into()),
@@ -67,7 +71,7 @@ impl Process {
                 self.shell.options = options;
                 self.frames.push(Frame::Prompt(false));
             }
-            ShellEffect::Evaluate(text) => match parse(&text) {
+            ShellEffect::Evaluate(text) => match self.parse(&text)? {
                 Ok(script) => self.frames.push(Frame::List(Arc::new(script), 0)),
                 Err(error) => self.refuse_script(files, error),
             },
@@ -77,7 +81,7 @@ impl Process {
                 calls.reverse();
                 self.frames.push(Frame::Each(calls, 0));
             }
-            ShellEffect::Watch(text, every_ns) => match parse(&text) {
+            ShellEffect::Watch(text, every_ns) => match self.parse(&text)? {
                 Ok(script) => self.watch(Arc::new(script), every_ns, "".into()),
                 Err(error) => self.refuse_script(files, error),
             },
@@ -112,7 +116,10 @@ impl Process {
         let is_open = stdin.is_some_and(|it| it.is_open);
         let before =
             (is_open || !self.read_only.is_empty()).then(|| (files.clone(), self.shell.clone()));
+        let allowance = self.allowance();
         let mut io = Io {
+            allowance: &allowance,
+            read_bytes: 0,
             name,
             arguments: &words[1..],
             input: self
@@ -151,6 +158,9 @@ impl Process {
             ..
         } = io;
         self.reads.files |= !paths.into_inner().is_empty();
+        if !self.settle(&allowance) {
+            return None;
+        }
         self.reads.clock |= name.ends_with("date");
         match (before, input_use) {
             (Some(before), InputUse::Starved | InputUse::Streams) => {
@@ -205,16 +215,26 @@ impl Process {
 
     /// Runs a script in a new shell.
     pub(super) fn script(&mut self, text: &str, arguments: Vec<String>, files: &mut Files) {
-        match parse(text) {
-            Ok(script) => {
+        match self.parse(text) {
+            None => {}
+            Some(Ok(script)) => {
                 if !self.is_program || !self.frames.is_empty() {
                     self.frames.push(self.before(true));
                 }
                 self.shell = self.shell.inherited(arguments);
                 self.frames.push(Frame::List(Arc::new(script), 0));
             }
-            Err(error) => self.refuse_script(files, error),
+            Some(Err(error)) => self.refuse_script(files, error),
         }
+    }
+
+    /// Parses a script. None if the budget has no room for its tree.
+    fn parse(&mut self, text: &str) -> Option<Result<Script, SyntaxError>> {
+        /// A tree takes some 16 times the size of its text.
+        const GROWTH: u64 = 16;
+        let allowance = self.allowance();
+        allowance.spend(Expense::passing(text.len() as u64 * GROWTH));
+        self.settle(&allowance).then(|| parse(text))
     }
 
     /// Ends the shell, or the subshell that runs now.

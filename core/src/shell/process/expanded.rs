@@ -42,8 +42,7 @@ impl Expanded {
                 for (index, (patterns, _)) in arms.iter().enumerate() {
                     for pattern in patterns {
                         let pattern = expander.pattern(pattern)?;
-                        if expanded.arm.is_none() && super::super::pattern::matches(&pattern, &text)
-                        {
+                        if expanded.arm.is_none() && expander.matches(&pattern, &text) {
                             expanded.arm = Some(index);
                         }
                     }

@@ -23,6 +23,7 @@ use super::files::{Files, ReadOnlyPaths};
 use super::programs::{self, Outside};
 use super::state::{Shell, Variable};
 use super::syntax::{Command, CommandKind, Item, ListOperator, Script};
+use crate::base::budget::Expense;
 use expanded::Expanded;
 
 /// What a script needs next.
@@ -86,6 +87,9 @@ pub struct Process {
     noted: Option<NotedFiles>,
     /// What the last step has run into.
     snag: Option<Snag>,
+    /// What it has used and not paid for yet, and what its budget had left before the current step.
+    unpaid: Expense,
+    left: Expense,
     reads: Reads,
     /// Its state in an earlier round of a long loop at this moment.
     earlier_round: Option<Box<(Self, Files)>>,
@@ -205,6 +209,8 @@ impl Process {
             was_mistaken: false,
             noted: None,
             snag: None,
+            unpaid: Expense::default(),
+            left: Expense::default(),
             earlier_round: None,
             reads: Reads::default(),
             read_only: ReadOnlyPaths::default(),
@@ -286,6 +292,10 @@ impl Process {
         } else {
             &self.streams.out
         };
+        self.unpaid.add(match sink {
+            Sink::Null | Sink::Capture(_) => Expense::passing(text.len() as u64),
+            _ => Expense::kept(text.len() as u64),
+        });
         match sink {
             Sink::Null => {}
             Sink::Capture(number) => {
@@ -296,6 +306,9 @@ impl Process {
             Sink::File(name) => {
                 let before = files.read(name).map_or("", |before| before);
                 let content = format!("{before}{text}");
+                // Copying is much faster than any other work on a text.
+                self.unpaid
+                    .add(Expense::work(content.len() as u64 / 64 + files.count()));
                 files.write(&**name, content);
             }
             Sink::Out | Sink::Error => {
@@ -511,10 +524,14 @@ impl Process {
         results: Vec<Arc<str>>,
         files: &mut Files,
     ) -> Option<ProcessStep> {
-        let mut expander = Expander::new(&self.shell, files, &results);
+        let allowance = self.allowance();
+        let mut expander = Expander::new(&self.shell, files, &results, &allowance);
         let expanded = Expanded::of(&command, &mut expander);
         self.reads.files |= expander.has_listed_files;
-        let shell = expander.shell;
+        let shell = expander.finish();
+        if !self.settle(&allowance) {
+            return None;
+        }
         let expanded = match expanded {
             Ok(expanded) => expanded,
             Err(Stop::Needs(script)) => {

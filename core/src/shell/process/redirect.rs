@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::{Process, Sink, Snag, note};
+use crate::base::budget::Expense;
 use crate::shell::syntax::{Redirection, Target};
 use crate::shell::{Files, absolute};
 
@@ -49,6 +50,7 @@ impl Process {
                 }
                 _ => {
                     self.reads.files = true;
+                    self.unpaid.add(Expense::work(files.count()));
                     let is_new = files.read(&name).is_none();
                     if is_new || matches!(redirection.target, Target::Write(_)) {
                         files.write(name.as_str(), "");

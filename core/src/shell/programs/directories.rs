@@ -63,6 +63,9 @@ pub(super) fn ls(io: &mut Io<'_>) -> u8 {
         let _ = writeln!(io.out, "{name}");
     }
     for (index, (name, path)) in directories.iter().enumerate() {
+        if !io.pay_for_files() {
+            break;
+        }
         if names.len() > 1 {
             let gap = if index > 0 || !files.is_empty() {
                 "\n"
@@ -92,6 +95,9 @@ pub(super) fn mkdir(io: &mut Io<'_>) -> u8 {
     };
     let mut code = 0;
     for name in &options.operands {
+        if !io.pay_for_files() {
+            break;
+        }
         let path = io.path(name);
         let parent = io.path(&format!("{path}/.."));
         if io.files.exists(&path) {
@@ -99,7 +105,7 @@ pub(super) fn mkdir(io: &mut Io<'_>) -> u8 {
                 code = io.complain(format!("cannot create directory '{name}': File exists"));
             }
         } else if options.has('p') || io.files.is_directory(&parent) {
-            io.files.make_directory(&path);
+            io.write_file(&format!("{path}/"), "");
         } else {
             let why = "No such file or directory";
             code = io.complain(format!("cannot create directory '{name}': {why}"));
@@ -111,6 +117,9 @@ pub(super) fn mkdir(io: &mut Io<'_>) -> u8 {
 pub(super) fn rmdir(io: &mut Io<'_>) -> u8 {
     let mut code = 0;
     for name in io.arguments {
+        if !io.pay_for_files() {
+            break;
+        }
         let path = io.path(name);
         if !io.files.is_directory(&path) {
             code = io.complain(format!("failed to remove '{name}': No such directory"));
@@ -130,6 +139,9 @@ pub(super) fn rm(io: &mut Io<'_>) -> u8 {
     };
     let mut code = 0;
     for name in &options.operands {
+        if !io.pay_for_files() {
+            break;
+        }
         let path = io.path(name);
         let is_directory = io.files.is_directory(&path);
         let why = if !io.files.exists(&path) {
@@ -150,9 +162,12 @@ pub(super) fn rm(io: &mut Io<'_>) -> u8 {
 
 pub(super) fn touch(io: &mut Io<'_>) -> u8 {
     for name in io.arguments {
+        if !io.pay_for_files() {
+            break;
+        }
         let path = io.path(name);
         if !io.files.exists(&path) {
-            io.files.write(path, "");
+            io.write_file(&path, "");
         }
     }
     0
@@ -183,6 +198,9 @@ fn transfer(io: &mut Io<'_>, moves: bool) -> u8 {
     }
     let mut code = 0;
     for name in sources {
+        if !io.pay_for_files() {
+            break;
+        }
         io.seek(name);
         let source = io.path(name);
         let own = source.rsplit('/').next().unwrap_or_default();
@@ -194,7 +212,7 @@ fn transfer(io: &mut Io<'_>, moves: bool) -> u8 {
         if source == to {
             code = io.complain(format!("'{name}' and '{target}' are the same file"));
         } else if let Some(content) = io.files.read(&source).cloned() {
-            io.files.write(to.as_str(), content);
+            io.write_file(&to, content);
         } else if !io.files.is_directory(&source) {
             code = io.complain(format!("cannot stat '{name}': No such file or directory"));
             continue;
@@ -210,8 +228,7 @@ fn transfer(io: &mut Io<'_>, moves: bool) -> u8 {
             let all: Vec<String> = all.map(str::to_owned).collect();
             for own in all {
                 let content = io.files.read(&own).cloned().unwrap_or_default();
-                io.files
-                    .write(format!("{to}/{}", &own[inside.len()..]), content);
+                io.write_file(&format!("{to}/{}", &own[inside.len()..]), content);
             }
         }
         if moves && source != to {

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use super::Io;
 use super::regex::Regex;
+use crate::base::budget::{Allowance, Expense};
 use crate::shell::pattern::is_of_class;
 
 pub(super) fn cut(io: &mut Io<'_>) -> u8 {
@@ -27,6 +28,9 @@ pub(super) fn cut(io: &mut Io<'_>) -> u8 {
     let separator = options.value('d').and_then(|text| text.chars().next());
     let separator = separator.unwrap_or('\t');
     let (text, code) = io.read_joined(&options.operands);
+    if !io.allowance.spend_product(text.len(), ranges.len()) {
+        return code;
+    }
     for line in text.lines() {
         if by_letter {
             let letters = line.chars().enumerate();
@@ -68,12 +72,29 @@ pub(super) fn tr(io: &mut Io<'_>) -> u8 {
         Ok(options) => options,
         Err(code) => return code,
     };
+    // A range of three characters stands for up to a thousand.
+    let ranges = options
+        .operands
+        .iter()
+        .map(|it| it.matches(['-', '[']).count());
+    if !io
+        .allowance
+        .fits(ranges.sum::<usize>().saturating_mul(4_000))
+    {
+        return 1;
+    }
     let (from, to) = match options.operands.as_slice() {
         [from] if options.has('d') || options.has('s') => (set(from), Vec::new()),
         [from, to] if !options.has('d') => (set(from), set(to)),
         _ => return io.complain("give two sets of letters, or one with -d or -s"),
     };
     let text = io.read_input();
+    if !io
+        .allowance
+        .spend_product(text.len() + 8, from.len() + to.len())
+    {
+        return 1;
+    }
     let squeezed = if to.is_empty() { &from } else { &to };
     let mut last = None;
     for letter in text.chars() {
@@ -154,7 +175,7 @@ pub(super) fn awk(io: &mut Io<'_>) -> u8 {
     let Some((program, files)) = options.operands.split_first() else {
         return io.refuse("give a program such as '{print $1}'");
     };
-    let Some((rows, items)) = awk_program(program) else {
+    let Some((rows, items)) = awk_program(program, io.allowance) else {
         let known = "only '{print $1, $NF, \"text\"}' after NR>1 or /PATTERN/";
         return io.refuse(format!("{program} is not simulated, {known}"));
     };
@@ -170,7 +191,7 @@ pub(super) fn awk(io: &mut Io<'_>) -> u8 {
                 "!=" => index + 1 != *number,
                 _ => index + 1 == *number,
             },
-            AwkPattern::Matching(regex, wanted) => regex.is_match(line) == *wanted,
+            AwkPattern::Matching(regex, wanted) => regex.is_match(line, io.allowance) == *wanted,
         };
         if !is_chosen {
             continue;
@@ -180,6 +201,9 @@ pub(super) fn awk(io: &mut Io<'_>) -> u8 {
             Some(separator) => line.split(separator).collect(),
         };
         for item in &items {
+            if !io.allowance.spend(Expense::work(8)) || !io.goes_on() {
+                return code;
+            }
             match item.strip_prefix('$') {
                 Some("0") => io.out += line,
                 Some("NF") => io.out += fields.last().copied().unwrap_or_default(),
@@ -201,7 +225,7 @@ pub(super) fn awk(io: &mut Io<'_>) -> u8 {
     code
 }
 
-fn awk_program(text: &str) -> Option<(AwkPattern, Vec<String>)> {
+fn awk_program(text: &str, allowance: &Allowance) -> Option<(AwkPattern, Vec<String>)> {
     let (rows, action) = match text.split_once('{') {
         Some((rows, action)) => (rows.trim(), action.trim().strip_suffix('}')?.trim()),
         None => (text.trim(), "print"),
@@ -219,7 +243,7 @@ fn awk_program(text: &str) -> Option<(AwkPattern, Vec<String>)> {
             .trim_start_matches('!')
             .strip_prefix('/')?
             .strip_suffix('/')?;
-        AwkPattern::Matching(Regex::parse(pattern, true, false).ok()?, wanted)
+        AwkPattern::Matching(Regex::parse(pattern, true, false, allowance).ok()?, wanted)
     };
     let mut rest = action.strip_prefix("print")?.trim_end_matches(';').trim();
     let mut items = Vec::new();

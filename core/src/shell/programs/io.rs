@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use super::ShellEffect;
+use crate::base::budget::{Allowance, Expense};
 use crate::shell::process::{NotedFiles, note, note_sought};
 use crate::shell::{Files, Shell, Snag, absolute};
 
@@ -28,6 +29,10 @@ pub(in crate::shell) struct Io<'p> {
     /// Whether it fails because of its arguments.
     pub(in crate::shell) is_mistaken: bool,
     pub(in crate::shell) noted: &'p mut Option<NotedFiles>,
+    /// What it may use. Once that is spent, its results do not count, so a loop can simply end.
+    pub(in crate::shell) allowance: &'p Allowance,
+    /// How much it has read.
+    pub(in crate::shell) read_bytes: usize,
     /// What the shell does after it.
     pub(in crate::shell) next: Option<ShellEffect>,
 }
@@ -143,10 +148,50 @@ impl Io<'_> {
 
     pub(super) fn path(&self, name: &str) -> String {
         let path = absolute(&self.shell.directory, name);
-        if path != "/dev/null" {
+        if path != "/dev/null" && self.allowance.lasts() {
             self.paths.borrow_mut().push(path.clone());
         }
+        self.allowance.spend(Expense::passing(path.len() as u64));
         path
+    }
+
+    /// Whether a loop may go on, with the output so far.
+    pub(super) fn goes_on(&self) -> bool {
+        self.allowance.fits(self.out.len())
+    }
+
+    /// Pays for going through all files, or for changing one, which may copy their list. False if it cannot.
+    pub(super) fn pay_for_files(&self) -> bool {
+        self.allowance.spend(Expense::work(4 * self.files.count())) && self.goes_on()
+    }
+
+    /// Writes a file, if it can pay for that.
+    pub(super) fn write_file(&mut self, path: &str, content: impl Into<Arc<str>>) {
+        /// What the list of files needs for an entry.
+        const ENTRY_BYTES: usize = 64;
+        let content = content.into();
+        let size = ENTRY_BYTES + path.len() + content.len();
+        let old = self
+            .files
+            .read(path)
+            .map_or(0, |old| ENTRY_BYTES + path.len() + old.len());
+        self.allowance
+            .spend(Expense::memory(size.saturating_sub(old) as u64));
+        if self.allowance.spend(Expense::work(size as u64)) {
+            self.files.write(path, content);
+        }
+    }
+
+    /// Pays for a text that it reads, which programs split into lines and words. False if it cannot.
+    fn pay_for_reading(&mut self, text: &str) -> bool {
+        /// What a list of words needs for each.
+        const WORD_BYTES: usize = 32;
+        self.read_bytes = self.read_bytes.saturating_add(text.len());
+        self.allowance.fits(self.read_bytes) && {
+            let words = text.bytes().filter(u8::is_ascii_whitespace).count();
+            self.allowance
+                .spend(Expense::work((text.len() + words * WORD_BYTES) as u64))
+        }
     }
 
     /// Notes that it looks for a file, or for a folder if the name ends with a slash.
@@ -191,7 +236,11 @@ impl Io<'_> {
         };
         let rest = text[*from..].to_owned();
         *from = text.len();
-        rest
+        if self.pay_for_reading(&rest) {
+            rest
+        } else {
+            String::new()
+        }
     }
 
     /// The next line of the input, with its end.
@@ -203,6 +252,7 @@ impl Io<'_> {
         }
         let line = text[*from..].split_inclusive('\n').next()?.to_owned();
         *from += line.len();
+        self.allowance.spend(Expense::passing(line.len() as u64));
         Some(line)
     }
 
@@ -216,8 +266,8 @@ impl Io<'_> {
             return Some("".into());
         }
         note(self.noted, &self.shell.directory, name);
-        if let Some(content) = self.files.read(&path) {
-            return Some(Arc::clone(content));
+        if let Some(content) = self.files.read(&path).cloned() {
+            return self.pay_for_reading(&content).then_some(content);
         }
         let why = if self.files.is_directory(&path) {
             "Is a directory"

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use super::Io;
+use crate::base::budget::Expense;
 use crate::base::time::{SECOND, SimTime};
 
 pub(super) fn echo(io: &mut Io<'_>) -> u8 {
@@ -81,8 +82,11 @@ pub(super) fn printf(io: &mut Io<'_>) -> u8 {
     loop {
         let before = arguments.len();
         let mut rest = format.as_str();
+        if !io.allowance.spend(Expense::work(format.len() as u64)) || !io.goes_on() {
+            return code;
+        }
         while let Some(at) = rest.find('%') {
-            if !escaped(&rest[..at], &mut io.out) {
+            if !escaped(&rest[..at], &mut io.out) || !io.goes_on() {
                 return code;
             }
             rest = &rest[at + 1..];

@@ -4,14 +4,15 @@
 //! matching takes linear time. The first alternative that matches wins, where POSIX takes the longest. Not
 //! supported: back-references in patterns.
 
+use crate::base::budget::{Allowance, Expense};
 use crate::shell::pattern::class;
 
 /// The maximum size of a compiled pattern.
 const STEPS_MAX: usize = 2_000;
 /// The maximum nesting of groups.
 const DEPTH_MAX: u32 = 32;
-/// The maximum number of steps for one text.
-const WORK_MAX: usize = 1 << 26;
+/// The maximum product of the sizes of a pattern and a line.
+const WORK_MAX: u64 = 1 << 26;
 
 /// A compiled pattern.
 #[derive(Clone, Debug)]
@@ -49,7 +50,15 @@ pub(super) type Captures = Vec<Option<(usize, usize)>>;
 
 impl Regex {
     /// Compiles a pattern, in the extended or the basic syntax.
-    pub(super) fn parse(text: &str, is_extended: bool, ignores_case: bool) -> Result<Self, String> {
+    pub(super) fn parse(
+        text: &str,
+        is_extended: bool,
+        ignores_case: bool,
+        allowance: &Allowance,
+    ) -> Result<Self, String> {
+        if !allowance.lasts() {
+            return Err(String::new());
+        }
         let mut reader = RegexParser {
             letters: text.chars().collect(),
             at: 0,
@@ -59,6 +68,8 @@ impl Regex {
             steps: vec![Instruction::Save(0)],
         };
         reader.alternatives()?;
+        allowance.spend(Expense::passing(reader.steps.len() as u64 * 32));
+        allowance.spend_product(reader.steps.len(), text.len().min(STEPS_MAX));
         if reader.at < reader.letters.len() {
             return Err("Unmatched ) or \\)".to_owned());
         }
@@ -71,24 +82,37 @@ impl Regex {
         })
     }
 
-    pub(super) fn is_match(&self, text: &str) -> bool {
-        self.find(text, 0).is_some()
+    pub(super) fn is_match(&self, text: &str, allowance: &Allowance) -> bool {
+        self.find(text, 0, allowance).is_some()
     }
 
-    /// The first match from a byte on.
-    pub(super) fn find(&self, text: &str, from: usize) -> Option<Captures> {
-        let mut letters: Vec<(usize, char)> = text.char_indices().collect();
-        letters.push((text.len(), '\0'));
-        let first = letters.iter().position(|(at, _)| *at >= from)?;
-        let work = self.steps.len() * letters.len();
-        if work > WORK_MAX {
+    /// The first match from a byte on. None also if the allowance ends.
+    pub(super) fn find(&self, text: &str, from: usize, allowance: &Allowance) -> Option<Captures> {
+        // The character before decides whether a word begins.
+        let start = text.floor_char_boundary(from.saturating_sub(1));
+        let rest = &text[start..];
+        let size = self.steps.len() as u64 * (rest.len() as u64 + 1);
+        if size > WORK_MAX {
+            allowance.refuse("stopped: the line is too long for this regular expression");
+        }
+        if !allowance.spend(Expense::work(rest.len() as u64 / 2 + size / 64 + 1)) {
             return None;
         }
-        let mut seen = vec![false; work];
-        (first..letters.len()).find_map(|start| self.run(&letters, start, &mut seen))
+        let letters = rest.char_indices().map(|(at, letter)| (start + at, letter));
+        let letters: Vec<(usize, char)> = letters.chain([(text.len(), '\0')]).collect();
+        let first = letters.iter().position(|(at, _)| *at >= from)?;
+        let mut seen = vec![false; self.steps.len() * letters.len()];
+        let mut starts = (first..letters.len()).take_while(|_| allowance.lasts());
+        starts.find_map(|start| self.run(&letters, start, &mut seen, allowance))
     }
 
-    fn run(&self, letters: &[(usize, char)], start: usize, seen: &mut [bool]) -> Option<Captures> {
+    fn run(
+        &self,
+        letters: &[(usize, char)],
+        start: usize,
+        seen: &mut [bool],
+        allowance: &Allowance,
+    ) -> Option<Captures> {
         let fold = |letter: char| {
             if self.ignores_case {
                 letter.to_lowercase().next().unwrap_or(letter)
@@ -115,6 +139,15 @@ impl Regex {
                 let place = step * letters.len() + at;
                 if std::mem::replace(&mut seen[place], true) {
                     break;
+                }
+                let size = match &self.steps[step] {
+                    Instruction::Class(own) => 1 + own.len() as u64 / 8,
+                    _ => 1,
+                };
+                if !allowance.spend(Expense::work(size))
+                    || !allowance.fits(left.len().saturating_mul(8))
+                {
+                    return None;
                 }
                 let letter = letters[at].1;
                 let is_met = match &self.steps[step] {
@@ -207,6 +240,9 @@ impl RegexParser {
             if !self.eat('|') {
                 break;
             }
+            if self.steps.len() > STEPS_MAX {
+                return Err("the pattern is too long".to_owned());
+            }
             self.insert(from, Instruction::Split(from + 1, self.steps.len() + 2));
             ends.push(self.steps.len());
             self.steps.push(Instruction::Jump(0));
@@ -285,6 +321,9 @@ impl RegexParser {
     fn repeat(&mut self, from: usize) -> Result<(), String> {
         loop {
             let end = self.steps.len();
+            if end > STEPS_MAX {
+                return Err("the pattern is too long".to_owned());
+            }
             if self.letters.get(self.at) == Some(&'*') {
                 self.at += 1;
                 self.insert(from, Instruction::Split(from + 1, end + 2));
@@ -312,12 +351,12 @@ impl RegexParser {
             return Err("Unmatched {".to_owned());
         }
         let (least, most) = text.split_once(',').unwrap_or((&text, &text));
-        let least: usize = least.trim().parse().unwrap_or(0);
-        let most = (!most.is_empty()).then(|| most.trim().parse::<usize>());
+        let least: u64 = least.trim().parse().unwrap_or(0);
+        let most = (!most.is_empty()).then(|| most.trim().parse::<u64>());
         let most = most.transpose().map_err(|_| "Invalid content of {}")?;
         let unit = self.steps.split_off(from);
-        let count = most.unwrap_or(least + 1).max(least);
-        if unit.len().saturating_mul(count) > STEPS_MAX {
+        let count = most.unwrap_or(least.saturating_add(1)).max(least);
+        if (unit.len().max(1) as u64).saturating_mul(count) > STEPS_MAX as u64 {
             return Err("the pattern is too long".to_owned());
         }
         for number in 0..count {

@@ -4,13 +4,14 @@ use std::fmt::Write as _;
 
 use super::regex::Regex;
 use super::{Io, ParsedOptions};
+use crate::base::budget::Allowance;
 
 pub(super) fn grep(io: &mut Io<'_>) -> u8 {
     let mut options = match io.options("ivcnlqoswxEFhHre:m:A:B:C:") {
         Ok(options) => options,
         Err(code) => return code,
     };
-    let regexes = match patterns(&mut options) {
+    let regexes = match patterns(&mut options, io.allowance) {
         Ok(regexes) => regexes,
         Err(why) => return io.refuse(why),
     };
@@ -25,7 +26,10 @@ pub(super) fn grep(io: &mut Io<'_>) -> u8 {
     let mut has_found = false;
     for (name, text) in &texts {
         let lines: Vec<&str> = text.lines().collect();
-        let is_match = |line: &str| regexes.iter().any(|regex| regex.is_match(line));
+        let allowance = io.allowance;
+        let is_match = |line: &str| {
+            allowance.lasts() && regexes.iter().any(|regex| regex.is_match(line, allowance))
+        };
         let chosen = (0..lines.len()).filter(|at| is_match(lines[*at]) != options.has('v'));
         let chosen: Vec<usize> = chosen.take(most).collect();
         has_found |= !chosen.is_empty();
@@ -42,10 +46,10 @@ pub(super) fn grep(io: &mut Io<'_>) -> u8 {
             let _ = writeln!(io.out, "{start}{gap}{}", chosen.len());
         } else if options.has('o') {
             for at in chosen {
-                print_matches(&mut io.out, &regexes, lines[at], start);
+                print_matches(&mut io.out, &regexes, lines[at], start, allowance);
             }
         } else {
-            print_lines(&mut io.out, &options, &lines, &chosen, start);
+            print_lines(&mut io.out, &options, &lines, &chosen, start, allowance);
         }
     }
     match (has_found, missing) {
@@ -60,7 +64,7 @@ fn number(options: &ParsedOptions, letter: char) -> Option<usize> {
 }
 
 /// Compiles the patterns according to the options. Without `-e`, the first operand is the pattern.
-fn patterns(options: &mut ParsedOptions) -> Result<Vec<Regex>, String> {
+fn patterns(options: &mut ParsedOptions, allowance: &Allowance) -> Result<Vec<Regex>, String> {
     let mut patterns: Vec<String> = options.values('e').map(str::to_owned).collect();
     if patterns.is_empty() {
         if options.operands.is_empty() {
@@ -89,17 +93,26 @@ fn patterns(options: &mut ParsedOptions) -> Result<Vec<Regex>, String> {
         if options.has('x') {
             pattern = format!("^{open}{pattern}{close}$");
         }
-        Regex::parse(&pattern, is_extended, options.has('i'))
+        Regex::parse(&pattern, is_extended, options.has('i'), allowance)
     });
     regexes.collect()
 }
 
 /// `-o`
-fn print_matches(out: &mut String, regexes: &[Regex], line: &str, name: &str) {
+fn print_matches(
+    out: &mut String,
+    regexes: &[Regex],
+    line: &str,
+    name: &str,
+    allowance: &Allowance,
+) {
     let gap = if name.is_empty() { "" } else { ":" };
     let mut from = 0;
     while from <= line.len()
-        && let Some(found) = regexes.iter().find_map(|regex| regex.find(line, from))
+        && allowance.fits(out.len())
+        && let Some(found) = regexes
+            .iter()
+            .find_map(|regex| regex.find(line, from, allowance))
         && let Some(Some((begin, end))) = found.first().copied()
     {
         from = end;
@@ -118,6 +131,7 @@ fn print_lines(
     lines: &[&str],
     chosen: &[usize],
     name: &str,
+    allowance: &Allowance,
 ) {
     let around = number(options, 'C').unwrap_or(0);
     let before = number(options, 'B').unwrap_or(around);
@@ -126,7 +140,7 @@ fn print_lines(
     let mut next = 0;
     for at in chosen {
         let first = at.saturating_sub(before).max(next);
-        if before + after > 0 && next > 0 && first > next {
+        if before.max(after) > 0 && next > 0 && first > next {
             out.push_str("--\n");
         }
         next = at
@@ -135,7 +149,14 @@ fn print_lines(
             .min(lines.len())
             .max(next);
         for (index, line) in lines.iter().enumerate().take(next).skip(first) {
-            let sign = if chosen.contains(&index) { ':' } else { '-' };
+            if !allowance.fits(out.len()) {
+                return;
+            }
+            let sign = if chosen.binary_search(&index).is_ok() {
+                ':'
+            } else {
+                '-'
+            };
             if !name.is_empty() {
                 let _ = write!(out, "{name}{sign}");
             }
@@ -153,6 +174,9 @@ fn files_in(io: &Io<'_>, names: &[String]) -> Vec<String> {
     let names = if names.is_empty() { &here } else { names };
     let mut all = Vec::new();
     for name in names {
+        if !io.pay_for_files() || !io.allowance.fits(all.len().saturating_mul(64)) {
+            break;
+        }
         let path = io.path(name);
         if !io.files.is_directory(&path) {
             all.push(name.clone());

@@ -7,6 +7,7 @@ use std::fmt::Write as _;
 
 use super::Io;
 use super::regex::Regex;
+use crate::base::budget::{Allowance, Expense};
 
 struct SedCommand {
     from: Option<SedAddress>,
@@ -59,29 +60,32 @@ pub(super) fn sed(io: &mut Io<'_>) -> u8 {
     if options.has('i') {
         let mut code = 0;
         for name in &options.operands {
+            if !io.pay_for_files() {
+                break;
+            }
             let Some(text) = io.read_file(name) else {
                 code = 1;
                 continue;
             };
-            let mut commands = match read(&script, is_extended) {
+            let mut commands = match read(&script, is_extended, io.allowance) {
                 Ok(commands) => commands,
                 Err(why) => return io.refuse(why),
             };
-            let edited = edit(&text, &mut commands, prints);
+            let edited = edit(&text, &mut commands, prints, io.allowance);
             let path = io.path(name);
-            io.files.write(path, edited);
+            io.write_file(&path, edited);
         }
         return code;
     }
     let (text, code) = io.read_joined(&options.operands);
-    match read(&script, is_extended) {
-        Ok(mut commands) => io.out = edit(&text, &mut commands, prints),
+    match read(&script, is_extended, io.allowance) {
+        Ok(mut commands) => io.out = edit(&text, &mut commands, prints, io.allowance),
         Err(why) => return io.refuse(why),
     }
     code
 }
 
-fn edit(text: &str, commands: &mut [SedCommand], prints: bool) -> String {
+fn edit(text: &str, commands: &mut [SedCommand], prints: bool, allowance: &Allowance) -> String {
     let lines: Vec<&str> = text.lines().collect();
     let mut out = String::new();
     for (index, line) in lines.iter().enumerate() {
@@ -89,7 +93,11 @@ fn edit(text: &str, commands: &mut [SedCommand], prints: bool) -> String {
         let mut line = (*line).to_owned();
         let (mut is_deleted, mut ends, mut behind) = (false, false, String::new());
         for command in &mut *commands {
-            if command.applies(index + 1, is_last, &line) == command.is_negated {
+            let size = out.len() + behind.len() + line.len();
+            if !allowance.spend(Expense::work(4)) || !allowance.fits(size) {
+                return String::new();
+            }
+            if command.applies(index + 1, is_last, &line, allowance) == command.is_negated {
                 continue;
             }
             match &command.action {
@@ -100,7 +108,8 @@ fn edit(text: &str, commands: &mut [SedCommand], prints: bool) -> String {
                     is_global,
                     prints,
                 } => {
-                    if let Some(new) = replaced(&line, regex, text, *number, *is_global) {
+                    if let Some(new) = replaced(&line, regex, text, *number, *is_global, allowance)
+                    {
                         line = new;
                         if *prints {
                             let _ = writeln!(out, "{line}");
@@ -108,6 +117,9 @@ fn edit(text: &str, commands: &mut [SedCommand], prints: bool) -> String {
                     }
                 }
                 SedAction::Letters(from, to) => {
+                    if !allowance.spend_product(line.len(), from.len() + 8) {
+                        continue;
+                    }
                     let new = line.chars().map(|letter| {
                         let at = from.iter().position(|own| *own == letter);
                         at.and_then(|at| to.get(at)).copied().unwrap_or(letter)
@@ -156,10 +168,11 @@ fn replaced(
     text: &str,
     number: usize,
     is_global: bool,
+    allowance: &Allowance,
 ) -> Option<String> {
     let (mut new, mut from, mut copied, mut count) = (String::new(), 0, 0, 0);
     let (mut has_changed, mut last) = (false, None);
-    while let Some(found) = regex.find(line, from) {
+    while let Some(found) = regex.find(line, from, allowance) {
         let Some((begin, end)) = found[0] else { break };
         // There is no empty match right after another match.
         let is_real = begin < end || last != Some(begin);
@@ -170,7 +183,8 @@ fn replaced(
             new += &line[copied..begin];
             copied = end;
             let mut letters = text.chars();
-            while let Some(letter) = letters.next() {
+            allowance.spend(Expense::work(text.len() as u64));
+            while let Some(letter) = letters.next().filter(|_| allowance.fits(new.len())) {
                 let group = match letter {
                     '&' => 0,
                     '\\' => match letters.next() {
@@ -209,15 +223,16 @@ fn replaced(
         }
     }
     new += &line[copied..];
+    allowance.spend(Expense::work(new.len() as u64));
     has_changed.then_some(new)
 }
 
 impl SedCommand {
-    fn applies(&mut self, number: usize, is_last: bool, line: &str) -> bool {
+    fn applies(&mut self, number: usize, is_last: bool, line: &str, allowance: &Allowance) -> bool {
         let is_at = |place: &SedAddress| match place {
             SedAddress::Line(own) => *own == number,
             SedAddress::Last => is_last,
-            SedAddress::Match(regex) => regex.is_match(line),
+            SedAddress::Match(regex) => regex.is_match(line, allowance),
         };
         let Some(from) = &self.from else { return true };
         let Some(to) = &self.to else {
@@ -234,7 +249,8 @@ impl SedCommand {
     }
 }
 
-fn read(script: &str, is_extended: bool) -> Result<Vec<SedCommand>, String> {
+fn read(script: &str, is_extended: bool, allowance: &Allowance) -> Result<Vec<SedCommand>, String> {
+    allowance.spend(Expense::work(script.len() as u64));
     let mut commands = Vec::new();
     let mut rest = script;
     loop {
@@ -242,11 +258,11 @@ fn read(script: &str, is_extended: bool) -> Result<Vec<SedCommand>, String> {
         if rest.is_empty() {
             return Ok(commands);
         }
-        let from = place(&mut rest, is_extended)?;
+        let from = place(&mut rest, is_extended, allowance)?;
         let mut to = None;
         if let Some(after) = rest.strip_prefix(',') {
             rest = after;
-            to = place(&mut rest, is_extended)?;
+            to = place(&mut rest, is_extended, allowance)?;
         }
         rest = rest.trim_start();
         let is_negated = rest.starts_with('!');
@@ -285,7 +301,12 @@ fn read(script: &str, is_extended: bool) -> Result<Vec<SedCommand>, String> {
                     }
                     let digits: String = flags.chars().filter(char::is_ascii_digit).collect();
                     SedAction::Substitute {
-                        regex: Regex::parse(&pattern, is_extended, flags.contains(['i', 'I']))?,
+                        regex: Regex::parse(
+                            &pattern,
+                            is_extended,
+                            flags.contains(['i', 'I']),
+                            allowance,
+                        )?,
                         text,
                         number: digits.parse().unwrap_or(1),
                         is_global: flags.contains('g'),
@@ -315,7 +336,11 @@ fn read(script: &str, is_extended: bool) -> Result<Vec<SedCommand>, String> {
     }
 }
 
-fn place(rest: &mut &str, is_extended: bool) -> Result<Option<SedAddress>, String> {
+fn place(
+    rest: &mut &str,
+    is_extended: bool,
+    allowance: &Allowance,
+) -> Result<Option<SedAddress>, String> {
     if let Some(after) = rest.strip_prefix('$') {
         *rest = after;
         return Ok(Some(SedAddress::Last));
@@ -327,6 +352,7 @@ fn place(rest: &mut &str, is_extended: bool) -> Result<Option<SedAddress>, Strin
             &pattern,
             is_extended,
             false,
+            allowance,
         )?)));
     }
     let end = rest.find(|letter: char| !letter.is_ascii_digit());

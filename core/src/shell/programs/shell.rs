@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use super::{Io, ShellEffect, find, seconds_ns};
+use crate::base::budget::{Expense, NESTING_MAX};
 use crate::base::escape::CLEAR_SCREEN;
 use crate::shell::Snag;
 use crate::shell::parse::is_name;
@@ -230,9 +231,11 @@ pub(super) fn printenv(io: &mut Io<'_>) -> u8 {
     }
     let mut code = 0;
     for name in io.arguments {
-        let mut environment = io.shell.environment();
-        match environment.find(|(own, _)| own == name) {
-            Some((_, value)) => {
+        if !io.goes_on() {
+            break;
+        }
+        match io.shell.exported(name) {
+            Some(value) => {
                 let _ = writeln!(io.out, "{value}");
             }
             None => code = 1,
@@ -359,6 +362,9 @@ pub(super) fn read(io: &mut Io<'_>) -> u8 {
     let code = u8::from(!line.as_ref().is_some_and(|line| line.ends_with('\n')));
     let line = line.unwrap_or_default();
     let separators = io.shell.value("IFS").unwrap_or(" \t\n").to_owned();
+    if !io.allowance.spend_product(line.len(), separators.len()) {
+        return 1;
+    }
     let is_separator = |letter: char| separators.contains(letter);
     let is_blank = |letter: char| is_separator(letter) && letter.is_whitespace();
     let mut rest = line.trim_end_matches('\n').trim_matches(is_blank);
@@ -424,6 +430,24 @@ pub(super) fn xargs(io: &mut Io<'_>) -> u8 {
     let mut program = rest.to_vec();
     if program.is_empty() {
         program.push("echo".to_owned());
+    }
+    // Each call has a copy of the program, and each placeholder a copy of the line.
+    let (count, copies) = match &placeholder {
+        Some(it) => (
+            text.lines().count(),
+            program
+                .iter()
+                .map(|word| word.matches(it.as_str()).count())
+                .sum(),
+        ),
+        None => (text.split_whitespace().count().div_ceil(most), 1),
+    };
+    let size: usize = program.iter().map(|word| word.len() + 32).sum();
+    let size = size
+        .saturating_mul(count)
+        .saturating_add(text.len().saturating_mul(copies));
+    if !io.allowance.fits(size) || !io.allowance.spend(Expense::passing(size as u64)) {
+        return 1;
     }
     let calls = if let Some(placeholder) = placeholder {
         let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
@@ -493,7 +517,7 @@ pub(super) fn test(io: &mut Io<'_>) -> u8 {
         }
     }
     let mut rest = words.as_slice();
-    match either(io, &mut rest) {
+    match either(io, &mut rest, 0) {
         Ok(is_true) if rest.is_empty() => {
             io.snag = io.missing_path().map(Snag::AbsentFile);
             u8::from(!is_true)
@@ -511,25 +535,30 @@ fn is_unary_operator(words: &[&str]) -> bool {
     )
 }
 
-fn either(io: &Io<'_>, rest: &mut &[&str]) -> Result<bool, String> {
-    let mut is_true = both(io, rest)?;
+fn either(io: &Io<'_>, rest: &mut &[&str], depth: usize) -> Result<bool, String> {
+    let mut is_true = both(io, rest, depth)?;
     while let ["-o", after @ ..] = rest {
         *rest = after;
-        is_true |= both(io, rest)?;
+        is_true |= both(io, rest, depth)?;
     }
     Ok(is_true)
 }
 
-fn both(io: &Io<'_>, rest: &mut &[&str]) -> Result<bool, String> {
-    let mut is_true = condition(io, rest)?;
+fn both(io: &Io<'_>, rest: &mut &[&str], depth: usize) -> Result<bool, String> {
+    let mut is_true = condition(io, rest, depth)?;
     while let ["-a", after @ ..] = rest {
         *rest = after;
-        is_true &= condition(io, rest)?;
+        is_true &= condition(io, rest, depth)?;
     }
     Ok(is_true)
 }
 
-fn condition(io: &Io<'_>, rest: &mut &[&str]) -> Result<bool, String> {
+fn condition(io: &Io<'_>, rest: &mut &[&str], depth: usize) -> Result<bool, String> {
+    if depth > NESTING_MAX {
+        io.allowance
+            .refuse("stopped: `test` is over the limit of nesting, 64 levels");
+        return Err(String::new());
+    }
     let number = |text: &str| {
         let number = text.trim().parse::<i64>();
         number.map_err(|_| format!("{text}: integer expression expected"))
@@ -556,11 +585,11 @@ fn condition(io: &Io<'_>, rest: &mut &[&str]) -> Result<bool, String> {
         }
         ["!", after @ ..] if !after.is_empty() => {
             *rest = after;
-            return condition(io, rest).map(|is_true| !is_true);
+            return condition(io, rest, depth + 1).map(|is_true| !is_true);
         }
         ["(", after @ ..] if !after.is_empty() => {
             *rest = after;
-            let is_true = either(io, rest)?;
+            let is_true = either(io, rest, depth + 1)?;
             let [")", after @ ..] = *rest else {
                 return Err("closing paren expected".to_owned());
             };

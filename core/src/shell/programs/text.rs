@@ -173,6 +173,15 @@ pub(super) fn sort(io: &mut Io<'_>) -> u8 {
         )
     };
     let mut lines: Vec<&str> = text.lines().collect();
+    // Each comparison makes both keys again.
+    let depth = lines.len().max(1).ilog2() as usize;
+    let longest = lines.iter().map(|line| line.len()).max().unwrap_or(0);
+    if !io
+        .allowance
+        .spend_product(lines.len(), 8 * (depth * 16 + longest))
+    {
+        return code;
+    }
     // Lines with equal keys are sorted by the whole line.
     if !options.has('u') {
         lines.order();
@@ -204,7 +213,9 @@ fn leading_number(text: &str) -> i128 {
     };
     let digits: String = fraction.chars().chain("000000".chars()).take(6).collect();
     let whole: i128 = whole.parse().unwrap_or(0);
-    sign * (whole.saturating_mul(1_000_000) + digits.parse().unwrap_or(0))
+    sign * (whole
+        .saturating_mul(1_000_000)
+        .saturating_add(digits.parse().unwrap_or(0)))
 }
 
 pub(super) fn uniq(io: &mut Io<'_>) -> u8 {
@@ -239,10 +250,13 @@ pub(super) fn tee(io: &mut Io<'_>) -> u8 {
     };
     io.out = io.read_input();
     for name in &options.operands {
+        if !io.pay_for_files() {
+            break;
+        }
         let path = io.path(name);
         let before = io.files.read(&path).filter(|_| options.has('a'));
         let content = format!("{}{}", before.map_or("", |before| before), io.out);
-        io.files.write(path, content);
+        io.write_file(&path, content);
     }
     0
 }

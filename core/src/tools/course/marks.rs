@@ -5,6 +5,7 @@ use serde::Serialize;
 use super::{Goal, GoalState, judge};
 use crate::base::collections::StableSort as _;
 use crate::run::scenario::{Action, Expectation, Scenario, Step};
+use crate::run::simulation::Budget;
 
 /// The result of a learner in a lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -34,6 +35,15 @@ impl Mark {
         }
     }
 
+    /// The result for a file of more than [`session_bytes_max`].
+    pub fn too_large(name: &str, budget: Budget) -> Self {
+        let (mebibytes, remedy) = (session_bytes_max(budget) >> 20, budget.remedy());
+        Self::unmarked(
+            name,
+            format!("the file is over the limit of size, {mebibytes} MiB{remedy}"),
+        )
+    }
+
     /// Whether every goal is reached.
     pub fn is_solved(&self) -> bool {
         let mut goals = self.goals.iter();
@@ -44,6 +54,20 @@ impl Mark {
 /// Marks a session. The goals come from the lesson of the teacher with the same title, never from the
 /// session.
 pub fn mark(name: &str, session: &str, lessons: &[Scenario], language: &str) -> Mark {
+    mark_within(name, session, lessons, language, Budget::LESSON)
+}
+
+/// The same with another budget than [`Budget::LESSON`]. A session that exceeds it is not marked.
+pub fn mark_within(
+    name: &str,
+    session: &str,
+    lessons: &[Scenario],
+    language: &str,
+    budget: Budget,
+) -> Mark {
+    if session.len() as u64 > session_bytes_max(budget) {
+        return Mark::too_large(name, budget);
+    }
     let mut session = match Scenario::parse(session) {
         Ok((session, _)) => session,
         Err(mistakes) => return Mark::unmarked(name, format!("not a session: {mistakes}")),
@@ -82,7 +106,7 @@ pub fn mark(name: &str, session: &str, lessons: &[Scenario], language: &str) -> 
     (replayed.seed, replayed.ties) = (session.seed, session.ties);
     // A session ends after the last line.
     let now = session.until.unwrap_or_default();
-    match judge(&replayed, now, lesson.until, language) {
+    match judge(&replayed, now, lesson.until, language, budget) {
         Ok(goals) => Mark {
             name: name.to_owned(),
             lesson: Some(super::title(lesson, language)),
@@ -92,6 +116,11 @@ pub fn mark(name: &str, session: &str, lessons: &[Scenario], language: &str) -> 
         },
         Err(mistakes) => Mark::unmarked(name, format!("cannot be played: {mistakes}")),
     }
+}
+
+/// The maximum size of a session that is marked within a budget. Parsed, it takes many times as much.
+pub const fn session_bytes_max(budget: Budget) -> u64 {
+    budget.memory_bytes() / 32
 }
 
 /// The first part in which a session without its typed lines differs from the lesson. Texts do not count, so

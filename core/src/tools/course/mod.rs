@@ -21,9 +21,8 @@ pub use view::{GoalView, LessonView, Prediction};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::console::Console;
-use crate::run::report::outcome::Outcome;
 use crate::run::scenario::{Claim, Scenario, When};
-use crate::run::simulation::{ExpectationOutcome, Options};
+use crate::run::simulation::{Budget, ExpectationOutcome, Judgement, Options, Simulation};
 use crate::shell;
 
 /// A lesson is played at least this long after the last line.
@@ -95,11 +94,16 @@ impl LessonVerdict {
 
 /// Plays the start of a lesson and returns the console in which the learner types.
 pub fn begin(scenario: Scenario) -> Result<Console, Error> {
+    begin_within(scenario, Budget::RUN)
+}
+
+/// The same with another budget for each line. Sessions are judged within [`Budget::for_lesson`].
+pub fn begin_within(scenario: Scenario, budget: Budget) -> Result<Console, Error> {
     let Some(lesson) = &scenario.lesson else {
         return Err(Error::NoLesson);
     };
     let begins = lesson.begins;
-    let mut console = Console::new(scenario).map_err(Error::Scenario)?;
+    let mut console = Console::within(scenario, budget).map_err(Error::Scenario)?;
     console.state_mut().go_to_moment(begins);
     // The learner reads about events from here on.
     let _ = console.type_line("events");
@@ -130,12 +134,20 @@ pub fn verdict(console: &Console, language: &str) -> LessonVerdict {
 /// Plays a copy of a session to the end of its lesson and judges each goal.
 pub fn goals(console: &Console, language: &str) -> Vec<Goal> {
     let now = console.simulation().moment().time;
-    judge(&console.scenario(), now, console.script().until, language).unwrap_or_else(|mistakes| {
+    let budget = console.simulation().budget().for_lesson();
+    judge(
+        &console.scenario(),
+        now,
+        console.script().until,
+        language,
+        budget,
+    )
+    .unwrap_or_else(|mistakes| {
         vec![Goal {
             index: 0,
             title: String::new(),
             state: GoalState::Open,
-            why: mistakes.to_string(),
+            why: mistakes,
         }]
     })
 }
@@ -157,31 +169,29 @@ fn judge(
     now: SimTime,
     until: Option<SimTime>,
     language: &str,
-) -> Result<Vec<Goal>, Diagnostics> {
+    budget: Budget,
+) -> Result<Vec<Goal>, String> {
     let mut scenario = session.clone();
     let end = until.unwrap_or_default();
     scenario.until = Some(end.max(now + AFTER_LINE_NS));
-    let outcome = Outcome::play(&scenario, Options::default())?;
+    let judgements = play(&scenario, budget)?;
     let present = if scenario
         .expectations
         .iter()
         .any(|one| only_grows(&one.claim))
     {
         scenario.until = Some(now);
-        Some(Outcome::play(&scenario, Options::default())?)
+        Some(play(&scenario, budget)?)
     } else {
         None
     };
     let fails_already = |index: usize| {
         let claim = &scenario.expectations[index].claim;
         let present = present.as_ref().filter(|_| only_grows(claim));
-        present.is_some_and(|present| {
-            present.expectations[index].judgement.outcome == ExpectationOutcome::Fails
-        })
+        present.is_some_and(|present| present[index].outcome == ExpectationOutcome::Fails)
     };
-    let judged = outcome.expectations.iter().zip(&scenario.expectations);
-    let goals = judged.enumerate().map(|(index, (expected, expectation))| {
-        let judgement = &expected.judgement;
+    let judged = judgements.iter().zip(&scenario.expectations);
+    let goals = judged.enumerate().map(|(index, (judgement, expectation))| {
         let is_decided = match expectation.when {
             When::At(at) | When::Eventually(at) => at <= now,
             When::Always { .. } => judgement.at.is_some_and(|at| at <= now),
@@ -198,13 +208,28 @@ fn judge(
                 _ => GoalState::Reached,
             },
             why: if why.is_empty() {
-                format!("{}: {}", expected.claim, judgement.seen)
+                format!("{}: {}", expectation.claim, judgement.seen)
             } else {
                 why.trim().to_owned()
             },
         }
     });
     Ok(goals.collect())
+}
+
+/// The results of the expectations of a scenario, or why there are none.
+fn play(scenario: &Scenario, budget: Budget) -> Result<Vec<Judgement>, String> {
+    let options = Options {
+        forget_past: true,
+        ..Options::default()
+    };
+    let mut simulation =
+        Simulation::within(scenario, options, budget).map_err(|it| it.to_string())?;
+    simulation.run_to_end();
+    match simulation.over_budget() {
+        Some((at, why)) => Err(format!("at {at}, {why}")),
+        None => Ok(simulation.judgements().to_vec()),
+    }
 }
 
 /// Whether a claim that does not hold will never hold: it limits the number of failed requests.

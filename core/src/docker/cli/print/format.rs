@@ -5,7 +5,7 @@ use std::fmt::Write;
 use serde_json::{Map, Value};
 
 use super::TextTable;
-use crate::base::go_template::{TEMPLATE_ERROR, Template};
+use crate::base::go_template::{TEMPLATE_ERROR, Template, check_size};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 
@@ -99,8 +99,13 @@ pub trait Row {
 
 /// Prints a list. With `quiet`, the default table becomes a list of IDs.
 pub fn list<R: Row>(rows: &[R], format: &Format, quiet: bool) -> Result<String, CommandOutput> {
-    let fill = |template: &Template, value: &Value| {
-        template.execute(value, R::TYPE_NAME).map_err(|why| {
+    let mut filled_bytes = 0;
+    let mut fill = |template: &Template, value: &Value| {
+        let filled = template.execute(value, R::TYPE_NAME).and_then(|text| {
+            filled_bytes += text.len();
+            check_size(filled_bytes).map(|()| text)
+        });
+        filled.map_err(|why| {
             CommandOutput::refused(why.replacen(TEMPLATE_ERROR, R::TEMPLATE_ERROR, 1))
         })
     };

@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use super::InspectFormat;
+use crate::base::go_template::check_size;
 use crate::docker::cli::CommandOutput;
 
 /// Prints objects. Not for `--pretty`, which differs for each kind of object.
@@ -51,6 +52,7 @@ fn print(
                 text += &template
                     .execute_on(object, type_name)
                     .map_err(CommandOutput::refused)?;
+                check_size(text.len()).map_err(CommandOutput::refused)?;
                 text.push('\n');
             }
         }

@@ -21,6 +21,7 @@ use wake::Usage;
 pub(super) use wake::{Ambience, Wake};
 
 use super::{Execution, Wait, ask_network};
+use crate::base::budget::Expense;
 use crate::base::time::{SECOND, SimTime};
 use crate::docker::cli::{CommandOutput, Failure};
 use crate::docker::container_fs::{container_files, read_only_paths, set_container_files};
@@ -71,7 +72,9 @@ pub(crate) fn advance_in(
     if let Some(it) = returned {
         process.resume(&mut files, &it.stdout, &it.stderr, it.exit_code);
     }
-    let step = process.advance(&mut files, swarm.kernel.now.0);
+    // Its files are put together from layers, and taken apart again.
+    swarm.kernel.meter.spend(Expense::steps(files.count() / 4));
+    let step = process.advance(&mut files, swarm.kernel.now.0, &mut swarm.kernel.meter);
     if !files.is_same(&before) {
         swarm.kernel.edit_count += 1;
         if let Err(why) = set_container_files(swarm, site.id, &files) {

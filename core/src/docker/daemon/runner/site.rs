@@ -61,6 +61,13 @@ impl ContainerSite {
                 .standalone
                 .map_or(of.service_name, |it| &it.name)
                 .to_owned();
+            let is_known = |(own, of, _, details): (GapKind, &str, _, &[String])| {
+                (own, of) == (kind, &subject) && details.iter().any(|it| it == detail)
+            };
+            // Each probe notes its gap again, and the search for credentials is slow.
+            if swarm.kernel.gaps.iter().any(is_known) {
+                return;
+            }
             let detail = &without_credentials(detail, &credentials_of(of.spec));
             swarm
                 .kernel

@@ -1,5 +1,6 @@
 //! A stage: a swarm with a scenario running on it, including its steps, terminals and expectations.
 
+mod account;
 mod clients;
 mod engines;
 mod faults;
@@ -31,6 +32,7 @@ use crate::state::context::{Event, Record, RecordKind};
 use crate::state::message::Message;
 use crate::state::model::{TaskName, TaskState, Version};
 use crate::swarm::Swarm;
+pub(super) use account::Account;
 use pending_lines::PendingLine;
 pub use scripts::ContainerShell;
 use scripts::RunningScript;
@@ -87,6 +89,7 @@ pub struct Stage {
     pub(super) lines: Lines,
     /// The scenario step being executed.
     step: Option<usize>,
+    pub(super) account: Account,
 }
 
 impl Stage {
@@ -125,6 +128,7 @@ impl Stage {
             process_count: 0,
             lines: Lines::default(),
             step: None,
+            account: Account::default(),
         }
     }
 
@@ -227,7 +231,7 @@ impl Stage {
     /// Runs a method of the expectations, which needs access to the whole stage.
     fn judge(&mut self, judge: impl FnOnce(&mut Expectations, &mut Self)) {
         let mut expectations = std::mem::take(&mut self.expectations);
-        judge(&mut expectations, self);
+        self.paying_for_asked(|stage| judge(&mut expectations, stage));
         self.expectations = expectations;
     }
 
@@ -327,6 +331,9 @@ impl Stage {
     /// Executes a docker command or API request on a machine.
     fn call(&mut self, process: u32, machine: Machine, line: &Arc<str>, call: &ParsedCall) {
         self.enter_at(machine);
+        if let Err(why) = self.pay_for_call(call) {
+            return self.end(process, &CommandOutput::not_simulated(why));
+        }
         // The machine may have left or rejoined since the command started.
         let node = self.machines.node(machine);
         match node {
@@ -454,53 +461,15 @@ impl Stage {
         self.expectations.invalidate_services(services.into_iter());
     }
 
-    fn after_step(&mut self) {
-        if self.swarm.has_others() {
-            self.settle_planes();
-        }
-        self.swarm.settle();
-        self.poll_pending_lines();
-        self.supervise();
-        self.end_orphaned_execs();
-        let (services, concerns_all) = self.swarm.kernel.changed.take_services();
-        self.expectations.note_written(&services);
-        self.wake_terminals(services, concerns_all);
-        let assigned = self.swarm.kernel.changed.take_assigned();
-        if !assigned.is_empty() {
-            self.expectations.invalidate_services(assigned.into_iter());
-        }
-        self.watch_expectations();
-    }
-}
-
-fn keep_answer(answers: &mut BTreeMap<u32, Arc<Response>>, process: u32, response: Response) {
-    let last = process.saturating_sub(ANSWERS_MAX);
-    answers.retain(|&process, _| process > last);
-    answers.insert(process, Arc::new(response));
-}
-
-impl World for Stage {
-    type Input = Input;
-    type Record = Record;
-
-    fn now(&self) -> SimTime {
-        self.swarm.kernel.now
-    }
-
-    fn next_at(&self) -> Option<SimTime> {
-        let event = self.swarm.kernel.queue.next_at();
-        let traffic = self.swarm.traffic.next_at();
-        let earlier = |a: Option<SimTime>, b: Option<SimTime>| a.min(b).or(a).or(b);
-        earlier(earlier(event, traffic), self.expectations.next_at())
-    }
-
-    /// At equal times, requests come first, then events, then expectations.
-    fn step(&mut self) -> bool {
+    /// Processes the next event. At equal times, requests come first, then events, then expectations.
+    fn process_next(&mut self) -> bool {
         let traffic_at = self.swarm.traffic.next_at();
         if self.swarm.traffic.has_clients()
             && let Some(at) = self.next_at()
         {
-            self.swarm.play_traffic(at);
+            if !self.play_traffic(at) {
+                return true;
+            }
             if traffic_at == Some(at) {
                 self.swarm.kernel.now = self.swarm.kernel.now.max(at);
                 self.expectations.invalidate();
@@ -558,8 +527,59 @@ impl World for Stage {
         true
     }
 
+    fn after_step(&mut self) {
+        if self.swarm.has_others() {
+            self.settle_planes();
+        }
+        self.swarm.settle();
+        self.poll_pending_lines();
+        self.supervise();
+        self.end_orphaned_execs();
+        let (services, concerns_all) = self.swarm.kernel.changed.take_services();
+        self.expectations.note_written(&services);
+        self.wake_terminals(services, concerns_all);
+        let assigned = self.swarm.kernel.changed.take_assigned();
+        if !assigned.is_empty() {
+            self.expectations.invalidate_services(assigned.into_iter());
+        }
+        self.watch_expectations();
+    }
+}
+
+fn keep_answer(answers: &mut BTreeMap<u32, Arc<Response>>, process: u32, response: Response) {
+    let last = process.saturating_sub(ANSWERS_MAX);
+    answers.retain(|&process, _| process > last);
+    answers.insert(process, Arc::new(response));
+}
+
+impl World for Stage {
+    type Input = Input;
+    type Record = Record;
+
+    fn now(&self) -> SimTime {
+        self.swarm.kernel.now
+    }
+
+    fn next_at(&self) -> Option<SimTime> {
+        if self.is_over_budget() {
+            return None;
+        }
+        let event = self.swarm.kernel.queue.next_at();
+        let traffic = self.swarm.traffic.next_at();
+        let earlier = |a: Option<SimTime>, b: Option<SimTime>| a.min(b).or(a).or(b);
+        earlier(earlier(event, traffic), self.expectations.next_at())
+    }
+
+    fn step(&mut self) -> bool {
+        let has_stepped = !self.is_over_budget() && self.process_next();
+        if has_stepped {
+            self.close_account();
+        }
+        has_stepped
+    }
+
     fn wait_until(&mut self, moment: SimTime) {
-        self.swarm.play_traffic(moment);
+        self.play_traffic(moment);
         self.swarm.wait_until(moment);
     }
 
@@ -601,6 +621,7 @@ impl World for Stage {
                 self.judge(Expectations::finish);
             }
         }
+        self.close_account();
     }
 
     fn take_records(&mut self) -> Vec<Record> {

@@ -225,6 +225,8 @@ impl Stage {
             Some(site) => self.swarm.enter_home(site.node),
             None => self.enter_at(line.machine),
         }
+        // One event can have any number of commands.
+        self.pay(0);
         let returned = self.take_result(process);
         let line = self.scripts.get_mut(&process)?;
         let shell = &mut line.shells.last_mut()?.process;
@@ -239,7 +241,7 @@ impl Stage {
             if let Some(it) = returned {
                 shell.resume(&mut files, &it.stdout, &it.stderr, it.exit_code);
             }
-            let step = shell.advance(&mut files, context.now.0);
+            let step = shell.advance(&mut files, context.now.0, &mut context.meter);
             if !files.is_same(context.client.files()) {
                 context.edit_count += 1;
                 context.client.set_files(files);
