@@ -59,7 +59,10 @@ pub(crate) fn lose(simulation: &Simulation, nodes: &[&str]) -> Aftermath {
     }
     let limit = RunLimit::until(fork.moment().time + REPLACE_NS);
     fork.run_while(limit, |run| !run.is_settled());
-    Aftermath::Replaced(Box::new(fork))
+    match fork.over_budget() {
+        Some((_, why)) => Aftermath::Unknown(why),
+        None => Aftermath::Replaced(Box::new(fork)),
+    }
 }
 
 /// A task that fits on no node.

@@ -11,9 +11,7 @@ use crate::base::kernel::Fingerprint;
 use crate::base::time::SimTime;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::{Expectation, Scenario, When};
-use crate::run::simulation::{
-    EVENT_COUNT_MAX, End, ExpectationOutcome, Judgement, Options, Prepared, Simulation,
-};
+use crate::run::simulation::{End, ExpectationOutcome, Judgement, Options, Prepared, Simulation};
 use crate::state::context::Record;
 use crate::state::message::{Message, listed};
 use crate::state::model::UpdateState;
@@ -179,15 +177,11 @@ impl Outcome {
                 .filter(|it| it.severity() == ProblemSeverity::Error),
         );
         match end {
-            End::TooManyEvents => verdict.abort(format!(
-                "what happens after {}: the run has reached {EVENT_COUNT_MAX} events",
-                moment.time
-            )),
             End::Overtime => verdict.cut_short.push(format!(
                 "what happens after {}: the swarm is still busy; `until` sets another end",
                 moment.time
             )),
-            End::Until | End::Quiet => {}
+            End::Until | End::Quiet | End::TooManyEvents => {}
         }
         verdict.cut_short.extend(unreached(scenario, moment.time));
         Self {

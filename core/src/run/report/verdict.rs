@@ -139,6 +139,9 @@ impl Verdict {
             setup: Vec::new(),
         };
         verdict.add_problems(failures);
+        if let Some((at, why)) = simulation.over_budget() {
+            verdict.abort(format!("what happens after {at}: {why}"));
+        }
         let context = &simulation.swarm().kernel;
         let specs = context.store.services().map(|service| &service.spec.task);
         let unknown = specs.filter(|spec| {

@@ -362,7 +362,10 @@ impl Expectations {
         let now = stage.swarm.kernel.now;
         let claim = &self.list[index].claim;
         let is_told = !stage.swarm.kernel.trace.is_off();
-        let (holds, seen) = if !is_told && holds(stage, claim) {
+        // A run that was stopped has not shown that anything holds.
+        let (holds, seen) = if let Some((_, why)) = stage.excess() {
+            (false, why)
+        } else if !is_told && holds(stage, claim) {
             (true, message::seen(Vec::new()))
         } else {
             look(stage, claim)
