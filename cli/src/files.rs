@@ -17,13 +17,25 @@ use crate::commands::example;
 
 /// Reads a text file, or standard input for `-`.
 pub(crate) fn read(path: &Path) -> io::Result<String> {
+    Ok(read_at_most(path, u64::MAX)?.unwrap_or_default())
+}
+
+/// The same, or `None` if the file is larger.
+pub(crate) fn read_at_most(path: &Path, bytes_max: u64) -> io::Result<Option<String>> {
     claims::input(path)?;
-    if path == Path::new("-") {
+    let read = |input: &mut dyn io::Read| {
         let mut bytes = Vec::new();
-        io::stdin().read_to_end(&mut bytes)?;
-        return text_of(bytes);
+        let length = input
+            .take(bytes_max.saturating_add(1))
+            .read_to_end(&mut bytes)?;
+        (length as u64 <= bytes_max)
+            .then(|| text_of(bytes))
+            .transpose()
+    };
+    if path == Path::new("-") {
+        return read(&mut io::stdin());
     }
-    let text = std::fs::read(path).and_then(text_of);
+    let text = std::fs::File::open(path).and_then(|mut file| read(&mut file));
     text.map_err(|error| explained(path, &error))
 }
 

@@ -13,7 +13,7 @@ use swarmlab_core::diagnostic::{Diagnostic, Diagnostics};
 use swarmlab_core::explore::batch;
 use swarmlab_core::scenario::{Scenario, Setting};
 use swarmlab_core::shell::quoted;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::simulation::{Budget, Options, Simulation};
 use swarmlab_core::time::format_duration;
 
 use crate::args::{Color, Overrides, Swarm, Ties};
@@ -55,6 +55,7 @@ pub(crate) fn load(
     path: &Path,
     overrides: &Overrides,
     past: Past,
+    budget: Budget,
     color: Color,
 ) -> Option<(Scenario, Simulation)> {
     let settings = &overrides.set;
@@ -83,7 +84,7 @@ pub(crate) fn load(
         hand_over_records: past == Past::Passing,
         ..options(overrides)
     };
-    match Simulation::new(&scenario, options) {
+    match Simulation::within(&scenario, options, budget) {
         Ok(simulation) => Some((scenario, simulation)),
         Err(diagnostics) => {
             report(&diagnostics);
@@ -156,7 +157,7 @@ pub(crate) fn console(swarm: &Swarm, color: Color) -> io::Result<Option<Console>
     if let Some(path) = &swarm.file {
         bring_files(&mut scenario, path)?;
     }
-    let console = Console::new(scenario);
+    let console = Console::within(scenario, swarm.limits.budget());
     Ok(console
         .map_err(|mistakes| report(&mistakes, &text, &name, color))
         .ok())

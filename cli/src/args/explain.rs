@@ -31,4 +31,6 @@ pub(crate) struct Explain {
     /// Output format
     #[arg(long, value_enum, default_value_t = ExplainFormat::Text)]
     pub(crate) format: ExplainFormat,
+    #[command(flatten)]
+    pub(crate) limits: super::Limits,
 }

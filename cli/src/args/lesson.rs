@@ -59,6 +59,8 @@ pub(crate) struct Learn {
     /// Language of the texts, such as en or ko; default: that of the environment
     #[arg(long, value_name = "CODE")]
     pub(crate) language: Option<String>,
+    #[command(flatten)]
+    pub(crate) limits: super::Limits,
 }
 
 #[derive(Debug, Args)]
@@ -72,6 +74,8 @@ pub(crate) struct Mark {
     /// Output format
     #[arg(long, value_enum, default_value_t = MarkFormat::Text)]
     pub(crate) format: MarkFormat,
+    #[command(flatten)]
+    pub(crate) limits: super::Limits,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

@@ -26,6 +26,7 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use swarmlab_core::engine::Image;
 use swarmlab_core::scenario::{Scenario, Setting};
+use swarmlab_core::simulation::Budget;
 use swarmlab_core::time::{SimTime, parse_duration};
 use swarmlab_core::units::{Bytes, Duration};
 
@@ -187,6 +188,8 @@ pub(crate) struct Swarm {
     /// Random seed
     #[arg(long, value_name = "N", env = "SWARMLAB_SEED")]
     pub(crate) seed: Option<u64>,
+    #[command(flatten)]
+    pub(crate) limits: Limits,
 }
 
 /// Options that override keys of a scenario.
@@ -204,6 +207,21 @@ pub(crate) struct Overrides {
     /// Override a variable or a key, such as cluster.workers=4
     #[arg(long, value_name = "NAME=VALUE")]
     pub(crate) set: Vec<Setting>,
+}
+
+/// How much a run may use.
+#[derive(Clone, Copy, Debug, Args)]
+pub(crate) struct Limits {
+    /// Allow so many times the usual work and memory
+    #[arg(long, value_name = "FACTOR", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
+    budget: u32,
+}
+
+impl Limits {
+    /// The budget of a run.
+    pub(crate) fn budget(self) -> Budget {
+        Budget::RUN.times(self.budget).raised_by("--budget")
+    }
 }
 
 /// How to decide where SwarmKit chooses at random.

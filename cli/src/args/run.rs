@@ -51,6 +51,8 @@ pub(crate) struct Run {
     /// Draw the cluster at a moment as an SVG file
     #[arg(long, value_name = "TIME=FILE", value_parser = picture)]
     pub(crate) picture: Vec<Picture>,
+    #[command(flatten)]
+    pub(crate) limits: super::Limits,
 }
 
 /// A picture of the cluster: when, and the file to write.

@@ -7,6 +7,7 @@ use serde::Serialize;
 use swarmlab_core::explore::compare::{self, Both, Comparing, Comparison};
 use swarmlab_core::report::problems::Problem;
 use swarmlab_core::scenario::{Scenario, Setting};
+use swarmlab_core::simulation::Budget;
 
 use crate::args::{Color, Compare, ExplainFormat, Overrides};
 use crate::exit_code::ExitCode;
@@ -24,7 +25,7 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
             set: set.to_vec(),
             ..Overrides::default()
         };
-        let loaded = input::load(path, &settings, Past::Forgotten, color);
+        let loaded = input::load(path, &settings, Past::Forgotten, Budget::RUN, color);
         loaded.map(|(scenario, _)| scenario)
     };
     let other = arguments.other.as_ref();

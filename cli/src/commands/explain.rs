@@ -10,7 +10,13 @@ use crate::input::{self, Past};
 use crate::output::{self, complain};
 
 pub(crate) fn run(arguments: &Explain, color: Color) -> io::Result<ExitCode> {
-    let loaded = input::load(&arguments.file, &arguments.overrides, Past::Kept, color);
+    let loaded = input::load(
+        &arguments.file,
+        &arguments.overrides,
+        Past::Kept,
+        arguments.limits.budget(),
+        color,
+    );
     let Some((_, mut simulation)) = loaded else {
         return Ok(ExitCode::Input);
     };
@@ -19,6 +25,10 @@ pub(crate) fn run(arguments: &Explain, color: Color) -> io::Result<ExitCode> {
         None => {
             simulation.run_to_end();
         }
+    }
+    if let Some((at, why)) = simulation.over_budget() {
+        complain!("swarmlab: at {at}, {why}");
+        return Ok(ExitCode::Failed);
     }
     let why = match why::ask(&simulation, &arguments.task) {
         Ok(why) => why,

@@ -8,6 +8,7 @@ use swarmlab_core::console::Console;
 use swarmlab_core::course::{self, GoalState, LessonVerdict};
 use swarmlab_core::diagnostic::nearest;
 use swarmlab_core::scenario::Lesson;
+use swarmlab_core::simulation::Budget;
 
 use super::shell::{self, Guide};
 use crate::args::{Color, Learn};
@@ -48,7 +49,8 @@ pub(crate) fn run(arguments: &Learn, color: Color) -> io::Result<ExitCode> {
             return Ok(ExitCode::Input);
         }
     };
-    let console = match course::begin(lessons[number].scenario.clone()) {
+    let budget = arguments.limits.budget();
+    let console = match course::begin_within(lessons[number].scenario.clone(), budget) {
         Ok(console) => console,
         Err(error) => {
             complain!("swarmlab: {wanted}: {error}");
@@ -62,6 +64,7 @@ pub(crate) fn run(arguments: &Learn, color: Color) -> io::Result<ExitCode> {
         hint_count: 0,
         is_solved: false,
         language,
+        budget,
     };
     shell::hold(console, &mut teacher, false)
 }
@@ -116,6 +119,7 @@ struct Teacher {
     hint_count: usize,
     is_solved: bool,
     language: String,
+    budget: Budget,
 }
 
 /// What the program itself says in a lesson.
@@ -224,7 +228,7 @@ impl Teacher {
     }
 
     fn go_to(&mut self, console: &mut Console, number: usize) -> String {
-        match course::begin(self.lessons[number].scenario.clone()) {
+        match course::begin_within(self.lessons[number].scenario.clone(), self.budget) {
             Ok(start) => {
                 (self.number, self.hint_count, self.is_solved) = (number, 0, false);
                 *console = start.clone();

@@ -3,6 +3,7 @@
 use std::io;
 
 use swarmlab_core::maintenance::{self, MaintenanceOptions, Order, Rehearsal};
+use swarmlab_core::simulation::Budget;
 
 use crate::args::{self, Color};
 use crate::exit_code::ExitCode;
@@ -12,7 +13,13 @@ use crate::{many, report};
 
 pub(crate) fn run(arguments: &args::Maintain, color: Color) -> io::Result<ExitCode> {
     let overrides = &arguments.overrides;
-    let loaded = input::load(&arguments.file, overrides, Past::Forgotten, color);
+    let loaded = input::load(
+        &arguments.file,
+        overrides,
+        Past::Forgotten,
+        Budget::RUN,
+        color,
+    );
     let Some((scenario, _)) = loaded else {
         return Ok(ExitCode::Input);
     };

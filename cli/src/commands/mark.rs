@@ -25,6 +25,7 @@ pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> 
         let built_in = lessons::built_in().into_iter();
         lessons.extend(built_in.map(|lesson| lesson.scenario));
     }
+    let budget = arguments.limits.budget().for_lesson();
     let marks = many::map(&arguments.files, |path| {
         // The playground gives every learner's file the same name; then the folders tell them apart.
         let is_namesake = |other: &PathBuf| other != path && other.file_stem() == path.file_stem();
@@ -33,8 +34,9 @@ pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> 
             .filter(|_| !arguments.files.iter().any(is_namesake));
         let name = name.unwrap_or(path.as_os_str());
         let name = name.to_string_lossy();
-        match files::read(path) {
-            Ok(text) => marks::mark(&name, &text, &lessons, "en"),
+        match files::read_at_most(path, marks::session_bytes_max(budget)) {
+            Ok(Some(text)) => marks::mark_within(&name, &text, &lessons, "en", budget),
+            Ok(None) => Mark::too_large(&name, budget),
             Err(error) => Mark::unmarked(&name, error.to_string()),
         }
     });

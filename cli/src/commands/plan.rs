@@ -41,13 +41,14 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
     if let Some(at) = arguments.at {
         scenario.steps.retain(|step| step.at <= at);
     }
-    let mut simulation = match Simulation::new(&scenario, Options::default()) {
-        Ok(simulation) => simulation,
-        Err(mistakes) => {
-            complain!("swarmlab: {mistakes}");
-            return Ok(wrong_input);
-        }
-    };
+    let mut simulation =
+        match Simulation::within(&scenario, Options::default(), arguments.limits.budget()) {
+            Ok(simulation) => simulation,
+            Err(mistakes) => {
+                complain!("swarmlab: {mistakes}");
+                return Ok(wrong_input);
+            }
+        };
     match arguments.at {
         Some(at) => simulation.run_until(at),
         None => {

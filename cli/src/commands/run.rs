@@ -123,7 +123,13 @@ fn play(
     } else {
         Past::Passing
     };
-    let loaded = input::load(path, &arguments.overrides, past, color);
+    let loaded = input::load(
+        path,
+        &arguments.overrides,
+        past,
+        arguments.limits.budget(),
+        color,
+    );
     let Some((scenario, mut simulation)) = loaded else {
         return Ok(ExitCode::Input);
     };
@@ -418,7 +424,7 @@ impl Played<'_> {
             End::Until => "as asked",
             End::Quiet => "nothing is left to happen",
             End::Overtime => "still busy long after the last step; --until goes on",
-            End::TooManyEvents => "too many events",
+            End::TooManyEvents => "over its budget",
         };
         writeln!(out, "{DIM}ended at {now}: {why}{DIM:#}")?;
         let again = input::again(self.path, self.seed(), &arguments.overrides);
