@@ -40,11 +40,11 @@ pub(crate) fn name_of(authority: &Authority) -> String {
     authority.host().trim_end_matches('.').to_ascii_lowercase()
 }
 
-/// Whether no name server decides where a name leads.
+/// Whether no site can have a name. Clients that may talk to a socket call any engine `docker`.
 fn is_local(authority: &Authority) -> bool {
     let name = name_of(authority);
     let address = name.trim_matches(['[', ']']).parse::<IpAddr>();
-    name == "localhost"
+    ["docker", "localhost"].contains(&name.as_str())
         || name.ends_with(".localhost")
         || address.is_ok_and(|it| it.to_canonical().is_loopback() || it.is_unspecified())
 }
