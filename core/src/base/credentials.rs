@@ -130,13 +130,16 @@ fn is_secret_name(name: &str) -> bool {
 
 /// Whether a value cannot be a credential, or only says where one is.
 fn is_plain(value: &str) -> bool {
+    // In a message, a bracket or a quote may follow what is hidden already.
+    let value = value.trim_end_matches([')', ',', '"', '\'', '`']);
     let is_of_path =
         |it: u8| it.is_ascii_lowercase() || it.is_ascii_digit() || b"/._-".contains(&it);
     let is_of_name = |it: u8| it.is_ascii_uppercase() || it.is_ascii_digit() || it == b'_';
     let variable = value
         .strip_prefix('$')
         .map(|it| it.trim_matches(['{', '}']));
-    ["true", "false", "yes", "no", MASK].contains(&value)
+    ["true", "false", "yes", "no"].contains(&value)
+        || value == MASK
         || value.len() < 4 && value.bytes().all(|it| it.is_ascii_digit())
         || value.starts_with("/run/secrets/")
         || value.rfind('/') > Some(0) && value.starts_with('/') && value.bytes().all(is_of_path)

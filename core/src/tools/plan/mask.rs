@@ -39,7 +39,7 @@ const PART_BYTES_MIN: usize = 3;
 /// Plans a deployment from the present state of a simulation. Passwords and the values of variables are hidden.
 pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Deployment) -> DeploymentPlan {
     let mut plan = plan_with_values(simulation, scenario, question);
-    let hidden = HiddenValues::of(&simulation.swarm().kernel, question);
+    let mut hidden = HiddenValues::of(&simulation.swarm().kernel, question);
     for change in &mut plan.changes {
         for field in &mut change.fields {
             hidden.mask_field(&change.name, field);
@@ -55,6 +55,8 @@ struct HiddenValues {
     variables: Vec<HiddenVariable>,
     /// The credentials in the specs of the cluster and of the stack.
     credentials: Vec<String>,
+    /// The names of the stack, its services and their images.
+    public: String,
 }
 
 struct HiddenVariable {
@@ -112,6 +114,7 @@ impl HiddenValues {
         Self {
             variables,
             credentials,
+            public,
         }
     }
 
@@ -151,7 +154,7 @@ impl HiddenValues {
         }
     }
 
-    fn mask_field(&self, service: &str, field: &mut Field) {
+    fn mask_field(&mut self, service: &str, field: &mut Field) {
         let (path, plain) = (
             field.path.as_str(),
             [field.before.clone(), field.after.clone()],
@@ -177,7 +180,9 @@ impl HiddenValues {
             });
         }
         if !is_open {
-            hide_old_values(&mut sides, &variables);
+            let old = hide_old_values(&mut sides, &variables).into_iter();
+            self.credentials
+                .extend(old.filter(|it| !self.public.contains(it)));
             for value in sides.iter_mut().filter_map(|side| side.as_mut()) {
                 // Drivers and labels name the last part of a path.
                 let key = ["Labels.", "Options.", "Sysctls."]
@@ -234,7 +239,10 @@ fn with_names(text: &str, variables: &[&HiddenVariable], is_split: bool) -> Stri
     while let Some(letter) = text[at..].chars().next() {
         let (before, rest) = text.split_at(at);
         let found = wanted.iter().find(|(part, _)| {
-            rest.strip_prefix(part.as_str()).is_some_and(|after| {
+            // Docker changes the case of some values.
+            let split = rest.split_at_checked(part.len());
+            let split = split.filter(|(start, _)| start.eq_ignore_ascii_case(part));
+            split.is_some_and(|(_, after)| {
                 part.len() >= PART_BYTES_MIN
                     || !before.ends_with(char::is_alphanumeric)
                         && !after.starts_with(char::is_alphanumeric)
@@ -248,8 +256,12 @@ fn with_names(text: &str, variables: &[&HiddenVariable], is_split: bool) -> Stri
 }
 
 /// Where a variable has a new value, its old one is somewhere in the old text. So the words that only the old
-/// text has are hidden.
-fn hide_old_values([before, after]: &mut [&mut Option<Value>; 2], variables: &[&HiddenVariable]) {
+/// text has are hidden. Returns the distinct ones.
+fn hide_old_values(
+    [before, after]: &mut [&mut Option<Value>; 2],
+    variables: &[&HiddenVariable],
+) -> Vec<String> {
+    let mut hidden = Vec::new();
     let (old, new) = (all_text(before), all_text(after));
     let is_new =
         |it: &&HiddenVariable| new.matches(&it.shown).count() > old.matches(&it.shown).count();
@@ -260,6 +272,9 @@ fn hide_old_values([before, after]: &mut [&mut Option<Value>; 2], variables: &[&
             let words = text.split_inclusive(is_apart).map(|part| {
                 let word = part.trim_end_matches(is_apart);
                 let is_kept = word.is_empty() || kept.contains(&word);
+                hidden.extend(
+                    (!is_kept && word.len() >= DISTINCT_BYTES_MIN).then(|| word.to_owned()),
+                );
                 format!(
                     "{}{}",
                     if is_kept { word } else { MASK },
@@ -269,6 +284,7 @@ fn hide_old_values([before, after]: &mut [&mut Option<Value>; 2], variables: &[&
             *text = words.collect();
         });
     }
+    hidden
 }
 
 /// Hides what looks like a credential in a value, given its key.
