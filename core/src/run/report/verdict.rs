@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::document::{Document, DocumentPart, ListItem, Rating, TestCase};
 use super::problems::{self, Problem};
 use crate::base::collections::FlatSet;
+use crate::base::credentials::{TextKind, masked};
 use crate::docker::cli::Failure;
 use crate::node::agent::is_well_known;
 use crate::run::simulation::Simulation;
@@ -153,6 +154,10 @@ impl Verdict {
         verdict.assume(IMAGE, unknown.map(|spec| spec.container.image.clone()));
         for (kind, subject, _, details) in context.gaps.iter() {
             if let Some(text) = text_of(kind) {
+                let details: Vec<String> = details
+                    .iter()
+                    .map(|it| masked(it, TextKind::Setting))
+                    .collect();
                 verdict.assume(text, [format!("{subject} ({})", details.join(", "))]);
             }
         }
