@@ -123,3 +123,19 @@ def test_other_threads_run_during_a_simulation(lab: Lab) -> None:
     finally:
         sys.setswitchinterval(interval)
     assert answers == [True]
+
+
+def test_a_scenario_reads_only_its_project(tmp_path_factory: pytest.TempPathFactory) -> None:
+    top = tmp_path_factory.mktemp("top")
+    (top / "project").mkdir()
+    (top / "note").write_text("MARKER")
+    (top / "project/setup.sh").write_text("cat ../note")
+    path = top / "project/s.yaml"
+    path.write_text("cluster: {managers: 1}\nsteps: [{run: cat ../note}]\n")
+    with pytest.raises(swarmlab.ScenarioError, match="allow_read"):
+        Lab.load(path)
+    assert pickle.loads(pickle.dumps(Lab.load(path, allow_read=[top]))).run()
+    session = Lab.cluster(directory=top / "project").start()
+    with pytest.raises(swarmlab.ScenarioError, match="allow_read"):
+        session.docker("sh setup.sh")
+    assert session.docker("cat ../note").stdout == "MARKER"

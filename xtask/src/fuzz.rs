@@ -1,8 +1,9 @@
-//! `cargo xtask fuzz`: tests parsers with corrupted input for as long as you like.
+//! `cargo xtask fuzz`: parses and runs corrupted input for as long as you like.
 //!
 //! The property tests of the core try a few hundred corrupted stack files, scenarios, docker
-//! commands and inspected objects in each run of `cargo xtask test`. This command repeats them with
-//! more and different cases. A failure is reported with the smallest input that causes it.
+//! commands, inspected objects, scripts, templates, regular expressions and requests in each run of
+//! `cargo xtask test`. This command repeats them with more and different cases.
+//! A failure is reported with the smallest input that causes it.
 
 use std::io::Write as _;
 use std::process::ExitCode;
@@ -12,7 +13,7 @@ use clap::Args;
 
 use crate::process;
 
-/// Test parsers with corrupted stack files, scenarios, docker commands and inspected objects
+/// Parse and run corrupted files, commands, scripts, templates, patterns and requests
 #[derive(Clone, Debug, Args)]
 pub struct Arguments {
     /// Duration in minutes; the last round is completed

@@ -16,6 +16,8 @@ mod plugin;
 mod problems;
 mod reliability;
 mod run;
+#[cfg(unix)]
+mod safety;
 mod schemas;
 mod serve;
 mod stacks;

@@ -26,6 +26,7 @@ impl Served {
     fn start(is_read: bool) -> Self {
         let arguments = ["serve", "--port", "0", "--speed", "1000", "--nodes", "1+1"];
         let mut program = program(&arguments)
+            .args(["--allow-host", "Proxy.example"])
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
             .spawn()
@@ -336,4 +337,48 @@ fn a_client_runs_a_container_with_its_streams_and_exit_code() {
         "",
     );
     assert_eq!(errors, frames[10..]);
+}
+
+#[test]
+fn pages_of_other_sites_are_refused() {
+    let served = Served::new();
+    for (headers, status) in [
+        ("Host: 127.0.0.1:2375", "200"),
+        ("Host: [::1]:2375", "200"),
+        ("Host: api.moby.localhost", "200"),
+        (
+            "Host: localhost:2375\r\nOrigin: http://127.0.0.1:2375",
+            "200",
+        ),
+        (
+            "Host: proxy.example:80\r\nOrigin: https://proxy.example",
+            "200",
+        ),
+        ("Host: other.example:2375", "403"),
+        ("Host: localhost.other.example", "403"),
+        ("Host: 127.0.0.1.other.example", "403"),
+        (
+            "Host: localhost:2375\r\nOrigin: https://other.example",
+            "403",
+        ),
+        (
+            "Host: localhost:2375\r\nOrigin: http://localhost:8080",
+            "403",
+        ),
+        ("Host: localhost:2375\r\nOrigin: null", "403"),
+    ] {
+        let mut stream = TcpStream::connect(&served.addresses[0]).expect("a connection");
+        write!(
+            stream,
+            "GET /services HTTP/1.1\r\n{headers}\r\nConnection: close\r\n\r\n"
+        )
+        .expect("it is sent");
+        let mut answer = String::new();
+        stream.read_to_string(&mut answer).expect("an answer");
+        assert_eq!(
+            answer.split(' ').nth(1),
+            Some(status),
+            "{headers}: {answer}"
+        );
+    }
 }

@@ -8,6 +8,7 @@
 mod broken;
 mod comparisons;
 mod history;
+mod hostile;
 mod load;
 mod managers;
 mod operations;
@@ -19,6 +20,7 @@ mod reports;
 mod run;
 mod runner;
 mod scene;
+mod secrets;
 mod sequences;
 mod spread;
 mod stack_files;

@@ -21,6 +21,7 @@ mod flags;
 mod ignored;
 mod lab;
 mod lab_operations;
+mod limits;
 mod logs;
 mod managers;
 mod mesh;
