@@ -72,8 +72,10 @@ impl Refusal {
 impl Loader {
     /// For names that are relative to the current directory.
     pub fn new(allowed: &[PathBuf]) -> Self {
-        let mut loader = Self::default();
-        loader.allowed = allowed.iter().flat_map(|it| it.canonicalize()).collect();
+        let mut loader = Self {
+            allowed: allowed.iter().flat_map(|it| it.canonicalize()).collect(),
+            ..Self::default()
+        };
         loader.add_shared(
             std::env::current_dir()
                 .and_then(|it| it.canonicalize())

@@ -33,6 +33,7 @@ With --detailed-exitcode:
   2  there are changes, and the deployment would succeed";
 
 #[derive(Debug, Args)]
+#[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub(crate) struct Plan {
     /// Stack files; later files override earlier ones. With -c: the name of the stack
     #[arg(required = true, value_name = "FILE")]

@@ -118,18 +118,9 @@ fn play(
         kept: Vec::new(),
         last: None,
     };
-    let past = if live == Some(Live::Text) && !telling.prints && !telling.keeps {
-        Past::Forgotten
-    } else {
-        Past::Passing
-    };
-    let loaded = input::load(
-        path,
-        &arguments.overrides,
-        past,
-        arguments.limits.budget(),
-        color,
-    );
+    let past = telling.past(live);
+    let budget = arguments.limits.budget();
+    let loaded = input::load(path, &arguments.overrides, past, budget, color);
     let Some((scenario, mut simulation)) = loaded else {
         return Ok(ExitCode::Input);
     };
@@ -229,6 +220,15 @@ struct Telling {
 }
 
 impl Telling {
+    /// How much of the history it needs.
+    fn past(&self, live: Option<Live>) -> Past {
+        if live == Some(Live::Text) && !self.prints && !self.keeps {
+            Past::Forgotten
+        } else {
+            Past::Passing
+        }
+    }
+
     fn tell(
         &mut self,
         out: &mut impl Write,

@@ -98,7 +98,8 @@ fn shell_containers_and_swarm_share_one_budget() {
         names: the run is over its budget of memory, 2 MiB
         inspect: the run is over its budget of memory, 2 MiB
         requests: the run is over its budget of work, 20000 steps
-    "#]].assert_eq(&table);
+    "#]]
+    .assert_eq(&table);
 }
 
 #[test]

@@ -172,11 +172,11 @@ impl HiddenValues {
         for side in &mut sides {
             if path.ends_with("ContainerSpec.Env") {
                 each_text(side.iter_mut(), &mut |text| {
-                    text.truncate(text.find('=').unwrap_or(text.len()))
+                    text.truncate(text.find('=').unwrap_or(text.len()));
                 });
             }
             each_text(side.iter_mut(), &mut |text| {
-                *text = with_names(text, &variables, true)
+                *text = with_names(text, &variables, true);
             });
         }
         if !is_open {
@@ -262,7 +262,7 @@ fn hide_old_values(
     variables: &[&HiddenVariable],
 ) -> Vec<String> {
     let mut hidden = Vec::new();
-    let (old, new) = (all_text(before), all_text(after));
+    let (old, new) = (all_text(before.as_ref()), all_text(after.as_ref()));
     let is_new =
         |it: &&HiddenVariable| new.matches(&it.shown).count() > old.matches(&it.shown).count();
     if variables.iter().any(is_new) {
@@ -311,7 +311,7 @@ fn mark_hidden_changes(sides: &mut [&mut Option<Value>; 2], plain: &[Option<Valu
     let texts = |value: &Option<Value>| {
         let mut texts = Vec::new();
         each_text(value.clone().iter_mut(), &mut |text| {
-            texts.push(text.clone())
+            texts.push(text.clone());
         });
         texts
     };
@@ -332,10 +332,10 @@ fn mark_hidden_changes(sides: &mut [&mut Option<Value>; 2], plain: &[Option<Valu
     }
 }
 
-fn all_text(value: &Option<Value>) -> String {
+fn all_text(value: Option<&Value>) -> String {
     let mut all = String::new();
-    each_text(value.clone().iter_mut(), &mut |text| {
-        all.extend([text, " "])
+    each_text(value.cloned().iter_mut(), &mut |text| {
+        all.extend([text, " "]);
     });
     all
 }
