@@ -48,8 +48,13 @@ pub(crate) fn read(loader: &Loader, name: &str) -> Option<String> {
 
 /// Runs a command that the user has passed. A file that is refused is its error.
 pub(crate) fn with_command<T>(line: &str, run: impl FnOnce() -> PyResult<T>) -> PyResult<T> {
+    with_files(files_of(&line.into(), &HostShells::default()), run)
+}
+
+/// The same for a function to which the user has passed these files.
+pub(crate) fn with_files<T>(typed: Vec<String>, run: impl FnOnce() -> PyResult<T>) -> PyResult<T> {
     COMMAND.set(Some(Command {
-        typed: files_of(&line.into(), &HostShells::default()),
+        typed,
         refusal: None,
     }));
     let result = run();

@@ -49,7 +49,8 @@ impl Answer {
 impl Answer {
     #[staticmethod]
     fn plan(py: Python<'_>, lab: &Lab, file: &str, stack: &str) -> PyResult<Self> {
-        let mut found = py.detach(|| lab.lab().plan(file, stack).map_err(error::of_lab))?;
+        let ask = || py.detach(|| lab.lab().plan(file, stack).map_err(error::of_lab));
+        let mut found = crate::files::with_files(vec![file.to_owned()], ask)?;
         found.relative_to(&std::env::current_dir()?.to_string_lossy());
         Self::new(&found, plan::document(&found))
     }
@@ -64,9 +65,11 @@ impl Answer {
     #[staticmethod]
     fn size(py: Python<'_>, lab: &Lab, files: Vec<String>, lose: &str) -> PyResult<Self> {
         let lose: Lose = lose.parse().map_err(error::of_value)?;
-        let found = py.detach(move || {
-            let files: Vec<&str> = files.iter().map(String::as_str).collect();
-            lab.lab().size(&files, &lose).map_err(error::of_lab)
+        let found = crate::files::with_files(files.clone(), || {
+            py.detach(move || {
+                let files: Vec<&str> = files.iter().map(String::as_str).collect();
+                lab.lab().size(&files, &lose).map_err(error::of_lab)
+            })
         })?;
         Self::new(&found, sizing::document(&found))
     }
