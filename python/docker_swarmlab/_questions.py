@@ -51,6 +51,6 @@ def _with_files(lab: Lab, paths: Sequence[StrPath]) -> tuple[_native.Lab, list[s
     source = replace(
         lab._source,
         files=lab._core.files() | {file.as_posix(): read(file) for file in files},
-        directory=Path(os.path.commonpath([file.parent for file in files])),
+        directory=files[0].parent,
     )
     return _native.Lab(source), [file.as_posix() for file in files]
