@@ -215,14 +215,14 @@ fn exec_fails_as_docker_does_if_a_base_image_lacks_the_program() {
         .docker("docker run -d --name box alpine sleep 1d")
         .expect("a container");
     swarm
-        .docker("docker exec box sh -c 'echo echo mine > /tmp/run.sh'")
+        .docker("docker exec box sh -c 'echo echo mine > /run.sh'")
         .expect("a file");
     let mut told = String::new();
     for words in [
         "-it box bash",
         "box slep 1",
-        "box /tmp/none.sh",
-        "box /tmp/run.sh",
+        "box /none.sh",
+        "box /run.sh",
         "-w /tmp box sh -c 'echo $PWD'",
     ] {
         let line = format!("docker exec {words} || echo exit $?");
@@ -233,7 +233,7 @@ fn exec_fails_as_docker_does_if_a_base_image_lacks_the_program() {
         exit 127
         OCI runtime exec failed: exec failed: unable to start container process: exec: "slep": executable file not found in $PATH: unknown
         exit 127
-        OCI runtime exec failed: exec failed: unable to start container process: exec: "/tmp/none.sh": stat /tmp/none.sh: no such file or directory: unknown
+        OCI runtime exec failed: exec failed: unable to start container process: exec: "/none.sh": stat /none.sh: no such file or directory: unknown
         exit 127
         mine
         /tmp

@@ -291,6 +291,8 @@ impl SearchSpace {
         let broken = (0..self.requirements.len()).filter(|&index| {
             let expectation = &self.requirements[index].expectation;
             match expectation.when {
+                // A run that was stopped has not shown that anything holds.
+                _ if branch.run.over_budget().is_some() => true,
                 When::End => !branch.run.holds(&expectation.claim),
                 _ => branch.run.judgements()[index].outcome == ExpectationOutcome::Fails,
             }
