@@ -2,13 +2,14 @@
 //! data, and the `context` that every component is handed.
 //!
 //! May use: `base`, `shell`.
-//! Modules, each using only those before it: `network`, `request_stats`, `model`, `store`,
+//! Modules, each using only those before it: `network`, `request_stats`, `model`, `store`, `endpoints`,
 //! `constraint`, `api`, `ca`, `message`, `engine`, `raft`, `context`, `naming`, `registry`, `template`, `payload`.
 
 pub(crate) mod api;
 pub mod ca;
 pub mod constraint;
 pub(crate) mod context;
+pub(crate) mod endpoints;
 pub(crate) mod engine;
 pub(crate) mod message;
 pub(crate) mod model;

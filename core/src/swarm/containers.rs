@@ -28,6 +28,20 @@ impl Swarm {
         Some(act(&mut self.kernel, self.agents.standalones.get_mut(id)?))
     }
 
+    /// Notes that the process in a container of either kind works on a request until a time.
+    pub(crate) fn note_request(&mut self, container: TaskId, done_at: SimTime) {
+        let now = self.kernel.now;
+        if done_at == now {
+            return;
+        }
+        if let Some(it) = self.agents.standalones.get_mut(container) {
+            it.container.note_request(done_at);
+        } else if let Some(node) = self.task_of(container).and_then(|task| task.node_id) {
+            let agent = self.agents.get_mut(node);
+            agent.note_request(&mut self.kernel, container, (now, done_at));
+        }
+    }
+
     /// A number that changes with the store and with standalone containers.
     pub(crate) fn revision(&self) -> u64 {
         self.commit_count() + self.standalones().revision

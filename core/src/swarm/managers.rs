@@ -77,6 +77,7 @@ impl Swarm {
         if !self.is_up(node) || !self.frozen.insert(node) {
             return false;
         }
+        self.kernel.absences.fall_silent(node, self.kernel.now);
         let (raft, mut around) = self.kernel.raft_mut();
         raft.freeze(node, &mut around);
         self.handle_raft_news();
@@ -89,6 +90,7 @@ impl Swarm {
         if !self.frozen.remove(&node) {
             return false;
         }
+        self.kernel.absences.thaw(node, self.kernel.now);
         let (raft, mut around) = self.kernel.raft_mut();
         raft.thaw(node, &mut around);
         self.handle_raft_news();

@@ -20,6 +20,7 @@ impl Swarm {
     pub(crate) fn leave(&mut self, node: NodeId) {
         self.enter_home(node);
         let was_up = self.agents.get_mut(node).leave(&mut self.kernel);
+        self.kernel.absences.leave(node, self.kernel.now, None);
         self.kernel.expired.remove(&node);
         self.frozen.remove(&node);
         self.frozen_steps.remove(&node);

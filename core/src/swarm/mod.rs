@@ -237,7 +237,7 @@ impl Swarm {
     /// Plays the clients' requests up to a moment.
     pub(crate) fn play_traffic(&mut self, to: SimTime) {
         self.traffic
-            .play(&mut self.kernel, &self.agents, &mut self.mesh, to);
+            .play(&mut self.kernel, &mut self.agents, &mut self.mesh, to);
     }
 
     /// Ends the run.
@@ -260,7 +260,11 @@ impl Swarm {
 
     /// Stops the engine of a node; the machine stays on. False if it is not running.
     pub(crate) fn end_engine(&mut self, node: NodeId, how: EngineEnd) -> bool {
-        if !self.agents.get_mut(node).end_engine(&mut self.kernel, how) {
+        if !self
+            .agents
+            .get_mut(node)
+            .end_engine(&mut self.kernel, node, how)
+        {
             return false;
         }
         self.lose_process(node, true);
@@ -272,6 +276,7 @@ impl Swarm {
         let Some(was_up) = self.agents.get_mut(node).crash(&mut self.kernel) else {
             return false;
         };
+        self.kernel.absences.power_off(node, self.kernel.now);
         self.lose_process(node, was_up);
         true
     }
@@ -324,6 +329,7 @@ impl Swarm {
     fn start_node(&mut self, node: NodeId) {
         let agent = self.agents.get_mut(node);
         agent.on_booted(&mut self.kernel);
+        self.kernel.absences.boot(node, self.kernel.now);
         if !self.kernel.raft.is_empty() {
             let (raft, mut around) = self.kernel.raft_mut();
             raft.restart(node, &mut around);

@@ -488,8 +488,17 @@ impl Swarm {
             self.ask_for_certificate(node);
             self.tell_root(node);
         }
+        self.join_gossip(node);
         self.tell_all(node);
         true
+    }
+
+    /// Lets an engine that has started gossip again. It asks the managers, so a manager may find nobody.
+    fn join_gossip(&mut self, node: NodeId) {
+        let context = &mut self.kernel;
+        let is_peer = |host| host != node && !context.absences.is_away(host, context.now);
+        let has_peer = context.raft.member_on(node).is_none() || context.raft.hosts().any(is_peer);
+        context.absences.join(node, context.now, has_peer);
     }
 
     /// Sends a node its full assignment set.

@@ -61,6 +61,12 @@ pub struct Container {
     pub(super) program: ContainerProgram,
     /// Whether its health is found by running probes. Otherwise it is known from the start.
     pub(crate) is_probed: bool,
+    /// Whether a fault makes its health check fail, whatever its probes find.
+    pub(super) is_sick: bool,
+    /// When its process is done with the requests that it is known to work on.
+    pub(super) busy_until: SimTime,
+    /// When it is killed, if it is being stopped and finishes its requests first.
+    pub(super) finishes_until: Option<SimTime>,
 }
 
 /// What decides the output and the end of a container's process.
@@ -280,6 +286,7 @@ impl Container {
 
     /// Makes the process exit at a time, unless it exits earlier.
     pub(crate) fn end_by(&mut self, at: SimTime, code: i32) {
+        self.finishes_until = self.finishes_until.map(|until| until.min(at));
         if self.started_at.is_some() && self.end.is_none_or(|(end, _)| end > at) {
             self.end = Some((at, code));
         }
@@ -314,13 +321,46 @@ impl Container {
             self.end_by(at, KILLED);
         } else if !ignores && stop_ns <= limit_ns {
             self.heeds_at.get_or_insert(at);
+            let killed_at = self
+                .finishes_until
+                .unwrap_or(SimTime::MAX)
+                .min(at + limit_ns);
+            let was_finishing = self.finishes_until.is_some();
             self.end_by(at + stop_ns, 0);
+            let drops =
+                image_of(settings, spec).is_some_and(|it| it.serving.on_sigterm == OnSigterm::Drop);
+            if !drops && (was_finishing || self.end == Some((at + stop_ns, 0))) {
+                self.finishes_until = Some(killed_at);
+                self.note_request(self.busy_until);
+            }
         } else if let Some(grace_ns) = ending.grace_ns {
             if !ignores {
                 self.heeds_at.get_or_insert(at);
             }
             self.end_by(at + grace_ns, KILLED);
         }
+    }
+
+    /// Notes that its process works on a request until a time. Returns its new exit, if that delays it.
+    pub(crate) fn note_request(&mut self, done_at: SimTime) -> Option<SimTime> {
+        self.busy_until = self.busy_until.max(done_at);
+        let killed_at = self.finishes_until?;
+        let end = self
+            .end
+            .as_mut()
+            .filter(|(at, _)| *at < done_at.min(killed_at))?;
+        *end = if done_at <= killed_at {
+            (done_at, 0)
+        } else {
+            (killed_at, KILLED)
+        };
+        Some(end.0)
+    }
+
+    /// When it exits, if it is being stopped and has not finished its requests yet.
+    pub(super) fn finishes_at(&self, now: SimTime) -> Option<SimTime> {
+        let end = self.finishes_until.and(self.end);
+        end.map(|(at, _)| at).filter(|at| *at > now)
     }
 
     /// When its process answers requests. None before it is started.

@@ -11,6 +11,7 @@ use super::{
 use crate::base::ids::{NodeId, ServiceId, TaskId, engine_id};
 use crate::base::time::{SECOND, SimTime};
 use crate::state::context::{Context, GapKind};
+use crate::state::endpoints::EndpointTimes;
 use crate::state::engine::{self, BoundPort};
 use crate::state::model::{
     Cidr, ContainerStatus, Endpoint, NodeDescription, PortConfig, PublishMode, Task, TaskSpec,
@@ -420,6 +421,25 @@ impl Controller {
             }
         }
         container.end.map_or(stop_at, |(at, _)| at.max(stop_at))
+    }
+
+    /// Leaves the life of the container to its endpoint, which other nodes may list for longer.
+    pub(super) fn release_endpoint(&self, context: &mut Context) {
+        let now = context.now;
+        let past = self.container_of().and_then(|of| {
+            let container = of.container;
+            Some(EndpointTimes {
+                started_at: container.started_at.filter(|at| *at <= now)?,
+                serves_at: container.serves_from(),
+                leaves_at: container.leaves_at,
+                ends_at: container.end.map_or(now, |(at, _)| at.min(now)),
+            })
+        });
+        if let Some(service) = self.owner.service
+            && context.endpoints.release(service, self.task, past)
+        {
+            (context.endpoints).sweep(&context.store, &context.absences, now);
+        }
     }
 
     /// Removes the container. That begins with another shutdown, including its delay (`Remove`).

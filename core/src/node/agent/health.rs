@@ -5,7 +5,7 @@
 //! `docker::daemon::runner` runs them. The next probe starts one interval after the last has ended.
 
 use super::preview::Preview;
-use super::{Container, first_shell, hostname_of};
+use super::{Container, HealthState, first_shell, hostname_of};
 use crate::base::ids::TaskId;
 use crate::base::time::{SECOND, SimTime};
 use crate::base::units::Duration;
@@ -85,6 +85,9 @@ impl Container {
 
     /// Records a change of its health that probes have found.
     pub(crate) fn set_health(&mut self, is_healthy: bool, now: SimTime) {
+        if self.is_sick {
+            return;
+        }
         let (age_ns, plan) = (
             self.started_at.map(|at| now.since(at)),
             self.health.get_or_insert_default(),
@@ -94,6 +97,32 @@ impl Container {
         } else {
             plan.unhealthy_ns = age_ns;
         }
+    }
+
+    /// Makes every probe fail from now on. False unless it is healthy.
+    pub(super) fn sicken(&mut self, settings: &Settings, spec: &TaskSpec, now: SimTime) -> bool {
+        let is_healthy = self.runs_at(now) && self.health_at(now) == Some(HealthState::Healthy);
+        let (Some(plan), Some(started_at), true) = (&mut self.health, self.started_at, is_healthy)
+        else {
+            return false;
+        };
+        let default = HealthConfig::default();
+        let config = health_config(spec.container.healthcheck.as_ref().unwrap_or(&default));
+        let probe = registry::image_of(settings, spec).and_then(|image| image.probe);
+        let step_ns = config
+            .interval_ns
+            .saturating_add(probe.map_or(0, |it| it.0));
+        // Probes follow the first one that passed at regular intervals.
+        let healthy_ns = plan.healthy_ns.unwrap_or(0);
+        let passed = (now.since(started_at) - healthy_ns) / step_ns;
+        let age_ns = healthy_ns.saturating_add(
+            passed
+                .saturating_add(config.retries)
+                .saturating_mul(step_ns),
+        );
+        plan.unhealthy_ns = Some(plan.unhealthy_ns.map_or(age_ns, |it| it.min(age_ns)));
+        self.is_sick = true;
+        true
     }
 
     /// How its health check stops it before it becomes healthy, if it does.

@@ -175,10 +175,10 @@ impl Agent {
         task: &Task,
     ) -> Vec<StatusReport> {
         let mut reports = Vec::new();
-        let manager = self
-            .tasks
-            .entry(task.id)
-            .or_insert_with(|| Box::new(TaskManager::new(context, node, task)));
+        let manager = self.tasks.entry(task.id).or_insert_with(|| {
+            context.endpoints.hold(&context.store, node, task);
+            Box::new(TaskManager::new(context, node, task))
+        });
         manager.assign(context, task.desired_state, &mut reports);
         if task.desired_state >= TaskState::Shutdown && !context.settings.images.is_empty() {
             let name = familiar(task.spec.container.origin());
@@ -197,6 +197,7 @@ impl Agent {
         node: NodeId,
         task: &Task,
     ) -> Option<ContainerStatus> {
+        context.endpoints.hold(&context.store, node, task);
         let manager = TaskManager::adopt(context, node, task);
         let status = manager.status.container.clone();
         self.tasks.insert(task.id, Box::new(manager));
@@ -329,8 +330,19 @@ impl Agent {
         }
     }
 
+    /// When the last of its containers exits, as far as that is known.
+    fn idle_at(&self, now: SimTime) -> SimTime {
+        let ends = self.containers().filter_map(|it| it.container.end);
+        ends.map(|(at, _)| at).fold(now, SimTime::max)
+    }
+
     /// Ends the engine while the machine stays on. False if it is not running.
-    pub(crate) fn end_engine(&mut self, context: &mut Context, how: EngineEnd) -> bool {
+    pub(crate) fn end_engine(
+        &mut self,
+        context: &mut Context,
+        node: NodeId,
+        how: EngineEnd,
+    ) -> bool {
         if !self.is_up() {
             return false;
         }
@@ -339,6 +351,11 @@ impl Agent {
         self.cancel_pulls(context, |_| true);
         for manager in self.tasks.values_mut() {
             manager.end_engine(context, how);
+        }
+        let now = context.now;
+        match how {
+            EngineEnd::Killed => context.absences.fall_silent(node, now),
+            EngineEnd::Stopped => context.absences.leave(node, now, Some(self.idle_at(now))),
         }
         true
     }
@@ -380,12 +397,16 @@ impl Agent {
     fn forget_all(&mut self, context: &mut Context) {
         for mut manager in std::mem::take(&mut self.tasks).into_values() {
             manager.abandon(&mut context.queue);
+            manager.controller.release_endpoint(context);
         }
     }
 
     /// The first task that ended while the node was cut off. Reports are sent one at a time, and the one
     /// that was sent outlives the engine: it arrives with the network, unless the session has expired.
-    fn take_report_in_flight(&mut self, context: &Context) -> Option<(TaskId, Box<TaskManager>)> {
+    fn take_report_in_flight(
+        &mut self,
+        context: &mut Context,
+    ) -> Option<(TaskId, Box<TaskManager>)> {
         let store = &context.store;
         let unheard = self.tasks.iter().filter(|(id, it)| {
             it.status.state > TaskState::Running
@@ -398,6 +419,7 @@ impl Agent {
         });
         let (&id, _) = unheard.min_by_key(|(_, it)| it.status.timestamp)?;
         let mut manager = self.tasks.remove(&id)?;
+        manager.controller.release_endpoint(context);
         manager.controller.container = None;
         Some((id, manager))
     }
@@ -497,6 +519,41 @@ impl Agent {
         self.tasks.get_mut(&task)?.controller.container.as_mut()
     }
 
+    /// Notes that the process of a task works on a request until a time. If it finishes its requests on SIGTERM, it
+    /// does not exit before. Returns whether that has changed its exit.
+    pub(crate) fn note_request(
+        &mut self,
+        context: &mut Context,
+        task: TaskId,
+        (now, done_at): (SimTime, SimTime),
+    ) -> bool {
+        let Some(manager) = self.tasks.get_mut(&task) else {
+            return false;
+        };
+        let controller = &mut manager.controller;
+        let container = controller.container.as_mut();
+        let end = container.and_then(|it| it.note_request(done_at));
+        if let Some(end) = end {
+            context.absences.delay_leave(controller.node, now, end);
+        }
+        end.is_some()
+    }
+
+    /// Makes the health check of a task fail from now on. False if it has none, or does not pass it now.
+    pub(crate) fn sicken(&mut self, context: &mut Context, task: TaskId) -> bool {
+        let Some(manager) = self.tasks.get_mut(&task) else {
+            return false;
+        };
+        let controller = &mut manager.controller;
+        let container = controller.container.as_mut();
+        let is_sick =
+            container.is_some_and(|it| it.sicken(&context.settings, &controller.spec, context.now));
+        if is_sick {
+            manager.watch_anew(context);
+        }
+        is_sick
+    }
+
     /// Lets the agent look at the container of a task.
     pub(crate) fn notice(&mut self, context: &mut Context, task: TaskId) {
         if let Some(manager) = self.tasks.get_mut(&task) {
@@ -510,6 +567,7 @@ impl Agent {
             return;
         };
         let controller = &mut manager.controller;
+        controller.release_endpoint(context);
         self.removed.add(context.now, controller.clone());
         if let Some(container) = &mut controller.container {
             container.is_removed = true;

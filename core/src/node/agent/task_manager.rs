@@ -141,6 +141,7 @@ impl TaskManager {
     /// Drops the task and removes its container.
     pub(super) fn remove(mut self, context: &mut Context) -> Controller {
         self.abandon(&mut context.queue);
+        self.controller.release_endpoint(context);
         self.controller.remove(context.now);
         self.controller.tell_runner(context);
         self.controller
@@ -190,6 +191,11 @@ impl TaskManager {
                 }
             }
             Some(TaskOperation::Shutdown) => {
+                // Its process may still be finishing requests.
+                let container = self.controller.container.as_ref();
+                if let Some(at) = container.and_then(|it| it.finishes_at(context.now)) {
+                    return self.begin(context, TaskOperation::Shutdown, at);
+                }
                 self.reach(context, TaskState::Shutdown, "shutdown", reports);
             }
             Some(TaskOperation::Pause) | None => {}

@@ -9,7 +9,10 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use super::{BackendTable, DataPlane, MeshView, Side, news_at, published, refresh, target_port};
+use super::{
+    BackendCandidate, Balancer, DataPlane, Delays, MeshView, Side, facts_of, loses_changed_ports,
+    news_of, publishers, target_port,
+};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::MICROSECOND;
 use crate::node::agent::{Listening, hostname_of};
@@ -119,22 +122,38 @@ impl DataPlane<'_> {
                 if let Some((task, port)) = host_port(self.cluster, node, port) {
                     return received(self.cluster, task, port);
                 }
-                match published(&self.cluster.context.store, (port, PortProtocol::Tcp)) {
-                    Some((service, port)) => {
-                        self.balanced(node, service, (Side::Ingress, port), silent)
-                    }
-                    None => match self
-                        .cluster
-                        .bound_port(asker, node, port, PortProtocol::Tcp)
+                let (context, key) = (self.cluster.context, (port, PortProtocol::Tcp));
+                let mut facts = publishers(self.cluster, key);
+                facts.retain(|fact| fact.is_on_ingress(context));
+                let news = news_of(context, &facts, node, &mut Delays::default());
+                let is_faulty = loses_changed_ports(context, node);
+                let balancer = Balancer::of_port(&facts, &news, context.now, key, is_faulty);
+                let sample = balancer.backends.first().map(|it| &facts[it.0]);
+                if let Some(port) = sample.and_then(|it| it.target_port(key, PublishMode::Ingress))
+                {
+                    return self.balanced(node, (&facts, &balancer), (Side::Ingress, port), silent);
+                }
+                match self
+                    .cluster
+                    .bound_port(asker, node, port, PortProtocol::Tcp)
+                {
+                    Some((task, port)) => received(self.cluster, task, port),
+                    None if !facts.is_empty()
+                        && context.absences.drops_packets(node, context.now) =>
                     {
-                        Some((task, port)) => received(self.cluster, task, port),
-                        None => ConnectResult::Refused,
-                    },
+                        ConnectResult::TimedOut
+                    }
+                    None => ConnectResult::Refused,
                 }
             }
             Owner::Service(service, network) => {
-                let side = Side::Inside(network);
-                self.balanced(asker.node, service, (side, port), silent)
+                let (facts, balancer) = self.balancer_inside(asker.node, service, network);
+                self.balanced(
+                    asker.node,
+                    (&facts, &balancer),
+                    (Side::Inside(network), port),
+                    silent,
+                )
             }
             Owner::Task(task) if asker.container == Some(task) => {
                 self.mesh.contacts.own_port = Some(port);
@@ -154,15 +173,15 @@ impl DataPlane<'_> {
     fn balanced(
         &mut self,
         at: NodeId,
-        service: ServiceId,
+        (facts, balancer): (&[BackendCandidate], &Balancer),
         (side, port): (Side, u32),
         silent: &mut Option<TaskId>,
     ) -> ConnectResult {
-        let table = self.bring_up_to_date(at, service, side);
-        if table.is_empty() && side != Side::Ingress {
+        let Some(number) = self.mesh.program(at, side, facts, balancer) else {
             // Without backends, the virtual IP does not exist on the node.
             return ConnectResult::Unreachable;
-        }
+        };
+        let table = self.mesh.table(number);
         let kept = silent.filter(|&task| table.contains(task));
         let Some(task) = kept.or_else(|| table.pick()) else {
             return ConnectResult::Refused;
@@ -192,25 +211,26 @@ impl DataPlane<'_> {
             }
             // The client's own node answers pings to a virtual IP, as long as it knows a backend.
             Owner::Service(service, network) => {
-                let table = self.bring_up_to_date(asker.node, service, Side::Inside(network));
-                (!table.is_empty()).then_some(ECHO_NS)
+                let (_, balancer) = self.balancer_inside(asker.node, service, network);
+                (!balancer.backends.is_empty()).then_some(ECHO_NS)
             }
             Owner::Nobody | Owner::Elsewhere => None,
         }
     }
 
-    /// A node's current backend table for a service.
-    fn bring_up_to_date(
-        &mut self,
+    /// The tasks of a service in a network, and a node's balancer for their virtual IP.
+    fn balancer_inside(
+        &self,
         at: NodeId,
         service: ServiceId,
-        side: Side,
-    ) -> &mut BackendTable {
-        let news = news_at(self.cluster, at, service);
-        let number = self.mesh.number(at, service, side);
-        let table = self.mesh.table(number);
-        refresh(table, &news, self.cluster.context.now);
-        table
+        network: NetworkId,
+    ) -> (Vec<BackendCandidate>, Balancer) {
+        let context = self.cluster.context;
+        let facts = facts_of(self.cluster, service);
+        let facts: Vec<_> = facts.filter(|fact| fact.is_on(network)).collect();
+        let news = news_of(context, &facts, at, &mut Delays::default());
+        let balancer = Balancer::of_service(facts.len(), &news, context.now);
+        (facts, balancer)
     }
 }
 
@@ -288,7 +308,10 @@ fn received(cluster: MeshView<'_>, task: TaskId, port: u32) -> ConnectResult {
 
 /// Whether overlay networks carry packets between two nodes.
 fn has_overlay(cluster: MeshView<'_>, a: NodeId, b: NodeId) -> bool {
-    can_talk(cluster, a, b) && !cluster.context.network.blocks_data(a, b)
+    let context = cluster.context;
+    can_talk(cluster, a, b)
+        && !context.network.blocks_data(a, b)
+        && (a == b || context.absences.knows_peers_at(b) <= context.now)
 }
 
 fn can_talk(cluster: MeshView<'_>, a: NodeId, b: NodeId) -> bool {

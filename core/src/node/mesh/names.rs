@@ -12,12 +12,12 @@
 
 use std::net::Ipv4Addr;
 
-use super::{DataPlane, GossipUpdate, MeshView, TableChange, is_known, news_at};
+use super::{Balancer, DataPlane, Delays, MeshView, facts_of, news_of};
 use crate::base::collections::FlatSet;
-use crate::base::ids::{NetworkId, NodeId, TaskId};
-use crate::base::time::SimTime;
+use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::node::agent::{container_id, hostname_of};
-use crate::state::model::{Network, Service, Task};
+use crate::state::context::Context;
+use crate::state::model::{Network, NetworkAttachment, Service, Task};
 use crate::state::naming::container_name;
 use crate::state::template::spec_on_node;
 
@@ -86,24 +86,19 @@ fn look_up_in(
         attachments
             .find_map(|attachment| (attachment.network.id == network).then(|| attachment.clone()))
     };
-    let mut tasks = context.store.tasks_of_service(service.id);
-    if !tasks.any(|task| in_network(task).is_some()) {
-        return;
-    }
-    let news = news_at(cluster, at, service.id);
+    let facts = facts_of(cluster, service.id);
+    let facts: Vec<_> = facts.filter(|fact| fact.is_on(network)).collect();
+    let news = news_of(context, &facts, at, &mut Delays::default());
     let vips = service.endpoint.iter().flat_map(|own| &own.virtual_ips);
     let vip = vips
         .filter(|vip| vip.network == network)
         .find_map(|vip| vip.address);
     let service_name = service.name().to_lowercase();
-    for task in context.store.tasks_of_service(service.id) {
-        let (Some(attachment), Some(node)) = (in_network(task), task.node_id) else {
+    for (index, is_open) in Balancer::of_service(facts.len(), &news, context.now).backends {
+        let (task, node) = (&*facts[index].task, facts[index].node);
+        let Some(attachment) = in_network(task) else {
             continue;
         };
-        if !is_known(&news, task.id, context.now) {
-            continue;
-        }
-        let is_open = takes_connections(&news, task.id, context.now);
         let own = attachment.address.filter(|_| is_open);
         let stands_for_all = |name: &str| {
             let mut aliases = attachment.aliases.iter();
@@ -126,9 +121,51 @@ fn look_up_in(
     }
 }
 
-/// Whether the latest known change of a task is that it accepts connections.
-fn takes_connections(news: &[GossipUpdate], task: TaskId, now: SimTime) -> bool {
-    let heard = news.iter().filter(|(at, ..)| *at <= now);
-    let mut own = heard.filter(|(_, _, other)| *other == task);
-    own.all(|(_, what, _)| *what == TableChange::Added)
+/// The service that a name stands for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct NamedService {
+    pub(crate) service: ServiceId,
+    /// The network in which it has the name.
+    pub(crate) network: NetworkId,
+    /// Whether the name resolves to task addresses instead of a virtual IP.
+    pub(crate) is_rotating: bool,
+}
+
+/// The service that a name stands for in these networks, or in any. It resolves while a node knows one of its tasks.
+pub(crate) fn find_service(
+    context: &Context,
+    name: &str,
+    networks: Option<&[NetworkId]>,
+) -> Option<NamedService> {
+    let name = name.trim_end_matches('.');
+    let bare = name.strip_prefix("tasks.");
+    let is_it = |own: &str, network: &Network| {
+        let name = bare.unwrap_or(name);
+        let short = name
+            .strip_suffix(network.name())
+            .and_then(|it| it.strip_suffix('.'));
+        own.eq_ignore_ascii_case(name) || short.is_some_and(|it| own.eq_ignore_ascii_case(it))
+    };
+    let mut services = context.endpoints.services().rev();
+    services.find_map(|(service, endpoints)| {
+        let has_name = |it: &&NetworkAttachment| {
+            let mut names = it.aliases.iter().chain([&endpoints.name]);
+            has_names(&it.network)
+                && networks.is_none_or(|own| own.contains(&it.network.id))
+                && names.any(|own| is_it(own, &it.network))
+        };
+        // Tasks differ only across an update, so the newest and the oldest stand for all.
+        let mut rows = endpoints.rows.values();
+        let rows = [rows.next_back(), rows.next()].into_iter().flatten();
+        rows.into_iter().find_map(|row| {
+            let network = row.task.networks.iter().find(has_name)?.network.id;
+            let mut vips = row.task.endpoint.iter().flat_map(|it| &it.virtual_ips);
+            let has_vip = vips.any(|vip| vip.network == network);
+            context.store.network(network).map(|_| NamedService {
+                service,
+                network,
+                is_rotating: bare.is_some() || !has_vip,
+            })
+        })
+    })
 }

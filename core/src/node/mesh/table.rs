@@ -63,6 +63,19 @@ impl BackendTable {
         };
     }
 
+    /// Replaces the backends, which are given oldest first. The round goes on where it was.
+    pub(super) fn replace(&mut self, backends: impl DoubleEndedIterator<Item = (TaskId, bool)>) {
+        let entry = |(task, is_open)| TableEntry { task, is_open };
+        let before = std::mem::replace(&mut self.backends, backends.rev().map(entry).collect());
+        let used = before
+            .iter()
+            .take(self.last.map_or(0, |last| last as usize + 1));
+        let place = used
+            .rev()
+            .find_map(|old| self.tasks().position(|task| task == old.task));
+        self.last = place.and_then(|place| u32::try_from(place).ok());
+    }
+
     /// Whether a task is a backend.
     pub fn contains(&self, task: TaskId) -> bool {
         self.tasks().any(|other| other == task)

@@ -4,9 +4,13 @@
 
 use super::Traffic;
 use super::backend::ActiveRequest;
+use super::client::Connection;
 use crate::base::time::SimTime;
-use crate::state::network::{SYN_RETRIES, syn_pause_ns};
+use crate::state::network::{SYN_RETRIES, resend_pause_ns, syn_pause_ns};
 use crate::state::request_stats::{Cause, LoggedRequest, RequestResult};
+
+/// How often the kernel repeats a segment (`tcp_retries2`).
+const RESEND_COUNT_MAX: u32 = 15;
 
 /// One attempt to send a request.
 #[derive(Clone, Copy, Debug)]
@@ -17,7 +21,7 @@ pub(super) struct Shot {
     /// When this attempt started.
     pub(super) began_ns: u64,
     pub(super) attempt: u32,
-    /// How often the kernel has retried the connection.
+    /// How often the kernel has retried the connection, or repeated a segment.
     pub(super) knocks: u32,
     /// The node it is sent to, once chosen.
     pub(super) entry_point: Option<u32>,
@@ -33,6 +37,10 @@ pub(super) enum Deed {
     Send,
     /// The kernel retries the connection.
     Knock,
+    /// The client's kernel repeats the request on an open connection.
+    Resend(Connection),
+    /// The server's kernel sends its answer, or repeats it. The connection was last used at this time.
+    Answer { used_ns: u64, is_balanced: bool },
     /// The request times out.
     Expire,
 }
@@ -67,8 +75,7 @@ impl Traffic {
 
     /// Handles a connection that is not answered: schedules a retry by the kernel, or the timeout.
     pub(super) fn knock_later(&mut self, mut shot: Shot, now_ns: u64) {
-        let timeout_ns = self.clients[shot.client as usize].setup.timeout.0;
-        let deadline_ns = shot.began_ns.saturating_add(timeout_ns);
+        let deadline_ns = self.deadline_ns(&shot);
         let next_ns = now_ns.saturating_add(syn_pause_ns(shot.knocks));
         let is_udp = self.clients[shot.client as usize].setup.is_udp();
         if is_udp || shot.knocks >= SYN_RETRIES || next_ns >= deadline_ns {
@@ -78,13 +85,45 @@ impl Traffic {
         self.promise(next_ns, Deed::Knock, shot);
     }
 
+    /// Handles a segment that is lost on an open connection: schedules its retransmission, or the timeout.
+    pub(super) fn resend_later(&mut self, mut shot: Shot, deed: Deed, now_ns: u64) {
+        let setup = &self.clients[shot.client as usize].setup;
+        let next_ns = now_ns.saturating_add(resend_pause_ns(shot.knocks));
+        if setup.is_udp() || shot.knocks >= RESEND_COUNT_MAX || next_ns >= self.deadline_ns(&shot) {
+            return self.expire_later(shot);
+        }
+        shot.knocks += 1;
+        self.promise(next_ns, deed, shot);
+    }
+
+    /// When the client gives up an attempt.
+    pub(super) fn deadline_ns(&self, shot: &Shot) -> u64 {
+        shot.began_ns
+            .saturating_add(self.clients[shot.client as usize].setup.timeout.0)
+    }
+
+    /// Counts a request that a backend has answered, unless the client has given up by then.
+    pub(super) fn succeed(&mut self, shot: &Shot, backend: u32, answered_ns: u64) {
+        if answered_ns > self.deadline_ns(shot) {
+            return self.expire_later(shot.because(Cause::Busy));
+        }
+        let backend = &mut self.backends[backend as usize];
+        backend.answered[shot.client as usize] += 1;
+        let client = &mut self.clients[shot.client as usize];
+        client.succeed(
+            backend.task,
+            shot.entry_point,
+            (shot.first_ns, answered_ns),
+            shot.attempt,
+        );
+    }
+
     pub(super) fn expire_later(&mut self, shot: Shot) {
-        let timeout_ns = self.clients[shot.client as usize].setup.timeout.0;
-        let deadline_ns = shot.began_ns.saturating_add(timeout_ns);
+        let deadline_ns = self.deadline_ns(&shot);
         self.promise(deadline_ns.max(self.now_ns), Deed::Expire, shot);
     }
 
-    fn promise(&mut self, at_ns: u64, deed: Deed, shot: Shot) {
+    pub(super) fn promise(&mut self, at_ns: u64, deed: Deed, shot: Shot) {
         self.later.insert((at_ns, self.promised), (deed, shot));
         self.promised += 1;
     }

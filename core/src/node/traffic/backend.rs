@@ -30,6 +30,10 @@ pub(super) struct Backend {
     pub(super) reception: Reception,
     /// Whether its node is powered on.
     pub(super) is_up: bool,
+    /// Whether its node lost power before the process had closed its connections.
+    pub(super) has_vanished: bool,
+    /// From when its node can answer other nodes.
+    pub(super) knows_peers_ns: u64,
     listening: Listening,
     service: ServiceTime,
     capacity: u32,
@@ -50,6 +54,8 @@ pub(super) struct ActiveRequest {
     pub(super) first_ns: u64,
     /// When this attempt started.
     pub(super) began_ns: u64,
+    /// When the process received it.
+    pub(super) accepted_ns: u64,
     /// Network latency that the client sees in addition.
     pub(super) network_ns: u64,
     pub(super) client: u32,
@@ -57,6 +63,8 @@ pub(super) struct ActiveRequest {
     pub(super) attempt: u32,
     /// The client no longer waits for the answer.
     pub(super) is_abandoned: bool,
+    /// Whether the entry point has balanced its connection.
+    pub(super) is_balanced: bool,
 }
 
 /// The reaction of a process to a connection.
@@ -72,27 +80,21 @@ pub(super) enum Taken {
 
 impl Backend {
     pub(super) fn of(cluster: MeshView<'_>, fact: &BackendCandidate, clients: usize) -> Self {
-        let task = cluster.context.store.task(fact.task);
-        let image = task.and_then(|task| image_of(&cluster.context.settings, &task.spec));
+        let (task, context) = (&fact.task, cluster.context);
+        let image = image_of(&context.settings, &task.spec);
         let serving = image.map(|image| &image.serving);
         let node = cluster.context.store.node(fact.node);
         let hostname = node.map_or("", |node| node.hostname());
         Self {
-            task: fact.task,
-            name: task
-                .map_or_else(String::new, |task| cluster.context.store.task_name(task))
-                .into(),
+            task: task.id,
+            name: context.store.task_name(task).into(),
             node: fact.node,
             reception: fact.reception,
             is_up: fact.is_up,
-            listening: task.map_or(Listening::Anywhere, |task| {
-                Listening::of(
-                    &cluster.context.settings,
-                    &task.spec,
-                    cluster.container_of(task),
-                )
-            }),
-            service: ServiceTime::of(cluster.context.settings.seed, fact.task, serving, hostname),
+            has_vanished: false,
+            knows_peers_ns: 0,
+            listening: Listening::of(&context.settings, &task.spec, cluster.container_of(task)),
+            service: ServiceTime::of(context.settings.seed, task.id, serving, hostname),
             capacity: serving
                 .and_then(|serving| serving.capacity)
                 .map_or(CAPACITY_MAX, |capacity| capacity.clamp(1, CAPACITY_MAX)),
@@ -190,7 +192,11 @@ impl Backend {
         let requests = self.requests.iter_mut();
         requests
             .filter(|request| !request.is_abandoned)
-            .filter(|request| !is_up || !ways.is_whole(request.entry_point, node))
+            .filter(|request| {
+                !is_up
+                    || !ways.is_whole(request.entry_point, node)
+                    || ways.entry_points[request.entry_point as usize].wipes(request)
+            })
             .collect()
     }
 }

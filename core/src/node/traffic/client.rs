@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::arrivals::ArrivalTimes;
 use super::entry_point::BackendPath;
 use super::setup::ClientSetup;
-use crate::base::ids::NodeId;
+use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
 use crate::state::request_stats::{
@@ -34,8 +34,10 @@ pub(super) struct Client {
     pub(super) next_connection: u32,
     /// The cached result of a name lookup, and when it expires.
     pub(super) remembered: Option<(u64, BackendPath)>,
-    /// Whether it is running: a client in a container depends on its node.
-    pub(super) is_up: bool,
+    /// Until when it needs no DNS server, because it has cached the name.
+    pub(super) resolved_until_ns: u64,
+    /// From when it is running: a client in a container depends on its node.
+    pub(super) up_from_ns: u64,
     /// Results in the current interval.
     pub(super) counts: Counts,
     pub(super) latencies: Histogram,
@@ -78,7 +80,8 @@ impl Client {
             connections: vec![None; setup.keep_alive as usize],
             next_connection: 0,
             remembered: None,
-            is_up: false,
+            resolved_until_ns: 0,
+            up_from_ns: u64::MAX,
             counts: Counts::default(),
             latencies: Histogram::default(),
             entered: Vec::new(),
@@ -153,6 +156,26 @@ impl Client {
             self.log_left -= 1;
             self.ended.push((entry_point, tell()));
         }
+    }
+
+    /// Counts a request that a task has answered.
+    #[inline]
+    pub(super) fn succeed(
+        &mut self,
+        task: TaskId,
+        entry_point: Option<u32>,
+        (sent_ns, answered_ns): (u64, u64),
+        retries: u32,
+    ) {
+        self.end(RequestResult::Ok, entry_point, || LoggedRequest {
+            sent_ns: SimTime(sent_ns),
+            ended_ns: SimTime(answered_ns),
+            outcome: RequestResult::Ok,
+            node: None,
+            task: Some(task),
+            retries,
+        });
+        self.latencies.add(answered_ns - sent_ns);
     }
 
     /// Counts a failed request.

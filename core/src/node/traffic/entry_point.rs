@@ -1,109 +1,15 @@
 //! Entry points: nodes that receive connections and forward them to backends.
 
-use crate::base::collections::BTreeMap;
-
-use super::backend::Backend;
-use super::setup::TrafficTarget;
-use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
+use super::backend::{ActiveRequest, Backend};
+use super::destination::{Address, Destination};
+use crate::base::collections::{BTreeMap, FlatMap, FlatSet};
+use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
-use crate::node::mesh::{
-    self, BackendCandidate, BackendTable, Delays, GossipUpdate, Mesh, MeshView, Side,
-};
-use crate::state::model::{EndpointMode, PortProtocol, PublishMode, Service};
+use crate::node::mesh::{self, Balancer, Delays, GossipUpdate, Mesh, MeshView, Side};
+use crate::state::context::Context;
+use crate::state::model::PublishMode;
 use crate::state::network::HostNetwork;
-
-/// The target of one or more clients, with its possible backends.
-#[derive(Clone, Debug)]
-pub(super) struct Destination {
-    pub(super) target: TrafficTarget,
-    pub(super) protocol: PortProtocol,
-    /// The service behind it.
-    pub(super) service: Option<ServiceId>,
-    /// The container port behind the published one; none if clients use a service name.
-    pub(super) port: Option<u32>,
-    /// The network in which clients use the service name.
-    network: NetworkId,
-    /// Whether the name resolves to task addresses instead of a virtual IP.
-    pub(super) is_rotating: bool,
-    /// The tasks of the service.
-    pub(super) facts: Vec<BackendCandidate>,
-    /// Tasks that publish the port in host mode.
-    pub(super) hosts: Vec<BackendCandidate>,
-    /// Incremented when any of this changes.
-    pub(super) epoch: u64,
-}
-
-impl Destination {
-    pub(super) fn new(target: TrafficTarget, protocol: PortProtocol) -> Self {
-        Self {
-            target,
-            protocol,
-            service: None,
-            port: None,
-            network: NetworkId(0),
-            is_rotating: false,
-            facts: Vec::new(),
-            hosts: Vec::new(),
-            epoch: 0,
-        }
-    }
-
-    /// Updates it from the cluster.
-    pub(super) fn look(&mut self, cluster: MeshView<'_>, network_changed: bool) {
-        let store = &cluster.context.store;
-        let mut hosts = Vec::new();
-        let mut is_rotating = false;
-        let service = match &self.target {
-            TrafficTarget::Port { port, .. } => {
-                let services = store.services();
-                let mut target = None;
-                for service in services {
-                    let own =
-                        mesh::published_by(service, (*port, self.protocol), PublishMode::Host);
-                    if own.is_some() {
-                        target = own;
-                        hosts.extend(mesh::facts_of(cluster, service.id));
-                    }
-                }
-                let published = mesh::published(&cluster.context.store, (*port, self.protocol));
-                self.port = published.map(|(_, port)| port).or(target);
-                published.map(|(service, _)| service)
-            }
-            TrafficTarget::Name { service, .. } => {
-                let service = store.service_by_name(service);
-                let network = service.and_then(|service| network_of(cluster, service));
-                let service = service.filter(|_| network.is_some());
-                self.network = network.unwrap_or(self.network);
-                is_rotating = service.is_some_and(|service| {
-                    let spec = service.spec.endpoint.as_ref();
-                    spec.is_some_and(|spec| spec.mode == EndpointMode::Dnsrr)
-                });
-                service.map(|service| service.id)
-            }
-        };
-        let facts: Vec<BackendCandidate> = match service {
-            Some(service) => mesh::facts_of(cluster, service).collect(),
-            None => Vec::new(),
-        };
-        let is_same = (service, is_rotating) == (self.service, self.is_rotating)
-            && (&facts, &hosts) == (&self.facts, &self.hosts);
-        if !is_same || network_changed {
-            self.epoch += 1;
-            (self.service, self.is_rotating) = (service, is_rotating);
-            (self.facts, self.hosts) = (facts, hosts);
-        }
-    }
-}
-
-/// The first network in which a service can be reached by name.
-fn network_of(cluster: MeshView<'_>, service: &Service) -> Option<NetworkId> {
-    let tasks = cluster.context.store.tasks_of_service(service.id);
-    let mut networks = tasks
-        .flat_map(|task| &task.networks)
-        .map(|attachment| &attachment.network);
-    let found = networks.find(|network| !network.spec.ingress && !network.is_predefined());
-    found.map(|network| network.id)
-}
+use crate::state::request_stats::Cause;
 
 /// A node that receives connections for a destination.
 #[derive(Clone, Debug)]
@@ -124,6 +30,12 @@ pub(super) struct EntryPoint {
     next_news_ns: u64,
     /// The backends in table order, with their latency.
     places: Vec<BackendPath>,
+    /// Every backend that the node lists, also in a table that takes no new connections.
+    listed: FlatSet<u32>,
+    /// What becomes of a connection if there is no backend for it.
+    vacancy: Leads,
+    /// When the node has last lost its tables with their connections, or is about to.
+    pub(super) wiped_ns: u64,
     delays: Delays,
     /// How often the name has been resolved.
     pub(super) queries: u64,
@@ -135,6 +47,10 @@ pub(super) struct BackendPath {
     pub(super) backend: u32,
     /// The latency from the client; none if messages do not arrive.
     pub(super) far_ns: Option<u64>,
+    /// Whether the connection depends on the table of the entry point.
+    pub(super) is_balanced: bool,
+    /// The port of the process, if it is known.
+    pub(super) port: Option<u32>,
 }
 
 /// The result of opening a connection at an entry point.
@@ -143,9 +59,11 @@ pub(super) enum Leads {
     /// It is forwarded to a backend.
     To(BackendPath),
     /// The node refuses it.
-    Refused,
+    Refused(Cause),
     /// The name cannot be resolved.
-    Nameless,
+    Nameless(Cause),
+    /// Its packets are dropped.
+    Silent(Cause),
 }
 
 impl EntryPoint {
@@ -160,6 +78,9 @@ impl EntryPoint {
             news: Vec::new(),
             next_news_ns: 0,
             places: Vec::new(),
+            listed: FlatSet::new(),
+            vacancy: Leads::Refused(Cause::NoTask),
+            wiped_ns: u64::MAX,
             delays: Delays::default(),
             queries: 0,
         }
@@ -170,6 +91,9 @@ impl EntryPoint {
         let network = &cluster.context.network;
         let is_up = cluster.agents.has_power(self.node);
         self.is_reached = is_up && (!is_outside || network.connects_outside(self.node));
+        let absences = cluster.context.absences.of(self.node).iter();
+        let mut wipes = absences.map(|it| it.wiped_at.0);
+        self.wiped_ns = wipes.rfind(|ns| *ns < u64::MAX).unwrap_or(u64::MAX);
         self.far_ns = if is_outside {
             network.usual_latency_ns()
         } else {
@@ -177,103 +101,115 @@ impl EntryPoint {
         };
     }
 
-    /// Updates the backend table.
-    pub(super) fn refresh(&mut self, now_ns: u64, around: &mut Around<'_>) {
-        let destination = &around.destinations[self.destination as usize];
-        if self.epoch != Some(destination.epoch) {
-            self.epoch = Some(destination.epoch);
-            let side = match destination.target {
-                TrafficTarget::Port { .. } => Side::Ingress,
-                TrafficTarget::Name { .. } => Side::Inside(destination.network),
-            };
-            self.table = destination
-                .service
-                .map(|service| around.mesh.number(self.node, service, side));
-            self.news = mesh::news_of(
-                &destination.facts,
-                self.node,
-                around.node_count,
-                around.seed,
-                around.network,
-                &mut self.delays,
-            );
-        }
-        self.next_news_ns = self
-            .news
-            .iter()
-            .map(|(at, ..)| at.0)
-            .find(|at| *at > now_ns)
-            .unwrap_or(u64::MAX);
-        self.places.clear();
-        if let Some(number) = self.table {
-            let table = around.mesh.table(number);
-            mesh::refresh(table, &self.news, SimTime(now_ns));
-            let ways = table.tasks().filter_map(|task| {
-                let backend = *around.numbers.get(&task)?;
-                let node = around.backends[backend as usize].node;
-                let far_ns = way_ns(around.network, self.node, node);
-                Some(BackendPath {
-                    backend,
-                    far_ns: far_ns.map(|far_ns| self.far_ns.saturating_add(far_ns)),
-                })
-            });
-            self.places = ways.collect();
+    /// Brings the backend table up to date.
+    #[inline]
+    pub(super) fn keep_up(&mut self, now_ns: u64, around: &mut Around<'_>) {
+        let epoch = around.destinations[self.destination as usize].epoch;
+        if now_ns >= self.next_news_ns || self.epoch != Some(epoch) {
+            self.refresh(SimTime(now_ns), around);
         }
     }
 
-    /// Whether the backend table is outdated.
-    #[inline]
-    pub(super) fn is_old(&self, now_ns: u64, destinations: &[Destination]) -> bool {
-        now_ns >= self.next_news_ns
-            || self.epoch != Some(destinations[self.destination as usize].epoch)
+    #[inline(never)]
+    fn refresh(&mut self, now: SimTime, around: &mut Around<'_>) {
+        let (destination, context) = (
+            &around.destinations[self.destination as usize],
+            around.context,
+        );
+        let facts = &destination.facts[..];
+        if self.epoch != Some(destination.epoch) {
+            self.epoch = Some(destination.epoch);
+            self.news = mesh::news_of(context, facts, self.node, &mut self.delays);
+        }
+        let absence = context.absences.of(self.node).last();
+        let moments = absence
+            .into_iter()
+            .flat_map(|it| [it.wiped_at, it.synced_at]);
+        let moments = moments.chain(self.news.iter().map(|it| it.0));
+        self.next_news_ns = moments
+            .filter(|at| *at > now)
+            .min()
+            .map_or(u64::MAX, |at| at.0);
+
+        let number = |index: usize| around.numbers.get(&facts[index].task.id).copied();
+        let known = Balancer::of_service(facts.len(), &self.news, now);
+        self.listed = known
+            .backends
+            .iter()
+            .filter_map(|it| number(it.0))
+            .collect();
+        let published = destination.published();
+        let (side, balancer) = match published {
+            Some(port) => {
+                let is_faulty = mesh::loses_changed_ports(context, self.node);
+                (
+                    Side::Ingress,
+                    Balancer::of_port(facts, &self.news, now, port, is_faulty),
+                )
+            }
+            None => (Side::Inside(destination.network), known),
+        };
+        let target = |index: usize| match published {
+            Some(port) => facts[index].target_port(port, PublishMode::Ingress),
+            None => destination.port,
+        };
+        self.table = around.mesh.program(self.node, side, facts, &balancer);
+        let ways = balancer.backends.iter().rev().filter_map(|&(index, _)| {
+            Some(BackendPath {
+                port: target(index),
+                ..self.direct_way(number(index)?, around)
+            })
+        });
+        self.places = ways.collect();
+        for way in &mut self.places {
+            way.is_balanced = !destination.is_rotating;
+        }
+
+        let wanted =
+            (0..facts.len()).filter(|&index| published.is_none() || target(index).is_some());
+        let cause = balancer.vacancy(context, wanted.map(|index| &facts[index]), self.node, now);
+        let has_address = !balancer.backends.is_empty() && !destination.is_rotating;
+        self.vacancy = match destination.address {
+            Address::Port(_)
+                if context.absences.drops_packets(self.node, now) && !facts.is_empty() =>
+            {
+                Leads::Silent(cause)
+            }
+            Address::Name { .. } if !has_address => Leads::Nameless(cause),
+            _ => Leads::Refused(cause),
+        };
     }
 
     /// Picks the backend for a new connection. The backend table must be up to date.
     #[inline]
     pub(super) fn open(&mut self, now_ns: u64, around: &mut Around<'_>) -> Leads {
         let destination = &around.destinations[self.destination as usize];
-        if let Some(backend) = around.host(destination, self.node, now_ns) {
+        if let Some((backend, port)) = around.host(destination, self.node, now_ns) {
             return Leads::To(BackendPath {
-                backend,
-                far_ns: Some(self.far_ns),
+                port,
+                ..self.direct_way(backend, around)
             });
         }
-        let nothing = match destination.target {
-            TrafficTarget::Port { .. } => Leads::Refused,
-            TrafficTarget::Name { .. } => Leads::Nameless,
-        };
         let Some(number) = self.table else {
-            return nothing;
+            return self.vacancy;
         };
         let table = around.mesh.table(number);
-        if destination.is_rotating {
-            return self
-                .rotate(table, around.backends)
-                .map_or(nothing, Leads::To);
-        }
-        if table.is_empty() {
-            return nothing;
-        }
-        match table.pick_place() {
-            Some(place) => self
+        let way = if destination.is_rotating {
+            // A name resolves to task addresses in changing order, and the client takes the first.
+            let ways = self
                 .places
-                .get(place)
-                .map_or(nothing, |way| Leads::To(*way)),
-            None => Leads::Refused,
-        }
-    }
-
-    /// Resolves a name to task addresses, in changing order, and returns the first.
-    fn rotate(&mut self, table: &BackendTable, backends: &[Backend]) -> Option<BackendPath> {
-        let mut open: Vec<TaskId> = table.open().collect();
-        open.sort_unstable();
-        let count = u64::try_from(open.len()).ok().filter(|count| *count > 0)?;
-        let turn = usize::try_from(self.queries % count).ok()?;
-        self.queries += 1;
-        let task = *open.get(turn)?;
-        let mut ways = self.places.iter();
-        let way = ways.find(|way| backends[way.backend as usize].task == task);
-        way.copied()
+                .iter()
+                .map(|way| (around.backends[way.backend as usize].task, way));
+            let ways: FlatMap<TaskId, &BackendPath> = ways.collect();
+            let open: FlatSet<TaskId> = table.open().collect();
+            let turn = self.queries.checked_rem(open.len() as u64);
+            self.queries += u64::from(turn.is_some());
+            let task = turn.and_then(|turn| open.iter().nth(usize::try_from(turn).ok()?));
+            task.and_then(|task| ways.get(task).copied())
+        } else {
+            table.pick_place().and_then(|place| self.places.get(place))
+        };
+        way.map_or(self.vacancy, |way| Leads::To(*way))
     }
 
     /// Whether an external health check succeeds.
@@ -281,44 +217,55 @@ impl EntryPoint {
         if !self.is_reached {
             return false;
         }
-        if self.is_old(now_ns, around.destinations) {
-            self.refresh(now_ns, around);
-        }
+        self.keep_up(now_ns, around);
         let destination = &around.destinations[self.destination as usize];
-        if let Some(backend) = around.host(destination, self.node, now_ns) {
+        if let Some((backend, _)) = around.host(destination, self.node, now_ns) {
             return around.backends[backend as usize].listens_at(now_ns);
         }
-        let is_blocked = |task| {
-            let backend = around.numbers.get(&task);
-            backend.is_some_and(|&it| {
-                around
-                    .network
-                    .blocks_data(self.node, around.backends[it as usize].node)
+        let is_there = |task| {
+            let backend = around
+                .numbers
+                .get(&task)
+                .map(|&it| &around.backends[it as usize]);
+            backend.is_some_and(|it| {
+                it.runs_at(now_ns) && way_ns(&around.context.network, self.node, it.node).is_some()
             })
         };
-        self.table.is_some_and(|number| {
-            around
-                .mesh
-                .table(number)
-                .open()
-                .any(|task| !is_blocked(task))
-        })
+        self.table
+            .is_some_and(|number| around.mesh.table(number).open().any(is_there))
     }
 
-    /// The latency to a backend that was chosen earlier.
-    pub(super) fn way_to(&self, backend: u32, around: &Around<'_>) -> BackendPath {
+    /// The way to the address of a backend.
+    pub(super) fn direct_way(&self, backend: u32, around: &Around<'_>) -> BackendPath {
         let node = around.backends[backend as usize].node;
-        let far_ns = way_ns(around.network, self.node, node);
+        let far_ns = way_ns(&around.context.network, self.node, node);
         BackendPath {
             backend,
             far_ns: far_ns.map(|far_ns| self.far_ns.saturating_add(far_ns)),
+            is_balanced: false,
+            port: around.destinations[self.destination as usize].port,
         }
     }
 
-    /// Whether the backend table still contains a task.
-    pub(super) fn knows(&self, task: TaskId, mesh: &mut Mesh) -> bool {
-        self.table
-            .is_some_and(|number| mesh.table(number).contains(task))
+    /// The way to a backend that was chosen earlier, if the table still has it.
+    pub(super) fn way_to(&self, backend: u32) -> Option<BackendPath> {
+        self.places
+            .iter()
+            .find(|way| way.backend == backend)
+            .copied()
+    }
+
+    /// Whether the node loses the connection of a request before the answer.
+    #[inline]
+    pub(super) fn wipes(&self, request: &ActiveRequest) -> bool {
+        request.is_balanced && (request.accepted_ns..request.done_ns).contains(&self.wiped_ns)
+    }
+
+    /// Whether the node has lost a connection that it balanced and that was last used at a time. The table must be
+    /// up to date.
+    #[inline]
+    pub(super) fn has_dropped(&self, backend: u32, used_ns: u64, now_ns: u64) -> bool {
+        (used_ns..=now_ns).contains(&self.wiped_ns) || !self.listed.contains(&backend)
     }
 }
 
@@ -331,23 +278,28 @@ fn way_ns(network: &HostNetwork, from: NodeId, to: NodeId) -> Option<u64> {
 /// What entry points need from the rest of the traffic model.
 pub(super) struct Around<'a> {
     pub(super) mesh: &'a mut Mesh,
-    pub(super) network: &'a HostNetwork,
-    pub(super) node_count: usize,
-    pub(super) seed: u64,
+    pub(super) context: &'a Context,
     pub(super) destinations: &'a [Destination],
     pub(super) backends: &'a [Backend],
     pub(super) numbers: &'a BTreeMap<TaskId, u32>,
 }
 
 impl Around<'_> {
-    /// The task that publishes the port in host mode on a node.
+    /// The task that publishes the port in host mode on a node, and the port of its process.
     #[inline]
-    fn host(&self, destination: &Destination, node: NodeId, now_ns: u64) -> Option<u32> {
+    fn host(
+        &self,
+        destination: &Destination,
+        node: NodeId,
+        now_ns: u64,
+    ) -> Option<(u32, Option<u32>)> {
         let hosts = destination.hosts.iter();
         hosts.filter(|fact| fact.node == node).find_map(|fact| {
-            let backend = *self.numbers.get(&fact.task)?;
-            let runs = self.backends[backend as usize].runs_at(now_ns);
-            runs.then_some(backend)
+            let backend = *self.numbers.get(&fact.task.id)?;
+            let port = fact.target_port(destination.published()?, PublishMode::Host);
+            self.backends[backend as usize]
+                .runs_at(now_ns)
+                .then_some((backend, port))
         })
     }
 }

@@ -16,7 +16,7 @@ impl Traffic {
     pub(super) fn look(&mut self, cluster: MeshView<'_>) {
         let network = &cluster.context.network;
         let node_count = cluster.context.store.node_count();
-        let changes = Some(network.changes());
+        let changes = Some(network.changes() + cluster.context.absences.changes());
         let has_changed = changes != self.network_changes || node_count != self.node_count;
         self.network_changes = changes;
         self.node_count = node_count;
@@ -25,8 +25,7 @@ impl Traffic {
         }
         self.update_backends(cluster);
         self.update_entry_points(cluster);
-        self.drop_requests_of_exited(network);
-        self.abandon_unreachable(network);
+        self.hold_back_answers(network);
     }
 
     fn update_backends(&mut self, cluster: MeshView<'_>) {
@@ -34,17 +33,20 @@ impl Traffic {
         for destination in &self.destinations {
             for fact in destination.facts.iter().chain(&destination.hosts) {
                 let next = u32::try_from(self.backends.len()).unwrap_or(u32::MAX);
-                let number = *self.numbers.entry(fact.task).or_insert(next);
+                let number = *self.numbers.entry(fact.task.id).or_insert(next);
                 if number == next {
                     let backend = Backend::of(cluster, fact, self.clients.len());
                     self.backends.push(backend);
                     self.live.push(number);
                 }
                 let backend = &mut self.backends[number as usize];
+                backend.has_vanished |=
+                    backend.is_up && !fact.is_up && backend.keeps_at(self.now_ns);
+                backend.knows_peers_ns = cluster.context.absences.knows_peers_at(fact.node).0;
                 (backend.reception, backend.is_up) = (fact.reception, fact.is_up);
                 // A container whose start was interrupted by a crash can start again.
                 if backend.is_cut && fact.reception.cuts_at.0 > self.now_ns {
-                    backend.is_cut = false;
+                    (backend.is_cut, backend.has_vanished) = (false, false);
                     if !self.live.contains(&number) {
                         self.live.push(number);
                     }
@@ -84,11 +86,15 @@ impl Traffic {
                 }
                 TrafficTarget::Name { on, .. } => by_name(on).into_iter().collect(),
             };
-            client.is_up = match client.setup.target {
-                TrafficTarget::Port { .. } => true,
-                TrafficTarget::Name { .. } => {
-                    nodes.iter().any(|&node| cluster.agents.has_power(node))
-                }
+            // The container of a client ends with the tables of its node, and starts when they are back.
+            let starts_ns = |&node: &NodeId| {
+                let absence = cluster.context.absences.of(node).last();
+                let absence = absence.filter(|it| it.wiped_at < SimTime::MAX);
+                absence.map_or(0, |it| it.synced_at.0)
+            };
+            client.up_from_ns = match client.setup.target {
+                TrafficTarget::Port { .. } => 0,
+                TrafficTarget::Name { .. } => nodes.first().map_or(u64::MAX, starts_ns),
             };
             let entry_points: Vec<u32> = nodes
                 .into_iter()
@@ -108,8 +114,7 @@ impl Traffic {
         }
         for entry_point in &mut self.entry_points {
             let destination = &self.destinations[entry_point.destination as usize];
-            let is_outside = matches!(destination.target, TrafficTarget::Port { .. });
-            entry_point.look(cluster, is_outside);
+            entry_point.look(cluster, destination.published().is_some());
             entry_point.is_reached &= !self.strangers.contains(&entry_point.node);
         }
     }

@@ -12,13 +12,15 @@
 //! handshake and the request each take a round trip; a persistent connection needs only one.
 //! So does a request over UDP, which the kernel never repeats.
 //!
-//! Not modelled: bandwidth, and answers that are in transit while a partition starts and ends.
+//! Not modelled: bandwidth.
 
 mod arrivals;
 mod attempt;
 mod backend;
 mod client;
+mod destination;
 mod entry_point;
+mod exits;
 mod look;
 mod persistent;
 mod service_time;
@@ -31,16 +33,16 @@ use std::sync::Arc;
 
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
-use crate::base::units::Duration;
 use crate::node::agent::Agents;
 use crate::node::mesh::{Mesh, MeshView};
 use crate::state::context::{Context, RecordKind};
-use crate::state::network::HostNetwork;
-use crate::state::request_stats::{Cause, INTERVAL_NS, LoggedRequest, RequestResult, Sums};
+use crate::state::model::PortProtocol;
+use crate::state::request_stats::{Cause, INTERVAL_NS, RequestResult, Sums};
 use attempt::{Deed, Shot};
 use backend::{ActiveRequest, Backend, Taken};
 use client::{Client, Connection};
-use entry_point::{Around, Destination, EntryPoint, Leads, Ways};
+use destination::{Address, Destination};
+use entry_point::{Around, BackendPath, EntryPoint, Leads};
 
 /// All clients and their backends.
 #[derive(Clone, Debug, Default)]
@@ -66,13 +68,12 @@ pub struct Traffic {
     node_count: usize,
     /// Nodes that have gone over to another swarm. Requests do not get through them.
     strangers: Vec<NodeId>,
-    seed: u64,
 }
 
 /// What requests need from the swarm.
 struct Plant<'a> {
     mesh: &'a mut Mesh,
-    network: &'a HostNetwork,
+    cluster: MeshView<'a>,
 }
 
 impl Traffic {
@@ -80,37 +81,43 @@ impl Traffic {
     pub(crate) fn new(setups: &[ClientSetup], seed: u64) -> Self {
         let mut traffic = Self {
             is_stale: true,
-            seed,
             ..Self::default()
         };
         for setup in setups {
-            let target = match &setup.target {
-                TrafficTarget::Port { port, .. } => TrafficTarget::Port {
-                    port: *port,
-                    nodes: Vec::new(),
-                },
-                TrafficTarget::Name { service, .. } => TrafficTarget::Name {
-                    service: service.clone(),
-                    on: String::new(),
-                    remembers: Duration(0),
-                },
-            };
-            let known = traffic.destinations.iter();
-            let place = known
-                .zip(0..)
-                .find(|(known, _)| known.target == target && known.protocol == setup.protocol);
-            let number = match place {
-                Some((_, number)) => number,
-                None => {
-                    traffic
-                        .destinations
-                        .push(Destination::new(target, setup.protocol));
-                    u32::try_from(traffic.destinations.len() - 1).unwrap_or(0)
-                }
-            };
+            let number = traffic.destination(Address::of(&setup.target), setup.protocol, None);
             traffic.clients.push(Client::of(setup, number, seed));
         }
         traffic
+    }
+
+    /// The index of a destination, which is added if it is new.
+    fn destination(&mut self, address: Address, protocol: PortProtocol, port: Option<u32>) -> u32 {
+        let mut known = self.destinations.iter();
+        let place =
+            known.position(|it| (&it.address, it.protocol, it.port) == (&address, protocol, port));
+        let place = place.unwrap_or_else(|| {
+            self.destinations
+                .push(Destination::new(address, protocol, port));
+            self.destinations.len() - 1
+        });
+        u32::try_from(place).unwrap_or(0)
+    }
+
+    /// An entry point, and what it needs to pick a backend.
+    #[inline]
+    fn entry_point<'a>(
+        &'a mut self,
+        number: u32,
+        plant: &'a mut Plant<'_>,
+    ) -> (&'a mut EntryPoint, Around<'a>) {
+        let around = Around {
+            mesh: plant.mesh,
+            context: plant.cluster.context,
+            destinations: &self.destinations,
+            backends: &self.backends,
+            numbers: &self.numbers,
+        };
+        (&mut self.entry_points[number as usize], around)
     }
 
     /// Notes that the cluster may have changed.
@@ -191,7 +198,7 @@ impl Traffic {
     pub(crate) fn play(
         &mut self,
         context: &mut Context,
-        agents: &Agents,
+        agents: &mut Agents,
         mesh: &mut Mesh,
         to: SimTime,
     ) {
@@ -201,6 +208,7 @@ impl Traffic {
         }
         if std::mem::take(&mut self.is_stale) {
             self.look(MeshView { context, agents });
+            self.end_processes(context, agents);
         }
         if !self.is_busy() {
             let arrivals = self.clients.iter().filter_map(|it| it.arrivals.next());
@@ -222,16 +230,16 @@ impl Traffic {
             let limit_ns = mark_ns.min(to_ns);
             let mut plant = Plant {
                 mesh: &mut *mesh,
-                network: &context.network,
+                cluster: MeshView { context, agents },
             };
             self.send_until(limit_ns, &mut plant);
             self.now_ns = limit_ns;
             if mark_ns > to_ns {
                 break;
             }
-            self.drop_requests_of_exited(plant.network);
+            self.end_processes(context, agents);
             if check_ns <= mark_ns {
-                self.run_health_checks(&mut plant);
+                self.run_health_checks(MeshView { context, agents }, mesh);
             }
             if interval_end_ns == mark_ns {
                 self.close(context);
@@ -259,6 +267,8 @@ impl Traffic {
             {
                 match deed {
                     Deed::Send | Deed::Knock => self.attempt(shot, at_ns, plant),
+                    Deed::Resend(kept) => drop(self.send_on(shot, kept, at_ns, plant)),
+                    Deed::Answer { .. } => self.answer(shot, deed, at_ns, plant),
                     Deed::Expire => self.fail(&shot, RequestResult::TimedOut, at_ns),
                 }
                 continue;
@@ -268,7 +278,7 @@ impl Traffic {
             };
             let client = &mut self.clients[number as usize];
             client.arrivals.advance();
-            if !client.is_up {
+            if earliest_ns < client.up_from_ns {
                 continue;
             }
             client.counts.sent += 1;
@@ -323,32 +333,31 @@ impl Traffic {
             return self.knock_later(shot.because(Cause::Unreachable), now_ns);
         }
         match self.lead(&shot, number, now_ns, plant) {
-            Leads::Refused => {
-                self.fail(&shot.because(Cause::NoTask), RequestResult::Refused, now_ns);
+            Leads::Refused(cause) => {
+                self.fail(&shot.because(cause), RequestResult::Refused, now_ns)
             }
-            Leads::Nameless => {
-                self.fail(
-                    &shot.because(Cause::NoTask),
-                    RequestResult::Unresolved,
-                    now_ns,
-                );
+            Leads::Nameless(cause) => {
+                self.fail(&shot.because(cause), RequestResult::Unresolved, now_ns)
             }
+            Leads::Silent(cause) => self.knock_later(shot.because(cause), now_ns),
             Leads::To(way) => {
                 shot.backend = Some(way.backend);
                 let Some(far_ns) = way.far_ns else {
-                    let cause = self.obstacle(number, way.backend, plant.network);
+                    let cause = self.obstacle(number, way.backend, &plant.cluster.context.network);
                     return self.knock_later(shot.because(cause), now_ns);
                 };
+                let backend = &self.backends[way.backend as usize];
+                if now_ns < backend.knows_peers_ns && backend.node != self.node_of(number) {
+                    return self.knock_later(shot.because(Cause::NoEngine), now_ns);
+                }
                 settle(
                     &mut self.backends[way.backend as usize],
                     &mut self.clients,
                     now_ns,
                 );
                 let backend = &mut self.backends[way.backend as usize];
-                let client = &self.clients[shot.client as usize];
-                let port = self.destinations[client.destination as usize].port;
                 match backend.knock(now_ns) {
-                    Taken::DoneAt(_) if !backend.has_port(port) => {
+                    Taken::DoneAt(_) if !backend.has_port(way.port) => {
                         self.fail(&shot.because(Cause::NoPort), RequestResult::Refused, now_ns);
                     }
                     Taken::Refused => {
@@ -369,13 +378,8 @@ impl Traffic {
                             };
                             self.keep(shot.client, slot, kept, now_ns);
                         }
-                        self.accept(
-                            &shot,
-                            way.backend,
-                            number,
-                            done_ns,
-                            far_ns.saturating_mul(if is_udp { 2 } else { 4 }),
-                        );
+                        let network_ns = far_ns.saturating_mul(if is_udp { 2 } else { 4 });
+                        self.accept(&shot, way, (now_ns, done_ns), network_ns);
                     }
                 }
             }
@@ -383,143 +387,96 @@ impl Traffic {
     }
 
     /// Picks the backend for a connection at an entry point.
+    #[inline]
     fn lead(&mut self, shot: &Shot, number: u32, now_ns: u64, plant: &mut Plant<'_>) -> Leads {
         let entry_point = &mut self.entry_points[number as usize];
         let mut around = Around {
             mesh: &mut *plant.mesh,
-            network: plant.network,
-            node_count: self.node_count,
-            seed: self.seed,
+            context: plant.cluster.context,
             destinations: &self.destinations,
             backends: &self.backends,
             numbers: &self.numbers,
         };
-        if entry_point.is_old(now_ns, around.destinations) {
-            entry_point.refresh(now_ns, &mut around);
-        }
+        entry_point.keep_up(now_ns, &mut around);
         let client = &mut self.clients[shot.client as usize];
         if let Some((until_ns, way)) = client.remembered
             && now_ns < until_ns
         {
-            return Leads::To(entry_point.way_to(way.backend, &around));
+            return Leads::To(entry_point.direct_way(way.backend, &around));
         }
         let is_rotating = self.destinations[client.destination as usize].is_rotating;
         // A client that resolved a task's address keeps it; a load balancer picks another backend
         // when one is removed.
-        if let Some(backend) = shot.backend
-            && (is_rotating || entry_point.knows(self.backends[backend as usize].task, around.mesh))
-        {
-            return Leads::To(entry_point.way_to(backend, &around));
+        if let Some(backend) = shot.backend {
+            if is_rotating {
+                return Leads::To(entry_point.direct_way(backend, &around));
+            } else if let Some(way) = entry_point.way_to(backend) {
+                return Leads::To(way);
+            }
+        }
+        let TrafficTarget::Name { remembers, .. } = client.setup.target else {
+            return entry_point.open(now_ns, &mut around);
+        };
+        let until_ns = now_ns.saturating_add(remembers.0);
+        if shot.knocks == 0 && now_ns >= client.resolved_until_ns {
+            // The DNS server of a container is part of its engine.
+            if around
+                .context
+                .absences
+                .is_away(entry_point.node, SimTime(now_ns))
+            {
+                return Leads::Nameless(Cause::NoEngine);
+            }
+            client.resolved_until_ns = until_ns;
         }
         let leads = entry_point.open(now_ns, &mut around);
-        if let (Leads::To(way), TrafficTarget::Name { remembers, .. }) =
-            (leads, &client.setup.target)
-            && is_rotating
-        {
-            client.remembered = Some((now_ns.saturating_add(remembers.0), way));
+        if let (Leads::To(way), true) = (leads, is_rotating) {
+            client.remembered = Some((until_ns, way));
         }
         leads
     }
 
     /// Queues a request at a backend.
+    #[inline]
     fn accept(
         &mut self,
         shot: &Shot,
-        backend: u32,
-        entry_point: u32,
-        done_ns: u64,
+        way: BackendPath,
+        (now_ns, done_ns): (u64, u64),
         network_ns: u64,
     ) {
-        let timeout_ns = self.clients[shot.client as usize].setup.timeout.0;
-        let answered_ns = done_ns.saturating_add(network_ns);
-        let is_late = answered_ns - shot.began_ns > timeout_ns;
-        let is_abandoned = is_late || self.forgets(shot.client, backend, done_ns - shot.began_ns);
-        self.backends[backend as usize].accept(ActiveRequest {
+        let mut request = ActiveRequest {
             done_ns,
             first_ns: shot.first_ns,
             began_ns: shot.began_ns,
+            accepted_ns: now_ns,
             network_ns,
             client: shot.client,
-            entry_point,
+            entry_point: shot.entry_point.unwrap_or(0),
             attempt: shot.attempt,
-            is_abandoned,
-        });
-        if is_abandoned {
-            self.expire_later(shot.because(if is_late { Cause::Busy } else { Cause::Idle }));
-        }
-    }
-
-    /// When the next process drops its requests.
-    fn next_cut_ns(&self) -> u64 {
-        let live = self.live.iter().map(|&it| &self.backends[it as usize]);
-        let cuts = live.filter(|backend| !backend.is_cut);
-        let cuts = cuts.map(|backend| backend.reception.cuts_at.0);
-        cuts.min().unwrap_or(u64::MAX).max(self.now_ns)
-    }
-
-    /// Fails the requests of processes that have exited.
-    fn drop_requests_of_exited(&mut self, network: &HostNetwork) {
-        for index in 0..self.live.len() {
-            let number = self.live[index] as usize;
-            let backend = &mut self.backends[number];
-            if backend.is_cut || backend.reception.cuts_at.0 > self.now_ns {
-                continue;
-            }
-            settle(backend, &mut self.clients, self.now_ns);
-            backend.is_cut = true;
-            for request in std::mem::take(&mut backend.requests) {
-                if request.is_abandoned {
-                    continue;
-                }
-                let backend = &self.backends[number];
-                let ways = Ways {
-                    entry_points: &self.entry_points,
-                    network,
-                };
-                let is_told = backend.is_up && ways.is_whole(request.entry_point, backend.node);
-                let shot = Shot::of(&request, self.live[index]);
-                if is_told && self.clients[shot.client as usize].setup.is_udp() {
-                    self.expire_later(shot.because(Cause::Ended));
-                } else if is_told {
-                    self.fail(
-                        &shot.because(Cause::Ended),
-                        RequestResult::Reset,
-                        self.now_ns,
-                    );
-                } else {
-                    self.expire_later(shot.because(Cause::Unreachable));
-                }
-            }
-        }
-    }
-
-    /// Lets requests time out whose answers can no longer reach the client.
-    fn abandon_unreachable(&mut self, network: &HostNetwork) {
-        let mut lost = Vec::new();
-        for &number in &self.live {
-            let backend = &mut self.backends[number as usize];
-            let ways = Ways {
-                entry_points: &self.entry_points,
-                network,
-            };
-            for request in backend.lost(&ways) {
-                request.is_abandoned = true;
-                lost.push((*request, number));
-            }
-        }
-        for (request, backend) in lost {
-            let cause = self.obstacle(request.entry_point, backend, network);
-            self.expire_later(Shot::of(&request, backend).because(cause));
+            is_abandoned: false,
+            is_balanced: way.is_balanced,
+        };
+        let loss = if done_ns.saturating_add(network_ns) > self.deadline_ns(shot) {
+            Some(Cause::Busy)
+        } else if self.forgets(shot.client, way, done_ns - shot.began_ns) {
+            Some(Cause::Idle)
+        } else {
+            let entry_point = &self.entry_points[request.entry_point as usize];
+            entry_point.wipes(&request).then_some(Cause::NoEngine)
+        };
+        request.is_abandoned = loss.is_some();
+        self.backends[way.backend as usize].accept(request);
+        if let Some(cause) = loss {
+            self.expire_later(shot.because(cause));
         }
     }
 
     /// Runs the health checks of external load balancers.
-    fn run_health_checks(&mut self, plant: &mut Plant<'_>) {
+    fn run_health_checks(&mut self, cluster: MeshView<'_>, mesh: &mut Mesh) {
         let mut around = Around {
-            mesh: &mut *plant.mesh,
-            network: plant.network,
-            node_count: self.node_count,
-            seed: self.seed,
+            mesh,
+            context: cluster.context,
             destinations: &self.destinations,
             backends: &self.backends,
             numbers: &self.numbers,
@@ -595,17 +552,13 @@ fn settle(backend: &mut Backend, clients: &mut [Client], now_ns: u64) {
         if !request.is_abandoned {
             let client = &mut clients[request.client as usize];
             let answered_ns = request.done_ns.saturating_add(request.network_ns);
-            client.end(RequestResult::Ok, Some(request.entry_point), || {
-                LoggedRequest {
-                    sent_ns: SimTime(request.first_ns),
-                    ended_ns: SimTime(answered_ns),
-                    outcome: RequestResult::Ok,
-                    node: None,
-                    task: Some(backend.task),
-                    retries: request.attempt,
-                }
-            });
-            client.latencies.add(answered_ns - request.first_ns);
+            let times = (request.first_ns, answered_ns);
+            client.succeed(
+                backend.task,
+                Some(request.entry_point),
+                times,
+                request.attempt,
+            );
             backend.answered[request.client as usize] += 1;
         }
         backend.requests.pop_front();

@@ -72,6 +72,9 @@ impl RequestFailure {
             Cause::Unreachable => message::unreachable,
             Cause::Idle => message::idle,
             Cause::DataPath => message::data_path,
+            Cause::NoEngine => message::no_engine,
+            Cause::Gossip => message::gossip,
+            Cause::PortChange => message::port_change,
         };
         say(self.count)
     }
@@ -87,7 +90,13 @@ impl RequestFailure {
             Cause::Idle => Some(message::send_keepalives()),
             Cause::DataPath => Some(message::open_data_port()),
             Cause::Busy => Some(message::add_replicas()),
-            Cause::NoNode | Cause::Stopping | Cause::Gone | Cause::Unreachable => None,
+            Cause::PortChange => Some(message::update_again()),
+            Cause::NoNode
+            | Cause::Stopping
+            | Cause::Gone
+            | Cause::Unreachable
+            | Cause::NoEngine
+            | Cause::Gossip => None,
         }
     }
 }
@@ -259,7 +268,9 @@ pub(super) fn is_updated(swarm: &Swarm, target: &TrafficTarget) -> bool {
         TrafficTarget::Port { port, .. } => published(store, (*port, PortProtocol::Tcp))
             .or_else(|| published(store, (*port, PortProtocol::Udp)))
             .and_then(|(id, _)| store.service(id)),
-        TrafficTarget::Name { service, .. } => store.services().find(|own| own.name() == service),
+        TrafficTarget::Name { service, .. } => {
+            store.service_by_name(service.strip_prefix("tasks.").unwrap_or(service))
+        }
     };
     service.is_some_and(|service| {
         let mut tasks = store.tasks_of_service(service.id);

@@ -98,6 +98,16 @@ pub enum Action {
         /// The nodes, or node labels.
         nodes: Vec<String>,
     },
+    /// The gossip port of nodes is closed: they and the others drop each other's tasks from their tables.
+    BlockGossip {
+        /// The nodes, or node labels.
+        nodes: Vec<String>,
+    },
+    /// The health check of a running container fails from now on.
+    Unhealthy {
+        /// The task of the container, such as `web.1`.
+        task: String,
+    },
 }
 
 /// An action as written in a scenario file or typed in the shell.
@@ -295,7 +305,8 @@ actions! {
     /// The node whose engine shuts down and stops its containers.
     stop_engine(Node) = StopEngine { node },
         "the engine of a node shuts down and stops its containers",
-        undone by recover;
+        undone by recover,
+        fault of Node Stop = "stop": stop;
     /// The nodes whose messages no other node receives, separated by commas.
     mute(NodesOrLabels) = Partition { nodes; one_way: true },
         "no other node receives what these nodes send",
@@ -304,7 +315,18 @@ actions! {
     /// overlay networks and the routing mesh carry nothing between them and any other node.
     block_data(NodesOrLabels) = BlockData { nodes },
         "overlay traffic of nodes is dropped; they stay Ready",
-        undone by heal;
+        undone by heal,
+        fault of Node Data = "data": data;
+    /// The nodes whose gossip port (7946) is closed, separated by commas. They stay Ready, but they and the
+    /// other nodes drop each other's tasks from the routing mesh, from virtual IPs and from DNS.
+    block_gossip(NodesOrLabels) = BlockGossip { nodes },
+        "gossip of nodes is dropped; they stay Ready",
+        undone by heal,
+        fault of Node Gossip = "gossip": gossip;
+    /// The task whose health check fails from now on, such as `web.1`. Its replacement is healthy.
+    unhealthy(Task) = Unhealthy { task },
+        "the health check of a task fails from now on",
+        fault of Task Unhealthy = "unhealthy": unhealthy;
     /// Two nodes and the one-way latency between them, separated by commas: `manager1, manager2,
     /// 300ms`; at most `1s`. `usual` instead of a duration resets the latency.
     slow(Link) = Slow { node, other, latency_ns },
@@ -442,6 +464,16 @@ pub enum FaultTarget {
 }
 
 impl FaultKind {
+    /// The kinds that a check tries unless it is told others. They determine the numbers of its cases.
+    pub const DEFAULT: &[Self] = &[
+        Self::Power,
+        Self::Zone,
+        Self::Network,
+        Self::Engine,
+        Self::Freeze,
+        Self::Process,
+    ];
+
     /// The general description for the program's help: `A node loses its power`.
     pub fn help(self) -> String {
         let subject = match self.target() {

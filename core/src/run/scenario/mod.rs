@@ -141,6 +141,34 @@ pub struct NodeSetup {
     pub span: Span,
 }
 
+/// The kind of the entry in [`NodeSetup::plugins`] that names the version of the engine.
+const ENGINE: &str = "Engine";
+
+impl NodeSetup {
+    /// The version of its engine, unless it is the simulated one. It is kept among the plugins, with the kind
+    /// `Engine`.
+    pub fn engine_version(&self) -> Option<&str> {
+        let entry = self.plugins.iter().find(|it| it.kind == ENGINE);
+        entry.map(|it| it.name.as_str())
+    }
+
+    /// The same machine with another version of the engine, such as `29.7.0`.
+    #[must_use]
+    pub fn with_engine_version(mut self, version: Option<&str>) -> Self {
+        self.plugins.retain(|it| it.kind != ENGINE);
+        self.plugins.extend(version.map(|version| Plugin {
+            kind: ENGINE.to_owned(),
+            name: version.to_owned(),
+        }));
+        self
+    }
+
+    /// Its plugins, without the entry for the engine.
+    pub(crate) fn own_plugins(&self) -> impl Iterator<Item = &Plugin> {
+        self.plugins.iter().filter(|it| it.kind != ENGINE)
+    }
+}
+
 /// A scenario for the Docker Swarm simulator.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

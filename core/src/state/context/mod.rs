@@ -29,9 +29,10 @@ use crate::base::kernel::{EventQueue, Timer};
 use crate::base::rng::Stream;
 use crate::base::time::{SECOND, SimTime};
 use crate::shell::HostShells;
+use crate::state::endpoints::Endpoints;
 use crate::state::engine::{HostPorts, Hosts, Images, LocalVolumes};
 use crate::state::model::NodeDescription;
-use crate::state::network::HostNetwork;
+use crate::state::network::{Absences, HostNetwork};
 use crate::state::raft::{Elections, Group, Snapshots, Surroundings};
 use crate::state::store::{Commit, Store};
 
@@ -57,6 +58,10 @@ pub struct Context {
     pub ids: IdTexts,
     /// The network between the hosts.
     pub network: HostNetwork,
+    /// When engines did not gossip.
+    pub(crate) absences: Absences,
+    /// What engines gossip about.
+    pub(crate) endpoints: Endpoints,
     /// The Raft group of the managers.
     pub raft: Group,
     /// Nodes whose certificate has expired, with the time. They cannot rejoin.
@@ -120,6 +125,8 @@ impl Context {
             },
             ids: IdTexts::new(settings.seed),
             network: HostNetwork::default(),
+            absences: Absences::default(),
+            endpoints: Endpoints::default(),
             raft: Group::default(),
             expired: BTreeMap::new(),
             volumes: LocalVolumes::new(),

@@ -61,6 +61,14 @@ messages! {
     freeze(subjects: AnyOf) = "the engine of {subjects} freezes";
     /// The process of a task ends.
     process(subjects: AnyOf) = "the process of {subjects} ends";
+    /// An engine shuts down with its containers.
+    stop(subjects: AnyOf) = "the engine of {subjects} shuts down";
+    /// Overlay networks carry nothing from or to a node.
+    data(subjects: AnyOf) = "the data path of {subjects} is blocked";
+    /// A node and the others drop each other's tasks.
+    gossip(subjects: AnyOf) = "the gossip of {subjects} is blocked";
+    /// The health check of a task fails.
+    unhealthy(subjects: AnyOf) = "{subjects} turns unhealthy";
     /// Several failures in one run.
     failures(first: Message, others: Message) = "{first}, {others}";
 

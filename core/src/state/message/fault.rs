@@ -41,7 +41,13 @@ messages! {
     container_killed(task: &str) = "the process of {task} is killed";
     /// There is no container to kill.
     no_container(task: &str) = "no container of {task} runs: nothing to kill";
+    /// The probes of a container fail.
+    check_fails(task: &str) = "the health check of {task} fails from now on";
+    /// There is no health check that could fail.
+    not_healthy(task: &str) = "{task} passes no health check that could fail";
 
+    /// The gossip port of nodes is closed.
+    gossip_blocked(nodes: &str) = "gossip from and to {nodes} is dropped";
     /// Nodes neither reach the others nor are reached by them.
     cut_off(nodes: &str) = "{nodes} cut off from all others";
     /// Nodes can receive messages but not send any.

@@ -40,7 +40,15 @@ messages! {
     idle(requests: u64) = "{requests} used a connection that IPVS forgot after 900s without a packet";
     /// A closed data path port.
     data_path(requests: u64) = "{requests} were dropped on the overlay network between two nodes";
+    /// A node without its tables or its DNS server.
+    no_engine(requests: u64) = "{requests} went to a node whose engine was away or had just started";
+    /// A task that runs, and that gossip has dropped.
+    gossip(requests: u64) = "{requests} found no task, because gossip with its node had stopped";
+    /// Tasks that an engine has failed to add.
+    port_change(requests: u64) = "{requests} missed tasks that the routing mesh lost when the ports changed";
 
+    /// What helps against `port_change`.
+    update_again() = "`docker service update --force` brings them back; Docker 29.7 does not lose them";
     /// What helps against `idle`.
     send_keepalives() = "TCP keepalive below 900s, or `--endpoint-mode dnsrr`";
     /// What helps against `data_path`.

@@ -6,9 +6,12 @@
 //!
 //! Not modelled: bandwidth, and packet loss.
 
+mod gossip;
 pub mod ipv6;
 mod syn;
 
+pub(crate) use gossip::Absences;
+pub(crate) use syn::resend_pause_ns;
 pub use syn::{SYN_RETRIES, SYN_TIMEOUT_NS, syn_pause_ns};
 
 use std::hash::{BuildHasherDefault, DefaultHasher};
@@ -55,6 +58,17 @@ impl Partition {
     }
 }
 
+/// A period in which gossip did not cross a partition or a closed port.
+#[derive(Clone, Debug)]
+struct GossipCut {
+    partition: Partition,
+    /// The name of the partition; none for a closed port.
+    name: Option<String>,
+    from: SimTime,
+    /// [`SimTime::MAX`] while it lasts.
+    until: SimTime,
+}
+
 /// The network between hosts.
 #[derive(Clone, Debug)]
 pub struct HostNetwork {
@@ -64,8 +78,8 @@ pub struct HostNetwork {
     partitions: BTreeMap<String, Partition>,
     /// Hosts whose data path port (4789/udp) is closed.
     data_blocked: BTreeSet<NodeId>,
-    /// The start of each partition.
-    begun: BTreeMap<String, SimTime>,
+    /// The present and the past cuts of gossip. What a node knows depends on both.
+    gossip_cuts: Vec<GossipCut>,
     /// The number of changes so far.
     changes: u64,
 }
@@ -84,7 +98,7 @@ impl HostNetwork {
             slow: DiGraphMap::default(),
             partitions: BTreeMap::new(),
             data_blocked: BTreeSet::new(),
-            begun: BTreeMap::new(),
+            gossip_cuts: Vec::new(),
             changes: 0,
         }
     }
@@ -111,10 +125,27 @@ impl HostNetwork {
         if a == b {
             return None;
         }
-        let cuts = self.partitions.iter();
-        let cuts = cuts.filter(|(_, cut)| cut.stops(a, b) || cut.stops(b, a));
-        cuts.map(|(name, _)| self.begun.get(name).copied().unwrap_or_default())
-            .min()
+        let cuts = self.cuts_between(a, b);
+        let cuts = cuts.filter(|cut| cut.name.is_some() && cut.until == SimTime::MAX);
+        cuts.map(|cut| cut.from).min()
+    }
+
+    fn cuts_between(&self, a: NodeId, b: NodeId) -> impl Iterator<Item = &GossipCut> {
+        let cuts = self.gossip_cuts.iter();
+        cuts.filter(move |cut| cut.partition.stops(a, b) || cut.partition.stops(b, a))
+    }
+
+    /// From when until when two hosts could not gossip, and whether the first was cut off from all.
+    pub(crate) fn gossip_cuts(
+        &self,
+        a: NodeId,
+        b: NodeId,
+    ) -> impl Iterator<Item = (SimTime, SimTime, bool)> {
+        self.cuts_between(a, b).map(move |cut| {
+            let Partition { from, to, .. } = &cut.partition;
+            let is_isolated = to.is_none() && from.len() == 1 && from.contains(&a);
+            (cut.from, cut.until, is_isolated)
+        })
     }
 
     /// Whether messages from one host arrive at another.
@@ -170,8 +201,33 @@ impl HostNetwork {
     pub fn partition_at(&mut self, name: impl Into<String>, partition: Partition, now: SimTime) {
         let name = name.into();
         self.changes += 1;
-        self.begun.insert(name.clone(), now);
+        // A partition that replaces one with the same sides goes on from its start.
+        let mut from = now;
+        for cut in &mut self.gossip_cuts {
+            if cut.until == SimTime::MAX && cut.name.as_ref() == Some(&name) {
+                cut.until = now;
+                if (&cut.partition.from, &cut.partition.to) == (&partition.from, &partition.to) {
+                    from = cut.from;
+                }
+            }
+        }
+        self.cut_gossip(partition.clone(), Some(name.clone()), from);
         self.partitions.insert(name, partition);
+    }
+
+    /// Closes the gossip port (7946) of a host. Sessions, Raft and overlay traffic use other ports.
+    pub(crate) fn block_gossip(&mut self, host: NodeId, now: SimTime) {
+        self.changes += 1;
+        self.cut_gossip(Partition::of_node(host), None, now);
+    }
+
+    fn cut_gossip(&mut self, partition: Partition, name: Option<String>, from: SimTime) {
+        self.gossip_cuts.push(GossipCut {
+            partition,
+            name,
+            from,
+            until: SimTime::MAX,
+        });
     }
 
     /// Closes the data path port of hosts. Sessions, Raft and gossip use other ports.
@@ -193,18 +249,30 @@ impl HostNetwork {
     /// Ends a partition. False if there is none with this name.
     pub fn heal(&mut self, name: &str) -> bool {
         self.changes += 1;
-        self.begun.remove(name);
+        self.gossip_cuts
+            .retain(|cut| cut.until < SimTime::MAX || cut.name.as_deref() != Some(name));
         self.partitions.remove(name).is_some()
     }
 
     /// Ends all partitions, opens all ports and resets all latencies. False if there was nothing to do.
     pub fn heal_all(&mut self) -> bool {
-        let had_any = !self.partitions.is_empty()
-            || self.slow.edge_count() > 0
-            || !self.data_blocked.is_empty();
+        self.heal_all_at(SimTime::ZERO)
+    }
+
+    /// The same at a time, after which gossip has to catch up.
+    pub(crate) fn heal_all_at(&mut self, now: SimTime) -> bool {
+        let mut was_cut = false;
+        for cut in &mut self.gossip_cuts {
+            was_cut |= cut.until == SimTime::MAX;
+            cut.until = if cut.until == SimTime::MAX {
+                now
+            } else {
+                cut.until
+            };
+        }
+        let had_any = was_cut || self.slow.edge_count() > 0 || !self.data_blocked.is_empty();
         self.data_blocked.clear();
         self.changes += 1;
-        self.begun.clear();
         self.partitions.clear();
         self.slow.clear();
         had_any
@@ -215,7 +283,8 @@ impl HostNetwork {
         if self.data_blocked.remove(&before) {
             self.data_blocked.insert(now);
         }
-        for partition in self.partitions.values_mut() {
+        let cuts = self.gossip_cuts.iter_mut().map(|cut| &mut cut.partition);
+        for partition in self.partitions.values_mut().chain(cuts) {
             for side in std::iter::once(&mut partition.from).chain(&mut partition.to) {
                 if side.remove(&before) {
                     side.insert(now);

@@ -1,10 +1,10 @@
-//! Retries of a TCP connection attempt that is not answered.
+//! Retries of a TCP connection attempt, or of a segment, that is not answered.
 //!
 //! Upstream: linux `net/ipv4/tcp_timer.c` and its `ip-sysctl.rst`, since version 6.5. The first SYN
 //! packets are sent a second apart (`tcp_syn_linear_timeouts`: 4), then the intervals double
 //! (`tcp_syn_retries`: 6).
 
-use crate::base::time::SECOND;
+use crate::base::time::{MILLISECOND, SECOND};
 
 /// Number of intervals of one second.
 const EQUAL_PAUSES: u32 = 5;
@@ -18,6 +18,12 @@ pub const fn syn_pause_ns(retries: u32) -> u64 {
     let doublings = (retries + 1).saturating_sub(EQUAL_PAUSES);
     // Longer intervals would exceed the timeout.
     SECOND << if doublings > 6 { 6 } else { doublings }
+}
+
+/// The interval after a number of retransmissions on an open connection: from `TCP_RTO_MIN`, doubling up to
+/// `TCP_RTO_MAX`.
+pub(crate) fn resend_pause_ns(retries: u32) -> u64 {
+    ((200 * MILLISECOND) << retries.min(10)).min(120 * SECOND)
 }
 
 #[cfg(test)]

@@ -29,4 +29,10 @@ pub enum Cause {
     Idle,
     /// The data path port is closed between the node that received the request and that of the task.
     DataPath,
+    /// The engine of the node that received the request is away, or has not learnt the backends yet.
+    NoEngine,
+    /// The task runs, but gossip with its node has stopped, so the node that received the request has dropped it.
+    Gossip,
+    /// The published ports have changed, and an engine before 29.7 has failed to add the new tasks.
+    PortChange,
 }

@@ -209,6 +209,7 @@ impl Fetch {
                         return Ok(Fetched::Page(Page::default()));
                     }
                     let done_at = now + service_ns(swarm, task);
+                    swarm.note_request(task, done_at);
                     self.state = FetchState::Works { task, done_at };
                 }
                 ConnectResult::Unreachable if now < since + SEARCH_NS => {

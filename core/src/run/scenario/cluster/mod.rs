@@ -117,6 +117,10 @@ pub(super) struct NodeFile {
     /// Engine labels (`engine.labels.disk` in constraints).
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub(super) engine_labels: Labels,
+    /// The version of its engine; `28.2.2` by default. Before `29.7`, the routing mesh loses tasks when the
+    /// published ports of a service change. Nothing else depends on it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) engine_version: Option<String>,
     /// The number of CPUs; 4 by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) cpus: Option<Cpus>,
@@ -356,6 +360,13 @@ impl MachineList<'_, '_> {
             self.checker
                 .error(Code::InvalidValue, place("ports_taken"), message);
         }
+        let version = file.engine_version.as_deref();
+        if let Some(text) = version.filter(|it| !it.starts_with(|c: char| c.is_ascii_digit())) {
+            let message = format!("`{text}` is not a version");
+            self.checker
+                .error(Code::InvalidValue, place("engine_version"), message)
+                .help = Some("expected `29.7.0` or the like".to_owned());
+        }
         let plugins = self.plugins(file, place);
         NodeSetup {
             name: String::new(),
@@ -382,6 +393,7 @@ impl MachineList<'_, '_> {
             joined: file.joined.unwrap_or(true),
             span,
         }
+        .with_engine_version(version)
     }
 
     fn plugins(&mut self, file: &NodeFile, place: &dyn Fn(&str) -> Span) -> Vec<Plugin> {

@@ -125,14 +125,14 @@ fn raise_node(node: &NodeSetup, index: usize) -> NodeFile {
             .then(|| node.address.clone()),
         labels: node.labels.clone(),
         engine_labels: node.engine_labels.clone(),
+        engine_version: node.engine_version().map(str::to_owned),
         cpus: (node.cpu_nano != CPU_NANO_DEFAULT).then_some(Cpus(node.cpu_nano)),
         memory: (memory != MEMORY_BYTES_DEFAULT).then_some(Bytes(memory)),
         generic,
         platform: (platform != "linux/x86_64").then_some(platform),
         availability: (node.availability != Availability::Active).then_some(node.availability),
         plugins: node
-            .plugins
-            .iter()
+            .own_plugins()
             .map(|plugin| format!("{}/{}", plugin.kind, plugin.name))
             .collect(),
         paths: node.paths.clone(),

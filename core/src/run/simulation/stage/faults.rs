@@ -33,6 +33,8 @@ impl Stage {
             Action::Wipe { node } => self.wipe(node),
             Action::Push { image } => self.push(image),
             Action::BlockData { nodes } => self.block_data(nodes),
+            Action::BlockGossip { nodes } => self.block_gossip(nodes),
+            Action::Unhealthy { task } => self.sicken(task),
             Action::Heal => self.heal(),
             Action::Interrupt { node } => self.interrupt_at(node),
         }
@@ -70,7 +72,7 @@ impl Stage {
             | Action::StopEngine { node }
             | Action::Freeze { node }
             | Action::Thaw { node } => Some(self.services_on(&self.nodes_of(node))),
-            Action::Kill { task } => {
+            Action::Kill { task } | Action::Unhealthy { task } => {
                 let task = self.running_task(task);
                 let task = task.and_then(|(_, task)| self.swarm.kernel.store.task(task));
                 Some(task.and_then(|task| task.service_id).into_iter().collect())
@@ -78,6 +80,7 @@ impl Stage {
             Action::Partition { .. }
             | Action::Slow { .. }
             | Action::BlockData { .. }
+            | Action::BlockGossip { .. }
             | Action::Heal => Some(Vec::new()),
             Action::Run { .. }
             | Action::Join { .. }
@@ -234,6 +237,30 @@ impl Stage {
         ));
     }
 
+    fn block_gossip(&mut self, names: &[String]) {
+        let hosts: Vec<NodeId> = names.iter().flat_map(|name| self.hosts_of(name)).collect();
+        if hosts.is_empty() {
+            return self.note_idle_fault(fault::unknown_node(&names.join(", ")));
+        }
+        let context = &mut self.swarm.kernel;
+        for host in hosts {
+            context.network.block_gossip(host, context.now);
+        }
+        self.note_fault(fault::gossip_blocked(&names.join(", ")));
+    }
+
+    fn sicken(&mut self, name: &str) {
+        let found = self.running_task(name);
+        let sicken = |(node, task)| {
+            (self.swarm).with_agent(node, |context, agent| agent.sicken(context, task))
+        };
+        if found.is_some_and(sicken) {
+            self.note_fault(fault::check_fails(name));
+        } else {
+            self.note_idle_fault(fault::not_healthy(name));
+        }
+    }
+
     fn slow_down(&mut self, name: &str, other: &str, latency_ns: Option<u64>) {
         let ends = [name, other].map(|name| self.machines.find(name));
         let [Some(a), Some(b)] = ends else {
@@ -265,7 +292,7 @@ impl Stage {
     }
 
     fn heal(&mut self) {
-        if self.swarm.kernel.network.heal_all() {
+        if self.swarm.kernel.network.heal_all_at(self.swarm.kernel.now) {
             self.note_fault(fault::network_healed());
             self.swarm.on_network();
         } else {

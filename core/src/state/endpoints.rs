@@ -1,0 +1,142 @@
+//! The endpoints that engines have announced: a row for each task with an overlay network or a published port.
+//!
+//! Upstream: moby `daemon/libnetwork/service_common.go`. A row has the ports and networks that its task was created
+//! with. It does not depend on the store, and it outlives its container for as long as a node may still list it.
+
+use std::sync::Arc;
+
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::ids::{NodeId, ServiceId, TaskId};
+use crate::base::time::{MINUTE, SimTime};
+use crate::state::model::{Endpoint, PortConfig, PortProtocol, PublishMode, Task};
+use crate::state::network::Absences;
+use crate::state::store::Store;
+
+/// After this time, every engine that runs has learnt that a container is gone.
+const LINGER_NS: u64 = MINUTE;
+/// Rows are not swept before this many have been released.
+const SWEEP_COUNT_MIN: usize = 64;
+
+/// The life of a container that its agent no longer has.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct EndpointTimes {
+    pub(crate) started_at: SimTime,
+    pub(crate) serves_at: Option<SimTime>,
+    pub(crate) leaves_at: Option<SimTime>,
+    pub(crate) ends_at: SimTime,
+}
+
+/// A task as its node received it.
+#[derive(Clone, Debug)]
+pub(crate) struct EndpointRow {
+    pub(crate) task: Arc<Task>,
+    pub(crate) node: NodeId,
+    pub(crate) past: Option<EndpointTimes>,
+    /// Whether its agent still has the task.
+    pub(crate) is_held: bool,
+}
+
+/// The rows of a service, which may have been removed.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ServiceEndpoints {
+    pub(crate) name: String,
+    /// Every port that one of its tasks has published.
+    pub(crate) ports: FlatSet<(u32, PortProtocol)>,
+    pub(crate) rows: FlatMap<TaskId, EndpointRow>,
+}
+
+/// The rows of all services.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Endpoints {
+    /// Shared, so that a fork only copies the services that it changes.
+    services: FlatMap<ServiceId, Arc<ServiceEndpoints>>,
+    /// How many more rows are released before the next sweep.
+    sweep_in: usize,
+}
+
+/// The ports that the routing mesh publishes for an endpoint.
+pub(crate) fn ingress_ports(endpoint: Option<&Endpoint>) -> impl Iterator<Item = &PortConfig> {
+    let ports = endpoint.into_iter().flat_map(|it| &it.ports);
+    ports.filter(|port| port.publish_mode == PublishMode::Ingress)
+}
+
+impl Endpoints {
+    pub(crate) fn of(&self, service: ServiceId) -> Option<&ServiceEndpoints> {
+        self.services.get(&service).map(|it| &**it)
+    }
+
+    /// The services, oldest first.
+    pub(crate) fn services(
+        &self,
+    ) -> impl DoubleEndedIterator<Item = (ServiceId, &ServiceEndpoints)> {
+        self.services.iter().map(|(&id, it)| (id, &**it))
+    }
+
+    /// Notes that a node has received a task.
+    pub(crate) fn hold(&mut self, store: &Store, node: NodeId, task: &Task) {
+        let ports = || task.endpoint.iter().flat_map(|it| &it.ports);
+        let is_reachable =
+            task.networks.iter().any(|it| it.address.is_some()) || ports().next().is_some();
+        let Some(id) = task.service_id.filter(|_| is_reachable) else {
+            return;
+        };
+        let service = Arc::make_mut(self.services.entry(id).or_default());
+        if let Some(stored) = store.service(id).filter(|_| service.name.is_empty()) {
+            stored.name().clone_into(&mut service.name);
+        }
+        service
+            .ports
+            .extend(ports().map(|it| (it.published_port, it.protocol)));
+        let row = service.rows.entry(task.id).or_insert_with(|| EndpointRow {
+            task: (store.task(task.id).cloned()).unwrap_or_else(|| Arc::new(task.clone())),
+            node,
+            past: None,
+            is_held: true,
+        });
+        row.is_held = true;
+    }
+
+    /// Notes that a node no longer has the container of a task. Returns whether it is time to [sweep](Self::sweep).
+    pub(crate) fn release(
+        &mut self,
+        service: ServiceId,
+        task: TaskId,
+        past: Option<EndpointTimes>,
+    ) -> bool {
+        let service = self.services.get_mut(&service);
+        let Some(row) = service.and_then(|it| Arc::make_mut(it).rows.get_mut(&task)) else {
+            return false;
+        };
+        (row.is_held, row.past) = (false, past.or(row.past));
+        self.sweep_in = self.sweep_in.saturating_sub(1);
+        self.sweep_in == 0
+    }
+
+    /// Drops the rows that no table depends on any more.
+    pub(crate) fn sweep(&mut self, store: &Store, absences: &Absences, now: SimTime) {
+        let frozen = absences.latest();
+        let frozen = frozen.filter(|it| it.wiped_at > now && it.back_at + LINGER_NS > now);
+        let frozen: Vec<SimTime> = frozen.map(|it| it.from).collect();
+        let mut count = 0;
+        self.services.retain(|&id, service| {
+            let wanted = store.service(id).map(|it| it.endpoint.as_deref());
+            let is_needed = |row: &EndpointRow| {
+                let own = || ingress_ports(row.task.endpoint.as_deref());
+                row.is_held
+                    || row.past.is_some_and(|past| {
+                        let listed = past.started_at..past.ends_at + LINGER_NS;
+                        // A row with other ports may be why a node has not set up the later ones.
+                        now < listed.end
+                            || frozen.iter().any(|at| listed.contains(at))
+                            || wanted.is_some_and(|wanted| ingress_ports(wanted).ne(own()))
+                    })
+            };
+            if !service.rows.values().all(is_needed) {
+                Arc::make_mut(service).rows.retain(|_, row| is_needed(row));
+            }
+            count += service.rows.len();
+            !service.rows.is_empty()
+        });
+        self.sweep_in = count.max(SWEEP_COUNT_MIN);
+    }
+}

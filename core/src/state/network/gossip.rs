@@ -1,0 +1,157 @@
+//! When engines have taken part in gossip, and when they have not.
+//!
+//! Upstream: moby `daemon/libnetwork/networkdb/cluster.go`. Gossip runs inside the engine, while the tables that it
+//! fills are in the kernel. So a node whose engine is killed or hangs goes on with what it knew last. The durations
+//! were recorded on Docker 26.1.5.
+
+use crate::base::collections::FlatMap;
+use crate::base::ids::NodeId;
+use crate::base::time::{MILLISECOND, SECOND, SimTime};
+
+/// From the exit of its last container until an engine that shuts down has removed its ingress network.
+const LEAVE_NS: u64 = 650 * MILLISECOND;
+/// From the first session of an engine until it has the endpoints of the others.
+const JOIN_NS: u64 = 820 * MILLISECOND;
+/// The same for a manager that finds no other one to ask. It waits for a bulk sync, which each peer does every 30 s.
+const BULK_SYNC_NS: u64 = 14 * SECOND;
+
+/// A period in which an engine did not gossip. What has not happened yet is at [`SimTime::MAX`].
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Absence {
+    pub(crate) from: SimTime,
+    /// When its node lost its tables.
+    pub(crate) wiped_at: SimTime,
+    /// When the engine ran again.
+    pub(crate) back_at: SimTime,
+    /// When it knew the other nodes again.
+    pub(crate) synced_at: SimTime,
+    /// Whether it told its peers that it leaves.
+    pub(crate) is_announced: bool,
+    /// Whether the rules for published ports outlived the tables, so that packets are dropped and not refused.
+    pub(crate) keeps_rules: bool,
+}
+
+/// The absences of all engines.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Absences {
+    by_node: FlatMap<NodeId, Vec<Absence>>,
+    changes: u64,
+}
+
+impl Absences {
+    /// The absences of an engine, oldest first.
+    pub(crate) fn of(&self, node: NodeId) -> &[Absence] {
+        self.by_node.get(&node).map_or(&[], Vec::as_slice)
+    }
+
+    /// The latest absence of each engine.
+    pub(crate) fn latest(&self) -> impl Iterator<Item = &Absence> {
+        self.by_node.values().filter_map(|all| all.last())
+    }
+
+    /// The number of changes so far.
+    pub(crate) fn changes(&self) -> u64 {
+        self.changes
+    }
+
+    /// Whether an engine hangs or does not run.
+    pub(crate) fn is_away(&self, node: NodeId, now: SimTime) -> bool {
+        let last = self.of(node).last();
+        last.is_some_and(|it| it.from <= now && now < it.back_at)
+    }
+
+    /// Whether a node drops packets for published ports, because only the rules of a killed engine are left.
+    pub(crate) fn drops_packets(&self, node: NodeId, now: SimTime) -> bool {
+        let last = self.of(node).last();
+        last.is_some_and(|it| it.keeps_rules && it.wiped_at <= now && now < it.synced_at)
+    }
+
+    /// From when a node that has lost its tables can answer other nodes again.
+    pub(crate) fn knows_peers_at(&self, node: NodeId) -> SimTime {
+        let last = self.of(node).last().filter(|it| it.wiped_at <= it.back_at);
+        let last = last.filter(|it| it.back_at < SimTime::MAX);
+        last.map_or(SimTime::ZERO, |it| it.synced_at)
+    }
+
+    /// The engine hangs or is killed.
+    pub(crate) fn fall_silent(&mut self, node: NodeId, now: SimTime) {
+        self.begin(node, now);
+    }
+
+    /// The machine loses its power.
+    pub(crate) fn power_off(&mut self, node: NodeId, now: SimTime) {
+        let absence = self.begin(node, now);
+        absence.is_announced &= absence.wiped_at <= now;
+        absence.wiped_at = absence.wiped_at.min(now);
+    }
+
+    /// The engine shuts down or leaves the swarm. Its last container exits at `idle_at`.
+    pub(crate) fn leave(&mut self, node: NodeId, now: SimTime, idle_at: Option<SimTime>) {
+        let was_away = self.is_away(node, now);
+        let at = idle_at.map_or(now, |at| at + LEAVE_NS);
+        let absence = self.begin(node, now);
+        absence.wiped_at = absence.wiped_at.min(at);
+        if !was_away {
+            (absence.from, absence.is_announced) = (at, true);
+        }
+    }
+
+    /// A container keeps an engine that shuts down waiting until `idle_at`.
+    pub(crate) fn delay_leave(&mut self, node: NodeId, now: SimTime, idle_at: SimTime) {
+        if let Some(absence) = self.last_mut(node).filter(|it| it.from > now) {
+            absence.from = absence.from.max(idle_at + LEAVE_NS);
+            absence.wiped_at = absence.from;
+        }
+    }
+
+    /// A frozen engine continues.
+    pub(crate) fn thaw(&mut self, node: NodeId, now: SimTime) {
+        if let Some(absence) = self.last_mut(node) {
+            (absence.back_at, absence.synced_at) = (now, now);
+        }
+    }
+
+    /// An engine starts, and sets up its networks from scratch.
+    pub(crate) fn boot(&mut self, node: NodeId, now: SimTime) {
+        let absence = self.begin(node, now);
+        absence.keeps_rules = absence.wiped_at == SimTime::MAX;
+        (absence.wiped_at, absence.back_at) = (absence.wiped_at.min(now), now);
+    }
+
+    /// An engine has a session, which gives it the keys and the addresses of the managers to gossip with.
+    pub(crate) fn join(&mut self, node: NodeId, now: SimTime, has_peer: bool) {
+        let awaits = |it: &Absence| it.back_at <= now && it.synced_at == SimTime::MAX;
+        if self.of(node).last().is_some_and(awaits)
+            && let Some(absence) = self.last_mut(node)
+        {
+            absence.synced_at = now + if has_peer { JOIN_NS } else { BULK_SYNC_NS };
+        }
+    }
+
+    fn last_mut(&mut self, node: NodeId) -> Option<&mut Absence> {
+        self.changes += 1;
+        self.by_node.get_mut(&node)?.last_mut()
+    }
+
+    /// The absence that is going on, or a new one.
+    fn begin(&mut self, node: NodeId, now: SimTime) -> &mut Absence {
+        self.changes += 1;
+        let all = self.by_node.entry(node).or_default();
+        if all.last().is_none_or(|it| it.back_at <= now) {
+            if let Some(last) = all.last_mut() {
+                last.synced_at = last.synced_at.min(now);
+            }
+            all.push(Absence {
+                from: now,
+                wiped_at: SimTime::MAX,
+                back_at: SimTime::MAX,
+                synced_at: SimTime::MAX,
+                is_announced: false,
+                keeps_rules: false,
+            });
+        }
+        let place = all.len() - 1;
+        all[place].from = all[place].from.min(now);
+        &mut all[place]
+    }
+}
