@@ -213,7 +213,7 @@ pub(super) fn description(setup: &NodeSetup) -> NodeDescription {
         })
     });
     let (storage, own): (Vec<&Plugin>, Vec<&Plugin>) =
-        setup.plugins.iter().partition(|one| one.kind == STORAGE);
+        setup.own_plugins().partition(|one| one.kind == STORAGE);
     let csi_info = storage.into_iter().map(|plugin| {
         let accessible_topology = Some(setup.labels.clone());
         let info = NodeCsiInfo {
@@ -233,7 +233,7 @@ pub(super) fn description(setup: &NodeSetup) -> NodeDescription {
             generic: setup.generic.clone(),
         }),
         engine: Some(Engine {
-            engine_version: ENGINE_VERSION.to_owned(),
+            engine_version: setup.engine_version().unwrap_or(ENGINE_VERSION).to_owned(),
             labels: setup.engine_labels.clone(),
             plugins,
         }),
