@@ -22,10 +22,10 @@ fn a_maintenance_says_what_is_interrupted() {
             Maintenance of 5 nodes, one after the other
 
               node      starts after  drained in  takes  tasks moved  failed requests
-              manager2            0s          5s  1m44s            1                0
-              manager3         1m44s          5s  1m44s            1                2
+              manager2            0s          5s  1m44s            1                1
+              manager3         1m44s          5s  1m44s            1                1
               worker1          3m27s          5s  1m38s            2                1
-              worker2           5m5s          2s  1m34s            1                2
+              worker2           5m5s          2s  1m34s            1                0
               manager1         6m38s          5s  1m44s            1                1
 
             Does not recover:
@@ -42,6 +42,11 @@ fn a_maintenance_says_what_is_interrupted() {
             Fewer tasks than before for a while:
               web: 2 of 3 at the fewest, 3s in all
 
+            Requests that fail:
+              ! web:8080: 4 of 5014
+                  3 went to a node whose engine was away or had just started
+                  1 went to a node that was down or cut off
+
             Running tasks over time:
               web   ▅███████████▅████████████▅█████████████████████▅▅███████████
               db    ████████████████████████·············███████████████████████
@@ -50,8 +55,8 @@ fn a_maintenance_says_what_is_interrupted() {
 
             Orders compared:
               order                                takes  tasks moved  failed requests  services interrupted
-              as listed, the leader last           8m22s            6                6                     2
-              fewest tasks first, the leader last  8m36s            5                7                     2
+              as listed, the leader last           8m22s            6                4                     2
+              fewest tasks first, the leader last  8m36s            5                6                     2
 
             Commands:
               for node in manager2 manager3 worker1 worker2 manager1; do
@@ -65,7 +70,7 @@ fn a_maintenance_says_what_is_interrupted() {
               these images start within a second and keep running: app:latest
                   → `images.NAME` with `size`, `warm_up` or `exits`
 
-            ✗ It takes 8m22s, and 2 services are interrupted, 1 service does not recover, 6 of 5014 requests
+            ✗ It takes 8m22s, and 2 services are interrupted, 1 service does not recover, 4 of 5014 requests
               fail.
         "#]],
     );
@@ -207,16 +212,21 @@ fn reports_have_formats() {
             expect![[r###"
                 ## Maintenance of 1 node, one after the other
 
-                ❌ **It takes 1m35s, and 1 service is interrupted, 2 of 945 requests fail.**
+                ❌ **It takes 1m35s, and 1 service is interrupted, 1 of 945 requests fail.**
 
                 | node | starts after | drained in | takes | tasks moved | failed requests |
                 | --- | ---: | ---: | ---: | ---: | ---: |
-                | worker1 | 0s | 2s | 1m35s | 1 | 2 |
+                | worker1 | 0s | 2s | 1m35s | 1 | 1 |
 
                 ### Without a running task for a while
 
                 - ❌ db: 1m33s, with worker1
                   - no suitable node (scheduling constraints not satisfied on 4 nodes; 1 node not available for new tasks)
+
+                ### Requests that fail
+
+                - ⚠️ web:8080: 1 of 945
+                  - 1 went to a node whose engine was away or had just started
 
                 ### Running tasks over time
 
@@ -250,7 +260,7 @@ fn reports_have_formats() {
                     <testsuite name="Maintenance of 1 node, one after the other" tests="2" disabled="0" errors="0" failures="1">
                         <testcase name="worker1" classname="Maintenance of 1 node, one after the other">
                             <failure message="db has no running task for 1m33s">db has no running task for 1m33s
-                2 requests fail</failure>
+                1 requests fail</failure>
                         </testcase>
                         <testcase name="Assumed" classname="Maintenance of 1 node, one after the other">
                             <system-out>these images start within a second and keep running: app:latest → `images.NAME` with `size`, `warm_up` or `exits`</system-out>
@@ -262,9 +272,9 @@ fn reports_have_formats() {
         (
             "github",
             expect![[r#"
-                ::error title=worker1::db has no running task for 1m33s%0A2 requests fail
+                ::error title=worker1::db has no running task for 1m33s%0A1 requests fail
                 ::warning title=Assumed::these images start within a second and keep running: app:latest → `images.NAME` with `size`, `warm_up` or `exits`
-                ::error title=Maintenance of 1 node%2C one after the other::It takes 1m35s, and 1 service is interrupted, 2 of 945 requests fail.
+                ::error title=Maintenance of 1 node%2C one after the other::It takes 1m35s, and 1 service is interrupted, 1 of 945 requests fail.
             "#]],
         ),
     ] {

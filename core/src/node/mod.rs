@@ -2,8 +2,9 @@
 //! requests to them.
 //!
 //! May use: `base`, `shell`, `state`.
-//! Modules, each using only those before it: `agent`, `mesh`, `traffic`.
+//! Modules, each using only those before it: `agent`, `mesh`, `proxy`, `traffic`.
 
 pub(crate) mod agent;
 pub(crate) mod mesh;
+pub(crate) mod proxy;
 pub(crate) mod traffic;

@@ -19,6 +19,7 @@ const SWEEP_COUNT_MIN: usize = 64;
 
 /// The life of a container that its agent no longer has.
 #[derive(Clone, Copy, Debug)]
+#[expect(clippy::struct_field_names, reason = "times end in `at`")]
 pub(crate) struct EndpointTimes {
     pub(crate) started_at: SimTime,
     pub(crate) serves_at: Option<SimTime>,
@@ -40,6 +41,8 @@ pub(crate) struct EndpointRow {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ServiceEndpoints {
     pub(crate) name: String,
+    /// The swarm in which it was created, by its lane in the event queue.
+    pub(crate) lane: u32,
     /// Every port that one of its tasks has published.
     pub(crate) ports: FlatSet<(u32, PortProtocol)>,
     pub(crate) rows: FlatMap<TaskId, EndpointRow>,
@@ -65,6 +68,12 @@ impl Endpoints {
         self.services.get(&service).map(|it| &**it)
     }
 
+    /// The name of a service, which may have been removed.
+    pub(crate) fn name<'s>(&'s self, store: &'s Store, service: ServiceId) -> Option<&'s str> {
+        let stored = store.service(service).map(|it| it.name());
+        stored.or_else(|| Some(self.of(service)?.name.as_str()))
+    }
+
     /// The services, oldest first.
     pub(crate) fn services(
         &self,
@@ -73,7 +82,7 @@ impl Endpoints {
     }
 
     /// Notes that a node has received a task.
-    pub(crate) fn hold(&mut self, store: &Store, node: NodeId, task: &Task) {
+    pub(crate) fn hold(&mut self, store: &Store, lane: u32, node: NodeId, task: &Task) {
         let ports = || task.endpoint.iter().flat_map(|it| &it.ports);
         let is_reachable =
             task.networks.iter().any(|it| it.address.is_some()) || ports().next().is_some();
@@ -82,7 +91,7 @@ impl Endpoints {
         };
         let service = Arc::make_mut(self.services.entry(id).or_default());
         if let Some(stored) = store.service(id).filter(|_| service.name.is_empty()) {
-            stored.name().clone_into(&mut service.name);
+            (service.name, service.lane) = (stored.name().to_owned(), lane);
         }
         service
             .ports

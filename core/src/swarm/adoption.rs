@@ -89,6 +89,7 @@ impl Swarm {
             }
             let agent = self.agents.get_mut(node);
             task.status.container = agent.adopt(&mut self.kernel, node, task);
+            self.proxies.note(&Arc::new(task.clone()));
             self.kernel.changed.note_assigned(task.service_id);
         }
         self.write(|tx| {

@@ -1,6 +1,7 @@
 //! The components of the leading manager (`manager/manager.go` becomeLeader).
 
 use crate::base::ids::NodeId;
+use crate::base::rng::Stream;
 use crate::manager::allocator::Allocator;
 use crate::manager::csi::VolumeManager;
 use crate::manager::dispatcher::Dispatcher;
@@ -12,9 +13,10 @@ use crate::manager::orchestrator::task_reaper::TaskReaper;
 use crate::manager::orchestrator::update::UpdateSupervisor;
 use crate::manager::orchestrator::{constraint_enforcer, volume_enforcer};
 use crate::manager::scheduler::Scheduler;
-use crate::state::context::{Context, Event};
+use crate::state::context::{Context, Event, Ties};
 use crate::state::engine::{Assignments, StatusReport};
-use crate::state::store::Commit;
+use crate::state::model::TaskState;
+use crate::state::store::{Change, Commit, Delta};
 
 /// The leader's components; each is absent if the run disables it. As upstream, everything they
 /// know beyond the store is lost with them.
@@ -165,8 +167,7 @@ impl Leader {
             for change in &commit.changes {
                 replicated.on_change(context, change);
             }
-            let followed = context.followed.as_ref();
-            if followed.is_some_and(|f| f.judges_first(&context.store, &commit.changes)) {
+            if judges_first(context, &commit.changes) {
                 replicated.watch_updates(context, &commit.changes);
             }
             replicated.on_commit(context);
@@ -308,4 +309,18 @@ impl Leader {
             dispatcher.report(context, reports);
         }
     }
+}
+
+/// Whether an update counts a failure before the failed task is replaced. Upstream, the two race.
+fn judges_first(context: &Context, changes: &[Change]) -> bool {
+    if let Some(followed) = &context.followed {
+        return followed.judges_first(&context.store, changes);
+    }
+    let wins = |change: &Change| {
+        matches!(change, Change::Task(Delta::Updated { new, .. })
+            if new.status.state > TaskState::Running
+                && new.desired_state <= TaskState::Running
+                && Stream::new(context.settings.seed, "races of updates").block_at(new.id.0).is_multiple_of(2))
+    };
+    context.settings.ties == Ties::Seeded && changes.iter().any(wins)
 }

@@ -73,11 +73,19 @@ impl Swarm {
 
     /// Suspends all processes on a node; their state is kept. False if they are not running.
     pub(crate) fn freeze(&mut self, node: NodeId) -> bool {
+        let has_frozen = self.is_stalled(node) || self.stall(node);
+        if has_frozen {
+            self.kernel.absences.fall_silent(node, self.kernel.now);
+        }
+        has_frozen
+    }
+
+    /// Suspends only the agent and the manager of a node. False if they are not running.
+    pub(crate) fn stall(&mut self, node: NodeId) -> bool {
         self.enter_home(node);
         if !self.is_up(node) || !self.frozen.insert(node) {
             return false;
         }
-        self.kernel.absences.fall_silent(node, self.kernel.now);
         let (raft, mut around) = self.kernel.raft_mut();
         raft.freeze(node, &mut around);
         self.handle_raft_news();
@@ -105,16 +113,14 @@ impl Swarm {
         self.frozen.contains(&node)
     }
 
-    /// Whether a node's engine accepts commands. One that hung during a role change still does,
-    /// though it is otherwise frozen.
+    /// Whether only its agent and its manager are.
+    pub(super) fn is_stalled(&self, node: NodeId) -> bool {
+        self.is_frozen(node) && !self.kernel.absences.is_away(node, self.kernel.now)
+    }
+
+    /// Whether a node's engine accepts commands.
     pub fn takes_lines(&self, node: NodeId) -> bool {
-        let hostname = self
-            .kernel
-            .store
-            .node(node)
-            .map_or("", |node| node.hostname());
-        let followed = self.kernel.followed.as_ref();
-        !self.is_frozen(node) || followed.is_some_and(|followed| followed.is_stuck(hostname))
+        !self.is_frozen(node) || self.is_stalled(node)
     }
 
     /// Handles what has happened in the Raft group since the last call.

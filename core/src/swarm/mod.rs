@@ -16,6 +16,7 @@
 mod adoption;
 mod certificates;
 mod containers;
+mod entrances;
 mod expiry;
 mod invariants;
 mod leader;
@@ -30,6 +31,7 @@ mod split;
 mod write_lock;
 
 pub(crate) use adoption::OldTask;
+pub(crate) use entrances::Entrance;
 pub use invariants::Violation;
 pub use leader::Leader;
 pub(crate) use service_status::ServiceStatus;
@@ -44,10 +46,12 @@ use crate::base::kernel::{Fingerprint, Timer, World};
 use crate::base::time::SimTime;
 use crate::node::agent::{Agent, Agents, Container, EngineEnd};
 use crate::node::mesh::{DataPlane, Mesh, MeshView};
+use crate::node::proxy::Proxies;
 use crate::node::traffic::Traffic;
 use crate::state::ca::Signer;
-use crate::state::context::{Context, Event, Record, Settings};
+use crate::state::context::{Context, Event, GapKind, Record, Settings};
 use crate::state::engine::{Assignments, StatusReport};
+use crate::state::model::TaskState;
 use crate::state::raft::MemberId;
 use crate::state::store::{Store, Transaction};
 
@@ -62,6 +66,8 @@ pub struct Swarm {
     pub mesh: Mesh,
     /// Simulated clients and their requests.
     pub traffic: Traffic,
+    /// The tasks that call other services.
+    pub(crate) proxies: Proxies,
     agents: Agents,
     /// The Raft member that the components in `leader` belong to.
     acting: Option<MemberId>,
@@ -94,6 +100,7 @@ impl Swarm {
             leader,
             mesh: Mesh::default(),
             traffic: Traffic::default(),
+            proxies: Proxies::default(),
             agents: Agents::default(),
             acting: None,
             write_lock: WriteLock::default(),
@@ -236,13 +243,39 @@ impl Swarm {
 
     /// Plays the clients' requests up to a moment.
     pub(crate) fn play_traffic(&mut self, to: SimTime) {
-        self.traffic
-            .play(&mut self.kernel, &mut self.agents, &mut self.mesh, to);
+        self.traffic.play(
+            &mut self.kernel,
+            &mut self.agents,
+            (&mut self.mesh, &mut self.proxies),
+            to,
+        );
+        self.refresh_proxies(to);
+    }
+
+    /// Lets proxies read the routes that are due up to a moment. Call it before anything changes at that moment.
+    #[inline]
+    pub(crate) fn refresh_proxies(&mut self, now: SimTime) {
+        if self.is_followed() {
+            self.proxies.refresh(&mut self.kernel, &self.agents, now);
+        }
     }
 
     /// Ends the run.
     pub(crate) fn finish(&mut self) {
         self.traffic.close(&mut self.kernel);
+        let context = &mut self.kernel;
+        for name in self.proxies.callers() {
+            let mut past = context.endpoints.services();
+            if context.store.service_by_name(name).is_none() && past.all(|(_, it)| it.name != name)
+            {
+                context.gaps.note(
+                    context.now,
+                    GapKind::Route,
+                    name,
+                    "`calls` names no service",
+                );
+            }
+        }
         if cfg!(debug_assertions) {
             invariants::assert(self.check_invariants());
         }
@@ -447,6 +480,9 @@ impl Swarm {
         }
         for task in &assignments.changed {
             self.kernel.changed.note_assigned(task.service_id);
+            if task.status.state <= TaskState::Assigned {
+                self.proxies.note(task);
+            }
             let agent = self.agents.get_mut(node);
             let reports = agent.assign(&mut self.kernel, node, task);
             self.report(node, reports);

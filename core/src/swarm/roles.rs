@@ -10,7 +10,7 @@
 use super::Swarm;
 use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, SECOND};
-use crate::state::context::{Event, Replay};
+use crate::state::context::Event;
 use crate::state::model::{Node, NodeRole};
 use crate::state::raft::MemberId;
 use crate::state::store::{Change, Delta};
@@ -196,11 +196,7 @@ impl Swarm {
             return;
         }
         let is_wanted = self.kernel.store.node(node);
-        let hostname = is_wanted.map_or("", |node| node.hostname());
-        let is_stuck = |followed: &Replay| followed.is_stuck(hostname);
-        if self.kernel.followed.as_ref().is_some_and(is_stuck) {
-            // In the recording, the engine hung here.
-            self.freeze(node);
+        if self.is_stalled(node) {
             return;
         }
         if is_wanted.is_some_and(|node| node.spec.desired_role == NodeRole::Manager) {

@@ -137,17 +137,17 @@ impl Swarm {
         {
             return Vec::new();
         }
-        // A node that runs a manager uses no other one. In a recording, when that manager finds the
-        // leader again is unknown; only the time at which the agent was back is.
+        // A node that runs a manager uses no other one.
         if let Some(own) = raft.member_on(node)
             && raft
                 .seat_of(own)
                 .is_some_and(|seat| seat.process == ProcessState::Runs)
         {
-            let has_own = self.has_route(node, own);
-            if has_own || self.kernel.followed.is_none() {
-                return has_own.then_some(own).into_iter().collect();
-            }
+            return self
+                .has_route(node, own)
+                .then_some(own)
+                .into_iter()
+                .collect();
         }
         let managers = raft.seats().map(|(id, _)| id);
         managers.filter(|&id| self.has_route(node, id)).collect()
@@ -488,7 +488,6 @@ impl Swarm {
             self.ask_for_certificate(node);
             self.tell_root(node);
         }
-        self.join_gossip(node);
         self.tell_all(node);
         true
     }
@@ -501,8 +500,9 @@ impl Swarm {
         context.absences.join(node, context.now, has_peer);
     }
 
-    /// Sends a node its full assignment set.
+    /// Sends a node the keys for gossip and its full assignment set.
     fn tell_all(&mut self, node: NodeId) {
+        self.join_gossip(node);
         if let Some(assignments) = self.leader.register(&mut self.kernel, node) {
             let agent = self.agents.get_mut(node);
             agent.keep_only(&mut self.kernel, &assignments.changed);

@@ -37,18 +37,18 @@ fn one_thing_at_a_time() {
 
               ✗ If a fails
                   no task serves: shop for 600ms [power]
-                  requests fail: people (39 of 125 fail) [power, network]
+                  requests fail: people (36 of 125 fail) [power, network, engine, freeze]
                   the update does not end: shop (paused) [power, network, engine, freeze]
               ✗ If b fails
                   no task serves: shop for 600ms [power]
-                  requests fail: people (41 of 125 fail) [power, network]
+                  requests fail: people (35 of 125 fail) [power, network, engine, freeze]
                   the update does not end: shop (paused) [power, network, engine, freeze]
               ✗ If the process of a task ends
                   no task serves: shop for 600ms
                   requests fail: people (15 of 125 fail)
                   the update does not end: shop (paused)
               ✗ If m fails
-                  requests fail: people (33 of 125 fail) [power, network]
+                  requests fail: people (33 of 125 fail) [power, network, engine, freeze]
                   the update does not end: shop (paused) [network]
 
             What helps:
@@ -121,7 +121,7 @@ fn what_needs_two_faults_is_told_only_once() {
 
               ✗ If b fails
                   no task serves: shop for 300ms [power]
-                  requests fail: people (32 of 125 fail) [power]
+                  requests fail: people (29 of 125 fail) [power]
                   the update does not end: shop (paused) [power]
               ✗ If a fails
                   requests fail: people (27 of 125 fail) [power]

@@ -110,7 +110,7 @@ fn a_dead_node_leaves_connections_hanging_until_the_others_notice() {
     expect![[r#"
         exit 28
         2|curl: (28) Failed to connect to 192.168.56.12 port 8081 after 131000 ms: Couldn't connect to server
-        at 169.500s"#]].assert_eq(&format!("{silent}at {}", run.moment().time));
+        at 168.500s"#]].assert_eq(&format!("{silent}at {}", run.moment().time));
 }
 
 #[test]

@@ -365,7 +365,7 @@ until: 60s
     "#]]
     .assert_eq(&at(12));
     expect![[r#"
-        people to 8080 in second 17: 6 ok, 3 failed; 81 ok in all
+        people to 8080 in second 17: 6 ok, 3 failed; 87 ok in all
           3 Ok: n0 t1
           3 Ok: n2 t1
           3 Open: n1
@@ -374,7 +374,7 @@ until: 60s
     console.stand_at(SimTime::from_secs(30));
     let pulse = requests::pulse(console.simulation());
     let pulse = pulse.iter().map(|one| format!("{}/{}", one.ok, one.failed));
-    expect!["9/0 9/0 9/0 9/0 9/0 2/0 2/0 2/0 2/0 2/0 2/7 2/7 22/7 6/3 6/3 6/3 6/3 6/3 6/3 6/3 6/3 6/3 6/3 6/3 6/3 6/3"].assert_eq(&pulse.collect::<Vec<_>>().join(" "));
+    expect!["9/0 9/0 9/0 9/0 9/0 2/0 2/0 2/0 2/0 2/0 12/7 14/5 6/3 6/3 6/3 6/3 6/3 6/3 6/3 6/3 6/3 6/3 6/3 6/3 6/3 6/3"].assert_eq(&pulse.collect::<Vec<_>>().join(" "));
 }
 
 #[test]

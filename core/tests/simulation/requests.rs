@@ -296,7 +296,7 @@ fn a_dead_backend_is_left_for_the_next_address() {
         $ wget -T 2 -qO- turns  (2s)
         exit 1
         2|wget: download timed out
-        $ curl -s api  (4s)
+        $ curl -s api  (3s)
         exit 0
         1|api.1 on worker1
         $ curl -s api  (0s)

@@ -211,8 +211,8 @@ fn requests_to_a_dead_node_time_out_until_it_is_down() {
     check(
         &scenario("{}", PUBLISHED, CLIENT, crash),
         expect![[r#"
-            users: 4000 sent, 2900 ok, 1100 timed out; 11, 11, 4063 ms
-              task 0 on w1 answered 1916
+            users: 4000 sent, 2950 ok, 1050 timed out; 11, 11, 4063 ms
+              task 0 on w1 answered 1966
               task 1 on w2 answered 500
               task 2 on w1 answered 484
               through m1 1334, w1 1333, w2 1333
@@ -223,19 +223,19 @@ fn requests_to_a_dead_node_time_out_until_it_is_down() {
     check(
         &scenario("{}", PUBLISHED, retries, crash),
         expect![[r#"
-        users: 4000 sent, 4000 ok, 420 retried; 11, 2228, 7340 ms
-          task 0 on w1 answered 2774
-          task 1 on w2 answered 500
-          task 2 on w1 answered 726
-          through m1 2210, w1 2210
-    "#]],
+            users: 4000 sent, 4000 ok, 290 retried; 11, 2228, 6553 ms
+              task 0 on w1 answered 2774
+              task 1 on w2 answered 500
+              task 2 on w1 answered 726
+              through m1 2145, w1 2145
+        "#]],
     );
     let checked = "{name: users, to: 8080, rate: 100, from: 10s, until: 50s, check_every: 2s}";
     check(
         &scenario("{}", PUBLISHED, checked, crash),
         expect![[r#"
-            users: 4000 sent, 3817 ok, 183 timed out; 11, 1015, 4063 ms
-              task 0 on w1 answered 2591
+            users: 4000 sent, 3883 ok, 117 timed out; 11, 11, 4063 ms
+              task 0 on w1 answered 2657
               task 1 on w2 answered 500
               task 2 on w1 answered 726
               through m1 1800, w1 1800, w2 400

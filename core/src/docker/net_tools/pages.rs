@@ -25,7 +25,7 @@ pub(super) struct Page {
 }
 
 impl Page {
-    fn found(body: impl Into<String>) -> Self {
+    pub(super) fn found(body: impl Into<String>) -> Self {
         Self {
             status: 200,
             body: body.into(),
@@ -42,15 +42,29 @@ impl Page {
     /// The HTTP reason phrase.
     pub(super) fn reason(&self) -> &'static str {
         match self.status {
+            301 => "Moved Permanently",
+            302 => "Found",
+            403 => "Forbidden",
             404 => "Not Found",
             405 => "Not Allowed",
+            502 => "Bad Gateway",
+            503 => "Service Unavailable",
+            504 => "Gateway Timeout",
+            508 => "Loop Detected",
+            400.. => "Error",
             _ => "OK",
         }
     }
 }
 
 /// The response of a container: the one in the scenario, or else the page that its image is known for.
-pub(super) fn served(swarm: &Swarm, task: TaskId, path: &str, is_read: bool) -> Page {
+pub(super) fn served(
+    swarm: &Swarm,
+    task: TaskId,
+    path: &str,
+    is_read: bool,
+    has_own_site: bool,
+) -> Page {
     let stored = swarm.task_of(task);
     let declared = stored
         .and_then(|task| crate::state::registry::image_of(&swarm.kernel.settings, &task.spec));
@@ -67,7 +81,7 @@ pub(super) fn served(swarm: &Swarm, task: TaskId, path: &str, is_read: bool) -> 
     let image = image_of(swarm, task);
     let path = path.split(['?', '#']).next().unwrap_or("/");
     match image.as_str() {
-        "nginx" => {
+        "nginx" if !has_own_site => {
             let name = if path.ends_with('/') {
                 format!("{path}index.html")
             } else {

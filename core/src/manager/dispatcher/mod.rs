@@ -33,8 +33,7 @@ pub const REPORT_BATCH_INTERVAL_NS: u64 = 100 * MILLISECOND;
 pub const REPORT_BATCH_MAX: usize = 10_000;
 const MESSAGE_UNKNOWN: &str = "Node moved to \"unknown\" state due to leadership change in cluster";
 const MESSAGE_UNKNOWN_DOWN: &str = "heartbeat failure for node in \"unknown\" state";
-/// The report delay of a run that follows a recording. Recorded durations already include the time
-/// until reports were written; reports written together are collected for this long.
+/// A report delay that suits recorded durations, which already include the wait for a batch.
 pub const FOLLOWED_REPORT_NS: u64 = 20 * MILLISECOND;
 /// Tasks of a node that is DOWN for this long are marked ORPHANED (`defaultNodeDownPeriod`).
 const ORPHAN_AFTER_NS: u64 = 24 * HOUR;
@@ -310,11 +309,8 @@ impl Dispatcher {
         } else if !self.is_armed {
             self.is_armed = true;
             let elapsed_ns = context.now.since(self.started_at);
-            let delay_ns = if context.followed.is_some() {
-                FOLLOWED_REPORT_NS
-            } else {
-                REPORT_BATCH_INTERVAL_NS - elapsed_ns % REPORT_BATCH_INTERVAL_NS
-            };
+            let tick_ns = REPORT_BATCH_INTERVAL_NS - elapsed_ns % REPORT_BATCH_INTERVAL_NS;
+            let delay_ns = context.settings.timing.report_delay_ns.unwrap_or(tick_ns);
             context.after(delay_ns, Event::ApplyReports);
         }
     }

@@ -4,11 +4,15 @@
 //! whenever the node object changes. A rejected task keeps its desired state: shutting it down and
 //! replacing it is up to its orchestrator.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use super::task::{node_meets, parse_constraints};
+use crate::base::collections::StableSort as _;
+use crate::base::rng::Stream;
+use crate::base::time::SimTime;
 use crate::manager::scheduler::generic;
-use crate::state::context::Context;
+use crate::state::context::{Context, Ties};
 use crate::state::model::{Availability, GenericResource, Node, Task, TaskState, Text};
 use crate::state::store::{Change, Delta};
 
@@ -59,7 +63,26 @@ fn reject_noncompliant(context: &mut Context, node: &Node) {
     batch.commit();
 }
 
-/// The tasks that a node has to reject. Older tasks get its resources first.
+/// The tasks of a node in the order in which they get its resources. Upstream's is that of their random IDs, so a
+/// task that runs can lose against one that merely waits. By name, the older one wins.
+fn in_order<'c>(context: &'c Context, node: &Node) -> Vec<&'c Arc<Task>> {
+    let mut tasks: Vec<&Arc<Task>> = context.store.tasks_of_node(node.id).collect();
+    if let Some(followed) = &context.followed {
+        tasks.order_by_key(|task| {
+            Reverse(
+                followed
+                    .rejected_at(&context.store, task)
+                    .unwrap_or(SimTime::MAX),
+            )
+        });
+    } else if context.settings.ties == Ties::Seeded {
+        let lots = Stream::new(context.settings.seed, "order of task IDs");
+        tasks.order_by_key(|task| lots.block_at(task.id.0));
+    }
+    tasks
+}
+
+/// The tasks that a node has to reject.
 fn noncompliant(context: &Context, node: &Node) -> Vec<Arc<Task>> {
     let store = &context.store;
     let description = node.description.as_ref();
@@ -67,7 +90,7 @@ fn noncompliant(context: &Context, node: &Node) -> Vec<Arc<Task>> {
         .and_then(|description| description.resources.clone())
         .unwrap_or_default();
     let mut rejected = Vec::new();
-    for task in store.tasks_of_node(node.id) {
+    for task in in_order(context, node) {
         // A task that was created after this change of the node did not exist when upstream handled it.
         let is_later = task.status.state == TaskState::New && task.meta.version > node.meta.version;
         if is_later

@@ -176,7 +176,9 @@ impl Agent {
     ) -> Vec<StatusReport> {
         let mut reports = Vec::new();
         let manager = self.tasks.entry(task.id).or_insert_with(|| {
-            context.endpoints.hold(&context.store, node, task);
+            context
+                .endpoints
+                .hold(&context.store, context.queue.lane(), node, task);
             Box::new(TaskManager::new(context, node, task))
         });
         manager.assign(context, task.desired_state, &mut reports);
@@ -197,7 +199,9 @@ impl Agent {
         node: NodeId,
         task: &Task,
     ) -> Option<ContainerStatus> {
-        context.endpoints.hold(&context.store, node, task);
+        context
+            .endpoints
+            .hold(&context.store, context.queue.lane(), node, task);
         let manager = TaskManager::adopt(context, node, task);
         let status = manager.status.container.clone();
         self.tasks.insert(task.id, Box::new(manager));
@@ -274,6 +278,18 @@ impl Agent {
     pub fn container(&self, task: TaskId) -> Option<&Container> {
         let container = self.tasks.get(&task)?.controller.container.as_ref();
         container.filter(|container| !container.is_removed)
+    }
+
+    /// Whether it has a task whose container runs, or may still start.
+    pub(crate) fn is_at_work_on(&self, task: TaskId, now: SimTime) -> bool {
+        let has_exited = self
+            .container(task)
+            .is_some_and(|it| it.exit_code_at(now).is_some());
+        !has_exited
+            && self
+                .tasks
+                .get(&task)
+                .is_some_and(|it| it.status.state <= TaskState::Running)
     }
 
     /// All containers, in task order.

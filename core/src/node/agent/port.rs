@@ -58,6 +58,14 @@ impl Listening {
                 Self::Anywhere
             };
         }
+        // A proxy with a configuration of its own listens where that says.
+        let files = container.runtime.configs.iter().map(|it| &it.target);
+        let mut targets = files.chain(container.mounts.iter().map(|it| &it.target));
+        if targets.any(|it| it.starts_with("/etc/nginx") || it.contains("traefik"))
+            || container.env.iter().any(|it| it.starts_with("TRAEFIK_"))
+        {
+            return Self::Anywhere;
+        }
         let name = registry::familiar(container.origin());
         let name = name
             .rsplit_once(':')

@@ -4,7 +4,8 @@
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SECOND;
 use crate::state::context::{Context, Settings, StartFailure};
-use crate::state::model::TaskSpec;
+use crate::state::model::{NodeRole, TaskSpec};
+use crate::state::raft::HEARTBEAT_WITHIN_NS;
 use crate::state::registry;
 
 /// Creating the container of a task when the image is available.
@@ -55,6 +56,18 @@ pub(super) fn pull_ns(settings: &Settings, size_bytes: u64) -> u64 {
 /// the node reconnected.
 pub(super) fn boot_ns(context: &Context, node: NodeId) -> u64 {
     let recorded = context.recorded_session(node);
-    let recorded_ns = recorded.map_or(u64::MAX, |at| at.since(context.now).saturating_sub(1));
+    // The agent of a manager has to wait until that has heard from the leader.
+    let is_manager = context
+        .store
+        .node(node)
+        .is_some_and(|it| it.role == NodeRole::Manager);
+    let before_ns = if is_manager && context.raft.leader().is_some() {
+        HEARTBEAT_WITHIN_NS
+    } else {
+        1
+    };
+    let recorded_ns = recorded.map_or(u64::MAX, |at| {
+        at.since(context.now).saturating_sub(before_ns)
+    });
     context.settings.timing.node_boot_ns.min(recorded_ns)
 }

@@ -61,7 +61,7 @@ pub(crate) fn loses_changed_ports(context: &Context, node: NodeId) -> bool {
 
 /// The tasks of all services that have published a port, in either mode.
 pub(crate) fn publishers(cluster: MeshView<'_>, port: MeshPort) -> Vec<BackendCandidate> {
-    let services = cluster.context.endpoints.services();
+    let services = cluster.context.own_endpoints();
     let services = services.filter(|(_, it)| it.ports.contains(&port));
     services.flat_map(|(id, _)| facts_of(cluster, id)).collect()
 }

@@ -120,7 +120,7 @@ impl DataPlane<'_> {
                     return ConnectResult::TimedOut;
                 }
                 if let Some((task, port)) = host_port(self.cluster, node, port) {
-                    return received(self.cluster, task, port);
+                    return self.receive(task, port);
                 }
                 let (context, key) = (self.cluster.context, (port, PortProtocol::Tcp));
                 let mut facts = publishers(self.cluster, key);
@@ -137,7 +137,7 @@ impl DataPlane<'_> {
                     .cluster
                     .bound_port(asker, node, port, PortProtocol::Tcp)
                 {
-                    Some((task, port)) => received(self.cluster, task, port),
+                    Some((task, port)) => self.receive(task, port),
                     None if !facts.is_empty()
                         && context.absences.drops_packets(node, context.now) =>
                     {
@@ -160,13 +160,23 @@ impl DataPlane<'_> {
                 if is_outer_port(self.cluster, task, port) {
                     ConnectResult::Refused
                 } else {
-                    received(self.cluster, task, port)
+                    self.receive(task, port)
                 }
             }
-            Owner::Task(task) => reached(self.cluster, asker.node, task, port),
+            Owner::Task(task) => self.reach(asker.node, task, port),
             Owner::Nobody => ConnectResult::Unreachable,
             Owner::Elsewhere => ConnectResult::TimedOut,
         }
+    }
+
+    fn receive(&mut self, task: TaskId, port: u32) -> ConnectResult {
+        self.mesh.contacts.server_port = Some(port);
+        received(self.cluster, task, port)
+    }
+
+    fn reach(&mut self, from: NodeId, task: TaskId, port: u32) -> ConnectResult {
+        self.mesh.contacts.server_port = Some(port);
+        reached(self.cluster, from, task, port)
     }
 
     /// Load-balances a connection on a node.
@@ -187,7 +197,7 @@ impl DataPlane<'_> {
             return ConnectResult::Refused;
         };
         *silent = Some(task);
-        match reached(self.cluster, at, task, port) {
+        match self.reach(at, task, port) {
             // The node still knows the address of the container, but nothing answers there.
             ConnectResult::Unreachable => ConnectResult::TimedOut,
             answer => answer,

@@ -21,6 +21,8 @@ pub(crate) struct Contacts {
     pub(crate) own_port: Option<u32>,
     /// The container that has accepted a connection.
     pub(crate) server: Option<TaskId>,
+    /// The port of the process that the last connection has reached.
+    pub(crate) server_port: Option<u32>,
     /// Whether nothing is known about the page that it has answered with.
     pub(crate) is_page_unknown: bool,
 }

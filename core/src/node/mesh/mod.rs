@@ -18,7 +18,7 @@ pub(crate) use balancer::{Balancer, loses_changed_ports, publishers};
 pub use connect::{Asker, ConnectResult, Owner};
 pub(crate) use contacts::Contacts;
 pub(crate) use gossip::{BackendCandidate, Delays, GossipUpdate, facts_of, news_of};
-pub(crate) use names::{NamedService, find_service};
+pub(crate) use names::{NamedService, find_service, networks_of};
 pub use table::BackendTable;
 
 use crate::base::collections::BTreeMap;

@@ -54,6 +54,15 @@ impl DataPlane<'_> {
     }
 }
 
+/// The networks in which a task reaches others.
+pub(crate) fn networks_of(task: &Task) -> Vec<NetworkId> {
+    let networks = task.networks.iter().map(|it| &it.network);
+    networks
+        .filter(|it| has_names(it))
+        .map(|it| it.id)
+        .collect()
+}
+
 fn has_names(network: &Network) -> bool {
     !network.spec.ingress && !network.is_node_local()
 }
@@ -146,7 +155,7 @@ pub(crate) fn find_service(
             .and_then(|it| it.strip_suffix('.'));
         own.eq_ignore_ascii_case(name) || short.is_some_and(|it| own.eq_ignore_ascii_case(it))
     };
-    let mut services = context.endpoints.services().rev();
+    let mut services = context.own_endpoints().rev();
     services.find_map(|(service, endpoints)| {
         let has_name = |it: &&NetworkAttachment| {
             let mut names = it.aliases.iter().chain([&endpoints.name]);

@@ -126,29 +126,20 @@ mod tests {
 
     use super::*;
     use crate::base::time::SimTime;
-    use crate::base::units::{Duration, Rate};
+    use crate::base::units::Rate;
     use crate::node::traffic::TrafficTarget;
 
     fn client(kind: Kind, rate: u64) -> ClientSetup {
+        let target = TrafficTarget::Port {
+            port: 80,
+            nodes: Vec::new(),
+        };
         ClientSetup {
-            name: "c".to_owned(),
-            target: TrafficTarget::Port {
-                port: 80,
-                nodes: Vec::new(),
-            },
             rate: Rate(rate),
             arrivals: kind,
             from: SimTime(SECOND),
             until: SimTime(11 * SECOND),
-            check_every: None,
-            keep_alive: 0,
-            tcp_keepalive: None,
-            protocol: crate::state::model::PortProtocol::Tcp,
-            timeout: Duration(SECOND),
-            retries: 0,
-            retry_after: Duration(0),
-            log: false,
-            span: crate::base::diagnostic::Span::default(),
+            ..ClientSetup::new("c".to_owned(), target)
         }
     }
 

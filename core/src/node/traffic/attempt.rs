@@ -7,7 +7,7 @@ use super::backend::ActiveRequest;
 use super::client::Connection;
 use crate::base::time::SimTime;
 use crate::state::network::{SYN_RETRIES, resend_pause_ns, syn_pause_ns};
-use crate::state::request_stats::{Cause, LoggedRequest, RequestResult};
+use crate::state::request_stats::{Cause, LoggedRequest, RequestResult, UpstreamFault};
 
 /// How often the kernel repeats a segment (`tcp_retries2`).
 const RESEND_COUNT_MAX: u32 = 15;
@@ -26,6 +26,8 @@ pub(super) struct Shot {
     /// The node it is sent to, once chosen.
     pub(super) entry_point: Option<u32>,
     pub(super) backend: Option<u32>,
+    /// The relay for which it is a call.
+    pub(super) parent: Option<u64>,
     /// The cause of the failure, if it fails.
     pub(super) cause: Cause,
 }
@@ -41,6 +43,10 @@ pub(super) enum Deed {
     Resend(Connection),
     /// The server's kernel sends its answer, or repeats it. The connection was last used at this time.
     Answer { used_ns: u64, is_balanced: bool },
+    /// The task of this relay goes on with it.
+    Work(u64),
+    /// The client of this relay times out.
+    GiveUp(u64),
     /// The request times out.
     Expire,
 }
@@ -48,10 +54,33 @@ pub(super) enum Deed {
 impl Traffic {
     /// Handles a failed attempt: retries or counts the failure.
     pub(super) fn fail(&mut self, shot: &Shot, outcome: RequestResult, now_ns: u64) {
+        self.fail_for(shot, outcome, None, now_ns);
+    }
+
+    /// The same, with the fault further on in a chain that has caused it.
+    pub(super) fn fail_for(
+        &mut self,
+        shot: &Shot,
+        outcome: RequestResult,
+        fault: Option<UpstreamFault>,
+        now_ns: u64,
+    ) {
         let client = &mut self.clients[shot.client as usize];
-        if shot.attempt >= client.setup.retries {
+        let is_last = shot.attempt >= client.setup.retries;
+        // A proxy passes on an error that it has been answered with.
+        if shot.parent.is_some() && (is_last || outcome == RequestResult::Error) {
+            return self.fail_parent(shot, outcome, fault, now_ns);
+        } else if is_last {
+            let cause = if fault.is_some() {
+                Cause::Upstream
+            } else {
+                shot.cause
+            };
+            if let Some(fault) = fault {
+                *client.upstream.entry(fault).or_default() += 1;
+            }
             let backends = &self.backends;
-            return client.fail(outcome, shot.cause, shot.entry_point, || LoggedRequest {
+            return client.fail(outcome, cause, shot.entry_point, || LoggedRequest {
                 sent_ns: SimTime(shot.first_ns),
                 ended_ns: SimTime(now_ns),
                 outcome,
@@ -107,6 +136,9 @@ impl Traffic {
         if answered_ns > self.deadline_ns(shot) {
             return self.expire_later(shot.because(Cause::Busy));
         }
+        if let Some(id) = shot.parent {
+            return self.promise(answered_ns, Deed::Work(id), *shot);
+        }
         let backend = &mut self.backends[backend as usize];
         backend.answered[shot.client as usize] += 1;
         let client = &mut self.clients[shot.client as usize];
@@ -124,12 +156,32 @@ impl Traffic {
     }
 
     pub(super) fn promise(&mut self, at_ns: u64, deed: Deed, shot: Shot) {
+        if shot.parent.is_some() && matches!(deed, Deed::Knock | Deed::Answer { .. } | Deed::Expire)
+        {
+            self.note_obstacle(&shot);
+        }
         self.later.insert((at_ns, self.promised), (deed, shot));
         self.promised += 1;
     }
 }
 
 impl Shot {
+    /// The first attempt of a request.
+    #[inline]
+    pub(super) fn new(client: u32, now_ns: u64) -> Self {
+        Self {
+            client,
+            first_ns: now_ns,
+            began_ns: now_ns,
+            attempt: 0,
+            knocks: 0,
+            entry_point: None,
+            backend: None,
+            parent: None,
+            cause: Cause::NoTask,
+        }
+    }
+
     /// The attempt that a request belongs to.
     pub(super) fn of(request: &ActiveRequest, backend: u32) -> Self {
         Self {
@@ -140,6 +192,7 @@ impl Shot {
             knocks: 0,
             entry_point: Some(request.entry_point),
             backend: Some(backend),
+            parent: None,
             cause: Cause::Ended,
         }
     }

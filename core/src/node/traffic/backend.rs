@@ -3,7 +3,9 @@
 //! A process handles `capacity` requests at once, in order of arrival. The time for each is drawn
 //! when it arrives, so it is known when it will be answered, unless the process exits before.
 
-use crate::base::collections::VecDeque;
+use crate::base::collections::{FlatMap, VecDeque};
+use crate::node::proxy::Handling;
+use crate::state::model::Task;
 use std::sync::Arc;
 
 use super::entry_point::Ways;
@@ -24,6 +26,10 @@ const CAPACITY_MAX: u32 = 1 << 20;
 #[derive(Clone, Debug)]
 pub(super) struct Backend {
     pub(super) task: TaskId,
+    /// The task as its node received it.
+    pub(super) stored: Arc<Task>,
+    /// How it answers each client, and the revision of the proxies for which that holds.
+    pub(super) handlings: (u64, FlatMap<u32, Arc<Handling>>),
     /// The display name of the task.
     pub(super) name: Arc<str>,
     pub(super) node: NodeId,
@@ -61,7 +67,7 @@ pub(super) struct ActiveRequest {
     pub(super) client: u32,
     pub(super) entry_point: u32,
     pub(super) attempt: u32,
-    /// The client no longer waits for the answer.
+    /// Its answer is not counted here: the client no longer waits for it, or it takes another way.
     pub(super) is_abandoned: bool,
     /// Whether the entry point has balanced its connection.
     pub(super) is_balanced: bool,
@@ -87,6 +93,8 @@ impl Backend {
         let hostname = node.map_or("", |node| node.hostname());
         Self {
             task: task.id,
+            stored: Arc::clone(task),
+            handlings: Default::default(),
             name: context.store.task_name(task).into(),
             node: fact.node,
             reception: fact.reception,

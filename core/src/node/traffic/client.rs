@@ -1,6 +1,7 @@
 //! The state of a client: position in its round, connections, and statistics.
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{BTreeMap, FlatMap};
+use crate::node::proxy::HttpTarget;
 use std::sync::Arc;
 
 use super::arrivals::ArrivalTimes;
@@ -10,7 +11,7 @@ use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
 use crate::state::request_stats::{
-    Cause, Counts, Histogram, Interval, LoggedRequest, RequestResult, Sums,
+    Cause, Counts, Histogram, Interval, LoggedRequest, RequestResult, Sums, UpstreamFault,
 };
 
 /// Maximum number of requests that a client logs individually.
@@ -21,6 +22,12 @@ const LOG_LENGTH_MAX: u32 = 100_000;
 pub(super) struct Client {
     pub(super) setup: Arc<ClientSetup>,
     pub(super) destination: u32,
+    pub(super) request: HttpTarget,
+    /// The node of the tasks that it makes calls for, if it is a hidden client.
+    pub(super) node: Option<NodeId>,
+    /// The tasks that it connects to in turn, if its proxy has a list of them, and the next turn.
+    pub(super) addresses: Vec<TaskId>,
+    pub(super) next_address: usize,
     pub(super) arrivals: ArrivalTimes,
     /// The nodes that it sends requests to, in turn.
     pub(super) entry_points: Vec<u32>,
@@ -47,6 +54,7 @@ pub(super) struct Client {
     entered_before: BTreeMap<NodeId, u64>,
     /// Causes of failures in the current interval.
     causes: BTreeMap<Cause, u64>,
+    pub(super) upstream: FlatMap<UpstreamFault, u64>,
     /// Finished requests in the current interval with their entry points, if it logs them.
     ended: Vec<(Option<u32>, LoggedRequest)>,
     /// How many more requests it logs.
@@ -73,6 +81,13 @@ impl Client {
             arrivals: ArrivalTimes::of(setup, seed),
             setup: Arc::new(setup.clone()),
             destination,
+            request: HttpTarget {
+                host: setup.host.clone(),
+                path: setup.path.clone(),
+            },
+            node: None,
+            addresses: Vec::new(),
+            next_address: 0,
             entry_points: Vec::new(),
             passed_over: Vec::new(),
             next_door: 0,
@@ -87,6 +102,7 @@ impl Client {
             entered: Vec::new(),
             entered_before: BTreeMap::new(),
             causes: BTreeMap::new(),
+            upstream: FlatMap::new(),
             ended: Vec::new(),
             log_left: if setup.log { LOG_LENGTH_MAX } else { 0 },
             sums: Sums::default(),
@@ -223,6 +239,7 @@ impl Client {
             tasks: Vec::new(),
             nodes: nodes.into_iter().filter(|(_, count)| *count > 0).collect(),
             causes: std::mem::take(&mut self.causes).into_iter().collect(),
+            upstream: std::mem::take(&mut self.upstream).into_iter().collect(),
             requests,
         }
     }

@@ -168,6 +168,11 @@ impl EntryPoint {
         let wanted =
             (0..facts.len()).filter(|&index| published.is_none() || target(index).is_some());
         let cause = balancer.vacancy(context, wanted.map(|index| &facts[index]), self.node, now);
+        let cause = if destination.is_off_network {
+            Cause::NoNetwork
+        } else {
+            cause
+        };
         let has_address = !balancer.backends.is_empty() && !destination.is_rotating;
         self.vacancy = match destination.address {
             Address::Port(_)
@@ -176,6 +181,8 @@ impl EntryPoint {
                 Leads::Silent(cause)
             }
             Address::Name { .. } if !has_address => Leads::Nameless(cause),
+            // Packets for a foreign network leave through the gateway.
+            Address::Service { network: None, .. } => Leads::Silent(Cause::NoNetwork),
             _ => Leads::Refused(cause),
         };
     }

@@ -3,12 +3,15 @@
 use super::attempt::{Deed, Shot};
 use super::entry_point::Ways;
 use super::{Traffic, settle};
-use crate::base::time::SimTime;
+use crate::base::time::{MILLISECOND, SimTime};
 use crate::node::agent::Agents;
 use crate::node::mesh::MeshView;
 use crate::state::context::Context;
 use crate::state::network::HostNetwork;
 use crate::state::request_stats::{Cause, RequestResult};
+
+/// How often a process that is being stopped sees whether its calls have ended.
+const LOOK_AGAIN_NS: u64 = 100 * MILLISECOND;
 
 impl Traffic {
     /// When the next process drops its requests.
@@ -31,6 +34,9 @@ impl Traffic {
         for &number in self.live.iter().filter(|&&it| is_due(self, it)) {
             let backend = &self.backends[number as usize];
             let done_ns = backend.requests.back().map(|it| it.done_ns);
+            // It is not known how long its calls will take, so it looks again after a while.
+            let has_calls = self.relays.values().any(|it| it.way.backend == number);
+            let done_ns = done_ns.max(has_calls.then_some(now_ns + LOOK_AGAIN_NS));
             if let Some(done_ns) = done_ns.filter(|ns| *ns > now_ns) {
                 let times = (SimTime(now_ns), SimTime(done_ns));
                 goes_on |= agents
@@ -56,6 +62,15 @@ impl Traffic {
         for request in std::mem::take(&mut backend.requests) {
             if !request.is_abandoned {
                 self.lose_process(Shot::of(&request, number), network);
+            }
+        }
+        let relays = self
+            .relays
+            .iter()
+            .filter(|(_, it)| it.way.backend == number);
+        for id in relays.map(|(&id, _)| id).collect::<Vec<_>>() {
+            if let Some(relay) = self.take_relay(id) {
+                self.lose_process(relay.shot, network);
             }
         }
     }

@@ -28,6 +28,13 @@ impl Traffic {
         self.hold_back_answers(network);
     }
 
+    /// Updates what a new client needs. The cluster has not changed since the last look.
+    pub(super) fn look_for_client(&mut self, destination: u32, cluster: MeshView<'_>) {
+        self.destinations[destination as usize].look(cluster, false);
+        self.update_backends(cluster);
+        self.update_entry_points(cluster);
+    }
+
     fn update_backends(&mut self, cluster: MeshView<'_>) {
         let mut there = BTreeSet::new();
         for destination in &self.destinations {
@@ -35,7 +42,7 @@ impl Traffic {
                 let next = u32::try_from(self.backends.len()).unwrap_or(u32::MAX);
                 let number = *self.numbers.entry(fact.task.id).or_insert(next);
                 if number == next {
-                    let backend = Backend::of(cluster, fact, self.clients.len());
+                    let backend = Backend::of(cluster, fact, self.sender_count);
                     self.backends.push(backend);
                     self.live.push(number);
                 }
@@ -78,6 +85,7 @@ impl Traffic {
         };
         for client in &mut self.clients {
             let nodes: Vec<NodeId> = match &client.setup.target {
+                _ if client.node.is_some() => client.node.into_iter().collect(),
                 TrafficTarget::Port { nodes, .. } if nodes.is_empty() => {
                     store.nodes().map(|node| node.id).collect()
                 }

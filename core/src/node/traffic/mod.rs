@@ -18,11 +18,13 @@ mod arrivals;
 mod attempt;
 mod backend;
 mod client;
+mod connection;
 mod destination;
 mod entry_point;
 mod exits;
 mod look;
 mod persistent;
+mod relay;
 mod service_time;
 mod setup;
 
@@ -35,19 +37,24 @@ use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::node::agent::Agents;
 use crate::node::mesh::{Mesh, MeshView};
+use crate::node::proxy::Proxies;
 use crate::state::context::{Context, RecordKind};
 use crate::state::model::PortProtocol;
-use crate::state::request_stats::{Cause, INTERVAL_NS, RequestResult, Sums};
+use crate::state::request_stats::{INTERVAL_NS, RequestResult, Sums};
 use attempt::{Deed, Shot};
-use backend::{ActiveRequest, Backend, Taken};
-use client::{Client, Connection};
+use backend::Backend;
+use client::Client;
 use destination::{Address, Destination};
-use entry_point::{Around, BackendPath, EntryPoint, Leads};
+use entry_point::{Around, EntryPoint};
 
 /// All clients and their backends.
 #[derive(Clone, Debug, Default)]
 pub struct Traffic {
+    /// Those that send by themselves, then the hidden ones that make the calls of tasks.
     clients: Vec<Client>,
+    sender_count: usize,
+    /// The requests that depend on calls, and the calls themselves, by a number of their own.
+    relays: BTreeMap<u64, relay::Relay>,
     destinations: Vec<Destination>,
     entry_points: Vec<EntryPoint>,
     door_numbers: BTreeMap<(NodeId, u32), u32>,
@@ -73,6 +80,7 @@ pub struct Traffic {
 /// What requests need from the swarm.
 struct Plant<'a> {
     mesh: &'a mut Mesh,
+    proxies: &'a Proxies,
     cluster: MeshView<'a>,
 }
 
@@ -81,6 +89,7 @@ impl Traffic {
     pub(crate) fn new(setups: &[ClientSetup], seed: u64) -> Self {
         let mut traffic = Self {
             is_stale: true,
+            sender_count: setups.len(),
             ..Self::default()
         };
         for setup in setups {
@@ -88,6 +97,15 @@ impl Traffic {
             traffic.clients.push(Client::of(setup, number, seed));
         }
         traffic
+    }
+
+    /// The same clients in a run that has reached a time.
+    pub(crate) fn starting_at(self, now: SimTime) -> Self {
+        Self {
+            now_ns: now.0,
+            interval_ns: now.0 / INTERVAL_NS * INTERVAL_NS,
+            ..self
+        }
     }
 
     /// The index of a destination, which is added if it is new.
@@ -157,7 +175,7 @@ impl Traffic {
 
     /// The clients with their total statistics, in scenario order.
     pub fn sums(&self) -> impl Iterator<Item = (&str, Sums)> {
-        let clients = self.clients.iter().zip(0..);
+        let clients = self.clients[..self.sender_count].iter().zip(0..);
         clients.map(|(client, number)| {
             let mut sums = client.sums.clone();
             let (from, node_of) = (SimTime(self.interval_ns), |entry_point| {
@@ -170,9 +188,11 @@ impl Traffic {
         })
     }
 
-    /// The targets of the clients, in scenario order.
-    pub(crate) fn targets(&self) -> impl Iterator<Item = &TrafficTarget> {
-        self.clients.iter().map(|client| &client.setup.target)
+    /// The declarations of the clients, in scenario order.
+    pub(crate) fn setups(&self) -> impl Iterator<Item = &ClientSetup> {
+        self.clients[..self.sender_count]
+            .iter()
+            .map(|client| &*client.setup)
     }
 
     /// The display name of a task that has been a backend; empty for others.
@@ -189,8 +209,10 @@ impl Traffic {
     fn is_busy(&self) -> bool {
         let waits = |backend: &Backend| backend.requests.iter().any(|it| !it.is_abandoned);
         let mut live = self.live.iter();
-        !self.later.is_empty()
-            || self.clients.iter().any(Client::has_news)
+        self.later.values().any(|(_, shot)| !self.is_orphan(shot))
+            || self.clients[..self.sender_count]
+                .iter()
+                .any(Client::has_news)
             || live.any(|&backend| waits(&self.backends[backend as usize]))
     }
 
@@ -199,7 +221,7 @@ impl Traffic {
         &mut self,
         context: &mut Context,
         agents: &mut Agents,
-        mesh: &mut Mesh,
+        (mesh, proxies): (&mut Mesh, &mut Proxies),
         to: SimTime,
     ) {
         let to_ns = to.0;
@@ -211,6 +233,9 @@ impl Traffic {
             self.end_processes(context, agents);
         }
         if !self.is_busy() {
+            // What is left are calls that nobody waits for.
+            self.later.clear();
+            self.relays.clear();
             let arrivals = self.clients.iter().filter_map(|it| it.arrivals.next());
             let checks = self.clients.iter().map(|client| client.check_at_ns);
             if arrivals.chain(checks).all(|at| at >= to_ns) {
@@ -226,13 +251,21 @@ impl Traffic {
             let interval_end_ns = (self.interval_ns / INTERVAL_NS + 1) * INTERVAL_NS;
             let checks = self.clients.iter().map(|client| client.check_at_ns);
             let check_ns = checks.min().unwrap_or(u64::MAX).max(self.now_ns);
-            let mark_ns = interval_end_ns.min(check_ns).min(self.next_cut_ns());
+            proxies.refresh(context, agents, SimTime(self.now_ns));
+            let mark_ns = interval_end_ns
+                .min(check_ns)
+                .min(self.next_cut_ns())
+                .min(proxies.due_at().0);
             let limit_ns = mark_ns.min(to_ns);
             let mut plant = Plant {
                 mesh: &mut *mesh,
+                proxies,
                 cluster: MeshView { context, agents },
             };
-            self.send_until(limit_ns, &mut plant);
+            if let Some(at_ns) = self.send_until(limit_ns, &mut plant) {
+                self.now_ns = at_ns;
+                continue;
+            }
             self.now_ns = limit_ns;
             if mark_ns > to_ns {
                 break;
@@ -248,12 +281,13 @@ impl Traffic {
         self.settle_all();
     }
 
-    /// Processes everything before a limit, without changes in between.
-    fn send_until(&mut self, limit_ns: u64, plant: &mut Plant<'_>) {
+    /// Processes everything before a limit, without changes in between. Returns the time if it stops earlier,
+    /// because a call has found backends whose exits the limit does not know.
+    fn send_until(&mut self, limit_ns: u64, plant: &mut Plant<'_>) -> Option<u64> {
         loop {
             let mut earliest_ns = limit_ns;
             let mut sender = None;
-            for (client, number) in self.clients.iter().zip(0_u32..) {
+            for (client, number) in self.clients[..self.sender_count].iter().zip(0_u32..) {
                 if let Some(at_ns) = client.arrivals.next()
                     && at_ns < earliest_ns
                 {
@@ -265,210 +299,29 @@ impl Traffic {
             if self.later.first_key_value().is_some_and(is_due)
                 && let Some(((at_ns, _), (deed, shot))) = self.later.pop_first()
             {
+                let backend_count = self.backends.len();
                 match deed {
+                    Deed::Work(id) => self.work(id, at_ns, plant),
+                    Deed::GiveUp(id) => self.give_up(id, at_ns),
+                    _ if self.is_orphan(&shot) => {}
                     Deed::Send | Deed::Knock => self.attempt(shot, at_ns, plant),
                     Deed::Resend(kept) => drop(self.send_on(shot, kept, at_ns, plant)),
                     Deed::Answer { .. } => self.answer(shot, deed, at_ns, plant),
                     Deed::Expire => self.fail(&shot, RequestResult::TimedOut, at_ns),
                 }
+                if self.backends.len() > backend_count {
+                    return Some(at_ns);
+                }
                 continue;
             }
-            let Some(number) = sender else {
-                return;
-            };
+            let number = sender?;
             let client = &mut self.clients[number as usize];
             client.arrivals.advance();
             if earliest_ns < client.up_from_ns {
                 continue;
             }
             client.counts.sent += 1;
-            let shot = Shot {
-                client: number,
-                first_ns: earliest_ns,
-                began_ns: earliest_ns,
-                attempt: 0,
-                knocks: 0,
-                entry_point: None,
-                backend: None,
-                cause: Cause::NoTask,
-            };
-            self.attempt(shot, earliest_ns, plant);
-        }
-    }
-
-    /// Makes an attempt to send a request.
-    fn attempt(&mut self, mut shot: Shot, now_ns: u64, plant: &mut Plant<'_>) {
-        let mut slot = None;
-        let mut entrance = 0;
-        let client = &mut self.clients[shot.client as usize];
-        let is_udp = client.setup.is_udp();
-        if !client.connections.is_empty() && shot.knocks == 0 {
-            let place = client.next_connection as usize;
-            client.next_connection =
-                u32::try_from((place + 1) % client.connections.len()).unwrap_or(0);
-            slot = Some(place);
-            if let Some(kept) = client.connections[place] {
-                if is_udp {
-                    entrance = kept.place;
-                    self.reuse_socket(&mut shot, kept, place, now_ns);
-                } else if self.reuse(&shot, kept, place, now_ns, plant) {
-                    return;
-                }
-            }
-        }
-        let client = &mut self.clients[shot.client as usize];
-        let number = match shot.entry_point {
-            Some(number) => number,
-            None => {
-                let Some(place) = client.next_door() else {
-                    return self.fail(&shot.because(Cause::NoNode), RequestResult::Refused, now_ns);
-                };
-                client.entered[place] += 1;
-                entrance = place;
-                client.entry_points[place]
-            }
-        };
-        shot.entry_point = Some(number);
-        if !self.entry_points[number as usize].is_reached {
-            return self.knock_later(shot.because(Cause::Unreachable), now_ns);
-        }
-        match self.lead(&shot, number, now_ns, plant) {
-            Leads::Refused(cause) => {
-                self.fail(&shot.because(cause), RequestResult::Refused, now_ns)
-            }
-            Leads::Nameless(cause) => {
-                self.fail(&shot.because(cause), RequestResult::Unresolved, now_ns)
-            }
-            Leads::Silent(cause) => self.knock_later(shot.because(cause), now_ns),
-            Leads::To(way) => {
-                shot.backend = Some(way.backend);
-                let Some(far_ns) = way.far_ns else {
-                    let cause = self.obstacle(number, way.backend, &plant.cluster.context.network);
-                    return self.knock_later(shot.because(cause), now_ns);
-                };
-                let backend = &self.backends[way.backend as usize];
-                if now_ns < backend.knows_peers_ns && backend.node != self.node_of(number) {
-                    return self.knock_later(shot.because(Cause::NoEngine), now_ns);
-                }
-                settle(
-                    &mut self.backends[way.backend as usize],
-                    &mut self.clients,
-                    now_ns,
-                );
-                let backend = &mut self.backends[way.backend as usize];
-                match backend.knock(now_ns) {
-                    Taken::DoneAt(_) if !backend.has_port(way.port) => {
-                        self.fail(&shot.because(Cause::NoPort), RequestResult::Refused, now_ns);
-                    }
-                    Taken::Refused => {
-                        let cause = backend.refusal(now_ns);
-                        self.fail(&shot.because(cause), RequestResult::Refused, now_ns);
-                    }
-                    Taken::Silent => {
-                        let cause = backend.silence(now_ns);
-                        self.knock_later(shot.because(cause), now_ns);
-                    }
-                    Taken::DoneAt(done_ns) => {
-                        if let Some(slot) = slot {
-                            let kept = Connection {
-                                entry_point: number,
-                                place: entrance,
-                                way,
-                                used_ns: done_ns,
-                            };
-                            self.keep(shot.client, slot, kept, now_ns);
-                        }
-                        let network_ns = far_ns.saturating_mul(if is_udp { 2 } else { 4 });
-                        self.accept(&shot, way, (now_ns, done_ns), network_ns);
-                    }
-                }
-            }
-        }
-    }
-
-    /// Picks the backend for a connection at an entry point.
-    #[inline]
-    fn lead(&mut self, shot: &Shot, number: u32, now_ns: u64, plant: &mut Plant<'_>) -> Leads {
-        let entry_point = &mut self.entry_points[number as usize];
-        let mut around = Around {
-            mesh: &mut *plant.mesh,
-            context: plant.cluster.context,
-            destinations: &self.destinations,
-            backends: &self.backends,
-            numbers: &self.numbers,
-        };
-        entry_point.keep_up(now_ns, &mut around);
-        let client = &mut self.clients[shot.client as usize];
-        if let Some((until_ns, way)) = client.remembered
-            && now_ns < until_ns
-        {
-            return Leads::To(entry_point.direct_way(way.backend, &around));
-        }
-        let is_rotating = self.destinations[client.destination as usize].is_rotating;
-        // A client that resolved a task's address keeps it; a load balancer picks another backend
-        // when one is removed.
-        if let Some(backend) = shot.backend {
-            if is_rotating {
-                return Leads::To(entry_point.direct_way(backend, &around));
-            } else if let Some(way) = entry_point.way_to(backend) {
-                return Leads::To(way);
-            }
-        }
-        let TrafficTarget::Name { remembers, .. } = client.setup.target else {
-            return entry_point.open(now_ns, &mut around);
-        };
-        let until_ns = now_ns.saturating_add(remembers.0);
-        if shot.knocks == 0 && now_ns >= client.resolved_until_ns {
-            // The DNS server of a container is part of its engine.
-            if around
-                .context
-                .absences
-                .is_away(entry_point.node, SimTime(now_ns))
-            {
-                return Leads::Nameless(Cause::NoEngine);
-            }
-            client.resolved_until_ns = until_ns;
-        }
-        let leads = entry_point.open(now_ns, &mut around);
-        if let (Leads::To(way), true) = (leads, is_rotating) {
-            client.remembered = Some((until_ns, way));
-        }
-        leads
-    }
-
-    /// Queues a request at a backend.
-    #[inline]
-    fn accept(
-        &mut self,
-        shot: &Shot,
-        way: BackendPath,
-        (now_ns, done_ns): (u64, u64),
-        network_ns: u64,
-    ) {
-        let mut request = ActiveRequest {
-            done_ns,
-            first_ns: shot.first_ns,
-            began_ns: shot.began_ns,
-            accepted_ns: now_ns,
-            network_ns,
-            client: shot.client,
-            entry_point: shot.entry_point.unwrap_or(0),
-            attempt: shot.attempt,
-            is_abandoned: false,
-            is_balanced: way.is_balanced,
-        };
-        let loss = if done_ns.saturating_add(network_ns) > self.deadline_ns(shot) {
-            Some(Cause::Busy)
-        } else if self.forgets(shot.client, way, done_ns - shot.began_ns) {
-            Some(Cause::Idle)
-        } else {
-            let entry_point = &self.entry_points[request.entry_point as usize];
-            entry_point.wipes(&request).then_some(Cause::NoEngine)
-        };
-        request.is_abandoned = loss.is_some();
-        self.backends[way.backend as usize].accept(request);
-        if let Some(cause) = loss {
-            self.expire_later(shot.because(cause));
+            self.attempt(Shot::new(number, earliest_ns), earliest_ns, plant);
         }
     }
 
@@ -499,7 +352,7 @@ impl Traffic {
     pub(crate) fn close(&mut self, context: &mut Context) {
         self.settle_all();
         let entry_points = &self.entry_points;
-        for (client, number) in self.clients.iter_mut().zip(0..) {
+        for (client, number) in self.clients[..self.sender_count].iter_mut().zip(0..) {
             if !client.has_news() {
                 continue;
             }

@@ -152,7 +152,13 @@ impl Traffic {
             let cause = self.obstacle(number, way.backend, network);
             self.resend_later(shot.because(cause), Deed::Resend(kept), now_ns);
         } else if let (Taken::DoneAt(done_ns), Some(far_ns)) = (backend.queue(now_ns), way.far_ns) {
-            self.accept(&shot, way, (now_ns, done_ns), far_ns.saturating_mul(2));
+            self.accept(
+                &shot,
+                way,
+                (now_ns, done_ns),
+                far_ns.saturating_mul(2),
+                plant,
+            );
             return Some(done_ns);
         } else {
             self.expire_later(shot.because(Cause::Busy));

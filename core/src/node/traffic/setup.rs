@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::base::diagnostic::Span;
-use crate::base::time::SimTime;
+use crate::base::time::{SECOND, SimTime};
 use crate::base::units::{Duration, Rate};
 use crate::state::model::PortProtocol;
 
@@ -16,6 +16,10 @@ pub struct ClientSetup {
     pub target: TrafficTarget,
     /// TCP or UDP.
     pub protocol: PortProtocol,
+    /// The `Host` header of its requests; empty for the only host that a proxy has routes for.
+    pub host: String,
+    /// The path of its requests; empty if it only connects.
+    pub path: String,
     /// Requests per second.
     pub rate: Rate,
     /// The distribution of requests over time.
@@ -43,6 +47,29 @@ pub struct ClientSetup {
 }
 
 impl ClientSetup {
+    /// A client with a timeout of 10 s that sends no requests by itself.
+    pub(crate) fn new(name: String, target: TrafficTarget) -> Self {
+        Self {
+            name,
+            target,
+            protocol: PortProtocol::Tcp,
+            host: String::new(),
+            path: "/".to_owned(),
+            rate: Rate(0),
+            arrivals: Arrivals::Constant,
+            from: SimTime::ZERO,
+            until: SimTime::ZERO,
+            check_every: None,
+            keep_alive: 0,
+            tcp_keepalive: None,
+            timeout: Duration(10 * SECOND),
+            retries: 0,
+            retry_after: Duration(0),
+            log: false,
+            span: Span::default(),
+        }
+    }
+
     pub(super) fn is_udp(&self) -> bool {
         self.protocol == PortProtocol::Udp
     }

@@ -19,6 +19,7 @@ pub(crate) mod problems;
 pub(crate) mod reasons;
 pub mod requests;
 pub(crate) mod rooms;
+pub(crate) mod routes;
 #[cfg(feature = "schema")]
 pub mod schema;
 pub mod stalls;

@@ -229,7 +229,10 @@ fn ways(interval: &Interval, is_open: impl Fn(NodeId) -> bool) -> Vec<WayView> {
     }
     left.extend(shut);
     let mut fates = [
-        (Fate::Refused, counts.refused + counts.unresolved),
+        (
+            Fate::Refused,
+            counts.refused + counts.unresolved + counts.errors,
+        ),
         (Fate::Reset, counts.reset),
         (Fate::Open, u64::MAX),
     ];
@@ -306,6 +309,7 @@ mod tests {
                 ..Counts::default()
             },
             latencies: Vec::new(),
+            upstream: Vec::new(),
             tasks: answers
                 .map(|(index, &count)| (TaskId(number(index)), NodeId(0), count))
                 .collect(),

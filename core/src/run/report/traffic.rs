@@ -4,6 +4,7 @@ use std::fmt;
 
 use serde::Serialize;
 
+pub use super::routes::{RouteResult, UpstreamFailure};
 use crate::base::collections::StableSort as _;
 use crate::base::time::{MICROSECOND, MILLISECOND, SimTime, format_duration};
 use crate::base::units::Duration;
@@ -31,6 +32,9 @@ pub struct TrafficView {
     /// The reasons for failed requests, the most frequent first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub failures: Vec<RequestFailure>,
+    /// Those of them that lie in a proxy or further on in a chain of services, the most frequent first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub upstream: Vec<UpstreamFailure>,
     /// The number of requests that each task answered, in order of creation.
     pub tasks: Vec<Share>,
     /// The number of requests sent to each node, in order of joining.
@@ -74,6 +78,7 @@ impl RequestFailure {
             Cause::DataPath => message::data_path,
             Cause::NoEngine => message::no_engine,
             Cause::Gossip => message::gossip,
+            Cause::Upstream | Cause::NoRoute | Cause::NoNetwork | Cause::Cycle => message::upstream,
             Cause::PortChange => message::port_change,
         };
         say(self.count)
@@ -96,7 +101,11 @@ impl RequestFailure {
             | Cause::Gone
             | Cause::Unreachable
             | Cause::NoEngine
-            | Cause::Gossip => None,
+            | Cause::Gossip
+            | Cause::Upstream
+            | Cause::NoRoute
+            | Cause::NoNetwork
+            | Cause::Cycle => None,
         }
     }
 }
@@ -167,6 +176,7 @@ impl fmt::Display for RequestView {
             RequestResult::Reset => "reset",
             RequestResult::TimedOut => "timed out",
             RequestResult::Unresolved => "without an address",
+            RequestResult::Error => "HTTP error",
         };
         let took = rounded(self.ended_ns - self.sent_ns);
         write!(f, "{} {outcome} in {took}", SimTime(self.sent_ns))?;
@@ -224,10 +234,15 @@ pub fn sums(simulation: &Simulation) -> Vec<TrafficView> {
             .map_or("?", |node| node.hostname())
             .to_owned()
     };
-    let clients = swarm.traffic.sums().zip(swarm.traffic.targets());
+    let clients = swarm.traffic.sums().zip(swarm.traffic.setups());
     clients
-        .map(|((client, sums), target)| {
-            let is_updated = is_updated(swarm, target);
+        .map(|((client, sums), setup)| {
+            let is_updated = is_updated(swarm, &setup.target);
+            let upstream = sums.upstream.iter();
+            let upstream =
+                upstream.map(|(fault, &count)| UpstreamFailure::new(setup, fault, count));
+            let mut upstream: Vec<UpstreamFailure> = upstream.collect();
+            upstream.order_by_key(|failure| std::cmp::Reverse(failure.count));
             let tasks = sums.tasks.iter().map(|(&task, &(node, count))| Share {
                 name: swarm.traffic.task_name(task).to_owned(),
                 node: Some(node_name(node)),
@@ -252,6 +267,7 @@ pub fn sums(simulation: &Simulation) -> Vec<TrafficView> {
                 counts: sums.counts,
                 latency: Latency::of(&sums.latencies),
                 failures,
+                upstream,
                 tasks: tasks.collect(),
                 nodes: nodes.collect(),
                 seconds: Vec::new(),
@@ -357,6 +373,7 @@ fn ways(counts: &Counts) -> Vec<Message> {
         some(counts.reset, message::reset),
         some(counts.timed_out, message::timed_out),
         some(counts.unresolved, message::unresolved),
+        some(counts.errors, message::errors),
     ];
     ways.into_iter().flatten().collect()
 }

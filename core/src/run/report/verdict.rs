@@ -117,6 +117,11 @@ fn text_of(kind: GapKind) -> Option<AssumptionText> {
             "images have programs that their official builds lack",
             "use an image that has them",
         ],
+        GapKind::Route => [
+            "route",
+            "requests succeed where a route is not understood or has to be guessed",
+            "plain `Host`, `PathPrefix` and `proxy_pass` rules, or `calls`",
+        ],
         GapKind::Template => [
             "template",
             "templates that are not understood are valid, and stay unexpanded",

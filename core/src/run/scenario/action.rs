@@ -108,6 +108,18 @@ pub enum Action {
         /// The task of the container, such as `web.1`.
         task: String,
     },
+    /// The agent and the manager of a node hang. Its engine still takes commands and gossips.
+    Stall {
+        /// The node.
+        node: String,
+    },
+    /// From now on, the tasks of a service answer each request by calling others.
+    Calls {
+        /// The service.
+        service: String,
+        /// The names that it calls, one after the other, each with a port or without: `api`, `db:5432`.
+        upstreams: Vec<String>,
+    },
 }
 
 /// An action as written in a scenario file or typed in the shell.
@@ -132,6 +144,8 @@ pub(crate) enum Operand {
     /// Two nodes and a latency.
     Link,
     Task,
+    /// A service and the names that it calls.
+    Services,
     Image,
     Network,
     /// A node; in the shell, the current one by default.
@@ -307,6 +321,10 @@ actions! {
         "the engine of a node shuts down and stops its containers",
         undone by recover,
         fault of Node Stop = "stop": stop;
+    /// The node whose agent and manager hang. Its engine still takes commands and gossips.
+    stall(Node) = Stall { node },
+        "the agent and the manager of a node hang; its engine goes on",
+        undone by thaw;
     /// The nodes whose messages no other node receives, separated by commas.
     mute(NodesOrLabels) = Partition { nodes; one_way: true },
         "no other node receives what these nodes send",
@@ -351,6 +369,9 @@ actions! {
     /// The image of which a new build is pushed to its registry, so that the tag has another digest.
     push(Image) = Push { image },
         "a new build of an image is pushed under its tag";
+    /// A service and the names that it calls for each request from now on, separated by commas: `web, api`.
+    calls(Services) = Calls { service, upstreams },
+        "a service answers each request by calling others";
     /// The node on which Ctrl-C interrupts the newest running command.
     interrupt(Terminal) = Interrupt { node },
         "Ctrl-C for the newest command that still runs on a node";
@@ -427,6 +448,7 @@ impl Operand {
             Self::NodesOrLabels => "NODE...",
             Self::Link => "NODE NODE 300ms|usual",
             Self::Task => "web.1",
+            Self::Services => "SERVICE NAME...",
             Self::Image => "IMAGE",
             Self::Network => "",
             Self::Terminal => "[NODE]",
@@ -439,12 +461,12 @@ impl Operand {
             Self::Node | Self::NodeOrLabel | Self::Terminal => 1,
             Self::NodesOrLabels => usize::MAX,
             Self::Link => 2,
-            Self::Task | Self::Image | Self::Network => 0,
+            Self::Task | Self::Services | Self::Image | Self::Network => 0,
         }
     }
 
-    const fn is_list(self) -> bool {
-        matches!(self, Self::NodesOrLabels | Self::Link)
+    pub(crate) const fn is_list(self) -> bool {
+        matches!(self, Self::NodesOrLabels | Self::Link | Self::Services)
     }
 
     const fn has_labels(self) -> bool {
@@ -547,6 +569,34 @@ impl Parts for (Vec<String>,) {
 
     fn into_words(self) -> Vec<String> {
         self.0
+    }
+}
+
+/// A service and what it calls.
+impl Parts for (String, Vec<String>) {
+    fn from_words(mut words: Vec<String>) -> Result<Self, String> {
+        if words.len() < 2 {
+            return Err(
+                "write a service and what it calls, such as `web, api, db:5432`".to_owned(),
+            );
+        }
+        let is_wrong = |word: &&String| {
+            let (name, port) = word.split_once(':').unwrap_or((word, "1"));
+            let is_of_name = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
+            name.is_empty()
+                || !name.chars().all(is_of_name)
+                || !port.parse().is_ok_and(|it: u16| it > 0)
+        };
+        match words.iter().find(is_wrong) {
+            Some(word) => Err(format!(
+                "`{word}` is not a name, such as `api` or `db:5432`"
+            )),
+            None => Ok((words.remove(0), words)),
+        }
+    }
+
+    fn into_words(self) -> Vec<String> {
+        std::iter::once(self.0).chain(self.1).collect()
     }
 }
 

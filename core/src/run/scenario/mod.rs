@@ -212,6 +212,10 @@ struct ScenarioFile {
     /// stack file that uses `${TAG}`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     environment: BTreeMap<String, String>,
+    /// What the tasks of a service call to answer a request, by service: `web: [api]`, `api: [db:5432]`. The
+    /// names are resolved in the networks of the caller.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    calls: BTreeMap<String, Vec<String>>,
     /// Clients that send requests to the services.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     traffic: Vec<traffic::ClientFile>,
@@ -394,7 +398,13 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
     let traffic_tree = root.get("traffic");
     let traffic = traffic::lower(&file.traffic, traffic_tree, until, &names, &mut checker);
     names.clients = traffic.iter().map(|client| client.name.clone()).collect();
-    let steps = step::lower(&file.steps, root.get("steps"), &names, &mut checker);
+    let mut steps = step::lower_calls(&file.calls, root.get("calls"), &mut checker);
+    steps.extend(step::lower(
+        &file.steps,
+        root.get("steps"),
+        &names,
+        &mut checker,
+    ));
     let expectations = expect::lower(&file.expect, root.get("expect"), &names, &mut checker);
     let lesson = file.lesson.as_ref();
     let lesson = lesson.map(|file| lesson::lower(file, root.get("lesson"), &names, &mut checker));
@@ -465,6 +475,8 @@ fn raise(scenario: &Scenario) -> ScenarioFile {
             .collect_tree(),
         files: scenario.files.clone(),
         environment: scenario.environment.clone(),
+        // They are among the steps.
+        calls: BTreeMap::new(),
         traffic: scenario
             .traffic
             .iter()

@@ -2,7 +2,7 @@
 
 use super::action::{Action, StepFile, Verb};
 use super::check::{Checker, DefinedNames};
-use crate::base::collections::StableSort as _;
+use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::diagnostic::{Code, Span, quoted_list};
 use crate::base::time::SimTime;
 use crate::base::yaml::{NodeRef, ScalarPlace};
@@ -84,6 +84,33 @@ pub(super) fn lower(
     }
     steps.order_by_key(|step| step.at);
     steps
+}
+
+/// Converts the section `calls` to steps at the start of the run.
+pub(super) fn lower_calls(
+    calls: &BTreeMap<String, Vec<String>>,
+    tree: Option<NodeRef<'_>>,
+    checker: &mut Checker<'_>,
+) -> Vec<Step> {
+    let entries = tree.into_iter().flat_map(NodeRef::entries);
+    let steps = entries.filter_map(|(key, tree)| {
+        let (service, upstreams) = calls.get_key_value(key.text()?)?;
+        let words = std::iter::once(service).chain(upstreams).cloned();
+        match Verb::find("calls")
+            .filter(|_| !upstreams.is_empty())?
+            .action(words.collect())
+        {
+            Ok(action) => Some(Step {
+                span: tree.span(),
+                ..Step::new(SimTime::ZERO, action)
+            }),
+            Err(message) => {
+                checker.error(Code::InvalidValue, tree.span(), message);
+                None
+            }
+        }
+    });
+    steps.collect()
 }
 
 /// The action of a step, and its key.

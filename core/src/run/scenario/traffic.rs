@@ -34,9 +34,16 @@ pub(super) struct ClientFile {
     #[serde(skip_serializing_if = "Option::is_none")]
     name: Option<String>,
     /// The target: a published port (`8080`), a port of one node (`worker1:8080`), or, for a client
-    /// with `on`, a service name (`web`). With `/udp` at the end, a request is one datagram.
+    /// with `on`, a service name (`web`, `tasks.web`). With `/udp` at the end, a request is one datagram.
     #[serde(skip_serializing_if = "Option::is_none")]
     to: Option<String>,
+    /// The `Host` header of its requests, by which a proxy routes them. By default, the host of the proxy's
+    /// routes if they all have the same.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    host: Option<String>,
+    /// The path of its requests; `/` by default. With `""` it only connects.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    path: Option<String>,
     /// Requests per second: `50`, `0.5`.
     #[serde(skip_serializing_if = "Option::is_none")]
     rate: Option<Rate>,
@@ -135,6 +142,8 @@ pub(super) fn lower(
             name,
             target,
             protocol: to.map_or(PortProtocol::Tcp, |(_, protocol)| protocol),
+            host: file.host.clone().unwrap_or_default(),
+            path: file.path.clone().unwrap_or_else(|| "/".to_owned()),
             tcp_keepalive: file.tcp_keepalive,
             rate,
             arrivals: file.arrivals.unwrap_or_default(),
@@ -153,6 +162,22 @@ pub(super) fn lower(
 }
 
 fn check_limits(file: &ClientFile, tree: NodeRef<'_>, checker: &mut Checker<'_>) {
+    if let Some(host) = file.host.as_ref().filter(|it| it.contains(['/', ':', ' '])) {
+        let message = format!("`{host}` is not a host name");
+        checker
+            .error(Code::InvalidValue, tree.value_span("host"), message)
+            .help = Some(
+            "write `shop.example.com`; the port belongs to `to`, and the path to `path`".to_owned(),
+        );
+    }
+    if let Some(path) = file
+        .path
+        .as_ref()
+        .filter(|it| !it.is_empty() && !it.starts_with('/'))
+    {
+        let message = format!("a path starts with a slash: `/{path}`");
+        checker.error(Code::InvalidValue, tree.value_span("path"), message);
+    }
     let limits = [
         ("keep_alive", file.keep_alive, CONNECTION_COUNT_MAX),
         ("retries", file.retries, RETRY_COUNT_MAX),
@@ -298,6 +323,8 @@ pub(super) fn raise(client: &ClientSetup, until: Option<SimTime>) -> ClientFile 
     let unless = |value: Duration, default: Duration| (value != default).then_some(value);
     let mut file = ClientFile {
         name: Some(client.name.clone()),
+        host: Some(client.host.clone()).filter(|it| !it.is_empty()),
+        path: Some(client.path.clone()).filter(|it| it != "/"),
         rate: Some(client.rate),
         arrivals: Some(client.arrivals).filter(|it| *it != Arrivals::default()),
         from: (client.from != SimTime::ZERO).then_some(client.from.into()),

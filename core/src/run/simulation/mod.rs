@@ -298,6 +298,39 @@ impl Simulation {
         }
     }
 
+    /// Like [`Self::following`], with a leader that writes the reports of agents after a fixed delay, if one is
+    /// given, and not every 100 ms.
+    pub fn with_report_delay(
+        scenario: &Scenario,
+        options: Options,
+        choices: Option<Arc<Choices>>,
+        delay_ns: Option<u64>,
+    ) -> Result<Self, Diagnostics> {
+        let mut stage = setup::stage(
+            scenario,
+            &Prepared::new(scenario),
+            options,
+            choices,
+            Budget::RUN,
+        )?;
+        Arc::make_mut(&mut stage.swarm.kernel.settings)
+            .timing
+            .report_delay_ns = delay_ns;
+        Ok(Self::of(stage, scenario, options))
+    }
+
+    /// A copy without a past or an end, in which other clients send requests from now on.
+    pub(crate) fn with_clients(&self, clients: &[crate::node::traffic::ClientSetup]) -> Self {
+        let mut stage = self.history.world().clone();
+        let context = &stage.swarm.kernel;
+        let traffic = crate::node::traffic::Traffic::new(clients, context.settings.seed);
+        stage.swarm.traffic = traffic.starting_at(context.now);
+        Self {
+            history: History::without_snapshots(stage),
+            until: None,
+        }
+    }
+
     /// The commands and faults applied from outside so far, with their times.
     pub fn inputs(&self) -> impl Iterator<Item = (SimTime, Action)> {
         let inputs = self.history.inputs().iter();

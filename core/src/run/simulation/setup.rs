@@ -280,6 +280,7 @@ fn timing(scenario: &Scenario) -> EngineTiming {
             .image_pull_bandwidth
             .map_or(default.image_pull_bytes_per_second, |bandwidth| bandwidth.0),
         node_boot_ns: or(set.node_boot, default.node_boot_ns),
+        ..default
     }
 }
 

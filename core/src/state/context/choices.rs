@@ -28,6 +28,8 @@ pub struct Choices {
     sessions: FlatMap<String, Vec<SimTime>>,
     /// When leaders were elected, with their hostnames, in order of time.
     elections: Vec<(SimTime, String)>,
+    /// When the constraint enforcer rejected tasks, by their places and times of creation.
+    rejections: FlatMap<(RecordedSlot, SimTime), SimTime>,
     /// Nodes that were promoted but never became managers, and went silent.
     stuck: FlatSet<String>,
 }
@@ -92,7 +94,13 @@ impl Choices {
         self.elections.push((at, hostname));
     }
 
-    /// Adds a node that was promoted but never became a manager.
+    /// Adds when the constraint enforcer rejected the task of a place that was created at a time.
+    pub fn push_rejection(&mut self, place: RecordedSlot, created_at: SimTime, at: SimTime) {
+        self.rejections.insert((place, created_at), at);
+    }
+
+    /// Notes a node that was promoted but never became a manager. That is a fault, not a choice: only the action
+    /// `stall` makes it happen.
     pub fn push_stuck(&mut self, hostname: String) {
         self.stuck.insert(hostname);
     }
@@ -157,6 +165,16 @@ impl Replay {
     pub fn down_after(&self, hostname: &str, now: SimTime) -> Option<SimTime> {
         let downs = self.choices.downs.get(hostname)?;
         downs.iter().copied().find(|at| *at > now)
+    }
+
+    pub(super) fn sessions(&self) -> &FlatMap<String, Vec<SimTime>> {
+        &self.choices.sessions
+    }
+
+    /// When the constraint enforcer rejected a task.
+    pub(crate) fn rejected_at(&self, store: &Store, task: &Task) -> Option<SimTime> {
+        let key = (place_of(store, task)?, self.of(task.id)?.created_at);
+        self.choices.rejections.get(&key).copied()
     }
 
     /// When a node next became READY.

@@ -31,6 +31,8 @@ pub(crate) enum GapKind {
     Program,
     /// A template that is not understood is taken to be valid, and stays as it is.
     Template,
+    /// A part of the configuration of a proxy is not understood, or has to be guessed.
+    Route,
 }
 
 /// The gaps of a run.

@@ -24,12 +24,12 @@ use crate::base::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::base::budget::Meter;
-use crate::base::ids::{IdTexts, NodeId, TaskId};
+use crate::base::ids::{IdTexts, NodeId, ServiceId, TaskId};
 use crate::base::kernel::{EventQueue, Timer};
 use crate::base::rng::Stream;
 use crate::base::time::{SECOND, SimTime};
 use crate::shell::HostShells;
-use crate::state::endpoints::Endpoints;
+use crate::state::endpoints::{Endpoints, ServiceEndpoints};
 use crate::state::engine::{HostPorts, Hosts, Images, LocalVolumes};
 use crate::state::model::NodeDescription;
 use crate::state::network::{Absences, HostNetwork};
@@ -155,6 +155,14 @@ impl Context {
         known.unwrap_or(&self.hosts.current)
     }
 
+    /// The endpoints of the services that this swarm has or had, oldest first.
+    pub(crate) fn own_endpoints(
+        &self,
+    ) -> impl DoubleEndedIterator<Item = (ServiceId, &ServiceEndpoints)> {
+        let all = self.endpoints.services();
+        all.filter(|&(id, it)| it.lane == self.queue.lane() || self.store.service(id).is_some())
+    }
+
     /// The Raft group, with everything it needs from the simulation.
     pub fn raft_mut(&mut self) -> (&mut Group, Surroundings<'_, Event>) {
         let raft = &self.store.cluster().spec.raft;
@@ -170,6 +178,7 @@ impl Context {
             elections: (self.followed.as_ref()).map(|followed| Elections {
                 next: followed.election_after(self.now),
                 store: &self.store,
+                sessions: followed.sessions(),
             }),
         };
         (&mut self.raft, around)

@@ -208,6 +208,10 @@ fn encode_interval(encoder: &mut Encoder<'_>, interval: &Interval) {
     for &(cause, count) in &interval.causes {
         encoder.numbers([cause as u64, count]);
     }
+    for (fault, count) in &interval.upstream {
+        encoder.numbers([u64::from(fault.status), fault.cause as u64, *count]);
+        encoder.text(&fault.service);
+    }
     for request in &interval.requests {
         encoder.numbers([
             request.sent_ns.0,

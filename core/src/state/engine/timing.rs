@@ -34,6 +34,9 @@ pub struct EngineTiming {
     pub image_pull_bytes_per_second: u64,
     /// From a machine's recovery until its engine connects to the managers.
     pub node_boot_ns: u64,
+    /// From the first report of an agent until the leader writes it with those that follow. By default, it does
+    /// so every 100 ms.
+    pub report_delay_ns: Option<u64>,
 }
 
 impl Default for EngineTiming {
@@ -45,6 +48,7 @@ impl Default for EngineTiming {
             image_pull_latency_ns: 500 * MILLISECOND,
             image_pull_bytes_per_second: 50 << 20,
             node_boot_ns: 1_490 * MILLISECOND,
+            report_delay_ns: None,
         }
     }
 }

@@ -27,12 +27,17 @@ messages! {
     engine_started(node: &str) = "the engine of {node} is started again";
     /// An engine hangs.
     engine_frozen(node: &str) = "the engine of {node} is frozen";
+    /// Only the parts of an engine that belong to the swarm hang.
+    agent_stalled(node: &str) = "the agent of {node} hangs";
     /// An engine cannot hang, because none runs.
     no_engine_to_freeze(node: &str) = "no engine runs on {node} that could be frozen";
     /// A frozen engine continues.
     engine_resumed(node: &str) = "the engine of {node} goes on";
     /// There is nothing to thaw.
     not_frozen(node: &str) = "the engine of {node} is not frozen";
+
+    /// A service is declared to call others.
+    calls(service: &str, upstreams: &[&str]) = "{service} calls {upstreams} for each request";
 
     /// A tag of a registry moves.
     image_pushed(image: &str) = "a new build of {image} is pushed";

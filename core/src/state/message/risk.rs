@@ -12,6 +12,10 @@ messages! {
     network_kept(keys: &[&str]) =
         "exists already, and the file describes it differently ({keys}): docker does not change it. \
          Remove it first, or choose another name";
+    /// Published ports that change while old tasks run.
+    port_change(nodes: u64) =
+        "its published ports change, and on {nodes} {nodes?node|nodes} with Docker before 29.7 the routing mesh \
+         misses the tasks that start beside old ones: `docker service update --force` afterwards brings them back";
     /// Tasks that cannot move.
     node_loss(tasks: &str, reason: &str) = "if it fails, {tasks} cannot run elsewhere: {reason}";
     /// A service that only one node can run.

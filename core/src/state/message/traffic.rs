@@ -17,7 +17,30 @@ messages! {
     timed_out(count: u64) = "{count} timed out";
     /// Requests to a name without an address.
     unresolved(count: u64) = "{count} without an address";
+    /// Requests that were answered with an HTTP error.
+    errors(count: u64) = "{count} with an HTTP error";
 
+    /// A route that answers with an error.
+    route_fails(route: &str, status: &str, lasting_ns: Duration, why: Message) =
+        "{route}: {status} for {lasting_ns}, because {why}";
+    /// A route that does not answer in time.
+    route_silent(route: &str, lasting_ns: Duration, why: Message) =
+        "{route}: no answer for {lasting_ns}, because {why}";
+    /// A service at the end of a chain, without a backend.
+    none_serves(service: &str) = "{service} had no serving task";
+    /// A service that its caller cannot reach.
+    off_network(service: &str) = "{service} was not on the network of its caller";
+    /// A request for an unknown host or path.
+    no_route() = "the proxy had no route for it";
+    /// A service that Traefik skips.
+    no_port_label(service: &str) = "{service} had no label with its port";
+    /// A request that comes back.
+    cycle(service: &str) = "the calls went round in a cycle through {service}";
+    /// Any other cause at the end of a chain.
+    calls_failed(service: &str, cause: Message) = "of the calls to {service}, {cause}";
+
+    /// A task that has accepted a request and could not answer it.
+    upstream(requests: u64) = "{requests} failed in a proxy or in a service that was called";
     /// The load balancer has no node to send to.
     no_node(requests: u64) = "{requests} found no node that answers the load balancer";
     /// A service without a task that accepts connections.

@@ -106,7 +106,7 @@ impl Absences {
 
     /// A frozen engine continues.
     pub(crate) fn thaw(&mut self, node: NodeId, now: SimTime) {
-        if let Some(absence) = self.last_mut(node) {
+        if let Some(absence) = self.last_mut(node).filter(|it| it.back_at > now) {
             (absence.back_at, absence.synced_at) = (now, now);
         }
     }

@@ -1,5 +1,6 @@
 //! Elections that follow a recording: who wins next, and when.
 
+use crate::base::collections::FlatMap;
 use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::state::store::Store;
@@ -12,6 +13,9 @@ const PHASES_NS: u64 = 3 * SECOND;
 /// it.
 const FAILED_BEFORE_NS: u64 = 15 * SECOND;
 
+/// A leader sends a heartbeat within this time.
+pub(crate) const HEARTBEAT_WITHIN_NS: u64 = 1_010 * MILLISECOND;
+
 /// The next election in a recording.
 #[derive(Clone, Copy, Debug)]
 pub struct Elections<'s> {
@@ -19,6 +23,8 @@ pub struct Elections<'s> {
     pub next: Option<(SimTime, &'s str)>,
     /// Resolves hostnames.
     pub store: &'s Store,
+    /// When nodes began their sessions, by hostname.
+    pub(crate) sessions: &'s FlatMap<String, Vec<SimTime>>,
 }
 
 impl Elections<'_> {
@@ -49,6 +55,14 @@ impl Elections<'_> {
         } else {
             latest
         })
+    }
+
+    /// The latest time at which the leader can have connected to the manager on a host again: its heartbeat had
+    /// to arrive there before the next recorded session.
+    pub(super) fn redial_by(&self, host: NodeId, now: SimTime) -> Option<SimTime> {
+        let sessions = self.sessions.get(self.store.node(host)?.hostname())?;
+        let at = sessions.iter().find(|at| **at > now)?;
+        Some(SimTime(at.0.saturating_sub(HEARTBEAT_WITHIN_NS)).max(now))
     }
 
     /// Whether the next leader is on this host.

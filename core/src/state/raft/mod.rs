@@ -33,6 +33,7 @@ mod ticks;
 mod view;
 
 pub use elections::Elections;
+pub(crate) use elections::HEARTBEAT_WITHIN_NS;
 pub use group::{Group, ProcessState, RaftEvent, RaftNews, Seat};
 pub use log::{Entry, Log, Payload};
 pub use member::{Member, Progress, Role};

@@ -1,5 +1,7 @@
 //! Why requests fail.
 
+use std::sync::Arc;
+
 use serde::Serialize;
 
 /// The cause of a failed request.
@@ -35,4 +37,24 @@ pub enum Cause {
     Gossip,
     /// The published ports have changed, and an engine before 29.7 has failed to add the new tasks.
     PortChange,
+    /// A proxy, or a service that the task has called, has failed.
+    Upstream,
+    /// The proxy has no route for the request.
+    NoRoute,
+    /// The service is not on the network on which its caller looks for it.
+    NoNetwork,
+    /// The request has come back to a service that waits for it.
+    Cycle,
+}
+
+/// Why a request has failed after a task had accepted it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[non_exhaustive]
+pub struct UpstreamFault {
+    /// The HTTP status; 0 if there was no answer in time.
+    pub status: u16,
+    /// The service at the end of the chain; empty if there is none.
+    pub service: Arc<str>,
+    /// What went wrong there.
+    pub cause: Cause,
 }

@@ -3,12 +3,12 @@
 mod cause;
 mod histogram;
 
-pub use cause::Cause;
+pub use cause::{Cause, UpstreamFault};
 pub use histogram::Histogram;
 
 use serde::Serialize;
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{BTreeMap, FlatMap};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::{SECOND, SimTime};
 
@@ -31,6 +31,8 @@ pub enum RequestResult {
     TimedOut,
     /// The service name could not be resolved.
     Unresolved,
+    /// It was answered with an HTTP error.
+    Error,
 }
 
 /// The results of a number of requests.
@@ -49,14 +51,25 @@ pub struct Counts {
     pub timed_out: u64,
     /// Requests whose service name could not be resolved.
     pub unresolved: u64,
+    /// Requests that were answered with an HTTP error; absent if there are none.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub errors: u64,
     /// Retries.
     pub retried: u64,
+}
+
+#[expect(
+    clippy::trivially_copy_pass_by_ref,
+    reason = "serde passes a reference"
+)]
+const fn is_zero(count: &u64) -> bool {
+    *count == 0
 }
 
 impl Counts {
     /// Requests that failed for any reason.
     pub const fn failed(&self) -> u64 {
-        self.refused + self.reset + self.timed_out + self.unresolved
+        self.refused + self.reset + self.timed_out + self.unresolved + self.errors
     }
 
     /// Requests that are still in progress.
@@ -72,6 +85,7 @@ impl Counts {
             RequestResult::Reset => self.reset += 1,
             RequestResult::TimedOut => self.timed_out += 1,
             RequestResult::Unresolved => self.unresolved += 1,
+            RequestResult::Error => self.errors += 1,
         }
     }
 
@@ -83,6 +97,7 @@ impl Counts {
         self.reset += other.reset;
         self.timed_out += other.timed_out;
         self.unresolved += other.unresolved;
+        self.errors += other.errors;
         self.retried += other.retried;
     }
 }
@@ -122,6 +137,9 @@ pub struct Interval {
     /// Failed requests by cause.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub causes: Vec<(Cause, u64)>,
+    /// Those of them that failed further on in a chain of services.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub upstream: Vec<(UpstreamFault, u64)>,
     /// The single requests, for a client with `log: true`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub requests: Vec<LoggedRequest>,
@@ -140,6 +158,8 @@ pub struct Sums {
     pub nodes: BTreeMap<NodeId, u64>,
     /// Failed requests by cause.
     pub causes: BTreeMap<Cause, u64>,
+    /// Those of them that failed further on in a chain of services.
+    pub upstream: FlatMap<UpstreamFault, u64>,
 }
 
 impl Sums {
@@ -155,6 +175,9 @@ impl Sums {
         }
         for &(cause, count) in &interval.causes {
             *self.causes.entry(cause).or_default() += count;
+        }
+        for (fault, count) in &interval.upstream {
+            *self.upstream.entry(fault.clone()).or_default() += count;
         }
     }
 

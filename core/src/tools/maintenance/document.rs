@@ -7,6 +7,7 @@ use crate::base::time::{SECOND, SimTime, format_duration};
 use crate::run::report::document::{
     Chart, Document, DocumentPart, ListItem, Rating, Table, TestCase,
 };
+use crate::run::report::routes::RouteResult;
 use crate::shell::quoted;
 use crate::state::message::listed;
 use crate::state::model::Availability;
@@ -27,6 +28,7 @@ pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     section("Does not recover", lasting(maintenance));
     section("Without a running task for a while", unserved(maintenance));
     section("Fewer tasks than before for a while", short(maintenance));
+    parts.extend(RouteResult::section(&maintenance.routes));
 
     let until = SimTime(maintenance.began_at.as_nanos() + maintenance.duration_ns);
     let chart = Chart::of(&maintenance.services, maintenance.began_at, until);

@@ -2,7 +2,7 @@
 //!
 //! A [`Rehearsal`] prepares the cluster and proposes orders; [`Rehearsal::play`] plays one of them on a
 //! fork, so callers can compare several in parallel ([`best`]). Clients send requests to every published
-//! port meanwhile, through a load balancer that checks the nodes each second.
+//! port and every route of a proxy meanwhile, through a load balancer that checks the nodes each second.
 //!
 //! Left out: nodes that are maintained at the same time, and upgrades of the engine.
 
@@ -19,15 +19,15 @@ pub use order::{Order, OrderBy, best};
 
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SECOND, SimTime};
-use crate::base::units::{Duration, Rate};
-use crate::node::traffic::{Arrivals, ClientSetup, TrafficTarget};
+use crate::base::units::Rate;
 use crate::run::report::availability::{self, AvailabilityWatch};
+use crate::run::report::routes::RouteResult;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{End, Options, Simulation};
 use crate::state::context::RecordKind;
 use crate::state::message::Message;
-use crate::state::model::{Availability, NodeRole, PublishMode};
+use crate::state::model::{Availability, NodeRole};
 use crate::tools::plan::{Interruption, Shortfall, Unplaced};
 
 /// The version of this format.
@@ -88,6 +88,9 @@ pub struct Maintenance {
     pub requests: u64,
     /// The number of requests that failed.
     pub failed_requests: u64,
+    /// The requests by published port or route.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub routes: Vec<RouteResult>,
     /// Services that lack tasks when everything is done, and did not before.
     pub short: Vec<Shortfall>,
     /// The running tasks of each service over time.
@@ -202,6 +205,8 @@ pub struct Rehearsal {
     orders: Vec<(OrderBy, Vec<String>)>,
     /// Whether something in the cluster never comes to rest, such as a service that crashes.
     is_restless: bool,
+    /// The routes that do not work even before.
+    broken_routes: Vec<String>,
 }
 
 impl Rehearsal {
@@ -221,12 +226,15 @@ impl Rehearsal {
         };
         let mut settled = Simulation::new(&scenario, options).map_err(Error::Scenario)?;
         let is_restless = settled.run_to_end() != End::Quiet;
-        let began_at = settled.moment().time;
+        // Proxies first get the time to learn what the cluster has now.
+        let began_at =
+            settled.moment().time + settled.swarm().proxies.refresh_ns().min(10 * MINUTE);
         let orders = question.order.candidates(settled.swarm())?;
         let node_count = orders.first().map_or(0, |(_, nodes)| nodes.len()) as u64;
-        send_requests(
+        let broken_routes = send_requests(
             &mut scenario,
             &settled,
+            began_at,
             node_count * (question.reboot_ns + MINUTE),
         );
         let options = Options {
@@ -246,6 +254,7 @@ impl Rehearsal {
             reboot_ns: question.reboot_ns,
             orders,
             is_restless,
+            broken_routes,
         })
     }
 
@@ -255,9 +264,14 @@ impl Rehearsal {
     }
 }
 
-/// Adds a client for each published port, or lets the scenario's own clients go on.
-fn send_requests(scenario: &mut Scenario, settled: &Simulation, duration_ns: u64) {
-    let from = settled.moment().time;
+/// Adds a client for each published port and each route, or lets the scenario's own clients go on. Returns the
+/// routes that get none, because they do not work.
+fn send_requests(
+    scenario: &mut Scenario,
+    settled: &Simulation,
+    from: SimTime,
+    duration_ns: u64,
+) -> Vec<String> {
     let until = SimTime(
         from.as_nanos()
             .saturating_add(duration_ns.saturating_mul(10)),
@@ -266,39 +280,12 @@ fn send_requests(scenario: &mut Scenario, settled: &Simulation, duration_ns: u64
         for client in &mut scenario.traffic {
             client.until = until;
         }
-        return;
+        return Vec::new();
     }
-    let services = settled.swarm().kernel.store.services();
-    let ports: Vec<(String, u32)> = services
-        .flat_map(|service| {
-            let ports = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
-            let ports = ports.filter(|port| port.publish_mode == PublishMode::Ingress);
-            ports.map(|port| (service.name().to_owned(), port.published_port))
-        })
-        .collect();
-    let count = ports.len() as u64 * (duration_ns / SECOND).max(1);
-    let rate = (REQUEST_COUNT * 1_000 / count.max(1)).clamp(100, RATE_MILLI);
-    scenario.traffic = ports
-        .into_iter()
-        .map(|(service, port)| ClientSetup {
-            name: format!("{service}:{port}"),
-            target: TrafficTarget::Port {
-                port,
-                nodes: Vec::new(),
-            },
-            rate: Rate(rate),
-            arrivals: Arrivals::Constant,
-            from,
-            until,
-            check_every: Some(Duration(SECOND)),
-            keep_alive: 0,
-            tcp_keepalive: None,
-            protocol: crate::state::model::PortProtocol::Tcp,
-            timeout: Duration(10 * SECOND),
-            retries: 0,
-            retry_after: Duration(0),
-            log: false,
-            span: crate::base::diagnostic::Span::default(),
-        })
-        .collect();
+    let entrances = settled.swarm().entrances(true).into_iter();
+    let (broken, open): (Vec<_>, Vec<_>) = entrances.partition(|it| it.is_broken);
+    let count = open.len() as u64 * (duration_ns / SECOND).max(1);
+    let rate = Rate((REQUEST_COUNT * 1_000 / count.max(1)).clamp(100, RATE_MILLI));
+    scenario.traffic = open.iter().map(|it| it.client(rate, from, until)).collect();
+    broken.into_iter().map(|it| it.name).collect()
 }

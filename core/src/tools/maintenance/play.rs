@@ -6,13 +6,14 @@ use super::{
 use crate::base::ids::NodeId;
 use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::run::report::availability::AvailabilityWatch;
+use crate::run::report::routes::RouteResult;
 use crate::run::report::traffic;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Action;
 use crate::run::simulation::{Halt, RunLimit, Simulation};
 use crate::shell::quoted;
 use crate::state::message::Message;
-use crate::state::model::{Availability, Node, NodeRole, NodeState, TaskState};
+use crate::state::model::{Availability, Node, NodeRole, NodeState, ServiceMode, TaskState};
 use crate::tools::plan::{self, Interruption};
 use crate::tools::rehearse::{self, Majority, Unplaced};
 
@@ -50,6 +51,11 @@ impl Rehearsal {
                 .iter()
                 .all(|known| known.service != one.service)
         });
+        let mut verdict = Verdict::of_rehearsal(&self.simulation, &run.simulation);
+        let broken = self.broken_routes.iter();
+        verdict.cut_short.extend(
+            broken.map(|it| format!("what becomes of {it}: that route does not work even before")),
+        );
         Maintenance {
             schema_version: SCHEMA_VERSION,
             order_by,
@@ -58,10 +64,14 @@ impl Rehearsal {
             nodes,
             requests,
             failed_requests,
+            routes: traffic::sums(&run.simulation)
+                .iter()
+                .map(RouteResult::of)
+                .collect(),
             short,
             services: run.of_all.services(run.now()),
             began_at,
-            verdict: Verdict::of_rehearsal(&self.simulation, &run.simulation),
+            verdict,
         }
         .judged()
     }
@@ -91,9 +101,12 @@ impl MaintenanceRun {
         let failed_lines = self.simulation.failed_lines().len();
         self.of_turn.begin_anew(from);
         let running_before = self.running_on(id);
+        let mut only_here = self.global_services();
         self.set_availability(name, Availability::Drain);
         let drain = self.wait(Simulation::is_settled);
         let drained_at = self.now();
+        let elsewhere = self.global_services();
+        only_here.retain(|service| !elsewhere.contains(service));
         let moved_tasks = running_before.saturating_sub(self.running_on(id));
         let unplaced = rehearse::newly_unplaced(self.simulation.swarm(), &self.waited_before);
         let managers = (role == NodeRole::Manager).then(|| {
@@ -118,7 +131,15 @@ impl MaintenanceRun {
         let recovery = self.wait(Simulation::is_settled);
         let now = self.now();
         let services = self.of_turn.services(now).into_iter();
-        let interruptions = services.filter_map(Interruption::of).collect();
+        let mut interruptions: Vec<_> = services.filter_map(Interruption::of).collect();
+        // A global service wants no task on a drained node, so it lacks none, even if that was its only one.
+        interruptions.retain(|it| !only_here.contains(&it.service));
+        interruptions.extend(only_here.into_iter().map(|service| Interruption {
+            service,
+            running: 0,
+            of: 1,
+            short_ns: now.since(drained_at),
+        }));
         let refusals = self.simulation.failed_lines()[failed_lines..].iter();
         Some(NodeMaintenance {
             node: name.to_owned(),
@@ -154,6 +175,17 @@ impl MaintenanceRun {
         tasks
             .filter(|task| task.status.state == TaskState::Running)
             .count() as u64
+    }
+
+    /// The global services that have a running task.
+    fn global_services(&self) -> Vec<String> {
+        let store = &self.simulation.swarm().kernel.store;
+        let global = store.services().filter(|service| {
+            let mut tasks = store.tasks_of_service(service.id);
+            matches!(service.spec.mode, ServiceMode::Global)
+                && tasks.any(|task| task.status.state == TaskState::Running && task.is_wanted())
+        });
+        global.map(|service| service.name().to_owned()).collect()
     }
 
     /// The numbers of requests and of failed ones since the start.

@@ -8,6 +8,7 @@ use crate::docker::compose::LABEL_IMAGE;
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, Table, TestCase, text,
 };
+use crate::run::report::routes::RouteResult;
 use crate::state::message::listed as enumerated;
 use crate::state::model::TaskName;
 
@@ -51,11 +52,17 @@ pub fn document(plan: &DeploymentPlan) -> Document {
     } else {
         section("Cannot be placed", unplaced(plan));
         section("Lack tasks", short(plan));
+        let cut = plan
+            .cut_routes
+            .iter()
+            .map(|it| ListItem::judged(Rating::Bad, it));
+        section("Cut off from its proxy or caller", cut.collect());
         section("Fewer tasks than before for a while", interruptions(plan));
         let (new, known): (Vec<&Risk>, Vec<&Risk>) =
             plan.risks.iter().partition(|risk| risk.is_new);
         section("Risks", risks(&new));
         section("Existing risks", risks(&known));
+        parts.extend(RouteResult::section(&plan.routes));
         parts.push(DocumentPart::Picture {
             svg: plan.picture.clone(),
             caption: "The cluster after the deployment".to_owned(),
@@ -84,7 +91,7 @@ fn verdict(plan: &DeploymentPlan) -> Rating {
         .any(|risk| risk.kind == RiskKind::DataLeftBehind);
     if !plan.succeeds() {
         Rating::Bad
-    } else if is_interrupted || loses_data {
+    } else if is_interrupted || loses_data || plan.routes.iter().any(|it| it.stays_broken) {
         Rating::Warning
     } else {
         Rating::Good
@@ -242,6 +249,7 @@ const fn heading(kind: RiskKind) -> &'static str {
         RiskKind::UpdateStuck => "An update never finishes",
         RiskKind::TwoWriters => "Old and new task write to the same volume during an update",
         RiskKind::NetworkKept => "Docker does not change existing networks",
+        RiskKind::PortChange => "The routing mesh loses tasks, although the update completes",
         RiskKind::NodeLoss => "If the node fails, tasks fit on no other node",
         RiskKind::OneNode => "Runs on one node only",
         RiskKind::SameNode => "All tasks are on one node and fail together",
@@ -311,7 +319,8 @@ fn headline(plan: &DeploymentPlan) -> String {
         let first = refusal.lines().next().unwrap_or_default();
         return format!("Docker refuses the stack: {}", first.trim());
     }
-    let result = if !plan.succeeds() {
+    let is_whole = plan.short.is_empty() && plan.unplaced.iter().all(|one| one.may_fit);
+    let result = if !plan.succeeds() && (!is_whole || plan.cut_routes.is_empty()) {
         let unplaced = plan.unplaced.iter().filter(|one| !one.may_fit);
         let unplaced = unplaced.map(Unplaced::service);
         let mut lacking: Vec<&str> = unplaced
@@ -341,6 +350,8 @@ fn headline(plan: &DeploymentPlan) -> String {
     };
     let interrupted = plan.interruptions.iter().filter(|one| one.running == 0);
     let interrupted: Vec<&str> = interrupted.map(|one| one.service.as_str()).collect();
+    let broken = plan.routes.iter().filter(|it| it.stays_broken && is_whole);
+    let broken: Vec<&str> = broken.map(|it| it.route.as_str()).collect();
     let clause = |names: &[&str], one: &str, many: &str| match names {
         [] => None,
         [name] => Some(format!("{name} {one}")),
@@ -349,6 +360,11 @@ fn headline(plan: &DeploymentPlan) -> String {
     let clauses = [
         Some(result),
         clause(&interrupted, "is interrupted", "are interrupted"),
+        clause(
+            &broken,
+            "goes on failing requests",
+            "go on failing requests",
+        ),
         clause(&borrowed(&plan.reruns), "runs again", "run again"),
         clause(
             &borrowed(&plan.unlisted),

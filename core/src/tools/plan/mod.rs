@@ -16,6 +16,7 @@ mod losses;
 mod mask;
 mod networks;
 mod rehearsal;
+mod requests;
 mod risks;
 mod values;
 mod variables;
@@ -39,6 +40,7 @@ use crate::docker::compose::{self, Purpose};
 use crate::manager::scheduler::explain::remedy::Remedy;
 use crate::run::report::availability::{Availability, AvailabilityWatch};
 use crate::run::report::document::FileLocation;
+use crate::run::report::routes::RouteResult;
 use crate::run::report::stalls::{self, StallKind};
 use crate::run::report::verdict::{AssumptionText, IMAGE, Verdict};
 use crate::run::report::{picture, timeline};
@@ -138,6 +140,12 @@ pub struct DeploymentPlan {
     pub timeline: Vec<PlanEvent>,
     /// Services that have fewer tasks than before during the deployment.
     pub interruptions: Vec<Interruption>,
+    /// The requests to the published ports and the routes of proxies that have to do with the stack.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub routes: Vec<RouteResult>,
+    /// Routes whose service is no longer on the network of its caller, one line each.
+    #[serde(skip)]
+    cut_routes: Vec<String>,
     /// Tasks that fit on no node.
     pub unplaced: Vec<Unplaced>,
     /// Services that are short of tasks at the end, though their tasks have nodes.
@@ -277,7 +285,8 @@ impl DeploymentPlan {
                 .iter()
                 .cloned()
                 .chain(unplaced)
-                .chain(self.short.iter().map(Shortfall::summary)),
+                .chain(self.short.iter().map(Shortfall::summary))
+                .chain(self.cut_routes.iter().cloned()),
         );
         verdict.cut_short.extend_from_slice(&self.unknown);
         verdict.assumed.retain(|it| it.kind != IMAGE[0]);
@@ -327,7 +336,9 @@ pub fn plan_with_values(
         &question.files,
         Purpose::Deploy,
     );
-    fork.type_line(scenario.first_manager(), &question.line(scenario));
+    let (on, line) = (scenario.first_manager(), question.line(scenario));
+    let deploy = |run: &mut Simulation| _ = run.type_line(on, &line);
+    deploy(&mut fork);
     let told = config.as_ref().map_or_else(
         |_| String::new(),
         |config| format!("{}{}", config.notices, config.warnings),
@@ -348,6 +359,8 @@ pub fn plan_with_values(
     }));
     let mut risks = compared_risks(simulation, context, &losses, stack);
     risks.extend(left_behind(&fork.records()[first..]));
+    risks.extend(requests::port_changes(&before, context));
+    let (routes, cut_routes) = requests::send(simulation, &fork, stack, deploy);
     if let Ok(config) = &config {
         risks.extend(networks::kept(&before, stack, config));
         risks.extend(risks::depends_on(stack, config));
@@ -374,11 +387,7 @@ pub fn plan_with_values(
         let meant = own().filter(|service| is_meant(service));
         meant.map(|service| service.name().to_owned()).collect()
     };
-    let waited = unplaced(simulation.swarm(), Some(stack));
-    let mut waiting = unplaced(fork.swarm(), Some(stack));
-    for one in &mut waiting {
-        one.waits_already = waited.iter().any(|other| other.task == one.task);
-    }
+    let waiting = waiting(simulation, &fork, stack);
     DeploymentPlan {
         schema_version: SCHEMA_VERSION,
         stack: stack.clone(),
@@ -401,6 +410,8 @@ pub fn plan_with_values(
         settled_after_ns: settled_at.map(|at| at.since(begun_at)),
         timeline: events(&fork, scenario, first, begun_at),
         interruptions: interruptions(&fork, first),
+        routes,
+        cut_routes,
         unplaced: with_remedies(&fork, waiting, guessed_placement),
         guessed_placement,
         short: failures::with_rollbacks(
@@ -417,6 +428,16 @@ pub fn plan_with_values(
         verdict: Verdict::of_rehearsal(simulation, &fork),
     }
     .judged()
+}
+
+/// The tasks of a stack without a node, each with whether it had none before.
+fn waiting(before: &Simulation, after: &Simulation, stack: &str) -> Vec<Unplaced> {
+    let waited = unplaced(before.swarm(), Some(stack));
+    let mut waiting = unplaced(after.swarm(), Some(stack));
+    for one in &mut waiting {
+        one.waits_already = waited.iter().any(|other| other.task == one.task);
+    }
+    waiting
 }
 
 /// The risks after a deployment, each with whether it is new.

@@ -32,6 +32,8 @@ pub enum RiskKind {
     TwoWriters,
     /// A network exists already, and the stack file describes it differently: docker leaves it as it is.
     NetworkKept,
+    /// Published ports change while old tasks run, and engines before 29.7 lose the new tasks.
+    PortChange,
     /// The tasks of a node do not fit on the others if it fails.
     NodeLoss,
     /// Only one node can run the tasks of a service.

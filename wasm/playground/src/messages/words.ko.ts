@@ -192,6 +192,8 @@ export const ko: Wording = {
   "fault.check_fails": ({ task }) => `이제부터 ${task}의 헬스 체크가 실패합니다`,
   "fault.not_healthy": ({ task }) => `${task}에는 통과 중인 헬스 체크가 없습니다`,
   "fault.gossip_blocked": ({ nodes }) => `${nodes}의 gossip이 차단됩니다`,
+  "fault.calls": ({ service, upstreams }) => `${josa(service, "이/가")} 요청마다 호출합니다: ${list(upstreams)}`,
+  "fault.agent_stalled": ({ node }) => `${node}의 에이전트가 멈춥니다`,
   "fault.cut_off": ({ nodes }) => `${josa(nodes, "이/가")} 다른 모든 노드와 분리되었습니다`,
   "fault.muted": ({ nodes }) => `${josa(nodes, "이/가")} 보내는 메시지가 다른 노드에 도착하지 않습니다`,
   "fault.network_healed": () => "네트워크가 복구되었습니다",
@@ -366,6 +368,17 @@ export const ko: Wording = {
   "traffic.gossip": ({ requests }) => `gossip이 끊겨 요청 ${requests}건이 태스크를 찾지 못했습니다`,
   "traffic.port_change": ({ requests }) => `요청 ${requests}건이 포트 변경 때 라우팅 메시에서 빠진 태스크에 닿지 못했습니다`,
   "traffic.update_again": () => "`docker service update --force` 또는 Docker 29.7",
+  "traffic.errors": ({ count }) => `HTTP 오류 ${count}건`,
+  "traffic.route_fails": ({ route, status, lasting_ns, why }) =>
+    `${route}: ${duration(lasting_ns)} 동안 ${status}. ${say(why)}`,
+  "traffic.route_silent": ({ route, lasting_ns, why }) => `${route}: ${duration(lasting_ns)} 동안 응답 없음. ${say(why)}`,
+  "traffic.none_serves": ({ service }) => `${service}에 요청을 받는 태스크가 없었습니다`,
+  "traffic.off_network": ({ service }) => `${josa(service, "이/가")} 호출하는 쪽의 네트워크에 없었습니다`,
+  "traffic.no_route": () => "프록시에 맞는 경로가 없었습니다",
+  "traffic.no_port_label": ({ service }) => `${service}에 포트 레이블이 없었습니다`,
+  "traffic.cycle": ({ service }) => `호출이 ${service}에서 순환했습니다`,
+  "traffic.calls_failed": ({ service, cause }) => `${service} 호출: ${say(cause)}`,
+  "traffic.upstream": ({ requests }) => `요청 ${requests}건이 프록시나 호출된 서비스에서 실패했습니다`,
   "traffic.send_keepalives": () => "900초보다 짧은 TCP keepalive 또는 `--endpoint-mode dnsrr`",
   "traffic.open_data_port": () => "모든 노드 사이에 데이터 경로 포트(4789/udp)를 여세요",
   "traffic.failed": ({ client, failed, ended, from_ns, to_ns, ways }) =>
@@ -396,6 +409,8 @@ export const ko: Wording = {
   "risk.attempts_never_reached": ({ attempts, window_ns, delay_ns }) =>
     `실패한 태스크가 끝없이 재시작됩니다. 재시작 지연이 ${duration(delay_ns)}이면 ${duration(window_ns)} 안에 ${attempts}번이라는 한도에 닿지 않습니다`,
   "risk.data_left_behind": ({ what }) => what,
+  "risk.port_change": ({ nodes }) =>
+    `공개 포트가 바뀌면 Docker 29.7 이전 노드 ${nodes}개의 라우팅 메시가 새 태스크를 놓칩니다. 이후 \`docker service update --force\`를 실행하세요`,
   "risk.network_kept": ({ keys }) =>
     `이미 있는 네트워크이고 파일의 설명이 다릅니다 (${list(keys)}). docker는 변경하지 않습니다. 먼저 삭제하거나 다른 이름을 쓰세요`,
   "risk.node_loss": ({ tasks, reason }) =>

@@ -9,6 +9,7 @@
 
 pub(in crate::docker) mod curl;
 pub(in crate::docker) mod nc;
+mod relay;
 pub(in crate::docker) mod wget;
 
 use std::net::Ipv4Addr;
@@ -63,6 +64,10 @@ struct Fetch {
     state: FetchState,
     /// The address from which the server sees the connection come.
     source: Option<Ipv4Addr>,
+    /// The `Host` header, unless it is the host of the URL.
+    host: Option<String>,
+    /// The calls that the server makes for it.
+    calls: relay::FetchCalls,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -138,6 +143,8 @@ impl Fetch {
             addresses: VecDeque::new(),
             state: FetchState::Begins,
             source: None,
+            host: None,
+            calls: relay::FetchCalls::default(),
         }
     }
 
@@ -154,7 +161,9 @@ impl Fetch {
     fn advance(&mut self, swarm: &mut Swarm) -> Result<Fetched, SimTime> {
         let now = swarm.kernel.now;
         if matches!(self.state, FetchState::Begins) {
-            self.addresses = swarm.find_host(self.asker, &self.url.host).into();
+            if self.addresses.is_empty() {
+                self.addresses = swarm.find_host(self.asker, &self.url.host).into();
+            }
             if !self.tries_all {
                 self.addresses.truncate(1);
             }
@@ -196,6 +205,12 @@ impl Fetch {
             let answer = swarm
                 .data_plane()
                 .knock(self.asker, owner, self.url.port, &mut silent);
+            let answer = match answer {
+                ConnectResult::Served(task) if !self.ask_handling(swarm, task) => {
+                    ConnectResult::Refused
+                }
+                answer => answer,
+            };
             match answer {
                 ConnectResult::Served(task) => {
                     self.source = swarm.data_plane().source(
@@ -252,9 +267,24 @@ impl Fetch {
     }
 
     /// Polls a request that a task is processing.
-    fn works(&self, swarm: &Swarm, task: TaskId, done_at: SimTime) -> Result<Fetched, SimTime> {
+    fn works(
+        &mut self,
+        swarm: &mut Swarm,
+        task: TaskId,
+        done_at: SimTime,
+    ) -> Result<Fetched, SimTime> {
         let now = swarm.kernel.now;
         let ends_at = self.began_at + self.max_ns;
+        // The task is done when its calls are.
+        let (done_at, relayed) = match (now >= done_at).then(|| self.make_calls(swarm, task)) {
+            None => (done_at, None),
+            Some(Ok(None)) if !self.calls.has_waited => (done_at, None),
+            Some(Ok(page)) => (if self.calls.has_waited { now } else { done_at }, page),
+            Some(Err(next_at)) => {
+                swarm.note_request(task, next_at);
+                (next_at.max(now + 1), None)
+            }
+        };
         let stored = swarm.task_of(task);
         let image = stored.and_then(|task| image_of(&swarm.kernel.settings, &task.spec));
         let container = swarm.cluster().any_container(task);
@@ -263,7 +293,16 @@ impl Fetch {
         let node = stored.and_then(|task| task.node_id);
         let is_up = node.is_some_and(|node| swarm.has_power(node));
         if now >= done_at && cuts_at >= done_at {
-            let mut page = served(swarm, task, &self.url.path, self.is_read);
+            if let Some(page) = relayed {
+                return Ok(Fetched::Page(page));
+            }
+            let mut page = served(
+                swarm,
+                task,
+                &self.url.path,
+                self.is_read,
+                self.calls.is_unknown(),
+            );
             if image.is_some_and(|image| image.serving.answer.is_some()) {
                 let source = self.source.map(|address| address.to_string());
                 page.body = page

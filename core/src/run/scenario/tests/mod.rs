@@ -401,7 +401,7 @@ fn top_level_keys_are_validated() {
               |
             5 | services: {}
               | ^^^^^^^^
-              = help: expected `version`, `title`, `description`, `seed`, `ties`, `until`, `cluster`, `timing`, `images`, `files`, `environment`, `traffic`, `steps`, `lesson` or `expect`
+              = help: expected `version`, `title`, `description`, `seed`, `ties`, `until`, `cluster`, `timing`, `images`, `files`, `environment`, `calls`, `traffic`, `steps`, `lesson`, `expect` or `operations`
 
             s.yaml:6:1: error[E0003]: unknown key `expects`
               |

@@ -42,7 +42,7 @@ steps:
               |
             7 |   - at: 6s
               |     ^^
-              = help: add one of `run`, `crash`, `partition`, `kill_engine`, `freeze`, `kill`, `stop_engine`, `mute`, `block_data`, `slow`, `wipe`, `recover`, `thaw`, `heal`, `join`, `push` or `interrupt`
+              = help: add one of `run`, `crash`, `partition`, `kill_engine`, `freeze`, `kill`, `stop_engine`, `stall`, `mute`, `block_data`, `block_gossip`, `unhealthy`, `slow`, `wipe`, `recover`, `thaw` and 5 more
 
             s.yaml:8:22: error[E0015]: this step has `run` and `crash`, but only one action is allowed
               |
@@ -172,13 +172,13 @@ expect:
               |
             7 |   - {at: 5s, service: web}
               |      ^^
-              = help: add one of `running`, `serving`, `desired`, `pending`, `exists`, `image`, `update`, `mounts` or `reserves`
+              = help: add one of `running`, `serving`, `desired`, `pending`, `exists`, `image`, `update`, `mounts`, `reserves`, `distinct`, `together_with` or `apart_from`
 
             s.yaml:8:28: error[E0017]: `availability` cannot be used with `service`
               |
             8 |   - {at: 5s, service: web, availability: drain}
               |                            ^^^^^^^^^^^^
-              = help: `service` can be combined with `running`, `serving`, `desired`, `pending`, `exists`, `image`, `update`, `mounts` or `reserves`
+              = help: `service` can be combined with `running`, `serving`, `desired`, `pending`, `exists`, `image`, `update`, `mounts`, `reserves`, `distinct`, `together_with` or `apart_from`
 
             s.yaml:9:20: error[E0013]: there is no node `worker3`
               |

@@ -23,6 +23,7 @@ impl Stage {
             Action::Join { node } => self.join(node),
             Action::Kill { task } => self.kill(task),
             Action::Freeze { node } => self.freeze(node),
+            Action::Stall { node } => self.stall(node),
             Action::Thaw { node } => self.thaw(node),
             Action::Partition { nodes, one_way } => self.partition(nodes, *one_way),
             Action::Slow {
@@ -35,6 +36,11 @@ impl Stage {
             Action::BlockData { nodes } => self.block_data(nodes),
             Action::BlockGossip { nodes } => self.block_gossip(nodes),
             Action::Unhealthy { task } => self.sicken(task),
+            Action::Calls { service, upstreams } => {
+                self.swarm.proxies.declare(service, upstreams);
+                let names: Vec<&str> = upstreams.iter().map(String::as_str).collect();
+                self.note_fault(fault::calls(service, &names));
+            }
             Action::Heal => self.heal(),
             Action::Interrupt { node } => self.interrupt_at(node),
         }
@@ -71,6 +77,7 @@ impl Stage {
             | Action::KillEngine { node }
             | Action::StopEngine { node }
             | Action::Freeze { node }
+            | Action::Stall { node }
             | Action::Thaw { node } => Some(self.services_on(&self.nodes_of(node))),
             Action::Kill { task } | Action::Unhealthy { task } => {
                 let task = self.running_task(task);
@@ -80,6 +87,7 @@ impl Stage {
             Action::Partition { .. }
             | Action::Slow { .. }
             | Action::BlockData { .. }
+            | Action::Calls { .. }
             | Action::BlockGossip { .. }
             | Action::Heal => Some(Vec::new()),
             Action::Run { .. }
@@ -189,6 +197,15 @@ impl Stage {
         let node = self.node_by_name(name);
         if node.is_some_and(|node| self.swarm.freeze(node)) {
             self.note_fault(fault::engine_frozen(name));
+        } else {
+            self.note_idle_fault(fault::no_engine_to_freeze(name));
+        }
+    }
+
+    fn stall(&mut self, name: &str) {
+        let node = self.node_by_name(name);
+        if node.is_some_and(|node| self.swarm.stall(node)) {
+            self.note_fault(fault::agent_stalled(name));
         } else {
             self.note_idle_fault(fault::no_engine_to_freeze(name));
         }

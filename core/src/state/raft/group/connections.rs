@@ -123,7 +123,9 @@ impl Group {
             let away_ns = around.now.since(connection.since);
             let wait_ns = REDIAL_MIN_NS.saturating_add(away_ns.saturating_mul(3) / 5);
             let delay_ns = around.stream.below(wait_ns.min(REDIAL_MAX_NS));
-            let at = around.now + delay_ns;
+            let recorded = around.elections.zip(self.seats.get(&to));
+            let latest = recorded.and_then(|(it, seat)| it.redial_by(seat.host, around.now));
+            let at = (around.now + delay_ns).min(latest.unwrap_or(SimTime::MAX));
             connection.redial = Some(around.push(at, RaftEvent::Redial(from, to)));
         }
     }

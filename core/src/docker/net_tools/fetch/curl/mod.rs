@@ -2,7 +2,7 @@
 //!
 //! Upstream: curl 7.88.1, which was run against servers that answer, refuse, time out and close the
 //! connection. Left out: the progress meter that curl prints if its output is not a terminal, and all but the
-//! common options for checking a service. Servers in containers ignore headers and bodies.
+//! common options for checking a service. Servers in containers ignore bodies, and headers other than `Host`.
 
 mod options;
 mod output;
@@ -105,6 +105,11 @@ impl Curl {
                     let (asker, fetch) = (self.asker, self.fetch.take());
                     let mut fetch = fetch.unwrap_or_else(|| Fetch {
                         is_read: matches!(options.method(), "GET" | "HEAD"),
+                        host: options
+                            .headers
+                            .iter()
+                            .rfind(|it| it.0 == "host")
+                            .map(|it| it.1.clone()),
                         ..Fetch::new(swarm, asker, url, limits)
                     });
                     match fetch.poll(swarm) {

@@ -1,0 +1,252 @@
+//! Proxies and dependencies: tasks that answer a request by calling other services.
+//!
+//! The calls are declared, or read from the configuration of `traefik` (with its `rule`s) or `nginx` into a table of
+//! `route`s. This module only says how a task handles a request. Clients then make the calls from that task, through
+//! the same names, virtual IPs and networks as any other request.
+//!
+//! A proxy reads its routes when it starts, and Traefik again at intervals. These are not events: the store does not
+//! change between two events, so the last reading that is due is made right before the next one.
+
+mod nginx;
+mod route;
+mod rule;
+mod traefik;
+
+pub(crate) use route::{Handling, HttpTarget, RouteTable, Upstream, UpstreamCall};
+
+use std::sync::Arc;
+
+use crate::base::collections::FlatMap;
+use crate::base::ids::{NodeId, TaskId};
+use crate::base::time::{SECOND, SimTime};
+use crate::node::agent::Agents;
+use crate::node::mesh::MeshView;
+use crate::state::context::{Context, GapKind};
+use crate::state::model::Task;
+use traefik::Traefik;
+
+/// How long a task waits for a service that it is declared to call; an assumption.
+const CALL_TIMEOUT_NS: u64 = 30 * SECOND;
+/// A request that has passed this many tasks is taken to go round in a cycle.
+pub(crate) const HOP_COUNT_MAX: usize = 16;
+/// The status of a request that has come back to a service (Loop Detected).
+pub(crate) const LOOP_STATUS: u16 = 508;
+
+/// The tasks that call other services.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Proxies {
+    /// What services are declared to call, by their names.
+    declared: FlatMap<String, Arc<Handling>>,
+    tasks: FlatMap<TaskId, Proxy>,
+    /// When the next of them reads its routes.
+    due_at: Option<SimTime>,
+    /// Whether some have not been told to start yet.
+    has_unstarted: bool,
+    /// Counts the changes of what a task does with a request.
+    revision: u64,
+}
+
+/// A task of Traefik or nginx.
+#[derive(Clone, Debug)]
+struct Proxy {
+    task: Arc<Task>,
+    node: NodeId,
+    /// None for nginx.
+    traefik: Option<Arc<Traefik>>,
+    table: Option<Arc<RouteTable>>,
+    next_at: SimTime,
+    /// The number of requests of programs that it has passed on.
+    turn: usize,
+}
+
+impl Proxy {
+    fn of(task: &Arc<Task>) -> Option<Self> {
+        let traefik = Traefik::of(&task.spec).map(Arc::new);
+        (traefik.is_some() || nginx::is_configured(&task.spec)).then(|| Self {
+            task: Arc::clone(task),
+            node: task.node_id.unwrap_or(NodeId(0)),
+            traefik,
+            table: None,
+            next_at: SimTime::ZERO,
+            turn: 0,
+        })
+    }
+
+    /// Reads its routes. A Traefik that gets no answer keeps those that it has.
+    fn read(&self, cluster: MeshView<'_>) -> Arc<RouteTable> {
+        let Some(traefik) = &self.traefik else {
+            return self
+                .table
+                .clone()
+                .unwrap_or_else(|| Arc::new(nginx::table(cluster, &self.task)));
+        };
+        let (context, raft) = (cluster.context, &cluster.context.raft);
+        let leader = raft.leader().and_then(|it| raft.seat_of(it));
+        let has_manager = !traefik.uses_socket
+            || (raft.member_on(self.node).is_some()
+                && !context.absences.is_away(self.node, context.now));
+        let is_answered = raft.is_empty()
+            || (has_manager
+                && leader.is_some_and(|it| context.network.connects(self.node, it.host)));
+        match &self.table {
+            Some(table) if !is_answered => Arc::clone(table),
+            _ => Arc::new(traefik.table(&self.task, is_answered.then_some(&context.store))),
+        }
+    }
+}
+
+impl Proxies {
+    /// Declares what the tasks of a service call: names, each with a port or without.
+    pub(crate) fn declare(&mut self, service: &str, upstreams: &[String]) {
+        let call = |word: &String| {
+            let (name, port) = word.split_once(':').unwrap_or((word, ""));
+            UpstreamCall {
+                service: name.trim_start_matches("tasks.").into(),
+                upstream: Upstream::Name(name.to_owned()),
+                port: port.parse().ok(),
+                host: Some(name.to_owned()),
+                rewrite: (usize::MAX, "/".to_owned()),
+                timeout_ns: CALL_TIMEOUT_NS,
+                retries: 0,
+            }
+        };
+        let calls = Handling::Calls(upstreams.iter().map(call).collect());
+        self.declared.insert(service.to_owned(), Arc::new(calls));
+        self.revision += 1;
+    }
+
+    /// The services that are declared to call others.
+    pub(crate) fn callers(&self) -> impl Iterator<Item = &str> {
+        self.declared.keys().map(String::as_str)
+    }
+
+    /// Notes that a node has received a task.
+    pub(crate) fn note(&mut self, task: &Arc<Task>) {
+        if !self.tasks.contains_key(&task.id)
+            && let Some(proxy) = Proxy::of(task)
+        {
+            self.tasks.insert(task.id, proxy);
+            self.has_unstarted = true;
+        }
+    }
+
+    /// Counts a request that a proxy passes on, and returns how many there were before.
+    pub(crate) fn next_turn(&mut self, task: TaskId) -> usize {
+        let proxy = self.tasks.get_mut(&task);
+        proxy.map_or(0, |it| {
+            let next = it.turn.wrapping_add(1);
+            std::mem::replace(&mut it.turn, next)
+        })
+    }
+
+    /// Whether every task answers by itself.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.declared.is_empty() && self.tasks.is_empty()
+    }
+
+    pub(crate) fn revision(&self) -> u64 {
+        self.revision
+    }
+
+    /// When the next proxy reads its routes.
+    pub(crate) fn due_at(&self) -> SimTime {
+        self.due_at.unwrap_or(SimTime::MAX)
+    }
+
+    /// The longest interval at which a proxy reads its routes.
+    pub(crate) fn refresh_ns(&self) -> u64 {
+        let all = self.tasks.values().filter_map(|it| it.traefik.as_deref());
+        all.map(Traefik::refresh_ns).max().unwrap_or(0)
+    }
+
+    /// Lets the proxies read their routes if that has become due. Nothing may have changed since it did.
+    #[inline]
+    pub(crate) fn refresh(&mut self, context: &mut Context, agents: &Agents, now: SimTime) {
+        if self.has_unstarted || self.due_at() <= now {
+            self.read_due(context, agents, now);
+        }
+    }
+
+    #[inline(never)]
+    fn read_due(&mut self, context: &mut Context, agents: &Agents, now: SimTime) {
+        (self.due_at, self.has_unstarted) = (None, false);
+        let before = std::mem::replace(&mut context.now, now);
+        self.tasks.retain(|&id, proxy| {
+            let Some(agent) = agents
+                .get(proxy.node)
+                .filter(|it| it.is_at_work_on(id, now))
+            else {
+                return false;
+            };
+            let Some(started_at) = agent.container(id).and_then(|it| it.started_at) else {
+                self.has_unstarted = true;
+                return true;
+            };
+            proxy.next_at = proxy.next_at.max(started_at);
+            if proxy.next_at <= now {
+                let table = proxy.read(MeshView { context, agents });
+                let service = agent.container_of(id).map_or("", |it| it.service_name);
+                for doubt in &table.doubts {
+                    context.gaps.note(now, GapKind::Route, service, doubt);
+                }
+                let period_ns = proxy
+                    .traefik
+                    .as_ref()
+                    .map_or(u64::MAX, |it| it.refresh_ns());
+                let count = now.since(started_at) / period_ns + 1;
+                (proxy.table, proxy.next_at) =
+                    (Some(table), started_at + period_ns.saturating_mul(count));
+                self.revision += 1;
+            }
+            self.due_at = Some(
+                self.due_at
+                    .map_or(proxy.next_at, |at| at.min(proxy.next_at)),
+            );
+            true
+        });
+        context.now = before;
+    }
+
+    /// The routes that a task has, or would have if it read them now; none if it is no proxy.
+    pub(crate) fn table(
+        &self,
+        cluster: MeshView<'_>,
+        task: &Arc<Task>,
+        is_fresh: bool,
+    ) -> Option<Arc<RouteTable>> {
+        match self.tasks.get(&task.id) {
+            Some(Proxy {
+                table: Some(table), ..
+            }) if !is_fresh => Some(Arc::clone(table)),
+            Some(proxy) => Some(proxy.read(cluster)),
+            None => Some(Proxy::of(task)?.read(cluster)),
+        }
+    }
+
+    /// How a task answers a request that arrives on a port, or on any.
+    pub(crate) fn handling(
+        &self,
+        cluster: MeshView<'_>,
+        task: &Arc<Task>,
+        request: &HttpTarget,
+        port: Option<u32>,
+    ) -> Arc<Handling> {
+        if request.path.is_empty() {
+            return Arc::new(Handling::Own);
+        }
+        let routed = self
+            .table(cluster, task, false)
+            .map(|table| table.handling(request, port));
+        let service = task
+            .service_id
+            .and_then(|id| cluster.context.endpoints.name(&cluster.context.store, id));
+        let declared = service.and_then(|name| self.declared.get(name));
+        let is_own = routed
+            .as_deref()
+            .is_none_or(|it| matches!(it, Handling::Own | Handling::Unknown));
+        let declared = declared.filter(|_| is_own).cloned();
+        declared
+            .or(routed)
+            .unwrap_or_else(|| Arc::new(Handling::Own))
+    }
+}

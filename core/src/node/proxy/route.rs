@@ -1,0 +1,208 @@
+//! Routes: which requests a proxy passes on, and where to.
+
+use std::sync::Arc;
+
+use crate::base::ids::{NetworkId, ServiceId, TaskId};
+use crate::state::request_stats::{Cause, UpstreamFault};
+
+/// What a proxy sees of a request.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct HttpTarget {
+    /// The `Host` header, without a port. Empty for the only host of a proxy.
+    pub(crate) host: String,
+    /// Empty for a connection without a request.
+    pub(crate) path: String,
+}
+
+/// Where a task connects to.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Upstream {
+    /// A name, which is resolved for each request.
+    Name(String),
+    /// The virtual IP of a service.
+    VirtualIp(ServiceId, NetworkId),
+    /// The addresses of tasks of these services, in turn.
+    Tasks(Vec<ServiceId>, NetworkId, Vec<TaskId>),
+}
+
+/// A request that a task sends in order to answer one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct UpstreamCall {
+    /// The name of the service, for reports.
+    pub(crate) service: Arc<str>,
+    pub(crate) upstream: Upstream,
+    /// None for whichever port the process listens on.
+    pub(crate) port: Option<u32>,
+    /// The `Host` header, unless that of the request is passed on.
+    pub(crate) host: Option<String>,
+    /// How many bytes at the start of the path are replaced, and by what.
+    pub(crate) rewrite: (usize, String),
+    pub(crate) timeout_ns: u64,
+    /// How many other addresses it tries after a failure.
+    pub(crate) retries: u32,
+}
+
+impl UpstreamCall {
+    /// What it asks for, to answer a request.
+    pub(crate) fn target(&self, request: &HttpTarget) -> HttpTarget {
+        let (length, start) = &self.rewrite;
+        HttpTarget {
+            host: self.host.as_ref().unwrap_or(&request.host).clone(),
+            path: format!("{start}{}", request.path.get(*length..).unwrap_or_default()),
+        }
+    }
+}
+
+/// How a task answers a request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Handling {
+    /// With the page of its image.
+    Own,
+    /// With something that is not known, and taken for a success.
+    Unknown,
+    /// With a status below 400 and a body.
+    Fixed(u16, String),
+    /// With an error.
+    Fails(UpstreamFault),
+    /// Nothing listens on the port.
+    Closed,
+    /// With the answer of another service.
+    Forwards(UpstreamCall),
+    /// With its own page, once these calls have succeeded one after the other.
+    Calls(Vec<UpstreamCall>),
+}
+
+impl Handling {
+    /// The 404 of a proxy, because of a service or for no known reason.
+    pub(super) fn not_found(service: &str, cause: Cause) -> Self {
+        Self::Fails(UpstreamFault {
+            status: 404,
+            service: service.into(),
+            cause,
+        })
+    }
+
+    /// The calls that it makes.
+    pub(crate) fn calls(&self) -> &[UpstreamCall] {
+        match self {
+            Self::Forwards(call) => std::slice::from_ref(call),
+            Self::Calls(calls) => calls,
+            _ => &[],
+        }
+    }
+}
+
+/// A condition on a request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Matcher {
+    /// The host, or its end for `*.example.com`.
+    Host(String),
+    Path(String),
+    PathPrefix(String),
+    /// One that is not understood.
+    Unknown,
+}
+
+impl Matcher {
+    /// Whether a request meets it, or may do so.
+    fn admits(&self, request: &HttpTarget) -> bool {
+        let path = request.path.split(['?', '#']).next().unwrap_or_default();
+        match self {
+            Self::Host(own) => {
+                let (own, host) = (own.to_ascii_lowercase(), request.host.to_ascii_lowercase());
+                own.strip_prefix('*')
+                    .map_or(own == host, |end| host.ends_with(end))
+            }
+            Self::Path(own) => path == own,
+            Self::PathPrefix(own) => path.starts_with(own),
+            Self::Unknown => true,
+        }
+    }
+}
+
+/// The requests that meet all of some conditions, and what becomes of them.
+#[derive(Clone, Debug)]
+pub(super) struct Route {
+    pub(super) matchers: Vec<Matcher>,
+    /// The ports of the proxy on which it applies; empty for all.
+    pub(super) ports: Vec<u32>,
+    pub(super) handling: Arc<Handling>,
+}
+
+/// What a proxy knows.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct RouteTable {
+    /// The first that admits a request counts.
+    pub(super) routes: Vec<Route>,
+    /// The ports that it listens on; empty if they are not known.
+    pub(super) ports: Vec<u32>,
+    /// What was not understood, or had to be guessed.
+    pub(super) doubts: Vec<String>,
+}
+
+impl RouteTable {
+    /// Adds a route for every request on these ports.
+    pub(super) fn add_default(&mut self, ports: Vec<u32>, handling: Handling) {
+        self.routes.push(Route {
+            matchers: Vec::new(),
+            ports,
+            handling: Arc::new(handling),
+        });
+    }
+
+    /// How it answers a request that arrives on a port, or on any.
+    pub(crate) fn handling(&self, request: &HttpTarget, port: Option<u32>) -> Arc<Handling> {
+        let is_among =
+            |ports: &[u32]| ports.is_empty() || port.is_none_or(|it| ports.contains(&it));
+        if !is_among(&self.ports) {
+            return Arc::new(Handling::Closed);
+        }
+        let request = &HttpTarget {
+            host: if request.host.is_empty() {
+                self.only_host()
+            } else {
+                request.host.clone()
+            },
+            path: request.path.clone(),
+        };
+        let mut routes = self.routes.iter().filter(|route| is_among(&route.ports));
+        let route = routes.find(|route| route.matchers.iter().all(|it| it.admits(request)));
+        let missing = || Arc::new(Handling::not_found("", Cause::NoRoute));
+        route.map_or_else(missing, |route| Arc::clone(&route.handling))
+    }
+
+    /// The host of its routes to services, if they all have the same; else nothing.
+    fn only_host(&self) -> String {
+        let mut hosts = self.examples().map(|(request, _)| request.host);
+        let first = hosts.next().unwrap_or_default();
+        if hosts.all(|host| host == first) {
+            first
+        } else {
+            String::new()
+        }
+    }
+
+    /// For each route that is meant to lead to a service, a request that it admits.
+    pub(crate) fn examples(&self) -> impl Iterator<Item = (HttpTarget, &Arc<Handling>)> {
+        let leads_on = |route: &&Route| match &*route.handling {
+            Handling::Fails(fault) => !fault.service.is_empty(),
+            handling => !handling.calls().is_empty(),
+        };
+        self.routes.iter().filter(leads_on).map(|route| {
+            let mut request = HttpTarget {
+                host: String::new(),
+                path: "/".to_owned(),
+            };
+            for matcher in &route.matchers {
+                match matcher {
+                    Matcher::Host(host) => request.host = host.replace('*', "www"),
+                    Matcher::Path(path) | Matcher::PathPrefix(path) => {
+                        request.path.clone_from(path);
+                    }
+                    Matcher::Unknown => {}
+                }
+            }
+            (request, &route.handling)
+        })
+    }
+}

@@ -1,0 +1,147 @@
+//! The results of requests by route, and the causes of failures along a chain of services.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use super::document::{DocumentPart, ListItem, Rating};
+use super::traffic::{RequestFailure, TrafficView};
+use crate::base::time::{MILLISECOND, SECOND};
+use crate::base::units::Duration;
+use crate::node::traffic::ClientSetup;
+use crate::state::message::{Message, traffic as message};
+use crate::state::request_stats::{Cause, UpstreamFault};
+
+/// Requests that failed in a proxy, or in a service that another one called.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct UpstreamFailure {
+    /// The HTTP status that the client got; absent if it gave up before.
+    pub status: Option<u16>,
+    /// The service at the end of the chain; empty if the proxy had no route.
+    pub service: String,
+    /// What went wrong there.
+    pub cause: Cause,
+    /// The number of requests.
+    pub count: u64,
+    /// The time in which the client sends that many, in nanoseconds.
+    pub lasting_ns: u64,
+    /// All of this in words.
+    pub message: Message,
+}
+
+impl UpstreamFailure {
+    pub(super) fn new(client: &ClientSetup, fault: &UpstreamFault, count: u64) -> Self {
+        let ns = u128::from(count) * u128::from(1_000 * SECOND) / u128::from(client.rate.0.max(1));
+        let lasting_ns = u64::try_from(ns).unwrap_or(u64::MAX);
+        let unit_ns = if lasting_ns < 10 * SECOND {
+            100 * MILLISECOND
+        } else {
+            SECOND
+        };
+        let lasting = Duration(lasting_ns.div_ceil(unit_ns).saturating_mul(unit_ns));
+        let route = match client.host.as_str() {
+            "" => client.name.clone(),
+            host => format!("{host}{}", client.path.trim_end_matches('/')),
+        };
+        let service = &*fault.service;
+        let why = match fault.cause {
+            Cause::NoTask => message::none_serves(service),
+            Cause::NoNetwork => message::off_network(service),
+            Cause::NoRoute => message::no_route(),
+            Cause::NoPort if fault.status == 404 => message::no_port_label(service),
+            Cause::Cycle => message::cycle(service),
+            cause => {
+                let failure = RequestFailure {
+                    cause,
+                    count,
+                    is_updated: false,
+                };
+                message::calls_failed(service, failure.message())
+            }
+        };
+        Self {
+            status: Some(fault.status).filter(|it| *it != 0),
+            service: service.to_owned(),
+            cause: fault.cause,
+            count,
+            lasting_ns,
+            message: match fault.status {
+                0 => message::route_silent(&route, lasting, why),
+                status => message::route_fails(&route, &status.to_string(), lasting, why),
+            },
+        }
+    }
+}
+
+impl fmt::Display for UpstreamFailure {
+    /// `shop.example.com: 502 for 34s, because db had no serving task`.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.message.fmt(f)
+    }
+}
+
+/// The requests to a published port, or to a route of a proxy, during a rehearsal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct RouteResult {
+    /// The route (`shop.example.com/api`), the port (`web:8080`), or the name of the scenario's client.
+    pub route: String,
+    /// The number of requests.
+    pub requests: u64,
+    /// The number of those that failed.
+    pub failed_requests: u64,
+    /// Why they failed, one line for each cause.
+    pub causes: Vec<String>,
+    /// Whether requests still fail when the cluster has settled.
+    pub stays_broken: bool,
+}
+
+impl RouteResult {
+    pub(crate) fn of(client: &TrafficView) -> Self {
+        let direct = client
+            .failures
+            .iter()
+            .filter(|it| it.cause != Cause::Upstream);
+        let direct = direct.map(ToString::to_string);
+        Self {
+            route: client.client.clone(),
+            requests: client.counts.sent,
+            failed_requests: client.counts.failed(),
+            causes: direct
+                .chain(client.upstream.iter().map(ToString::to_string))
+                .collect(),
+            stays_broken: false,
+        }
+    }
+
+    /// The section of a document about the routes on which requests fail.
+    pub(crate) fn section(routes: &[Self]) -> Vec<DocumentPart> {
+        let item = |it: &Self| {
+            let end = if it.stays_broken {
+                ", and they go on failing"
+            } else {
+                ""
+            };
+            let text = format!(
+                "{}: {} of {}{end}",
+                it.route, it.failed_requests, it.requests
+            );
+            ListItem::judged(Rating::Warning, text).with(it.causes.iter().cloned())
+        };
+        let items: Vec<ListItem> = routes
+            .iter()
+            .filter(|it| it.failed_requests > 0)
+            .map(item)
+            .collect();
+        if items.is_empty() {
+            return Vec::new();
+        }
+        vec![
+            DocumentPart::Heading("Requests that fail".to_owned()),
+            DocumentPart::List(items),
+        ]
+    }
+}

@@ -1,0 +1,147 @@
+//! Where requests from outside enter a swarm: published ports, and the routes of proxies behind them.
+
+use std::sync::Arc;
+
+use super::Swarm;
+use crate::base::collections::StableSort as _;
+use crate::base::time::{SECOND, SimTime};
+use crate::base::units::{Duration, Rate};
+use crate::node::mesh::networks_of;
+use crate::node::proxy::{Handling, HttpTarget, Upstream};
+use crate::node::traffic::{ClientSetup, TrafficTarget};
+use crate::state::model::{PortConfig, PortProtocol, PublishMode, Service, Task, TaskState};
+
+/// A published port, or a route behind one.
+#[derive(Clone, Debug)]
+pub(crate) struct Entrance {
+    /// `web:8080`, or `shop.example.com/api`.
+    pub(crate) name: String,
+    /// The service that publishes the port.
+    pub(crate) service: String,
+    /// The service that the route leads to; none for a port.
+    pub(crate) upstream: Option<Arc<str>>,
+    /// Whether the proxy cannot pass requests on, however well its upstream runs.
+    pub(crate) is_broken: bool,
+    pub(crate) port: PortConfig,
+    request: HttpTarget,
+}
+
+impl Entrance {
+    /// A client that sends requests to it through a load balancer, which checks every node once a second.
+    pub(crate) fn client(&self, rate: Rate, from: SimTime, until: SimTime) -> ClientSetup {
+        let target = TrafficTarget::Port {
+            port: self.port.published_port,
+            nodes: Vec::new(),
+        };
+        ClientSetup {
+            protocol: self.port.protocol,
+            rate,
+            from,
+            until,
+            check_every: Some(Duration(SECOND)),
+            host: self.request.host.clone(),
+            path: self.request.path.clone(),
+            ..ClientSetup::new(self.name.clone(), target)
+        }
+    }
+
+    /// Whether it is only a port of the routing mesh.
+    pub(crate) fn is_plain(&self) -> bool {
+        self.upstream.is_none() && self.port.publish_mode == PublishMode::Ingress
+    }
+}
+
+impl Swarm {
+    /// The entrances, each with a name of its own. With `is_fresh`, proxies count as having read their routes now.
+    pub(crate) fn entrances(&self, is_fresh: bool) -> Vec<Entrance> {
+        let mut all: Vec<Entrance> = Vec::new();
+        for service in self.kernel.store.services() {
+            for mut entrance in self.entrances_of(service, is_fresh) {
+                if all.iter().any(|it| it.name == entrance.name) {
+                    entrance.name = format!("{} through {}", entrance.name, entrance.service);
+                }
+                all.push(entrance);
+            }
+        }
+        all
+    }
+
+    fn entrances_of(&self, service: &Service, is_fresh: bool) -> Vec<Entrance> {
+        let ports = service.endpoint.iter().flat_map(|it| &it.ports).copied();
+        let ports = ports.filter(|it| it.published_port != 0 && it.protocol != PortProtocol::Sctp);
+        let mut ports: Vec<PortConfig> = ports.collect();
+        ports.order_by_key(|it| it.published_port);
+        let is_running =
+            |task: &&Arc<Task>| task.status.state == TaskState::Running && task.is_wanted();
+        let tasks = self
+            .kernel
+            .store
+            .tasks_of_service(service.id)
+            .filter(is_running);
+        let proxy = tasks.last().filter(|_| !ports.is_empty());
+        let table = proxy.and_then(|task| self.proxies.table(self.cluster(), task, is_fresh));
+        let entrance = |port: PortConfig, request: HttpTarget| {
+            let suffix = if port.protocol == PortProtocol::Udp {
+                "/udp"
+            } else {
+                ""
+            };
+            let place = match request.host.as_str() {
+                "" => format!("{}:{}{suffix}", service.name(), port.published_port),
+                host => host.to_owned(),
+            };
+            Entrance {
+                name: place + request.path.trim_end_matches('/'),
+                service: service.name().to_owned(),
+                upstream: None,
+                is_broken: false,
+                port,
+                request,
+            }
+        };
+        let mut found: Vec<Entrance> = Vec::new();
+        let mut seen: Vec<&Arc<Handling>> = Vec::new();
+        for (request, handling) in table.iter().flat_map(|it| it.examples()) {
+            let leads_there = |port: &&PortConfig| {
+                let taken = table
+                    .as_ref()
+                    .map(|it| it.handling(&request, Some(port.target_port)));
+                port.protocol == PortProtocol::Tcp
+                    && taken.is_some_and(|it| Arc::ptr_eq(&it, handling))
+            };
+            let is_new = !seen.iter().any(|it| Arc::ptr_eq(it, handling));
+            let Some(&port) = ports.iter().find(leads_there).filter(|_| is_new) else {
+                continue;
+            };
+            seen.push(handling);
+            let (upstream, is_broken) = match &**handling {
+                Handling::Fails(fault) => (&fault.service, true),
+                Handling::Forwards(call) => match &call.upstream {
+                    Upstream::VirtualIp(_, network) | Upstream::Tasks(_, network, _) => (
+                        &call.service,
+                        !proxy.is_some_and(|it| networks_of(it).contains(network)),
+                    ),
+                    Upstream::Name(_) => (&call.service, false),
+                },
+                _ => continue,
+            };
+            found.push(Entrance {
+                upstream: Some(Arc::clone(upstream)),
+                is_broken,
+                ..entrance(port, request)
+            });
+        }
+        ports.retain(|port| found.iter().all(|it| it.port != *port));
+        // A proxy may well answer a request for no route with an error, so its clients only connect.
+        let request = HttpTarget {
+            host: String::new(),
+            path: if table.is_some() { "" } else { "/" }.to_owned(),
+        };
+        found.extend(
+            ports
+                .into_iter()
+                .map(|port| entrance(port, request.clone())),
+        );
+        found
+    }
+}

@@ -1,0 +1,138 @@
+//! What a deployment does to requests from outside.
+
+use super::risks::{Risk, RiskKind};
+use super::{WATCH_NS, belongs};
+use crate::base::time::{SECOND, SimTime};
+use crate::base::units::Rate;
+use crate::node::mesh::loses_changed_ports;
+use crate::run::report::routes::RouteResult;
+use crate::run::report::traffic;
+use crate::run::simulation::Simulation;
+use crate::state::context::Context;
+use crate::state::endpoints::ingress_ports;
+use crate::state::message::risk as message;
+use crate::state::model::{Service, TaskState, UpdateOrder};
+use crate::state::request_stats::Cause;
+use crate::state::store::Store;
+use crate::swarm::Entrance;
+
+/// Requests per second to each entrance, in thousandths.
+const RATE: Rate = Rate(10_000);
+/// How long gossip and the load balancer may take to catch up with a swarm that has settled.
+const CATCH_UP_NS: u64 = 3 * SECOND;
+/// How long the entrances are tried after that.
+const PROBE_NS: u64 = 3 * SECOND;
+
+/// The results of the requests, and the routes that the deployment breaks for good, one line each.
+pub(super) type Findings = (Vec<RouteResult>, Vec<String>);
+
+/// Deploys once more, while clients use the entrances that have to do with the stack. `deploy` types the command,
+/// which leads to `after`.
+pub(super) fn send(
+    before: &Simulation,
+    after: &Simulation,
+    stack: &str,
+    deploy: impl FnOnce(&mut Simulation),
+) -> Findings {
+    let swarm = after.swarm();
+    let is_own = |name: &str| {
+        let service = [swarm, before.swarm()]
+            .into_iter()
+            .find_map(|it| it.kernel.store.service_by_name(name));
+        service.is_some_and(|it| belongs(&it.spec.annotations.labels, stack))
+    };
+    // Any service may depend on the stack by way of a call.
+    let has_calls = swarm.proxies.callers().next().is_some();
+    let mut entrances = swarm.entrances(true);
+    entrances.retain(|it| {
+        has_calls || is_own(&it.service) || it.upstream.as_deref().is_some_and(is_own)
+    });
+    if entrances.is_empty() {
+        return Findings::default();
+    }
+    let known = before.swarm().entrances(true);
+    let worked = |entrance: &Entrance| {
+        known
+            .iter()
+            .any(|it| it.name == entrance.name && !it.is_broken)
+    };
+    // Proxies first get the time to learn what the cluster has now.
+    let wait_ns = |run: &Simulation| run.swarm().proxies.refresh_ns().min(WATCH_NS) + CATCH_UP_NS;
+    let begins_at = before.moment().time + wait_ns(before);
+    let probes_at = begins_at + after.moment().time.since(before.moment().time) + wait_ns(after);
+    let ends_at = probes_at + PROBE_NS;
+    let clients = entrances.iter().flat_map(|it| {
+        let from = if worked(it) { begins_at } else { probes_at };
+        [
+            it.client(RATE, from, ends_at),
+            it.client(RATE, probes_at, ends_at),
+        ]
+    });
+    let clients: Vec<_> = clients.collect();
+    let timeout_ns = clients.iter().map(|it| it.timeout.0).max().unwrap_or(0);
+    let mut run = before.with_clients(&clients);
+    run.run_until(begins_at);
+    deploy(&mut run);
+    run.run_until(SimTime(ends_at.0.saturating_add(timeout_ns)));
+
+    let (mut routes, mut broken) = Findings::default();
+    for (entrance, views) in entrances.iter().zip(traffic::sums(&run).chunks_exact(2)) {
+        let probe = &views[1];
+        routes.push(RouteResult {
+            stays_broken: probe.counts.failed() > 0,
+            ..RouteResult::of(&views[0])
+        });
+        let was_broken = known
+            .iter()
+            .any(|it| it.name == entrance.name && it.is_broken);
+        let cut = probe
+            .upstream
+            .iter()
+            .find(|it| it.cause == Cause::NoNetwork);
+        if let Some(cut) = cut.filter(|_| !was_broken) {
+            let why = crate::state::message::traffic::off_network(&cut.service);
+            broken.push(format!("{} is out: {why}", entrance.name));
+        }
+    }
+    (routes, broken)
+}
+
+/// The services whose new tasks the routing mesh loses, because old ones with other ports are still there.
+pub(super) fn port_changes(before: &Store, after: &Context) -> Vec<Risk> {
+    let ports = |service: &Service| {
+        ingress_ports(service.endpoint.as_deref())
+            .copied()
+            .collect::<Vec<_>>()
+    };
+    let overlaps = |old: &Service, new: &Service| {
+        let tasks = before.tasks_of_service(old.id);
+        let count = tasks
+            .filter(|it| it.status.state == TaskState::Running)
+            .count() as u64;
+        let config = new.spec.update.as_ref();
+        let (order, parallelism) =
+            config.map_or((UpdateOrder::StopFirst, 1), |it| (it.order, it.parallelism));
+        count > 0 && (order == UpdateOrder::StartFirst || (1..count).contains(&parallelism))
+    };
+    let changed = after.store.services().filter(|new| {
+        before.service(new.id).is_some_and(|old| {
+            let (was, is) = (ports(old), ports(new));
+            was != is && !was.is_empty() && !is.is_empty() && overlaps(old, new)
+        })
+    });
+    let nodes = after
+        .store
+        .nodes()
+        .filter(|node| loses_changed_ports(after, node.id));
+    let count = nodes.count() as u64;
+    let risk = |service: &Service| {
+        let message = message::port_change(count);
+        Risk::new(
+            RiskKind::PortChange,
+            service.name(),
+            message.to_string(),
+            message,
+        )
+    };
+    changed.filter(|_| count > 0).map(|it| risk(it)).collect()
+}
