@@ -143,7 +143,7 @@ impl Batch {
                     .iter()
                     .map(|name| kind(name))
                     .collect::<PyResult<_>>()?,
-                None => Kind::ALL.to_vec(),
+                None => Kind::DEFAULT.to_vec(),
             },
             fault_count_max: search.faults,
             lasting_ns: error::duration_ns(&search.lasting)?,

@@ -55,7 +55,7 @@ pub(crate) struct Check {
     /// Maximum number of failures in a run: at once, or a pair in a row
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u8).range(..=3))]
     pub(crate) faults: u8,
-    /// Kinds of failures to inject; default: all
+    /// Kinds of failures to inject; default: power, zone, network, engine, freeze, process
     #[arg(long, value_name = "KIND", value_delimiter = ',', value_parser = fault_kind())]
     pub(crate) kind: Vec<Kind>,
     /// How long each failure lasts

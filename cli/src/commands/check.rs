@@ -223,7 +223,7 @@ fn write(
 fn search(arguments: &args::Check) -> Search {
     Search {
         kinds: if arguments.kind.is_empty() {
-            Kind::ALL.to_vec()
+            Kind::DEFAULT.to_vec()
         } else {
             arguments.kind.clone()
         },

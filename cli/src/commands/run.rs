@@ -382,6 +382,9 @@ impl Played<'_> {
             for failure in &client.failures {
                 writeln!(out, "    {TROUBLE}{failure}{TROUBLE:#}")?;
             }
+            for failure in &client.upstream {
+                writeln!(out, "      {TROUBLE}{failure}{TROUBLE:#}")?;
+            }
             for share in client.tasks.iter().filter(|_| !arguments.quiet) {
                 let node = share.node.as_deref().unwrap_or_default();
                 let (name, count) = (&share.name, share.count);

@@ -46,7 +46,7 @@ pub struct Search {
 impl Default for Search {
     fn default() -> Self {
         Self {
-            kinds: Kind::ALL.to_vec(),
+            kinds: Kind::DEFAULT.to_vec(),
             fault_count_max: 1,
             lasting_ns: MINUTE,
             moment_count_max: 16,
@@ -122,13 +122,15 @@ impl Check {
         list: CaseList,
     ) -> Result<Self, Diagnostics> {
         let is_current = list == CaseList::Current;
-        let periods = if is_current {
-            &scenario.expectations[..]
+        let (with_clients, mut periods) = if is_current {
+            super::clients::add(scenario, options, search)?
         } else {
-            &[]
+            (scenario.clone(), Vec::new())
         };
+        let scenario = &with_clients;
+        periods.extend(scenario.expectations.iter().filter(|_| is_current).cloned());
         let run =
-            undisturbed::Undisturbed::play(scenario, options, search.moment_count_max, periods)?;
+            undisturbed::Undisturbed::play(scenario, options, search.moment_count_max, &periods)?;
         let rounds = search.fault_count_max.clamp(1, 2) as u64;
         let longest = run.settled_at.map(|last| {
             last + search

@@ -12,6 +12,7 @@ pub(crate) mod batch;
 mod cases;
 pub(crate) mod check;
 pub mod check_batch;
+mod clients;
 pub(crate) mod compare;
 pub mod document;
 pub(crate) mod fault;

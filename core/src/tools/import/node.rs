@@ -89,6 +89,7 @@ struct Name {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
 struct InspectedEngine {
+    engine_version: String,
     labels: Labels,
     plugins: Vec<PluginRead>,
 }
@@ -142,6 +143,13 @@ impl Inspected {
         let address = address.or(among_managers.filter(is_known));
         let or =
             |text: &str, default: &str| if text.is_empty() { default } else { text }.to_owned();
+        // The simulated engine stands for all earlier ones.
+        let version = description.engine.engine_version.as_str();
+        let major = version
+            .split('.')
+            .next()
+            .and_then(|it| it.parse::<u32>().ok());
+        let newer = major.is_some_and(|it| it >= 29).then_some(version);
         NodeSetup {
             name: or(&description.hostname, &self.id),
             role: self.spec.role,
@@ -160,6 +168,7 @@ impl Inspected {
             joined: true,
             ..NodeSetup::default()
         }
+        .with_engine_version(newer)
     }
 
     fn generic(&self) -> Vec<GenericResource> {

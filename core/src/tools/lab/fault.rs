@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::Error;
 use super::session::{nanoseconds, unknown};
-use crate::run::scenario::{Action, Operand, Verb};
+use crate::run::scenario::{Action, Verb};
 
 /// A fault in a cluster, or the end of one.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,7 +24,7 @@ impl Fault {
             let names: Vec<&str> = Verb::ALL.iter().map(|verb| verb.key).collect();
             unknown("fault", name, &names)
         })?;
-        if operands.len() > 1 && !matches!(verb.operand, Operand::NodesOrLabels | Operand::Link) {
+        if operands.len() > 1 && !verb.operand.is_list() {
             return Err(Error::Fault(format!(
                 "{name}: expected one name, found {}",
                 operands.len()

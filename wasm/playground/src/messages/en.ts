@@ -106,6 +106,8 @@ export const en = {
     freeze: "Freeze its engine",
     partition: "Cut it off the network",
     "block-data": "Drop its overlay traffic",
+    "block-gossip": "Drop its gossip",
+    stall: "Freeze its agent",
     mute: "Block what it sends",
   },
   reverts: { recover: "Start it again", thaw: "Resume its engine", heal: "Repair the network" },

@@ -164,6 +164,8 @@ export const ko: Messages = {
     freeze: "엔진 멈추기",
     partition: "네트워크 분리",
     "block-data": "오버레이 트래픽 차단",
+    "block-gossip": "gossip 차단",
+    stall: "에이전트 멈추기",
     mute: "송신만 차단",
   },
   reverts: { recover: "다시 시작", thaw: "엔진 재개", heal: "네트워크 복구" },

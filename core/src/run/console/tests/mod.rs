@@ -533,7 +533,7 @@ fn completion() {
         let _ = writeln!(told, "{line:?} {:?} {}", found.range, found.words.join(" "));
     }
     expect![[r#"
-        "" 0..0 block-data crash docker events exit explain freeze goto heal help interrupt join kill kill-engine load mute on partition push quit raft recover redo run save seed slow status stop-engine tasks thaw tick timeline undo wipe
+        "" 0..0 block-data block-gossip calls crash docker events exit explain freeze goto heal help interrupt join kill kill-engine load mute on partition push quit raft recover redo run save seed slow stall status stop-engine tasks thaw tick timeline undo unhealthy wipe
         "ru" 0..2 run
         "run until " 10..10 converged quiet
         "docker ser" 7..10 service

@@ -493,6 +493,7 @@ impl Stage {
         };
         // A copy on which an expectation runs its command may be ahead of its events.
         self.swarm.kernel.now = self.swarm.kernel.now.max(at);
+        self.swarm.refresh_proxies(self.swarm.kernel.now);
         if event.touches_containers() {
             self.swarm.traffic.note_change();
             self.swarm.kernel.container_news.has_network_changed |=
