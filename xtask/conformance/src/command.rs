@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use super::known::RULES;
+use super::summary::summary;
 use super::{Report, Source, native, run};
 
 /// Compares the model with what the real SwarmKit did
@@ -58,6 +59,9 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     for (rule, lines) in report.known() {
         writeln!(out, "known difference, {lines} lines: {rule}")?;
     }
+    for name in &report.figures.wrong_plans {
+        writeln!(out, "known to be planned wrongly: {name}")?;
+    }
     write!(out, "{}", report.disagreement_list())?;
     if report.rows().next().is_none() {
         anyhow::bail!("there is nothing to compare: no such directory, or no such kind");
@@ -87,9 +91,11 @@ const INTRODUCTION: &str = "\
 
 <!-- Written by `cargo xtask conformance --write`. -->
 
-`xtask/conformance/data` holds decisions of the real SwarmKit (commit 3e72cb64da35) and recorded runs of a
-real swarm. Each line is played on the model, and the results are compared.
+`xtask/conformance/data` holds decisions of the real SwarmKit and recorded runs of real swarms. Each line is
+played on the model, and the results are compared. The model follows Docker 28.2.2.
+";
 
+const USAGE: &str = "
     cargo xtask conformance                        print the table
     cargo xtask conformance --only placement       only some rows
     cargo xtask conformance --data DIR             other data, or folders of recordings
@@ -113,6 +119,12 @@ How results are compared:
   counts and texts, up to an exchange of nodes that are equal for the scheduler.
 - `constraints`: the error text, or whether the node matches, is equal.
 - `recordings`: whole runs of a real swarm, command by command; see below.
+- `deployments`: `plan` for a snapshot from just before a real `docker stack deploy`. The refusal, the success,
+  the action for each service, the numbers of replaced and pending tasks, the jobs that run again and the data
+  that is left behind are equal. Nodes are not compared.
+- `mesh`: requests through a real routing mesh with IPVS, on three nodes. For each client, the median number of
+  failed requests over five seeds is within 15 % or 3 requests of a real run, and at most 1 where none failed.
+  Ports in host mode, UDP, the idle limit of 900 s and proxies have not been recorded.
 ";
 
 const RECORDINGS: &str = "
@@ -122,8 +134,10 @@ Each recording is played twice, with its commands and faults at the recorded tim
 
 - With the recorded choices: where SwarmKit's behaviour is random or depends on the machines, the model
   follows the recording. This covers the choice among equally good nodes, the order of slots in an
-  update, how long it takes to create, start and stop containers, how processes end, when reports are
-  written, when a silent node is declared down, who wins an election and when, and when agents reconnect.
+  update, how long it takes to create, start and stop containers, how processes end,
+  when a silent node is declared down, who wins an election and when, when managers and agents
+  reconnect, which task the constraint enforcer rejects, and whether an update sees a failure before the task is
+  replaced. Reports are written after 20 ms, which is a setting, and an engine that hung gets the fault `stall`.
   A node that the model's filters reject is never chosen. Every task must then have the same node, desired
   states, states, messages, errors and exit codes in the same order, and every change of a service and
   every printed text and exit code must be equal. Times may differ by 0.7 s. States between ASSIGNED and
@@ -144,9 +158,20 @@ The model finds the errors of engines by itself, except those about the files of
 whose containers run their own script or health check are compared only with the recorded choices.
 ";
 
+const WRONG_PLANS: &str = "
+## Wrong plans
+
+For these deployments, the plan differs from what really happened. They are not in the table, and do not fail the
+command.
+
+";
+
 /// The text of docs/conformance.md.
 pub fn page(report: &Report) -> String {
-    let mut text = format!("{INTRODUCTION}\n## The table\n\n{}", report.table());
+    let (summary, table) = (summary(report), report.table());
+    // A sum of vectors and runs would say nothing.
+    let table = table.split("| all ").next().unwrap_or_default();
+    let mut text = format!("{INTRODUCTION}\n{summary}{USAGE}\n## The table\n\n{table}");
     text.push_str(RECORDINGS);
     text.push_str("\n## Known differences\n\n");
     let known = report.known();
@@ -167,6 +192,10 @@ pub fn page(report: &Report) -> String {
     }
     for (missing, lines) in report.missing() {
         let _ = writeln!(text, "- {lines} lines need {missing}.");
+    }
+    text.push_str(WRONG_PLANS);
+    for name in &report.figures.wrong_plans {
+        let _ = writeln!(text, "- `{name}`");
     }
     text
 }

@@ -6,13 +6,16 @@
 
 pub mod command;
 pub mod constraints;
+pub mod deployments;
 pub mod exact;
 pub mod known;
+pub mod mesh;
 pub mod native;
 pub mod orchestration;
 pub mod placement;
 pub mod recordings;
 pub mod source;
+pub mod summary;
 pub mod table;
 
 mod scene;
@@ -28,5 +31,7 @@ pub fn run(source: &Source, only: Option<&str>) -> anyhow::Result<Report> {
     constraints::run(source, &mut report)?;
     orchestration::run(source, &mut report)?;
     recordings::run(source, &mut report)?;
+    deployments::run(source, &mut report)?;
+    mesh::run(source, &mut report)?;
     Ok(report)
 }

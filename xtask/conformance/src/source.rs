@@ -34,6 +34,11 @@ impl Source {
         Self::read(&self.directory.join("oracle"), name)
     }
 
+    /// Reads a file of recorded runs, compressed or not. Empty if the file does not exist.
+    pub fn lines<T: DeserializeOwned>(&self, name: &str) -> anyhow::Result<Vec<T>> {
+        Self::read(&self.directory, name)
+    }
+
     /// All recordings, sorted by name and run. Empty if there is neither a file nor a folder.
     pub fn recordings(&self) -> anyhow::Result<Vec<Recording>> {
         let mut recordings = Self::read(&self.directory, "recordings")?;

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use super::known::Rule;
+use super::summary::Figures;
 
 /// At most this many disagreements of a row are listed. The rest is only counted.
 pub const LISTED_MAX: usize = 20;
@@ -96,6 +97,8 @@ impl Row {
 pub struct Report {
     only: Option<String>,
     rows: Vec<(String, Row)>,
+    /// What the rows do not tell.
+    pub figures: Figures,
 }
 
 impl Report {
@@ -103,12 +106,18 @@ impl Report {
     pub fn new(only: Option<&str>) -> Self {
         Self {
             only: only.map(str::to_owned),
-            rows: Vec::new(),
+            ..Self::default()
         }
     }
 
+    /// Notes the versions of Docker that a kind was recorded with.
+    pub fn note_engines<'e>(&mut self, kind: &'static str, engines: impl Iterator<Item = &'e str>) {
+        let known = self.figures.engines.entry(kind).or_default();
+        known.extend(engines.map(str::to_owned));
+    }
+
     /// Whether a row is selected.
-    fn wants(&self, row: &str) -> bool {
+    pub fn wants(&self, row: &str) -> bool {
         self.only
             .as_deref()
             .is_none_or(|only| row == only || row.split('/').next() == Some(only))
@@ -181,7 +190,7 @@ impl Report {
     /// The table in Markdown.
     pub fn table(&self) -> String {
         let name_width = self.rows.iter().map(|(name, _)| name.len()).max();
-        let name_width = name_width.unwrap_or(0).max("all".len());
+        let name_width = name_width.unwrap_or(0).max("kind".len());
         let mut text = String::new();
         let mut line = |name: &str, cells: [String; 4]| {
             let [agree, known, not_yet, disagree] = cells;

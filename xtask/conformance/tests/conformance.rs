@@ -3,7 +3,7 @@
 
 use swarmlab_conformance::command::{page, page_path};
 use swarmlab_conformance::placement::vector::{Spec, Step, Vector};
-use swarmlab_conformance::{Source, Verdict, placement, run};
+use swarmlab_conformance::{Source, Verdict, deployments, mesh, placement, run};
 
 #[test]
 fn nothing_disagrees_and_the_page_is_current() {
@@ -14,12 +14,48 @@ fn nothing_disagrees_and_the_page_is_current() {
     assert_eq!(report.total("placement"), [1846, 209, 0, 0]);
     assert_eq!(report.total("constraints"), [1000, 0, 0, 0]);
     assert_eq!(report.total("orchestration"), [698, 2, 0, 0]);
-    assert_eq!(report.total("recordings"), [81, 37, 0, 0]);
+    assert_eq!(report.total("recordings"), [83, 37, 0, 0]);
+    assert_eq!(report.total("deployments"), [44, 0, 0, 0]);
+    assert_eq!(report.figures.wrong_plans.len(), 14);
+    assert_eq!(report.total("mesh"), [27, 0, 0, 0]);
     let kept = std::fs::read_to_string(page_path()).unwrap_or_default();
     assert!(
         kept == page(&report),
         "docs/conformance.md is out of date: run `cargo xtask conformance --write`"
     );
+}
+
+#[test]
+fn other_numbers_of_failed_requests_are_noticed() {
+    let experiments: Vec<mesh::Experiment> = Source::own().lines("mesh").expect("readable data");
+    let stopped = experiments
+        .into_iter()
+        .find(|it| it.name == "engine-stopped");
+    let mut stopped = stopped.expect("a recorded experiment");
+    for results in stopped
+        .runs
+        .iter_mut()
+        .filter_map(|run| run.get_mut("via-worker2"))
+    {
+        results.insert("refused".to_owned(), 100);
+    }
+    assert!(matches!(mesh::judge(&stopped), Verdict::Disagree(_)));
+}
+
+#[test]
+fn another_outcome_of_a_deployment_is_noticed() {
+    let all: Vec<deployments::Recorded> =
+        Source::own().lines("deployments").expect("readable data");
+    let changed = all
+        .into_iter()
+        .find(|it| !it.refused && !it.services.is_empty());
+    let mut changed = changed.expect("a recorded deployment");
+    changed.services.values_mut().for_each(|it| it.pending += 1);
+    let objects = Source::own().lines("objects").expect("readable data");
+    assert!(matches!(
+        deployments::judge(&changed, &objects),
+        Verdict::Disagree(_)
+    ));
 }
 
 /// The lines in which no filter has anything to say, so that no known difference can apply.

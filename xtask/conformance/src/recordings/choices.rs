@@ -26,7 +26,7 @@ const PAUSE_S: f64 = 1.0;
 const SCHEDULING_S: f64 = 0.05;
 /// No more than this counts as the time of the writes for one task.
 const WRITES_MAX_S: f64 = 0.1;
-/// The recording notes a new leader at most this long after it took over: its queries time out then.
+/// The changes that a new leader makes first are all noted within this time.
 const SEEN_LEADING_S: f64 = 3.0;
 /// How long a container with a health check takes to start (`Timing`).
 const CHECKED_START_S: f64 = 0.4;
@@ -64,6 +64,10 @@ pub fn of(recording: &Recording) -> Choices {
         choice.create_ns = choice
             .create_ns
             .map(|ns| ns + writes_ns(recording, task).unwrap_or(0));
+        let is_enforced = |it: &&TaskChange| it.message == "task rejected by constraint enforcer";
+        if let Some(change) = task.changes.iter().find(is_enforced) {
+            choices.push_rejection(place.clone(), choice.created_at, moment(change.t));
+        }
         choices.push(place, choice);
     }
     // The previous state of each node. All are ready at the beginning.
@@ -88,9 +92,6 @@ pub fn of(recording: &Recording) -> Choices {
     }
     for leader in &recording.leaders {
         choices.push_election(moment(led_from(recording, leader)), leader.node.clone());
-    }
-    for (hostname, _) in losses::stuck(recording) {
-        choices.push_stuck(hostname.to_owned());
     }
     choices
 }
@@ -119,11 +120,19 @@ fn writes_ns(recording: &Recording, task: &RecordedTask) -> Option<u64> {
 /// When a leader took over. The recording only notes when it was seen to lead, but the first thing
 /// that a new leader does is to set all nodes to UNKNOWN.
 fn led_from(recording: &Recording, leader: &NewLeader) -> f64 {
-    let mut changes = recording.node_changes.iter();
-    let marks = changes.find(|change| {
-        change.state == "unknown" && (leader.t - SEEN_LEADING_S..=leader.t).contains(&change.t)
-    });
-    marks.map_or(leader.t, |change| change.t)
+    let leaders = recording.leaders.iter().map(|it| it.t);
+    let before = leaders.filter(|t| *t < leader.t).fold(0.0, f64::max);
+    let marks = || {
+        recording
+            .node_changes
+            .iter()
+            .filter(|it| it.state == "unknown")
+    };
+    // The recorder can hang on a lost manager for much longer than its queries should take.
+    let own = marks().rfind(|it| it.node == leader.node && (before..=leader.t).contains(&it.t));
+    let seen_at = own.map_or(leader.t, |it| it.t);
+    let first = marks().find(|it| (seen_at - SEEN_LEADING_S..=seen_at).contains(&it.t));
+    first.map_or(leader.t, |it| it.t)
 }
 
 /// Converts a time of a recording.

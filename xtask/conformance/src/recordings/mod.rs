@@ -30,6 +30,8 @@ pub use recording::{
     UpdateStatus,
 };
 
+use std::sync::atomic::{AtomicUsize, Ordering};
+
 use self::play::Played;
 use super::known::{JOB_TASKS_STAY, NETWORK_GONE, Rule};
 use super::{Difference, Report, Source, Verdict};
@@ -46,6 +48,10 @@ pub struct Findings {
 impl Findings {
     fn explain(&mut self, difference: Difference, rule: &'static Rule) {
         self.explained.push((difference, rule));
+    }
+
+    fn is_empty(&self) -> bool {
+        self.unexplained.is_empty() && self.explained.is_empty()
     }
 
     fn append(&mut self, mut other: Self) {
@@ -77,19 +83,34 @@ pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
             )
         })
         .collect();
+    report.note_engines(
+        "recordings",
+        recordings.iter().map(|(_, it)| it.engine.as_str()),
+    );
+    let counts = FreeCounts::default();
     report.judge_all(
         &recordings,
         |(name, recording)| {
             let topic = recording.name.split('-').next().unwrap_or_default();
             (format!("recordings/{topic}"), name)
         },
-        |(_, recording)| judge(recording),
+        |(_, recording)| judge_and_count(recording, &counts),
     );
+    let figures = &mut report.figures;
+    [figures.free, figures.free_agreeing, figures.free_identical] =
+        counts.map(AtomicUsize::into_inner);
     Ok(())
 }
 
 /// Plays and judges a recording.
 pub fn judge(recording: &Recording) -> Verdict {
+    judge_and_count(recording, &FreeCounts::default())
+}
+
+/// How many runs with the model's own choices are compared, agree, and have the recorded stories.
+type FreeCounts = [AtomicUsize; 3];
+
+fn judge_and_count(recording: &Recording, counts: &FreeCounts) -> Verdict {
     if let Some(missing) = missing(recording) {
         return Verdict::NotYet(missing);
     }
@@ -110,8 +131,15 @@ pub fn judge(recording: &Recording) -> Verdict {
     if let Some(missing) = refused(recording, &followed) {
         return Verdict::NotYet(missing);
     }
+    let freely = free::compare(recording, &free, &pictures);
+    let is_compared = programs::Programs::of(recording).are_plain();
+    let agrees = is_compared && findings.is_empty() && freely.is_empty();
+    let is_identical = agrees && compare_stories(recording, &free).is_empty();
+    for (count, holds) in counts.iter().zip([is_compared, agrees, is_identical]) {
+        count.fetch_add(holds.into(), Ordering::Relaxed);
+    }
     findings.append(compare(recording, &followed));
-    findings.append(free::compare(recording, &free, &pictures));
+    findings.append(freely);
     findings.verdict()
 }
 
@@ -149,8 +177,8 @@ fn refused(recording: &Recording, played: &Played) -> Option<&'static str> {
     })
 }
 
-/// Compares a recording with the run that used its choices.
-pub fn compare(recording: &Recording, played: &Played) -> Findings {
+/// Compares what has happened to every task, service and node.
+fn compare_stories(recording: &Recording, played: &Played) -> Findings {
     let mut findings = Findings::default();
     let end = losses::watched_until(recording);
     let removed = jobs::removed(recording);
@@ -194,6 +222,12 @@ pub fn compare(recording: &Recording, played: &Played) -> Findings {
                 }),
         );
     }
+    findings
+}
+
+/// Compares a recording with the run that used its choices.
+pub fn compare(recording: &Recording, played: &Played) -> Findings {
+    let mut findings = compare_stories(recording, played);
     for (step, answer) in recording.steps.iter().zip(&played.answers) {
         match (step, answer) {
             (Step::Fault { t, words, .. }, Some(answer)) => {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use swarmlab_core::context::{Choices, RecordKind};
+use swarmlab_core::dispatcher::FOLLOWED_REPORT_NS;
 use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
 use swarmlab_core::model::{
     Availability, Node, NodeRole, NodeState, Platform, Service, ServiceMode, Task, UpdateState,
@@ -28,6 +29,9 @@ const PATIENCE_S: f64 = 6.0;
 const GLANCE_S: f64 = 0.1;
 /// A command takes effect within this time.
 const CLIENT_S: f64 = 1.5;
+
+/// A promoted node that hangs does so after this time, just before its manager would start.
+const STALL_S: f64 = 0.4;
 
 /// Sources of bind mounts that the recorded machines did not have.
 const MISSING_PATHS: [&str; 2] = ["/nosuch", "/srv/data"];
@@ -100,10 +104,17 @@ pub fn scenario(recording: &Recording) -> Scenario {
 /// Plays a recording with its choices. Each command is typed when the original took effect.
 pub fn follow(recording: &Recording, choices: Choices) -> anyhow::Result<Played> {
     let mut simulation = simulation(recording, Some(choices))?;
+    let mut stalls = losses::stuck(recording).peekable();
     let mut processes = Vec::new();
     let mut last_at = 0.0_f64;
     for step in &recording.steps {
         last_at = last_at.max(effect_at(recording, step));
+        while let Some((node, at)) = stalls.next_if(|(_, at)| at + STALL_S <= last_at) {
+            simulation.run_until(moment(at + STALL_S));
+            simulation.act(Action::Stall {
+                node: node.to_owned(),
+            });
+        }
         simulation.run_until(moment(last_at));
         let step = with_victim(recording, step);
         processes.push(act(recording, &mut simulation, &step));
@@ -154,8 +165,10 @@ pub fn play_freely(recording: &Recording) -> anyhow::Result<(Played, Vec<Option<
 }
 
 fn simulation(recording: &Recording, choices: Option<Choices>) -> anyhow::Result<Simulation> {
-    let choices = choices.map(Arc::new);
-    Simulation::following(&scenario(recording), Options::default(), choices)
+    // Recorded durations already include the wait for the next batch of reports.
+    let delay_ns = choices.is_some().then_some(FOLLOWED_REPORT_NS);
+    let (scenario, choices) = (scenario(recording), choices.map(Arc::new));
+    Simulation::with_report_delay(&scenario, Options::default(), choices, delay_ns)
         .map_err(|problems| anyhow::anyhow!("{problems:?}"))
 }
 
