@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::route::{Handling, Matcher, Route, RouteTable, Upstream, UpstreamCall};
+use super::route::{Handling, Matcher, ProxyRoute, RouteTable, Upstream, UpstreamCall};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::SECOND;
 use crate::node::mesh::{MeshView, facts_of, find_service, networks_of};
@@ -241,7 +241,7 @@ impl Reader<'_> {
             for (rank, host) in hosts {
                 for (path, handling) in &locations {
                     let host = host.clone().map(Matcher::Host);
-                    let route = Route {
+                    let route = ProxyRoute {
                         matchers: host.into_iter().chain([path.clone()]).collect(),
                         ports: ports.clone(),
                         handling: Arc::clone(handling),

@@ -122,7 +122,7 @@ impl Matcher {
 
 /// The requests that meet all of some conditions, and what becomes of them.
 #[derive(Clone, Debug)]
-pub(super) struct Route {
+pub(super) struct ProxyRoute {
     pub(super) matchers: Vec<Matcher>,
     /// The ports of the proxy on which it applies; empty for all.
     pub(super) ports: Vec<u32>,
@@ -133,7 +133,7 @@ pub(super) struct Route {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RouteTable {
     /// The first that admits a request counts.
-    pub(super) routes: Vec<Route>,
+    pub(super) routes: Vec<ProxyRoute>,
     /// The ports that it listens on; empty if they are not known.
     pub(super) ports: Vec<u32>,
     /// What was not understood, or had to be guessed.
@@ -143,7 +143,7 @@ pub(crate) struct RouteTable {
 impl RouteTable {
     /// Adds a route for every request on these ports.
     pub(super) fn add_default(&mut self, ports: Vec<u32>, handling: Handling) {
-        self.routes.push(Route {
+        self.routes.push(ProxyRoute {
             matchers: Vec::new(),
             ports,
             handling: Arc::new(handling),
@@ -184,7 +184,7 @@ impl RouteTable {
 
     /// For each route that is meant to lead to a service, a request that it admits.
     pub(crate) fn examples(&self) -> impl Iterator<Item = (HttpTarget, &Arc<Handling>)> {
-        let leads_on = |route: &&Route| match &*route.handling {
+        let leads_on = |route: &&ProxyRoute| match &*route.handling {
             Handling::Fails(fault) => !fault.service.is_empty(),
             handling => !handling.calls().is_empty(),
         };

@@ -8,7 +8,7 @@
 
 use std::sync::Arc;
 
-use super::route::{Handling, Matcher, Route, RouteTable, Upstream, UpstreamCall};
+use super::route::{Handling, Matcher, ProxyRoute, RouteTable, Upstream, UpstreamCall};
 use super::rule;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::NetworkId;
@@ -26,9 +26,9 @@ const OWN_PORT: u32 = 8080;
 
 /// Options or labels, by their names in lower case.
 #[derive(Clone, Debug, Default)]
-struct Keys(FlatMap<String, String>);
+struct TraefikKeys(FlatMap<String, String>);
 
-impl Keys {
+impl TraefikKeys {
     fn get(&self, key: &str) -> Option<&str> {
         self.0.get(key).map(String::as_str)
     }
@@ -62,7 +62,7 @@ fn items(list: Option<&str>) -> impl Iterator<Item = &str> {
 /// The static configuration of a Traefik.
 #[derive(Clone, Debug)]
 pub(super) struct Traefik {
-    options: Keys,
+    options: TraefikKeys,
     /// Whether it has a configuration file, which is not read.
     has_file: bool,
     /// Whether it asks the engine of its own node.
@@ -70,7 +70,7 @@ pub(super) struct Traefik {
 }
 
 /// A service that Traefik looks at, with its labels below `traefik.`.
-type Exposed<'s> = (&'s Service, Keys);
+type Exposed<'s> = (&'s Service, TraefikKeys);
 
 /// Adds the servers that another swarm service gives to the same service of Traefik. False if they do not fit.
 fn merge(known: &mut Handling, other: Handling) -> bool {
@@ -149,7 +149,7 @@ impl Traefik {
         if options.is_empty() && !has_file {
             return None;
         }
-        let options = Keys(if has_file { FlatMap::new() } else { options });
+        let options = TraefikKeys(if has_file { FlatMap::new() } else { options });
         let endpoint = options.of_provider("providers.", "endpoint");
         let mut mounts = container.mounts.iter();
         let uses_socket = endpoint.is_none_or(|it| it.starts_with("unix:"))
@@ -203,7 +203,7 @@ impl Traefik {
             }
         }
         if self.has_file || options.has_below("ping") {
-            table.routes.push(Route {
+            table.routes.push(ProxyRoute {
                 matchers: vec![Matcher::Path("/ping".to_owned())],
                 ports: options
                     .get("ping.entrypoint")
@@ -264,7 +264,7 @@ impl Traefik {
                     value.clone(),
                 ))
             });
-            let labels = Keys(labels.collect());
+            let labels = TraefikKeys(labels.collect());
             let is_exposed = labels.get("enable").or(is_default).is_none_or(is_true);
             (is_exposed && !labels.0.is_empty()).then_some((&**service, labels))
         });
@@ -377,7 +377,7 @@ impl Traefik {
                     });
                     routes.push((
                         rank,
-                        Route {
+                        ProxyRoute {
                             matchers,
                             ports: ports.clone(),
                             handling,
@@ -397,7 +397,7 @@ impl Traefik {
         &self,
         doubts: &mut Vec<String>,
         (own, store): (&Task, &Store),
-        (service, labels): (&Service, &Keys),
+        (service, labels): (&Service, &TraefikKeys),
         port: u32,
     ) -> Handling {
         let name = service.name();

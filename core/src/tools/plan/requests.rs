@@ -24,7 +24,7 @@ const CATCH_UP_NS: u64 = 3 * SECOND;
 const PROBE_NS: u64 = 3 * SECOND;
 
 /// The results of the requests, and the routes that the deployment breaks for good, one line each.
-pub(super) type Findings = (Vec<RouteResult>, Vec<String>);
+pub(super) type RouteFindings = (Vec<RouteResult>, Vec<String>);
 
 /// Deploys once more, while clients use the entrances that have to do with the stack. `deploy` types the command,
 /// which leads to `after`.
@@ -33,7 +33,7 @@ pub(super) fn send(
     after: &Simulation,
     stack: &str,
     deploy: impl FnOnce(&mut Simulation),
-) -> Findings {
+) -> RouteFindings {
     let swarm = after.swarm();
     let is_own = |name: &str| {
         let service = [swarm, before.swarm()]
@@ -48,7 +48,7 @@ pub(super) fn send(
         has_calls || is_own(&it.service) || it.upstream.as_deref().is_some_and(is_own)
     });
     if entrances.is_empty() {
-        return Findings::default();
+        return RouteFindings::default();
     }
     let known = before.swarm().entrances(true);
     let worked = |entrance: &Entrance| {
@@ -75,7 +75,7 @@ pub(super) fn send(
     deploy(&mut run);
     run.run_until(SimTime(ends_at.0.saturating_add(timeout_ns)));
 
-    let (mut routes, mut broken) = Findings::default();
+    let (mut routes, mut broken) = RouteFindings::default();
     for (entrance, views) in entrances.iter().zip(traffic::sums(&run).chunks_exact(2)) {
         let probe = &views[1];
         routes.push(RouteResult {
