@@ -96,6 +96,8 @@ def decode(kind: type[T], data: dict[str, Any]) -> T:
         if get_origin(field) is Rows:
             # The core leaves out some empty lists.
             values[name] = decode_rows(get_args(field)[0], data.get(name, ()))
+        elif name not in data:
+            continue  # It leaves out some zeros, too. These fields have a default.
         elif isinstance(data[name], dict) and get_origin(field) is not dict:
             values[name] = decode(field, data[name])
         else:

@@ -99,11 +99,13 @@ class Counts:
     timed_out: int
     unresolved: int
     retried: int
+    errors: int = 0
+    """Answered with an HTTP error, as by a proxy."""
 
     @property
     def failed(self) -> int:
         """The requests that failed for any reason."""
-        return self.refused + self.reset + self.timed_out + self.unresolved
+        return self.refused + self.reset + self.timed_out + self.unresolved + self.errors
 
 
 @dataclass(frozen=True, slots=True)

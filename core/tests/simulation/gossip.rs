@@ -51,10 +51,8 @@ steps:
 fn others_drop_the_tasks_of_an_engine_that_they_do_not_hear() {
     let mut told = String::new();
     for fault in ["kill_engine: b", "block_gossip: b", "stall: b"] {
-        told += &format!(
-            "# {fault}\n{}",
-            one_task(&format!("- {{at: 20s, {fault}}}"))
-        );
+        let results = one_task(&format!("- {{at: 20s, {fault}}}"));
+        let _ = write!(told, "# {fault}\n{results}");
     }
     expect![[r#"
         # kill_engine: b

@@ -91,7 +91,7 @@ export function speak(other: Language) {
 
 /** How requests failed, each kind with its sign in the picture. */
 export function failures(counts: Counts): [string, string][] {
-  const signs = { refused: "×", reset: "◇", timed_out: "○", unresolved: "×" } as const;
+  const signs = { refused: "×", reset: "◇", timed_out: "○", unresolved: "×", errors: "×" } as const;
   const ways = Object.keys(signs) as (keyof typeof signs)[];
-  return ways.filter((way) => counts[way] > 0).map((way) => [signs[way], t.fates[way](counts[way])]);
+  return ways.flatMap<[string, string]>((way) => (counts[way] ? [[signs[way], t.fates[way](counts[way])]] : []));
 }

@@ -134,6 +134,10 @@ impl HiddenValues {
                 .chain(&mut plan.assumed),
         );
         texts.extend(plan.timeline.iter_mut().map(|event| &mut event.text));
+        texts.extend(&mut plan.cut_routes);
+        for route in &mut plan.routes {
+            texts.extend(route.causes.iter_mut().chain([&mut route.route]));
+        }
         let mut messages = Vec::new();
         let lost = plan.losses.iter_mut().flat_map(|loss| &mut loss.unplaced);
         for task in plan.unplaced.iter_mut().chain(lost) {

@@ -127,6 +127,7 @@ export const en = {
     reset: (count: number) => `${count} cut off`,
     timed_out: (count: number) => `${count} timed out`,
     unresolved: (count: number) => `${count} without an address`,
+    errors: (count: number) => `${count} with an HTTP error`,
   },
   worth: (count: number) => `a dot is ${count} requests`,
   perSecond: (count: number) => `${count}/s`,

@@ -185,6 +185,7 @@ export const ko: Messages = {
     reset: (count) => `${count}건 도중에 끊김`,
     timed_out: (count) => `${count}건 시간 초과`,
     unresolved: (count) => `${count}건 주소 없음`,
+    errors: (count) => `HTTP 오류 ${count}건`,
   },
   worth: (count) => `점 하나가 요청 ${count}건`,
   perSecond: (count) => `초당 ${count}건`,
