@@ -34,6 +34,8 @@ export interface ComparisonView {
 
 /** The results of a number of requests. */
 export interface Counts {
+  /** Requests that were answered with an HTTP error; absent if there are none. */
+  errors: number | null;
   /** Requests answered. */
   ok: number;
   /** Requests refused. */
@@ -247,6 +249,18 @@ export interface MessageArgs {
   /** The process of a task ends.
    * @example the process of {subjects} ends */
   "check.process": { subjects: string[] };
+  /** An engine shuts down with its containers.
+   * @example the engine of {subjects} shuts down */
+  "check.stop": { subjects: string[] };
+  /** Overlay networks carry nothing from or to a node.
+   * @example the data path of {subjects} is blocked */
+  "check.data": { subjects: string[] };
+  /** A node and the others drop each other's tasks.
+   * @example the gossip of {subjects} is blocked */
+  "check.gossip": { subjects: string[] };
+  /** The health check of a task fails.
+   * @example {subjects} turns unhealthy */
+  "check.unhealthy": { subjects: string[] };
   /** Several failures in one run.
    * @example {first}, {others} */
   "check.failures": { first: Message; others: Message };
@@ -626,6 +640,9 @@ export interface MessageArgs {
   /** An engine hangs.
    * @example the engine of {node} is frozen */
   "fault.engine_frozen": { node: string };
+  /** Only the parts of an engine that belong to the swarm hang.
+   * @example the agent of {node} hangs */
+  "fault.agent_stalled": { node: string };
   /** An engine cannot hang, because none runs.
    * @example no engine runs on {node} that could be frozen */
   "fault.no_engine_to_freeze": { node: string };
@@ -635,6 +652,9 @@ export interface MessageArgs {
   /** There is nothing to thaw.
    * @example the engine of {node} is not frozen */
   "fault.not_frozen": { node: string };
+  /** A service is declared to call others.
+   * @example {service} calls {upstreams} for each request */
+  "fault.calls": { service: string; upstreams: string[] };
   /** A tag of a registry moves.
    * @example a new build of {image} is pushed */
   "fault.image_pushed": { image: string };
@@ -644,6 +664,15 @@ export interface MessageArgs {
   /** There is no container to kill.
    * @example no container of {task} runs: nothing to kill */
   "fault.no_container": { task: string };
+  /** The probes of a container fail.
+   * @example the health check of {task} fails from now on */
+  "fault.check_fails": { task: string };
+  /** There is no health check that could fail.
+   * @example {task} passes no health check that could fail */
+  "fault.not_healthy": { task: string };
+  /** The gossip port of nodes is closed.
+   * @example gossip from and to {nodes} is dropped */
+  "fault.gossip_blocked": { nodes: string };
   /** Nodes neither reach the others nor are reached by them.
    * @example {nodes} cut off from all others */
   "fault.cut_off": { nodes: string };
@@ -689,6 +718,12 @@ export interface MessageArgs {
   /** A task has moved, and its volume has not.
    * @example {task} finds an empty volume {volume} on {new}: what it had is on {old} */
   "fault.volume_left_behind": { task: string; volume: string; new: string; old: string };
+  /** The run stops, because it has done all the work that it may.
+   * @example the run is over its budget of work, {steps} steps */
+  "fault.over_work": { steps: number };
+  /** The run stops, because it needs more memory than it may hold.
+   * @example the run is over its budget of memory, {mebibytes} MiB */
+  "fault.over_memory": { mebibytes: number };
   /** A node cannot come back, because its certificate has expired.
    * @example the certificate of {node} has ended while it was away */
   "fault.certificate_ended": { node: string };
@@ -1154,6 +1189,36 @@ export interface MessageArgs {
   /** Requests to a name without an address.
    * @example {count} without an address */
   "traffic.unresolved": { count: number };
+  /** Requests that were answered with an HTTP error.
+   * @example {count} with an HTTP error */
+  "traffic.errors": { count: number };
+  /** A route that answers with an error.
+   * @example {route}: {status} for {lasting_ns}, because {why} */
+  "traffic.route_fails": { route: string; status: string; lasting_ns: number; why: Message };
+  /** A route that does not answer in time.
+   * @example {route}: no answer for {lasting_ns}, because {why} */
+  "traffic.route_silent": { route: string; lasting_ns: number; why: Message };
+  /** A service at the end of a chain, without a backend.
+   * @example {service} had no serving task */
+  "traffic.none_serves": { service: string };
+  /** A service that its caller cannot reach.
+   * @example {service} was not on the network of its caller */
+  "traffic.off_network": { service: string };
+  /** A request for an unknown host or path.
+   * @example the proxy had no route for it */
+  "traffic.no_route": Record<never, never>;
+  /** A service that Traefik skips.
+   * @example {service} had no label with its port */
+  "traffic.no_port_label": { service: string };
+  /** A request that comes back.
+   * @example the calls went round in a cycle through {service} */
+  "traffic.cycle": { service: string };
+  /** Any other cause at the end of a chain.
+   * @example of the calls to {service}, {cause} */
+  "traffic.calls_failed": { service: string; cause: Message };
+  /** A task that has accepted a request and could not answer it.
+   * @example {requests} failed in a proxy or in a service that was called */
+  "traffic.upstream": { requests: number };
   /** The load balancer has no node to send to.
    * @example {requests} found no node that answers the load balancer */
   "traffic.no_node": { requests: number };
@@ -1187,6 +1252,18 @@ export interface MessageArgs {
   /** A closed data path port.
    * @example {requests} were dropped on the overlay network between two nodes */
   "traffic.data_path": { requests: number };
+  /** A node without its tables or its DNS server.
+   * @example {requests} went to a node whose engine was away or had just started */
+  "traffic.no_engine": { requests: number };
+  /** A task that runs, and that gossip has dropped.
+   * @example {requests} found no task, because gossip with its node had stopped */
+  "traffic.gossip": { requests: number };
+  /** Tasks that an engine has failed to add.
+   * @example {requests} missed tasks that the routing mesh lost when the ports changed */
+  "traffic.port_change": { requests: number };
+  /** What helps against `port_change`.
+   * @example `docker service update --force` brings them back; Docker 29.7 does not lose them */
+  "traffic.update_again": Record<never, never>;
   /** What helps against `idle`.
    * @example TCP keepalive below 900s, or `--endpoint-mode dnsrr` */
   "traffic.send_keepalives": Record<never, never>;
@@ -1217,6 +1294,9 @@ export interface MessageArgs {
   /** A network that docker does not update.
    * @example exists already, and the file describes it differently ({keys}): docker does not change it. Remove it first, or choose another name */
   "risk.network_kept": { keys: string[] };
+  /** Published ports that change while old tasks run.
+   * @example its published ports change, and on {nodes} {nodes?node|nodes} with Docker before 29.7 the routing mesh misses the tasks that start beside old ones: `docker service update --force` afterwards brings them back */
+  "risk.port_change": { nodes: number };
   /** Tasks that cannot move.
    * @example if it fails, {tasks} cannot run elsewhere: {reason} */
   "risk.node_loss": { tasks: string; reason: string };
@@ -1729,6 +1809,11 @@ export const NODE_FAULTS = [
     "word": "stop-engine"
   },
   {
+    "help": "the agent and the manager of a node hang; its engine goes on",
+    "undone_by": "thaw",
+    "word": "stall"
+  },
+  {
     "help": "no other node receives what these nodes send",
     "undone_by": "heal",
     "word": "mute"
@@ -1737,6 +1822,11 @@ export const NODE_FAULTS = [
     "help": "overlay traffic of nodes is dropped; they stay Ready",
     "undone_by": "heal",
     "word": "block-data"
+  },
+  {
+    "help": "gossip of nodes is dropped; they stay Ready",
+    "undone_by": "heal",
+    "word": "block-gossip"
   }
 ] as const;
 
