@@ -193,7 +193,7 @@ fn failed_requests_print_the_error_of_the_client() {
             2|curl: (7) Failed to connect to probe port 80 after 0 ms: Couldn't connect to server
             $ vim  (0s)
             exit 127
-            2|vim: command not found (`help` lists what is simulated)
+            1|OCI runtime exec failed: exec failed: unable to start container process: exec: "vim": executable file not found in $PATH: unknown
             $ sh  (0s)
             exit 0
             $ sh -c 'curl api | wc'  (0s)

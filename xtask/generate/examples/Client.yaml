@@ -1,6 +1,8 @@
 traffic:
 - name: users
   to: "8080"
+  host: shop.example.com
+  path: /
   nodes: [worker1, worker2]
   check_every: 2s
   rate: 50

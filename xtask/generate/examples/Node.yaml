@@ -8,6 +8,7 @@ cluster:
     platform: linux/aarch64
     labels: {zone: north}
     engine_labels: {disk: ssd}
+    engine_version: 29.7.0
     generic: {gpu: 2, card: [a, b]}
     plugins: [Volume/rexray]
     paths: [/srv/data]

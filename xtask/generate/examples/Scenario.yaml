@@ -13,6 +13,8 @@ files:
   shop.yml: |
     services:
       web: {image: "web:${TAG}", deploy: {replicas: 2}}
+      db: {image: postgres}
+calls: {shop_web: [db]}
 steps:
 - {at: 1s, run: docker stack deploy -c shop.yml shop}
 - {at: 30s, crash: worker1}
@@ -20,5 +22,6 @@ traffic:
 - {on: manager1, to: shop_web, rate: 5, from: 20s}
 lesson: {task: Bring the lost replica back., solution: recover worker1}
 expect:
-- {at: end, service: shop_web, running: 2}
+- {at: end, service: shop_web, serving: 2}
+operations: {except: [join]}
 until: 2m

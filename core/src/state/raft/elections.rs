@@ -24,7 +24,7 @@ pub struct Elections<'s> {
     /// Resolves hostnames.
     pub store: &'s Store,
     /// When nodes began their sessions, by hostname.
-    pub(crate) sessions: &'s FlatMap<String, Vec<SimTime>>,
+    pub sessions: &'s FlatMap<String, Vec<SimTime>>,
 }
 
 impl Elections<'_> {

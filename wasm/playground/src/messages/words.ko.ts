@@ -366,12 +366,14 @@ export const ko: Wording = {
   "traffic.data_path": ({ requests }) => `요청 ${requests}건이 노드 사이의 오버레이 네트워크에서 유실되었습니다`,
   "traffic.no_engine": ({ requests }) => `요청 ${requests}건이 엔진이 멈췄거나 막 시작한 노드로 갔습니다`,
   "traffic.gossip": ({ requests }) => `gossip이 끊겨 요청 ${requests}건이 태스크를 찾지 못했습니다`,
-  "traffic.port_change": ({ requests }) => `요청 ${requests}건이 포트 변경 때 라우팅 메시에서 빠진 태스크에 닿지 못했습니다`,
+  "traffic.port_change": ({ requests }) =>
+    `요청 ${requests}건이 포트 변경 때 라우팅 메시에서 빠진 태스크에 닿지 못했습니다`,
   "traffic.update_again": () => "`docker service update --force` 또는 Docker 29.7",
   "traffic.errors": ({ count }) => `HTTP 오류 ${count}건`,
   "traffic.route_fails": ({ route, status, lasting_ns, why }) =>
     `${route}: ${duration(lasting_ns)} 동안 ${status}. ${say(why)}`,
-  "traffic.route_silent": ({ route, lasting_ns, why }) => `${route}: ${duration(lasting_ns)} 동안 응답 없음. ${say(why)}`,
+  "traffic.route_silent": ({ route, lasting_ns, why }) =>
+    `${route}: ${duration(lasting_ns)} 동안 응답 없음. ${say(why)}`,
   "traffic.none_serves": ({ service }) => `${service}에 요청을 받는 태스크가 없었습니다`,
   "traffic.off_network": ({ service }) => `${josa(service, "이/가")} 호출하는 쪽의 네트워크에 없었습니다`,
   "traffic.no_route": () => "프록시에 맞는 경로가 없었습니다",

@@ -103,21 +103,21 @@ fn a_shell_in_a_container() {
             1/1: running   
             verify: Service bwjt7vhofk0d5qkaswvjgipwz converged 
             [6.201s] manager1$ docker exec -it $(docker ps -q) bash
-            [6.202s] root@e0e0204403ca:/# hostname
-            e0e0204403ca
-            [6.203s] root@e0e0204403ca:/# cat /etc/hostname | wc -l
+            [6.202s] root@manager1:/# hostname
+            manager1
+            [6.203s] root@manager1:/# cat /etc/hostname | wc -l
             1
-            [6.204s] root@e0e0204403ca:/# ps
+            [6.204s] root@manager1:/# ps
             ps: command not found (`help` lists what is simulated)
             [127]
-            [6.205s] root@e0e0204403ca:/# tick 1s
+            [6.205s] root@manager1:/# tick 1s
                0.001s  · service web created (1 replica)
                        · web.1  created
                0.051s  · web.1  assigned to manager1
                1.100s  · web.1  running on manager1
-            [7.205s] root@e0e0204403ca:/# kill web.1
+            [7.205s] root@manager1:/# kill web.1
                7.205s  ! the process of web.1 is killed
-            [7.205s] root@e0e0204403ca:/# hostname
+            [7.205s] root@manager1:/# hostname
             Error response from daemon: container e0e0204403ca40d900ea7d2342461b4e970b18e70ad9e355bb3bce1a1d2cd748 is not running
             [1]
             [7.206s] manager1$ docker exec -it $(docker ps -q) sh
