@@ -119,7 +119,7 @@ fn clippy(_: &Shared) -> anyhow::Result<String> {
     process::run(&mut cargo)
 }
 
-/// Runs all tests except the conformance tests, with cargo-nextest if it is installed.
+/// Runs the tests, with cargo-nextest if it is installed.
 ///
 /// Property tests use the same random cases each time, so that the result only depends on the code.
 /// Set another seed, or run the tests without this command, to try new ones.
@@ -151,6 +151,8 @@ fn tests(_: &Shared) -> anyhow::Result<String> {
             .args(targets)
             .args(["--no-fail-fast", "--locked", "--quiet"]);
     }
+    // It takes minutes, and the stage `conformance` makes the same comparison.
+    cargo.args(["--", "--skip", "nothing_disagrees_and_the_page_is_current"]);
     let printed = process::run(&mut cargo)?;
     Ok(passed(&printed))
 }
