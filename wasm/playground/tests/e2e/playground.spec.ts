@@ -229,7 +229,10 @@ test("everything goes wrong once, and what breaks can be watched", async ({ page
   const found = page.getByRole("dialog", { name: "What if something fails?" });
   await expect(found).toContainText("web-alb is served at every moment");
   await expect(found).toContainText("with one failure that lasts");
-  await found.getByRole("button", { name: /loses its power/ }).click();
+  await found
+    .getByRole("button", { name: /loses its power/ })
+    .first()
+    .click();
   await expect(found).toHaveCount(0);
   // As it is on one side, and on the other one node less.
   await expect(page.getByRole("article")).toHaveCount(6);
