@@ -1,6 +1,6 @@
 //! Reads the files that a scenario, a lesson or a stack file names. The Python package uses it too.
 //!
-//! Whoever wrote such a file may not be the one who runs it. So it reads only below its own folder, its git work
+//! Such a file is untrusted input, so it reads only below its own folder, its git work
 //! tree and the current directory, with links resolved. The last two do not count if they are the home or the
 //! root directory.
 

@@ -492,7 +492,7 @@ impl Swarm {
         true
     }
 
-    /// Lets an engine that has started gossip again. It asks the managers, so a manager may find nobody.
+    /// Lets an engine that has started gossip again. It asks the managers, so a manager may find no peer.
     fn join_gossip(&mut self, node: NodeId) {
         let context = &mut self.kernel;
         let is_peer = |host| host != node && !context.absences.is_away(host, context.now);

@@ -1,4 +1,4 @@
-//! Scripts, templates, regular expressions and requests that nobody would write are parsed and run without a
+//! Hostile scripts, templates, regular expressions and requests are parsed and run without a
 //! panic, and within the budget. `cargo xtask fuzz` tries more of them.
 
 use std::sync::LazyLock;

@@ -28,7 +28,7 @@ const GOSSIP_REACH: usize = 4;
 const PROBE_NS: u64 = 1_500 * MILLISECOND;
 /// How long it is then suspected, in a swarm of up to ten nodes.
 const SUSPICION_NS: u64 = 4 * SECOND;
-/// An engine that hears nobody needs this much longer, since it has to probe every peer itself.
+/// An isolated engine needs this much longer, since it has to probe every peer itself.
 const ISOLATION_NS: u64 = 2 * SECOND;
 /// Time until an engine that was declared dead is found again.
 const RECONNECT_NS: u64 = 700 * MILLISECOND;
@@ -142,7 +142,7 @@ struct Deafness {
 }
 
 /// The periods in which the engine on `at` learns nothing of `owner`. Its own absences come first: an engine that
-/// does not run drops nobody.
+/// does not run drops no peers.
 fn deafness(context: &Context, at: NodeId, owner: NodeId) -> Vec<Deafness> {
     let own = context.absences.of(at).iter().map(|it| Deafness {
         from: it.from,

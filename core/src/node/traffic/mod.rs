@@ -233,7 +233,7 @@ impl Traffic {
             self.end_processes(context, agents);
         }
         if !self.is_busy() {
-            // What is left are calls that nobody waits for.
+            // The remaining calls have no caller waiting.
             self.later.clear();
             self.relays.clear();
             let arrivals = self.clients.iter().filter_map(|it| it.arrivals.next());
