@@ -166,3 +166,10 @@ fn plan_maintain_and_size_are_functions() -> Result<(), Error> {
     );
     Ok(())
 }
+
+#[test]
+fn a_mistyped_operation_fails_the_property_test() {
+    let lab = shop(two_workers()).only([Operation::maintain("w9")]);
+    let error = lab.play(&[]).map(drop).expect_err("there is no such node");
+    assert!(error.to_string().contains("maintain w9"), "{error}");
+}

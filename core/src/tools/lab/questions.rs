@@ -34,6 +34,10 @@ impl Lab {
     pub fn play(&self, operations: &[Operation]) -> Result<Session, Error> {
         let mut session = self.start()?;
         session.begin_story()?;
+        if operations.is_empty() {
+            // A strategy draws nothing from a lab that names a wrong operation, and its test must not pass.
+            operations::derive(session.simulation().swarm(), session.script(), &self.filter)?;
+        }
         operations.iter().try_for_each(|it| session.apply(it))?;
         Ok(session)
     }
