@@ -11,8 +11,10 @@ use std::time::Duration;
 use cpu_time::ThreadTime;
 // Links the allocator of the program.
 use swarmlab_benches as _;
+use swarmlab_core::maintenance::{MaintenanceOptions, Order, Rehearsal};
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::sizing::{self, Lose, ResizableCluster};
 
 /// The ratio between the two sizes.
 const FACTOR: u32 = 10;
@@ -26,6 +28,9 @@ struct Kind {
     size: usize,
     scenario: fn(usize) -> String,
 }
+
+/// What is measured.
+type Work = fn(&Scenario);
 
 const KINDS: &[Kind] = &[
     Kind {
@@ -226,6 +231,66 @@ const KINDS: &[Kind] = &[
     },
 ];
 
+/// Questions about a [`cluster`], which cost more than one run.
+const QUESTIONS: &[(Kind, Work)] = &[
+    (
+        Kind {
+            name: "maintain: zones of 12 workers",
+            size: 1,
+            scenario: cluster,
+        },
+        maintain,
+    ),
+    (
+        Kind {
+            name: "size: zones of 12 workers",
+            size: 1,
+            scenario: cluster,
+        },
+        size,
+    ),
+];
+
+/// Three managers, and for each zone 12 workers with 24 services, of which 4 are bound to a node and one has a port.
+fn cluster(zones: usize) -> String {
+    let create = |number: usize| {
+        let flags = match number % 24 {
+            pinned @ ..4 => format!(
+                "--constraint node.hostname==worker{}",
+                number / 24 * 12 + pinned + 1
+            ),
+            4 => format!("--replicas 4 -p {}:80", 8000 + number),
+            _ => "--replicas 4".to_owned(),
+        };
+        format!("docker service create -d --name s{number} --reserve-memory 2GiB {flags} app")
+    };
+    format!(
+        "cluster:\n  managers: 3\n  workers: [{{count: {}, memory: 32GiB}}]\nsteps:\n{}",
+        zones * 12,
+        row(zones * 24, create)
+    )
+}
+
+fn maintain(scenario: &Scenario) {
+    let options = MaintenanceOptions {
+        reboot_ns: 90_000_000_000,
+        order: Order::Best,
+    };
+    let rehearsal =
+        Rehearsal::new(scenario, Options::default(), &options).expect("a valid scenario");
+    let (by, nodes) = &rehearsal.orders()[0];
+    rehearsal.play(*by, nodes);
+}
+
+fn size(scenario: &Scenario) {
+    sizing::size(
+        &ResizableCluster::existing(scenario.clone()),
+        &[],
+        &Lose::Node,
+    )
+    .expect("a size");
+}
+
 /// A scenario with this many workers, each large enough for all tasks.
 fn file(workers: usize, until: &str, image: &str, steps: &str) -> String {
     format!(
@@ -259,15 +324,20 @@ fn row_at(second: usize, count: usize, line: impl Fn(usize) -> String) -> String
     steps
 }
 
-fn time(text: &str) -> Duration {
-    let (scenario, _) = Scenario::parse(text).expect("a scenario");
+fn run(scenario: &Scenario) {
     let options = Options {
         forget_past: true,
         ..Options::default()
     };
+    Simulation::new(scenario, options)
+        .expect("a valid scenario")
+        .run_to_end();
+}
+
+fn time(text: &str, work: Work) -> Duration {
+    let (scenario, _) = Scenario::parse(text).expect("a scenario");
     let start = ThreadTime::now();
-    let mut run = Simulation::new(&scenario, options).expect("a valid scenario");
-    run.run_to_end();
+    work(&scenario);
     start.elapsed()
 }
 
@@ -286,7 +356,9 @@ fn main() {
             "input", "size", "time", "ten times", "factor"
         );
     }
-    for kind in KINDS.iter().filter(is_chosen) {
+    let runs = KINDS.iter().map(|kind| (kind, run as Work));
+    let all = runs.chain(QUESTIONS.iter().map(|(kind, work)| (kind, *work)));
+    for (kind, work) in all.filter(|(kind, _)| is_chosen(kind)) {
         let (small, large) = (
             (kind.scenario)(kind.size),
             (kind.scenario)(kind.size * FACTOR as usize),
@@ -296,8 +368,8 @@ fn main() {
             continue;
         }
         let pair = |_| {
-            let small = (0..FACTOR).map(|_| time(&small)).sum::<Duration>() / FACTOR;
-            let large = time(&large);
+            let small = (0..FACTOR).map(|_| time(&small, work)).sum::<Duration>() / FACTOR;
+            let large = time(&large, work);
             (large.div_duration_f64(small), small, large)
         };
         let mut pairs: Vec<_> = (0..PAIR_COUNT).map(pair).collect();

@@ -8,18 +8,21 @@ use std::path::{Path, PathBuf};
 
 fn main() -> io::Result<()> {
     for name in ["scenarios", "lessons"] {
-        embed(name, "include_str", |file| {
+        embed(name, name, "include_str", |file| {
             file.strip_suffix(".yaml")
                 .filter(|stem| !stem.contains('/'))
         })?;
     }
-    embed("page", "include_bytes", |file| Some(file))
+    embed("earlier", "lessons", "include_str", |file| {
+        file.strip_prefix("earlier/")?.strip_suffix(".yaml")
+    })?;
+    embed("page", "page", "include_bytes", |file| Some(file))
 }
 
 /// Writes `NAME.rs`: a sorted list of the files in a directory for which `key` returns a name.
-fn embed(name: &str, include: &str, key: fn(&str) -> Option<&str>) -> io::Result<()> {
+fn embed(name: &str, folder: &str, include: &str, key: fn(&str) -> Option<&str>) -> io::Result<()> {
     let variable = |name| PathBuf::from(std::env::var_os(name).expect("cargo sets it"));
-    let mut directory = variable("CARGO_MANIFEST_DIR").join(name);
+    let mut directory = variable("CARGO_MANIFEST_DIR").join(folder);
     // On Windows, git checks out a link as a file that contains its target.
     if directory.is_file() {
         let target = std::fs::read_to_string(&directory)?;

@@ -2,20 +2,31 @@
 version: 1
 title: Taking turns
 lesson:
+  id: taking-turns
+  revision: 2
   chapter: 1
   minutes: 8
   begins: 20s
   title: {ko: 번갈아 응답하기}
+  concept:
+    en: "The routing mesh is also a load balancer: each node sends new connections to the tasks of a service in turn. Each task has its own container, with its own copy of the files of the image."
+    ko: 라우팅 메시는 로드 밸런서이기도 합니다. 각 노드는 새 연결을 서비스의 태스크에 차례로 보냅니다. 태스크마다 컨테이너가 따로 있고, 이미지의 파일도 컨테이너마다 따로 있습니다.
+  demo: |
+    docker service ps web-alb
+    curl -s 192.168.56.10:8081 | grep title
   idea:
-    en: The tasks of a service take turns in answering the requests to its published port.
+    en: The tasks of a service take turns answering requests to its published port.
     ko: 공개한 포트로 온 요청에는 서비스의 태스크들이 번갈아 응답합니다.
+  explanation:
+    en: "The manager runs no task of `web-alb`. It sent one request to each worker, round-robin. The pages exist only in these two containers: a replacement task starts from the image again, so real content belongs in the image or in a config."
+    ko: 매니저에는 `web-alb`의 태스크가 없습니다. 매니저는 요청을 라운드 로빈으로 워커에 하나씩 보냈습니다. 페이지는 이 두 컨테이너에만 있습니다. 교체된 태스크는 다시 이미지에서 시작하므로, 실제 콘텐츠는 이미지나 컨피그에 넣어야 합니다.
   task:
-    en: "The service `web-alb` has one task on the node `swarm-worker1` and one on `swarm-worker2`. Give each of the two containers its own page: one with the word `Worker1`, the other with `Worker2`. nginx shows the file `/usr/share/nginx/html/index.html` of its container. In the end, two requests in a row to `192.168.56.10:8081` must show both words."
+    en: "The service `web-alb` has one task on the node `swarm-worker1` and one on `swarm-worker2`. Give each of the two containers its own page: one with the word `Worker1`, the other with `Worker2`. nginx shows the file `/usr/share/nginx/html/index.html` of its container. At the end, two requests in a row to `192.168.56.10:8081` must show both words."
     ko: 서비스 `web-alb`의 태스크는 노드 `swarm-worker1`과 `swarm-worker2`에 하나씩 있습니다. 두 컨테이너에 서로 다른 페이지를 넣으세요. 한 페이지에는 `Worker1`, 다른 페이지에는 `Worker2`라는 단어가 있어야 합니다. nginx는 컨테이너 안의 `/usr/share/nginx/html/index.html` 파일을 보여 줍니다. 마지막에는 `192.168.56.10:8081`에 연달아 두 번 요청했을 때 두 단어가 모두 나와야 합니다.
   hints:
-  - en: "`docker ps` lists only the containers of the node on which it runs. `@swarm-worker1` in front of a command runs it on that node: `@swarm-worker1 docker ps`. The `@` belongs to this simulator; on real machines you would log in to the node."
-    ko: "`docker ps`는 명령을 실행한 노드의 컨테이너만 보여 줍니다. 명령 앞에 `@swarm-worker1`을 붙이면 그 노드에서 실행됩니다: `@swarm-worker1 docker ps`. `@` 표시는 이 시뮬레이터의 기능입니다. 실제 서버라면 그 노드에 접속해서 입력합니다."
-  - en: "`@swarm-worker1 echo Worker1 > index.html` writes a page on the first node. `docker cp FILE CONTAINER:PATH` copies it into the container there. In the same way, the second node needs its page."
+  - en: "`docker ps` lists only the containers of the node on which it runs. `@swarm-worker1` in front of a command runs it on that node: `@swarm-worker1 docker ps`. `ssh swarm-worker1` logs you in to it instead."
+    ko: "`docker ps`는 명령을 실행한 노드의 컨테이너만 보여 줍니다. 명령 앞에 `@swarm-worker1`을 붙이면 그 노드에서 실행됩니다: `@swarm-worker1 docker ps`. `ssh swarm-worker1`로 그 노드에 접속해도 됩니다."
+  - en: "`@swarm-worker1 echo Worker1 > index.html` writes a page on the first node. `docker cp FILE CONTAINER:PATH` copies it into the container there. Do the same on the second node."
     ko: "`@swarm-worker1 echo Worker1 > index.html`을 실행하면 첫 번째 노드에 페이지가 만들어집니다. 이 파일을 그 노드의 컨테이너에 복사할 때는 `docker cp 파일 컨테이너:경로`를 씁니다. 두 번째 노드에도 같은 방법으로 페이지를 넣으세요."
   - en: "For the first node: `@swarm-worker1 docker cp index.html $(docker ps -q):/usr/share/nginx/html/index.html`. Here `$(docker ps -q)` stands for the ID of the only container on the node."
     ko: "첫 번째 노드에서는 이렇게 복사합니다: `@swarm-worker1 docker cp index.html $(docker ps -q):/usr/share/nginx/html/index.html`. 여기서 `$(docker ps -q)` 자리에는 그 노드에 하나뿐인 컨테이너의 ID가 들어갑니다."
@@ -30,7 +41,7 @@ lesson:
     @swarm-worker1 echo "<h1>Hello - Docker Swarm Worker1</h1>" > index.html
     @swarm-worker2 echo "<h1>Hello - Docker Swarm Worker2</h1>" > index.html
   mistake:
-    en: "Learners write the page on the node but do not copy it into the container. They expect nginx to see the files of the node, but a container has files of its own. Worth adding in class: a page that was copied by hand is lost when the task is replaced, so real pages belong in the image."
+    en: "Learners write the page on the node but do not copy it into the container. They expect nginx to see the files of the node, but a container has its own file system. Worth adding in class: a page that was copied by hand is lost when the task is replaced, so real pages belong in the image."
     ko: "노드에 페이지를 만들기만 하고 컨테이너에 복사하지 않습니다. nginx가 노드의 파일을 읽는다고 생각하기 때문인데, 컨테이너의 파일은 노드의 파일과 따로 있습니다. 수업에서 덧붙이면 좋은 내용: 직접 복사한 페이지는 태스크가 교체되면 사라지므로, 실제로는 페이지를 이미지에 넣습니다."
 cluster:
   managers: [{name: swarm-manager, address: 192.168.56.10}]
@@ -42,14 +53,14 @@ steps:
 until: 1m
 expect:
 - at: end
-  output_of: curl -s 192.168.56.10:8081 192.168.56.10:8081
-  contains: Worker1
+  output_of: for n in 1 2; do curl -s 192.168.56.10:8081 | grep -c Worker1; done | grep -cv '^0$'
+  equals: "1"
   goal:
     en: One answer says `Worker1`
     ko: 한 응답에 `Worker1`이 나옴
   why:
-    en: Two requests in a row to `192.168.56.10:8081` do not show `Worker1`. `curl 192.168.56.10:8081` shows the current page; a file that is only on the node, and not in the container, does not appear there.
-    ko: "`192.168.56.10:8081`에 연달아 두 번 요청해도 `Worker1`이 나오지 않습니다. `curl 192.168.56.10:8081`로 지금 페이지를 볼 수 있습니다. 컨테이너에 넣지 않고 노드에만 둔 파일은 나오지 않습니다."
+    en: Of two requests in a row to `192.168.56.10:8081`, exactly one must show `Worker1`. `curl 192.168.56.10:8081` shows the current page; a file that is only on the node, and not in the container, does not appear there.
+    ko: "`192.168.56.10:8081`에 연달아 두 번 요청하면 그중 한 번만 `Worker1`이 나와야 합니다. `curl 192.168.56.10:8081`로 지금 페이지를 볼 수 있습니다. 컨테이너에 넣지 않고 노드에만 둔 파일은 나오지 않습니다."
 - at: end
   output_of: curl -s 192.168.56.10:8081 192.168.56.10:8081
   contains: Worker2

@@ -2,13 +2,24 @@
 version: 1
 title: A page that shows what runs where
 lesson:
+  id: who-runs-where
+  revision: 2
   chapter: 2
   minutes: 9
   begins: 20s
   title: {ko: 무엇이 어디서 실행되는지 보여 주는 페이지}
+  concept:
+    en: Managers hold the state of the swarm. A worker knows only its own tasks, and refuses commands about the rest of the swarm. Programs reach the engine of their node through the socket `/var/run/docker.sock`, which a bind mount can put into a container.
+    ko: 스웜의 상태는 매니저가 보관합니다. 워커는 자기 태스크만 알고 있어서 나머지에 대한 질문은 거부합니다. 프로그램은 `/var/run/docker.sock` 소켓으로 노드의 엔진에 접근하고, 바인드 마운트로 이 소켓을 컨테이너에 넣을 수 있습니다.
+  demo: |
+    docker service ls
+    @swarm-worker1 docker service ls || true
   idea:
-    en: Only a manager knows the whole swarm, so a program that shows the swarm has to ask Docker on a manager.
+    en: Only a manager has the state of the whole swarm, so a program that shows the swarm has to ask Docker on a manager.
     ko: 스웜 전체를 아는 것은 매니저뿐이므로, 스웜을 보여 주는 프로그램은 매니저의 Docker에 물어봐야 합니다.
+  explanation:
+    en: The constraint put the task on the manager, the bind mount gave it the manager's API, and the routing mesh published its page. Whoever has that socket controls the whole swarm, so mount it only for images that you trust.
+    ko: 제약 조건으로 태스크가 매니저에 배치되었고, 바인드 마운트로 매니저의 API에 접근했으며, 라우팅 메시가 페이지를 공개했습니다. 이 소켓이 있으면 스웜 전체를 제어할 수 있으므로 믿을 수 있는 이미지에만 마운트하세요.
   task:
     en: The image `dockersamples/visualizer` shows all nodes and their tasks on a web page, and listens on port 8080. Run it as the service `viz_swarm`, with one task, on `swarm-manager`. At `192.168.56.10:7070`, the page must show the tasks of the service `web`, such as `web.1`. The program asks Docker through the file `/var/run/docker.sock` of the manager, so this file must be in the container at the same path.
     ko: "`dockersamples/visualizer` 이미지는 모든 노드와 태스크를 웹 페이지로 보여 주고, 8080번 포트를 씁니다. 이 이미지를 서비스 `viz_swarm`으로 실행하세요. 태스크는 하나이고 `swarm-manager`에서 실행되어야 합니다. `192.168.56.10:7070`에 접속하면 `web.1` 같은 서비스 `web`의 태스크가 페이지에 나와야 합니다. 프로그램은 매니저의 `/var/run/docker.sock` 파일을 통해 Docker에 물어보므로, 컨테이너 안의 같은 경로에도 이 파일이 있어야 합니다."
@@ -52,7 +63,7 @@ expect:
     en: "`viz_swarm` runs on the manager"
     ko: "`viz_swarm`이 매니저에서 실행됨"
   why:
-    en: "`viz_swarm` does not have exactly one task running on `swarm-manager`. `docker service ps viz_swarm` shows where its tasks run; a worker cannot tell the program anything about the swarm."
+    en: "`viz_swarm` must have exactly one task running on `swarm-manager`. `docker service ps viz_swarm` shows where its tasks run; a worker cannot tell the program anything about the swarm."
     ko: "`swarm-manager`에서 실행 중인 `viz_swarm`의 태스크가 정확히 하나가 아닙니다. `docker service ps viz_swarm`에 태스크가 실행되는 노드가 나옵니다. 워커는 프로그램에 스웜의 상태를 알려 줄 수 없습니다."
 - at: end
   service: viz_swarm
@@ -63,3 +74,13 @@ expect:
   why:
     en: The container does not have the file `/var/run/docker.sock`, so the program cannot ask Docker. On a real swarm, the page would stay empty. `docker service inspect --pretty viz_swarm` lists such files under Mounts.
     ko: 컨테이너에 `/var/run/docker.sock` 파일이 없어서 프로그램이 Docker에 물어볼 수 없습니다. 실제 스웜에서는 빈 페이지가 나옵니다. 연결된 파일은 `docker service inspect --pretty viz_swarm`의 Mounts에 나옵니다.
+- at: end
+  service: viz_swarm
+  running: 1
+  image: "dockersamples/visualizer:*"
+  goal:
+    en: It runs one task of the visualizer
+    ko: 비주얼라이저 태스크가 한 개임
+  why:
+    en: "`viz_swarm` must have one task, with the image `dockersamples/visualizer`."
+    ko: "`viz_swarm`은 `dockersamples/visualizer` 이미지로 태스크 하나만 실행해야 합니다."

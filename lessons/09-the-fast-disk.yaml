@@ -2,18 +2,27 @@
 version: 1
 title: The node with the fast disk
 lesson:
+  id: the-fast-disk
+  revision: 2
   chapter: 2
   minutes: 5
   begins: 20s
   title: {ko: 빠른 디스크가 있는 노드}
+  concept:
+    en: Node labels are key-value pairs that you set on a manager. Constraints can refer to them as `node.labels.KEY`. A task that no node satisfies stays `Pending`, and the scheduler tries again whenever a node changes.
+    ko: 노드 레이블은 매니저에서 설정하는 키와 값의 쌍입니다. 제약 조건에서는 `node.labels.키`로 참조합니다. 조건에 맞는 노드가 없는 태스크는 `Pending` 상태로 남고, 노드가 바뀔 때마다 스케줄러가 다시 시도합니다.
+  demo: docker service ps --no-trunc --format '{{.Name}} {{.CurrentState}} {{.Error}}' db
   idea:
     en: A node label tells the swarm what it cannot find out by itself, such as which node has a fast disk.
     ko: 노드 레이블(label)은 어느 노드의 디스크가 빠른지처럼 스웜이 스스로 알 수 없는 것을 알려 줍니다.
+  explanation:
+    en: The new label made the scheduler look at the pending task again, and `swarm-worker2` passed the constraint. The service itself did not change. It describes the hardware that it needs, so it can move to any node that gets the label.
+    ko: 레이블이 붙자 스케줄러가 대기 중인 태스크를 다시 검토했고, `swarm-worker2`가 제약 조건을 통과했습니다. 서비스 자체는 바뀌지 않았습니다. 필요한 하드웨어를 조건으로 적어 두었으므로 같은 레이블이 있는 어느 노드로든 옮겨 갈 수 있습니다.
   task:
-    en: The database `db` is not running yet. Its constraint asks for a node with the label `disk=ssd`; a label is a note that you attach to a node. Of the three nodes, only `swarm-worker2` has such a fast disk. In the end, `db` must be running on `swarm-worker2`.
-    ko: 데이터베이스 `db`가 아직 실행되지 않고 있습니다. 제약 조건이 `disk=ssd` 레이블이 있는 노드를 요구하기 때문입니다. 레이블(label)은 노드에 붙이는 메모입니다. 노드 세 대 중 빠른 디스크(SSD)가 있는 것은 `swarm-worker2`뿐입니다. 마지막에는 `db`가 `swarm-worker2`에서 실행되고 있어야 합니다.
+    en: The database `db` is not running yet. Its constraint asks for a node with the label `disk=ssd`; a label is a note that you attach to a node. Of the three nodes, only `swarm-worker2` has such a fast disk. At the end, `db` must be running on `swarm-worker2`, and no other node may have the label.
+    ko: 데이터베이스 `db`가 아직 실행되지 않고 있습니다. 제약 조건이 `disk=ssd` 레이블이 있는 노드를 요구하기 때문입니다. 레이블(label)은 노드에 붙이는 메모입니다. 노드 세 대 중 빠른 디스크(SSD)가 있는 것은 `swarm-worker2`뿐입니다. 마지막에는 `db`가 `swarm-worker2`에서 실행되고 있어야 하고, 다른 노드에는 이 레이블이 없어야 합니다.
   hints:
-  - en: "`explain db.1` shows for each node why the task cannot run there; `explain` belongs to this simulator, not to Docker. The constraint is fine. What does the swarm not know about `swarm-worker2`?"
+  - en: "`explain db.1` shows for each node why the task cannot run there; `explain` is a command of this simulator, not of Docker. The constraint is fine. What does the swarm not know about `swarm-worker2`?"
     ko: "`explain db.1`을 실행하면 노드마다 태스크를 실행할 수 없는 이유가 나옵니다. `explain` 명령은 Docker가 아니라 이 시뮬레이터의 기능입니다. 제약 조건에는 문제가 없습니다. 스웜이 `swarm-worker2`에 대해 모르는 것은 무엇일까요?"
   - en: "`docker node update` changes what the swarm knows about a node. Its option `--label-add` attaches a label, and the name of the node comes last."
     ko: "`docker node update`는 스웜에 저장된 노드의 정보를 바꿉니다. `--label-add` 옵션으로 레이블을 붙이고, 노드 이름은 맨 끝에 씁니다."
@@ -26,6 +35,9 @@ lesson:
     question:
       en: "`db` is running on `swarm-worker2`, which has the label. Then the label is removed from the node. What is `db` doing 30 seconds later?"
       ko: "`db`가 레이블이 있는 `swarm-worker2`에서 실행되고 있습니다. 이때 누군가 노드에서 레이블을 지웁니다. 30초 뒤 `db`는 어떤 상태일까요?"
+    because:
+      en: Managers enforce constraints on running tasks too. The node no longer matched, so its task was rejected, and the replacement found no node.
+      ko: 매니저는 실행 중인 태스크에도 제약 조건을 적용합니다. 노드가 더 이상 조건에 맞지 않아 태스크가 거부되었고, 새 태스크는 갈 노드가 없습니다.
     answers:
     - text:
         en: "It is still running: labels only matter when a task starts"
@@ -44,7 +56,7 @@ cluster:
   - {name: swarm-worker1, address: 192.168.56.11}
   - {name: swarm-worker2, address: 192.168.56.12}
 steps:
-- {at: 1s, run: "docker service create --detach --name db --constraint node.labels.disk==ssd postgres"}
+- {at: 1s, run: "docker service create --detach --name db --constraint node.labels.disk==ssd --env POSTGRES_PASSWORD=example postgres"}
 until: 1m
 expect:
 - at: end
@@ -57,3 +69,12 @@ expect:
   why:
     en: "`db` is not running on `swarm-worker2`. `docker service ps --no-trunc db` shows where it runs, or under ERROR why it is waiting. Only the constraint brings it to the fast disk; without it, `db` may run on any node."
     ko: "`db`가 `swarm-worker2`에서 실행되고 있지 않습니다. `docker service ps --no-trunc db`에 실행 중인 노드가 나오고, 기다리는 중이면 ERROR에 이유가 나옵니다. 제약 조건이 있어야 빠른 디스크가 있는 노드로 갑니다. 없으면 어느 노드에서나 실행될 수 있습니다."
+- at: end
+  output_of: docker node ls --filter node.label=disk=ssd --format '{{.Hostname}}' | grep -cvx swarm-worker2
+  equals: "0"
+  goal:
+    en: No slow node has the label
+    ko: 느린 노드에는 레이블이 없음
+  why:
+    en: Only `swarm-worker2` has a fast disk. With the label on another node, `db` could move to a slow one.
+    ko: 빠른 디스크는 `swarm-worker2`에만 있습니다. 다른 노드에도 레이블이 있으면 `db`가 느린 디스크로 옮겨 갈 수 있습니다.

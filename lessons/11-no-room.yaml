@@ -2,15 +2,24 @@
 version: 1
 title: Not enough memory
 lesson:
+  id: no-room
+  revision: 2
   chapter: 2
   minutes: 5
   begins: 20s
   title: {ko: 메모리가 부족할 때}
+  concept:
+    en: "A reservation is a promise to the scheduler: it subtracts the reservations of all tasks from the memory of a node, and ignores what they really use. A limit is enforced by the node, and plays no part in scheduling."
+    ko: 예약은 스케줄러가 쓰는 값입니다. 스케줄러는 노드의 메모리에서 모든 태스크의 예약을 빼서 계산하고 실제 사용량은 보지 않습니다. 제한은 노드가 적용하는 값이고 스케줄링에는 쓰이지 않습니다.
+  demo: explain report.1
   idea:
-    en: A task starts only on a node that has all the memory free that its service reserves.
+    en: A task starts only on a node that has as much unreserved memory as its service reserves.
     ko: 태스크는 서비스가 예약한 만큼 메모리가 비어 있는 노드에서만 시작합니다.
+  explanation:
+    en: The update replaced the pending task with one that reserves 3 GiB. That fits, so the scheduler assigned it at once. These 3 GiB now count as taken on its node, even while `report` is idle.
+    ko: 업데이트로 대기 중이던 태스크가 3GiB를 예약하는 태스크로 교체되었습니다. 이 크기는 노드에 들어가므로 스케줄러가 바로 배정했습니다. 이제 `report`가 놀고 있어도 그 노드에서 3GiB는 사용 중으로 계산됩니다.
   task:
-    en: The task of the service `report` cannot start. The service reserves 12 GiB of memory, which a node must set aside for the task, and no node has that much free. In fact `report` never needs more than 3 GiB. In the end, it must be running with exactly 3 GiB reserved.
+    en: The task of the service `report` cannot start. The service reserves 12 GiB of memory, which a node must set aside for the task, and no node has that much free. In fact `report` never needs more than 3 GiB. At the end, it must be running with exactly 3 GiB reserved.
     ko: 서비스 `report`의 태스크가 시작하지 못하고 있습니다. 이 서비스는 메모리 12GiB를 예약합니다. 예약(reservation)은 노드가 태스크를 위해 미리 잡아 두는 양인데, 그만큼 비어 있는 노드가 없습니다. 사실 `report`에는 3GiB면 충분합니다. 마지막에는 정확히 3GiB가 예약된 상태로 실행되고 있어야 합니다.
   hints:
   - en: "`explain report.1`, a command of this simulator, shows how much memory each node has free. The reservation has to become small enough for one of them."
@@ -20,7 +29,7 @@ lesson:
   solution: docker service update --reserve-memory 3GB report
   wrong: docker service update --limit-memory 3GB report
   mistake:
-    en: Learners set a limit, because the word suggests that the task gets by with less. The limit only caps what a running task may use; the 12 GiB stay reserved, and the task keeps waiting.
+    en: Learners set a limit, because the word suggests that the task will need less. The limit only caps what a running task may use; the 12 GiB stay reserved, and the task keeps waiting.
     ko: 메모리를 적게 쓰게 하면 된다고 생각해서 예약이 아니라 제한(limit)을 정합니다. 제한은 실행 중인 태스크가 쓸 수 있는 최대량일 뿐입니다. 12GiB 예약은 그대로 남아 태스크가 계속 기다립니다.
 cluster:
   managers: [{name: swarm-manager, address: 192.168.56.10}]
@@ -38,7 +47,7 @@ expect:
     en: "`report` runs"
     ko: "`report`가 실행됨"
   why:
-    en: "`report` does not have exactly one running task. `docker service ps --no-trunc report` shows under ERROR what a task is waiting for. A limit does not change the reservation, and starting the task again does not free any memory."
+    en: "`report` must have exactly one running task. `docker service ps --no-trunc report` shows under ERROR what a task is waiting for. A limit does not change the reservation, and starting the task again does not free any memory."
     ko: 실행 중인 `report`의 태스크가 정확히 하나가 아닙니다. `docker service ps --no-trunc report`의 ERROR에 태스크가 기다리는 이유가 나옵니다. 제한(limit)을 정해도 예약은 바뀌지 않고, 태스크를 다시 시작해도 메모리는 늘어나지 않습니다.
 - at: end
   service: report
@@ -47,5 +56,14 @@ expect:
     en: It reserves 3 GiB
     ko: 메모리 3 GiB를 예약함
   why:
-    en: The service `report` does not reserve exactly 3 GiB. `docker service inspect --pretty report` shows the amount under Reservations; without a reservation, other tasks may take the memory.
+    en: The service `report` must reserve exactly 3 GiB. `docker service inspect --pretty report` shows the amount under Reservations; without a reservation, other tasks may take the memory.
     ko: 서비스 `report`가 예약한 메모리가 정확히 3GiB가 아닙니다. 예약한 양은 `docker service inspect --pretty report`의 Reservations에 나옵니다. 예약이 없으면 다른 태스크가 메모리를 먼저 쓸 수 있습니다.
+- at: end
+  service: report
+  image: "acme/report:1"
+  goal:
+    en: "`report` runs the image `acme/report:1`"
+    ko: "`report`의 이미지가 `acme/report:1`임"
+  why:
+    en: "`report` must run the image `acme/report:1`. `docker service ls` shows the image of each service."
+    ko: "`report`의 이미지는 `acme/report:1`이어야 합니다. `docker service ls`에 서비스별 이미지가 나옵니다."

@@ -2,15 +2,27 @@
 version: 1
 title: Only one replica
 lesson:
+  id: only-one-copy
+  revision: 2
   chapter: 3
   minutes: 5
   begins: 25s
   title: {ko: 레플리카가 하나뿐일 때}
+  concept:
+    en: An update replaces each task in one of two orders. With `stop-first`, the default, a slot is empty for a while. With `start-first`, the old and the new task briefly run side by side.
+    ko: 업데이트는 두 가지 순서 중 하나로 태스크를 교체합니다. 기본값인 `stop-first`에서는 슬롯이 잠시 비고, `start-first`에서는 이전 태스크와 새 태스크가 잠깐 함께 실행됩니다.
+  demo: |
+    docker service update --detach --force blog
+    sleep 4
+    docker service ps blog
   idea:
     en: With the update order `start-first`, the new task starts before the old one stops.
     ko: 업데이트 순서를 `start-first`로 정하면 새 태스크가 시작된 다음에 이전 태스크가 멈춥니다.
+  explanation:
+    en: A second task was healthy before the first one left the load balancer, so one always answered. This needs room for both tasks, and an application that can run twice. A database on one volume usually cannot.
+    ko: 첫 태스크가 로드 밸런서에서 빠지기 전에 두 번째 태스크가 healthy가 되었으므로 항상 하나는 응답했습니다. 이 방법은 두 태스크가 들어갈 자원이 있고 애플리케이션을 동시에 두 개 실행할 수 있어야 합니다. 볼륨 하나를 쓰는 데이터베이스는 보통 그럴 수 없습니다.
   task:
-    en: The service `blog` has a single replica, and people are reading it all the time. Update it to the image `blog:2` without a single failed request. In the end, `blog` must again have exactly one replica, and it must be running. The service already has a health check.
+    en: The service `blog` has a single replica, and people are reading it all the time. Update it to the image `blog:2` without a single failed request. At the end, `blog` must again have exactly one replica, and it must be running. The service already has a health check.
     ko: 서비스 `blog`는 레플리카가 하나뿐이고, 사람들이 계속 접속하고 있습니다. 실패하는 요청이 하나도 없게 `blog:2` 이미지로 업데이트하세요. 마지막에도 `blog`의 레플리카는 정확히 하나이고 실행 중이어야 합니다. 헬스 체크는 이미 있습니다.
   hints:
   - en: By default, an update stops the old task before it starts the new one. With a single replica, no task answers in between.
@@ -25,7 +37,7 @@ lesson:
     docker service scale blog=1
   wrong: docker service update --image blog:2 blog
   mistake:
-    en: Learners trust the health check from the lesson before and change only the image. With several replicas the others answer meanwhile; with one replica there is a gap of some seconds.
+    en: Learners trust the health check from the previous lesson and change only the image. With several replicas the others answer meanwhile; with one replica there is a gap of some seconds.
     ko: 앞 레슨에서 배운 헬스 체크만 믿고 이미지만 바꿉니다. 레플리카가 여러 개면 그동안 나머지가 응답하지만, 하나뿐이면 몇 초 동안 응답이 끊깁니다.
 cluster:
   managers: [{name: swarm-manager, address: 192.168.56.10, availability: drain}]
@@ -34,7 +46,7 @@ images:
   blog:1: {warm_up: 3s}
   blog:2: {warm_up: 3s}
 traffic:
-- {name: readers, to: "8080", rate: 20, from: 15s, until: 80s}
+- {name: readers, to: "8080", rate: 10, from: 15s}
 steps:
 - {at: 1s, run: "docker service create --detach --name blog --publish 8080:80 --health-cmd 'curl -f localhost' --health-interval 2s blog:1"}
 until: 90s
@@ -53,10 +65,10 @@ expect:
   desired: 1
   running: 1
   goal:
-    en: One replica in the end
+    en: One replica at the end
     ko: 마지막에 레플리카가 한 개임
   why:
-    en: In the end, `blog` does not have exactly one replica that is running. In `docker service ls`, the column REPLICAS should read 1/1.
+    en: At the end, `blog` must have exactly one replica, and it must run. In `docker service ls`, the column REPLICAS should read 1/1.
     ko: 마지막에 `blog`의 레플리카가 정확히 하나이고 실행 중인 상태가 아닙니다. `docker service ls`의 REPLICAS가 1/1이어야 합니다.
 - at: end
   traffic: readers

@@ -2,20 +2,31 @@
 version: 1
 title: A new password
 lesson:
+  id: a-new-password
+  revision: 2
   chapter: 3
   minutes: 7
   begins: 20s
   title: {ko: 새 비밀번호}
+  concept:
+    en: Managers store secrets in the encrypted Raft log. A node receives a secret only while it runs a task that needs it, and mounts it in memory under `/run/secrets`. No command shows its content again.
+    ko: 매니저는 시크릿을 암호화된 Raft 로그에 저장합니다. 노드는 그 시크릿이 필요한 태스크를 실행하는 동안에만 시크릿을 받아 `/run/secrets` 아래 메모리에 마운트합니다. 내용을 다시 보여 주는 명령은 없습니다.
+  demo: |
+    docker secret ls
+    docker exec $(docker ps -q) ls /run/secrets
   idea:
     en: A secret cannot be changed; you create a new one and give it to the service in place of the old one.
     ko: 시크릿(secret)은 바꿀 수 없으므로, 새 시크릿을 만들어 서비스에서 이전 것과 교체합니다.
+  explanation:
+    en: The update replaced the task with one that has the new secret under the old file name, so the application needs no change. The old secret is now unused, and `docker secret rm db_password` removes it. A real database also needs its stored password changed.
+    ko: 업데이트로 새 시크릿을 이전 파일 이름으로 마운트한 태스크가 시작되었으므로 애플리케이션은 고칠 필요가 없습니다. 이전 시크릿은 이제 쓰이지 않으므로 `docker secret rm db_password`로 삭제할 수 있습니다. 실제 데이터베이스라면 저장된 비밀번호도 바꿔야 합니다.
   task:
-    en: "A visitor has seen the password of the database `db`. The password is a secret: the swarm stores it encrypted and gives it to `db` as the file `/run/secrets/db_password`. In the end, this file must contain the new password `new-horse` and nothing else."
-    ko: 데이터베이스 `db`의 비밀번호가 외부에 노출되었습니다. 이 비밀번호는 시크릿(secret)입니다. 스웜이 암호화해 저장하고, `db`에는 `/run/secrets/db_password` 파일로 전달합니다. 마지막에는 이 파일에 새 비밀번호인 `new-horse`만 들어 있어야 합니다.
+    en: "A visitor has seen the password of the database `db`. The password is a secret: the swarm stores it encrypted and gives it to `db` as the file `/run/secrets/db_password`. At the end, this file must contain the new password `new-horse` and nothing else, and still be a secret."
+    ko: 데이터베이스 `db`의 비밀번호가 외부에 노출되었습니다. 이 비밀번호는 시크릿(secret)입니다. 스웜이 암호화해 저장하고, `db`에는 `/run/secrets/db_password` 파일로 전달합니다. 마지막에는 이 파일에 새 비밀번호인 `new-horse`만 들어 있어야 하고, 여전히 시크릿이어야 합니다.
   hints:
   - en: A secret cannot be changed, nor removed while a service uses it. But you can create a second one with another name, and the file in the container can keep its name.
     ko: 시크릿은 바꿀 수 없고, 서비스가 쓰는 동안에는 삭제할 수도 없습니다. 하지만 다른 이름으로 시크릿을 하나 더 만들 수 있고, 컨테이너 안의 파일 이름은 그대로 둘 수 있습니다.
-  - en: "`printf new-horse | docker secret create db_password_2 -` creates the new secret; the `-` means that its content comes from the command before it. `docker service update` then exchanges the two with `--secret-rm` and `--secret-add`."
+  - en: "`printf new-horse | docker secret create db_password_2 -` creates the new secret; the `-` means that its content comes from the command before it. `docker service update` then swaps the two with `--secret-rm` and `--secret-add`."
     ko: "`printf new-horse | docker secret create db_password_2 -` 명령으로 새 시크릿을 만듭니다. 끝의 `-` 기호는 앞 명령의 출력을 내용으로 쓴다는 뜻입니다. 그런 다음 `docker service update`의 `--secret-rm`과 `--secret-add`로 두 시크릿을 교체합니다."
   - en: "Use both options in one update: `--secret-rm db_password --secret-add source=db_password_2,target=db_password`. `source` is the name of the secret, `target` the name of the file."
     ko: "두 옵션을 한 번의 업데이트에 함께 쓰세요: `--secret-rm db_password --secret-add source=db_password_2,target=db_password`. `source`는 시크릿의 이름, `target`은 파일의 이름입니다."
@@ -32,11 +43,11 @@ cluster:
   managers: [{name: swarm-manager, address: 192.168.56.10}]
 steps:
 - {at: 1s, run: "printf old-horse | docker secret create db_password -"}
-- {at: 2s, run: "docker service create --detach --name db --secret db_password postgres"}
+- {at: 2s, run: "docker service create --detach --name db --secret db_password --env POSTGRES_PASSWORD_FILE=/run/secrets/db_password postgres"}
 until: 1m
 expect:
 - at: end
-  output_of: docker exec $(docker ps -q --filter name=db) cat /run/secrets/db_password
+  output_of: docker exec $(docker ps -q --filter label=com.docker.swarm.service.name=db | head -1) cat /run/secrets/db_password
   equals: new-horse
   goal:
     en: "`db` reads the new password"
@@ -44,3 +55,12 @@ expect:
   why:
     en: The content of the file `/run/secrets/db_password` of `db` is not `new-horse`. `docker secret ls` lists the secrets of the swarm; `docker service inspect --pretty db` shows under Secrets which one the service uses, and for which file.
     ko: "`db`의 `/run/secrets/db_password` 파일 내용이 `new-horse`가 아닙니다. 스웜의 시크릿은 `docker secret ls`에 나옵니다. 서비스가 어떤 시크릿을 어떤 파일로 쓰는지는 `docker service inspect --pretty db`의 Secrets에 나옵니다."
+- at: end
+  output_of: docker service inspect --format '{{range .Spec.TaskTemplate.ContainerSpec.Secrets}}{{.File.Name}}]{{end}}' db
+  contains: db_password]
+  goal:
+    en: The file is a secret
+    ko: 파일이 시크릿임
+  why:
+    en: The file must come from a secret. A config or a bind mount is not kept confidential.
+    ko: 파일은 시크릿으로 전달해야 합니다. 컨피그나 바인드 마운트는 비밀로 보호되지 않습니다.

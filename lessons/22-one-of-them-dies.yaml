@@ -2,16 +2,26 @@
 version: 1
 title: One node will fail
 lesson:
+  id: one-of-them-dies
+  revision: 2
   chapter: 4
   minutes: 6
   begins: 20s
   title: {ko: 곧 노드 한 대가 고장 난다}
+  concept:
+    en: Each node sends a heartbeat to a manager every five seconds. After three missed heartbeats, the node is `Down` and its tasks are replaced. Until then, only replicas on other nodes can answer.
+    ko: 각 노드는 5초마다 매니저에 하트비트를 보냅니다. 세 번 빠지면 노드는 `Down`이 되고 태스크가 교체됩니다. 그때까지는 다른 노드의 레플리카만 응답할 수 있습니다.
+  demo: docker service ps shop
   idea:
     en: Replicas protect each other only when they run on different nodes.
     ko: 레플리카는 서로 다른 노드에 있어야 서로를 지켜 줍니다.
+  explanation:
+    en: Without the constraint, the scheduler spreads the replicas over different nodes. Whichever worker fails, one replica keeps answering while the manager replaces the other. Your answer was judged once for each of the three workers.
+    ko: 제약 조건이 없으면 스케줄러가 레플리카를 서로 다른 노드에 나눕니다. 어느 워커가 고장 나도 매니저가 하나를 교체하는 동안 다른 하나가 응답합니다. 이 답은 워커 세 대 각각의 고장에 대해 채점되었습니다.
   task:
-    en: In one minute, one of the three workers will fail, and it is not known which. The service `shop` has a single replica, which has always been on `swarm-worker1`. At least one replica of `shop` must answer at every moment.
+    en: In one minute, one of the three workers will fail, and you do not know which. The service `shop` has a single replica, which has always been on `swarm-worker1`. At least one replica of `shop` must answer at every moment.
     ko: 1분 뒤에 워커 세 대 중 한 대가 고장 납니다. 어느 것인지는 아무도 모릅니다. 서비스 `shop`은 레플리카가 하나뿐이고 늘 `swarm-worker1`에 있었습니다. `shop`의 레플리카가 항상 하나 이상 응답해야 합니다.
+  any_of: [swarm-worker1, swarm-worker2, swarm-worker3]
   countdown:
     to: begins+60s
     text:
@@ -37,6 +47,9 @@ lesson:
     question:
       en: You scale `shop` to two replicas and change nothing else. How many of them are on `swarm-worker1`?
       ko: "`shop`의 레플리카를 두 개로 늘리고 다른 것은 바꾸지 않습니다. 그중 몇 개가 `swarm-worker1`에 있을까요?"
+    because:
+      en: The scheduler spreads tasks only over the nodes that pass its filters. `shop` has a constraint that leaves just one.
+      ko: 스케줄러는 필터를 통과한 노드에만 태스크를 나눕니다. `shop`의 제약 조건을 통과하는 노드는 한 대뿐입니다.
     answers:
     - text:
         en: "One: the swarm spreads replicas over the nodes"
@@ -63,5 +76,5 @@ expect:
     en: "`shop` answers at all times"
     ko: "`shop`이 항상 응답함"
   why:
-    en: For some time, no replica of `shop` answers. `docker service ps shop` shows the node of each task; tasks on the same node fail together.
+    en: At some point, no replica of `shop` answers. `docker service ps shop` shows the node of each task; tasks on the same node fail together.
     ko: 응답하는 `shop`의 레플리카가 하나도 없는 때가 있습니다. `docker service ps shop`에 태스크별 노드가 나옵니다. 같은 노드에 있는 태스크는 함께 멈춥니다.

@@ -1,14 +1,25 @@
 # https://github.com/moby/moby/issues/32620
 version: 1
-title: The whole stack goes
+title: Remove a stack
 lesson:
+  id: the-whole-stack-goes
+  revision: 2
   chapter: 6
   minutes: 3
   begins: 20s
   title: {ko: 스택 통째로 삭제하기}
+  concept:
+    en: Everything that a stack creates has the label `com.docker.stack.namespace`. The `docker stack` commands find its services, networks, secrets and configs by that label.
+    ko: 스택이 만든 모든 객체에는 `com.docker.stack.namespace` 레이블이 있습니다. `docker stack` 명령은 이 레이블로 서비스, 네트워크, 시크릿, 컨피그를 찾습니다.
+  demo: |
+    docker stack ls
+    docker stack services mystack
   idea:
     en: "One command removes a whole stack: its services and its networks."
     ko: 명령 하나로 스택의 서비스와 네트워크를 모두 삭제할 수 있습니다.
+  explanation:
+    en: "The client removed the services first, then the network that they had used. Volumes are never removed with a stack: they stay on their nodes, with their data."
+    ko: 클라이언트는 먼저 서비스를 삭제하고, 그다음 서비스가 쓰던 네트워크를 삭제했습니다. 볼륨은 스택과 함께 삭제되지 않고 데이터와 함께 각 노드에 남습니다.
   task:
     en: The stack `mystack` is no longer needed. At the end, there must be no service left in the swarm, and no network of this stack.
     ko: 스택 `mystack`은 이제 필요 없습니다. 마지막에는 스웜에 서비스가 하나도 없어야 하고, 이 스택의 네트워크도 없어야 합니다.
@@ -55,3 +66,20 @@ expect:
   why:
     en: There is still a network of the stack; `docker network ls` shows it as `mystack_front`.
     ko: 스택의 네트워크가 아직 있습니다. `docker network ls`에 `mystack_front`로 나옵니다.
+- at: end
+  quorum: true
+  goal:
+    en: The swarm still works
+    ko: 스웜이 계속 동작함
+  why:
+    en: The swarm needs a leader, and a majority of its managers. `docker node ls` shows the managers under MANAGER STATUS.
+    ko: 스웜에는 리더와 과반수의 매니저가 있어야 합니다. 매니저는 `docker node ls`의 MANAGER STATUS에 나옵니다.
+- at: end
+  node: swarm-worker1
+  role: [worker, manager]
+  goal:
+    en: It is the same swarm
+    ko: 같은 스웜임
+  why:
+    en: The workers must stay in the swarm. `docker node ls` lists its nodes.
+    ko: 워커는 스웜에 남아 있어야 합니다. 노드 목록은 `docker node ls`에 나옵니다.

@@ -1,14 +1,25 @@
 # https://github.com/moby/moby/issues/34139
 version: 1
-title: The evening shift
+title: An update and a shutdown
 lesson:
+  id: the-evening-shift
+  revision: 2
   chapter: 6
   minutes: 9
   begins: 25s
   title: {ko: 저녁 근무}
+  concept:
+    en: Updates and drains both replace tasks. An update can start the new task first; a drain cannot. For a service without gaps, another healthy replica must answer whenever one is replaced.
+    ko: 업데이트와 드레인은 모두 태스크를 교체합니다. 업데이트는 새 태스크를 먼저 시작할 수 있지만 드레인은 그럴 수 없습니다. 서비스가 끊기지 않으려면 하나가 교체되는 동안 다른 healthy 레플리카가 응답해야 합니다.
+  demo: |
+    docker service ps blog
+    docker node ls
   idea:
     en: A second replica keeps the service available while the first one is updated or moved.
     ko: 레플리카가 하나 더 있으면, 하나를 업데이트하거나 옮기는 동안에도 서비스가 끊기지 않습니다.
+  explanation:
+    en: At every step, one healthy task was in the load balancer. By the time `swarm-worker1` is switched off, it runs no task, so no request goes to it. The same order of steps works for any planned maintenance.
+    ko: 모든 단계에서 healthy 태스크 하나가 로드 밸런서에 있었습니다. `swarm-worker1`이 꺼질 때는 그 노드에 태스크가 없으므로 요청도 가지 않습니다. 계획된 점검에는 언제나 같은 순서를 쓸 수 있습니다.
   task:
     en: The service `blog` has a single replica with the image `blog:1`. It is on `swarm-worker1`, and this node will be switched off in 100 seconds. At the end, when the simulated clock shows 3 minutes, exactly one replica must be running, with the image `blog:2`. People are reading the blog all the time, and not a single request may fail.
     ko: 서비스 `blog`는 레플리카가 하나뿐이고 이미지는 `blog:1`입니다. 이 레플리카가 있는 `swarm-worker1`은 100초 뒤에 꺼집니다. 마지막에, 즉 시뮬레이션 시각이 3분일 때 `blog:2` 이미지로 레플리카가 정확히 하나 실행되고 있어야 합니다. 사람들이 계속 접속하고 있으므로 실패하는 요청이 하나도 없어야 합니다.
@@ -50,7 +61,7 @@ images:
   blog:1: {warm_up: 3s}
   blog:2: {warm_up: 3s}
 traffic:
-- {name: readers, to: "8080", nodes: [swarm-manager], rate: 20, from: 15s, until: 170s}
+- {name: readers, to: "8080", nodes: [swarm-manager], rate: 10, from: 15s}
 steps:
 - {at: 1s, run: "docker service create --detach --name blog --publish 8080:80 --health-cmd 'curl -f localhost' --health-interval 2s blog:1"}
 - {at: begins+100s, crash: swarm-worker1}
@@ -64,7 +75,7 @@ expect:
     en: One replica runs `blog:2`
     ko: 레플리카 한 개가 `blog:2`로 실행됨
   why:
-    en: At the end, there is not exactly one replica with the image `blog:2`. `docker service ps blog` shows the image of each task.
+    en: At the end, exactly one replica must run, with the image `blog:2`. `docker service ps blog` shows the image of each task.
     ko: 마지막에 `blog:2` 이미지를 쓰는 레플리카가 정확히 하나가 아닙니다. `docker service ps blog`에 태스크별 이미지가 나옵니다.
 - at: end
   traffic: readers

@@ -2,10 +2,10 @@
 # Untested: the tests lint this file, but have no engine to build it.
 #
 #   docker build -f packaging/Dockerfile -t swarmlab .
-#   docker run --rm --network host swarmlab          # the playground
-#   docker run --rm --network host swarmlab serve    # engines for the docker client
+#   docker run --rm -p 127.0.0.1:4173:4173 swarmlab playground --listen 0.0.0.0
+#   docker run --rm -p 127.0.0.1:2375-2377:2375-2377 swarmlab serve --listen 0.0.0.0
 #
-# swarmlab listens on loopback only, so it needs the host's network instead of published ports.
+# Without --listen, swarmlab listens on the loopback of its container, which -p does not reach.
 
 FROM rust:1.95-trixie AS build
 WORKDIR /src

@@ -1,7 +1,7 @@
 version: 1
 title: An engine dies, its containers do not
 description: |
-  The managers hear heartbeats and nothing else. Whether a machine lost its power, its engine was
+  The managers hear heartbeats and nothing else. Whether a machine lost power, its engine was
   killed or somebody stopped the engine for an update: after fifteen seconds the node is DOWN, and its
   tasks are made anew elsewhere. On the machine itself it makes all the difference. A killed engine
   leaves its containers running, so for a while there are more of them than anybody asked for. A

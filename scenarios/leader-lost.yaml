@@ -1,7 +1,7 @@
 version: 1
 title: Three managers lose their leader
 description: |
-  Three managers and two workers. The leader loses its power. Nobody is told: the other managers
+  Three managers and two workers. The leader loses power. Nobody is told: the other managers
   notice when they have not heard of it for ten seconds or more, and elect another one. Until then
   commands hang. The tasks of the workers run on as if nothing had happened; those of the lost manager
   are replaced when the new leader has given it up.

@@ -1,5 +1,5 @@
 version: 1
-title: A node loses its power
+title: A node loses power
 description: |
   Nobody tells the manager. It notices when heartbeats stay away, ten to sixteen seconds later.
   Until then the tasks of the dead node are shown as running, and nothing is replaced. Then the

@@ -11,6 +11,8 @@ cluster:
     - {name: swarm-worker1, address: 192.168.56.11}
     - {name: swarm-worker2, address: 192.168.56.12}
 
+well_known_images: true
+
 # Tags that the registry has. Another one cannot be pulled.
 images:
   nginx:

@@ -1,7 +1,7 @@
 version: 1
 title: A zone is lost, and with it the only manager
 description: |
-  One manager stands in one of three zones. When its zone loses its power nothing that runs elsewhere
+  One manager stands in one of three zones. When its zone loses power nothing that runs elsewhere
   stops, but nobody replaces what was lost, and nobody answers. When the power is back the manager
   finds everything on its disk, and goes on where it was.
 

@@ -1,7 +1,7 @@
 version: 1
 title: A whole zone is lost
 description: |
-  Three managers, each in its own zone, and workers in all of them. A zone loses its power: one
+  Three managers, each in its own zone, and workers in all of them. A zone loses power: one
   manager of three and a third of the workers. The others have a majority, and the tasks that were
   lost are replaced in the zones that are left.
 

@@ -30,7 +30,16 @@ pub(crate) fn load(
     overrides: &Overrides,
     color: Color,
 ) -> io::Result<Option<(BatchInput, Scenario)>> {
-    let text = files::read(path)?;
+    parse(files::read(path)?, path, overrides, color)
+}
+
+/// The same for a text that has been read.
+pub(crate) fn parse(
+    text: String,
+    path: &Path,
+    overrides: &Overrides,
+    color: Color,
+) -> io::Result<Option<(BatchInput, Scenario)>> {
     let parsed = input::parse_beside(&text, &overrides.set, path)?;
     let (Ok((_, diagnostics)) | Err(diagnostics)) = &parsed;
     input::report_with(

@@ -18,7 +18,7 @@ pub(crate) fn examples() -> ArgValueCandidates {
 /// The built-in lessons with their titles.
 pub(crate) fn lessons() -> ArgValueCandidates {
     let candidate = |lesson: lessons::Named| {
-        let title = course::title(&lesson.scenario, "en");
+        let title = course::title(lesson.exercise.scenario(), "en");
         CompletionCandidate::new(lesson.short_name()).help(Some(title.into()))
     };
     ArgValueCandidates::new(move || lessons::built_in().into_iter().map(candidate).collect())

@@ -177,7 +177,7 @@ pub(crate) fn write_scenario(path: &Path, scenario: &Scenario, forced: bool) -> 
 /// Refuses a path that holds something other than a scenario, unless that is `forced`.
 pub(crate) fn check_replaceable(path: &Path, forced: bool) -> io::Result<()> {
     if !forced && holds_other(path) {
-        let why = "the file is there already and is not a scenario; --force replaces it";
+        let why = "the file exists and is not a scenario; --force replaces it";
         let error = io::Error::new(ErrorKind::AlreadyExists, why);
         return Err(explained(path, &error));
     }
@@ -205,6 +205,17 @@ pub(crate) fn write(path: &Path, text: &str) -> io::Result<()> {
 /// The same for certain readers.
 pub(crate) fn write_for(readers: Readers, path: &Path, text: &str) -> io::Result<()> {
     replace(path, text, readers).map_err(|error| explained(path, &error))
+}
+
+/// Writes a script that those who can read it can run.
+pub(crate) fn write_script(path: &Path, text: &str) -> io::Result<()> {
+    write_for(Readers::Usual, path, text)?;
+    #[cfg(unix)]
+    if path.is_file() && !claims::is_stream(path) {
+        let mode = std::fs::metadata(path)?.permissions().mode();
+        std::fs::set_permissions(path, Permissions::from_mode(mode | (mode & 0o444) >> 2))?;
+    }
+    Ok(())
 }
 
 fn replace(path: &Path, text: &str, readers: Readers) -> io::Result<()> {
@@ -252,6 +263,16 @@ fn replace(path: &Path, text: &str, readers: Readers) -> io::Result<()> {
         Err(error) if error.error.kind() == ErrorKind::ResourceBusy => overwrite(),
         Err(error) => Err(error.error),
     }
+}
+
+/// The path of a file that is kept between sessions.
+pub(crate) fn state(name: &str) -> Option<PathBuf> {
+    let state = std::env::var_os("XDG_STATE_HOME").filter(|path| !path.is_empty());
+    let state = state.map(PathBuf::from).or_else(|| {
+        let home = std::env::home_dir()?;
+        Some(home.join(".local").join("state"))
+    })?;
+    Some(state.join("swarmlab").join(name))
 }
 
 /// At most this many symbolic links are followed, as in Linux.

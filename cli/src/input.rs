@@ -9,6 +9,7 @@ use std::sync::{Mutex, PoisonError};
 
 use swarmlab_core::console::{self, Console};
 use swarmlab_core::context;
+use swarmlab_core::course::Exercise;
 use swarmlab_core::diagnostic::{Diagnostic, Diagnostics};
 use swarmlab_core::explore::batch;
 use swarmlab_core::scenario::{Scenario, Setting};
@@ -93,15 +94,6 @@ pub(crate) fn load(
     }
 }
 
-/// Reads the scenario in a file. `None` if it is invalid; the errors have been printed.
-pub(crate) fn scenario(path: &Path, color: Color) -> io::Result<Option<Scenario>> {
-    let mut scenario = parse(&read(path)?, &path.to_string_lossy(), color);
-    if let Some(scenario) = &mut scenario {
-        bring_files(scenario, path)?;
-    }
-    Ok(scenario)
-}
-
 /// Parses a scenario. `None` if it is invalid; the errors have been printed.
 pub(crate) fn parse(text: &str, name: &str, color: Color) -> Option<Scenario> {
     match Scenario::parse(text) {
@@ -141,13 +133,38 @@ pub(crate) fn first_new(names: Vec<String>, asked: &mut BTreeSet<String>) -> Opt
     names.into_iter().find(|name| asked.insert(name.clone()))
 }
 
+/// Reads a lesson with all its keys. `None` if it is invalid; the errors have been printed.
+pub(crate) fn exercise(path: &Path, color: Color) -> io::Result<Option<Exercise>> {
+    let (text, name) = (read(path)?, path.to_string_lossy());
+    match Exercise::parse(&text) {
+        Ok((mut exercise, warnings)) => {
+            report(&warnings, &text, &name, color);
+            bring_files(exercise.scenario_mut(), path)?;
+            Ok(Some(exercise))
+        }
+        Err(mistakes) => {
+            report(&mistakes, &text, &name, color);
+            Ok(None)
+        }
+    }
+}
+
 /// Creates the console of a swarm. `None` if the scenario is invalid; the errors have been printed.
 pub(crate) fn console(swarm: &Swarm, color: Color) -> io::Result<Option<Console>> {
+    console_from(swarm, console::beginning, color)
+}
+
+/// The same with another scenario for a number of managers and workers, unless there is a file.
+pub(crate) fn console_from(
+    swarm: &Swarm,
+    beginning: impl FnOnce(u32, u32) -> String,
+    color: Color,
+) -> io::Result<Option<Console>> {
     let (text, name) = match &swarm.file {
         Some(path) => (read(path)?, path.to_string_lossy()),
         None => {
             let (managers, workers) = swarm.nodes.unwrap_or((1, 2));
-            (console::beginning(managers, workers), "--nodes".into())
+            (beginning(managers, workers), "--nodes".into())
         }
     };
     let Some(mut scenario) = parse(&text, &name, color) else {
@@ -206,12 +223,7 @@ pub(crate) fn named(path: &Path, overrides: &Overrides) -> String {
 
 /// Prints diagnostics about a text.
 pub(crate) fn report(diagnostics: &Diagnostics, text: &str, name: &str, color: Color) {
-    for diagnostic in &**diagnostics {
-        output::write_diagnostic(diagnostic, text, name, color);
-    }
-    if diagnostics.omitted() > 0 {
-        complain!("... and {} more", diagnostics.omitted());
-    }
+    report_with(&[], diagnostics, text, name, color);
 }
 
 /// Like [`report`], for a text with `--set` values. Errors in those values are printed without a
@@ -236,9 +248,12 @@ pub(crate) fn report_with(
     if !others.is_empty() && !settings.is_empty() {
         complain!("With {settings}:");
     }
-    let mut shown = Diagnostics::new();
-    shown.extend(others);
-    report(&shown, text, name, color);
+    for diagnostic in &others {
+        output::write_diagnostic(diagnostic, text, name, color);
+    }
+    if diagnostics.omitted() > 0 {
+        complain!("... and {} more", diagnostics.omitted());
+    }
 }
 
 impl Color {

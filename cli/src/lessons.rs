@@ -3,43 +3,59 @@
 use std::io;
 use std::path::Path;
 
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::course::Exercise;
 
 use crate::args::Color;
 use crate::input;
 
 /// The files of the course, in order, with their names.
 const BUILT_IN: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/lessons.rs"));
+/// The revisions that they have replaced, each named by the ID of its lesson and its number.
+const EARLIER: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/earlier.rs"));
 
-/// A lesson with its name.
+/// A lesson with the name of its file.
 #[derive(Clone, Debug)]
 pub(crate) struct Named {
     pub(crate) name: String,
-    pub(crate) scenario: Scenario,
+    pub(crate) exercise: Exercise,
 }
 
 impl Named {
-    /// The name without the number: `first-service` for `01-first-service`.
-    pub(crate) fn short_name(&self) -> String {
-        let short = self.name.split_once('-').map(|(_, short)| short);
-        short.unwrap_or(&self.name).to_owned()
+    /// Its ID, such as `first-service`, or else the name of its file.
+    pub(crate) fn short_name(&self) -> &str {
+        self.exercise.id().unwrap_or(&self.name)
     }
+}
+
+fn parse(text: &str) -> Exercise {
+    Exercise::parse(text).expect("a built-in lesson is valid").0
 }
 
 /// The built-in lessons, in the order of the course.
 pub(crate) fn built_in() -> Vec<Named> {
     let lessons = BUILT_IN.iter().map(|(name, text)| Named {
         name: (*name).to_owned(),
-        scenario: Scenario::parse(text).expect("a built-in lesson is valid").0,
+        exercise: parse(text),
     });
     lessons.collect()
 }
 
+/// Every revision of every built-in lesson.
+pub(crate) fn all_revisions() -> Vec<Exercise> {
+    let current = BUILT_IN.iter().map(|(_, text)| parse(text));
+    // The first revisions were written before lessons had an ID.
+    let earlier = EARLIER.iter().map(|(name, text)| {
+        let (id, _revision) = name.rsplit_once('.').unwrap_or((name, ""));
+        parse(text).or_id(id)
+    });
+    current.chain(earlier).collect()
+}
+
 /// Reads a lesson. `None` if it is invalid; the errors have been printed.
 pub(crate) fn read(path: &Path, color: Color) -> io::Result<Option<Named>> {
-    let scenario = input::scenario(path, color)?;
-    Ok(scenario.map(|scenario| Named {
+    let exercise = input::exercise(path, color)?;
+    Ok(exercise.map(|exercise| Named {
         name: path.to_string_lossy().into_owned(),
-        scenario,
+        exercise,
     }))
 }

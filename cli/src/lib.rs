@@ -9,11 +9,13 @@
 mod args;
 mod batch;
 mod claims;
+mod cluster;
 mod commands;
 mod complete;
 mod docker;
 mod exit_code;
 mod files;
+mod gate;
 mod input;
 mod lessons;
 #[doc(hidden)]
@@ -31,8 +33,8 @@ use std::ffi::OsString;
 use std::io::{self, Write as _};
 use std::path::Path;
 
+use clap::FromArgMatches as _;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-use clap::{CommandFactory as _, Parser as _};
 use clap_complete::CompleteEnv;
 
 use args::{Arguments, Command};
@@ -77,7 +79,7 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> u8 {
             let is_mistake = error.use_stderr();
             match lone_file(&error) {
                 Some(file) => {
-                    complain!("swarmlab: {file} is a file: `swarmlab run {file}` plays it");
+                    complain!("swarmlab: {file} is a file: `swarmlab run {file}` runs it");
                 }
                 None => drop(with_example_tip(error).print()),
             }
@@ -97,13 +99,13 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> u8 {
 /// Parses the arguments. `None` if they were a query of the shell or of docker, which is answered.
 fn parse(args: Vec<OsString>) -> Result<Option<Arguments>, clap::Error> {
     let directory = std::env::current_dir().ok();
-    if CompleteEnv::with_factory(Arguments::command).try_complete(&args, directory.as_deref())? {
+    if CompleteEnv::with_factory(args::program).try_complete(&args, directory.as_deref())? {
         return Ok(None);
     }
     if plugin::is_called(&args) {
         return plugin::parse(args);
     }
-    Arguments::try_parse_from(args).map(Some)
+    Arguments::from_arg_matches(&args::program().try_get_matches_from(args)?).map(Some)
 }
 
 fn dispatch(arguments: Arguments) -> io::Result<ExitCode> {
@@ -142,7 +144,7 @@ fn with_example_tip(mut error: clap::Error) -> clap::Error {
     let usage = error.get(ContextKind::Usage).map(ToString::to_string);
     let is_stack = usage.is_some_and(|usage| usage.contains(" plan "));
     if error.kind() == ErrorKind::MissingRequiredArgument && is_scenario && !is_stack {
-        let tip = "`swarmlab example` has scenarios to begin with".to_owned();
+        let tip = "`swarmlab example` lists example scenarios".to_owned();
         let tips = ContextValue::StyledStrs(vec![tip.into()]);
         error.insert(ContextKind::Suggested, tips);
     }

@@ -10,7 +10,7 @@ use std::path::Path;
 use clap::error::ErrorKind;
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
-use crate::args::{Arguments, Command};
+use crate::args::Arguments;
 
 const METADATA: &str = "docker-cli-plugin-metadata";
 
@@ -65,21 +65,19 @@ pub(crate) fn parse(args: Vec<OsString>) -> Result<Option<Arguments>, clap::Erro
         Some("help") if words.len() > 1 => words.swap(0, 1),
         _ => words.insert(0, "swarmlab".into()),
     }
-    let mut command = Arguments::command().bin_name("docker swarmlab");
+    let mut command = crate::args::program().bin_name("docker swarmlab");
     let mut arguments = Arguments::from_arg_matches(&command.try_get_matches_from_mut(words)?)?;
-    if let Command::Import(import) = &mut arguments.command
-        && import.from_docker
-    {
+    if let Some(engine) = arguments.command.engine_mut().filter(|it| it.from_docker) {
         // Ignoring them could import another cluster than the one that was meant.
         if !docker.config.is_empty() || docker.tls.is_some() {
             return Err(command.error(
                 ErrorKind::ArgumentConflict,
-                "docker's --config and --tls options do not apply to import; use a context, or \
+                "docker's --config and --tls options do not apply to --from-docker; use a context, or \
                  set DOCKER_CONFIG, DOCKER_TLS_VERIFY and DOCKER_CERT_PATH",
             ));
         }
-        if import.context.is_none() && import.host.is_none() {
-            (import.context, import.host) = (docker.context, docker.host);
+        if engine.context.is_none() && engine.host.is_none() {
+            (engine.context, engine.host) = (docker.context, docker.host);
         }
     }
     Ok(Some(arguments))

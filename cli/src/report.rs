@@ -17,32 +17,27 @@ const WIDTH: usize = 100;
 const WIDTH_MAX: usize = 120;
 
 /// Writes a result to standard output and to the files that the caller names. `data` is the result as data.
-pub(crate) fn write(
-    document: &Document,
-    data: &impl Serialize,
-    reports: &Reports,
-    color: Color,
-) -> io::Result<()> {
-    write_for(Readers::Usual, document, data, reports, color)
-}
-
-/// The same with files for certain readers.
+/// `suite` names its test report: unlike the title, it must not change from run to run.
 pub(crate) fn write_for(
     readers: Readers,
+    suite: &str,
     document: &Document,
     data: &impl Serialize,
     reports: &Reports,
     color: Color,
 ) -> io::Result<()> {
     for file in &reports.report {
-        let text = rendered(document, data, file.format)?;
+        let text = rendered(suite, document, data, file.format)?;
         match readers {
             Readers::Owner => files::write_for(readers, &file.path, &text)?,
             Readers::Usual => files::write(&file.path, &text)?,
         }
     }
     let mut out = output::stdout(color);
-    print(&mut out, document, data, reports.format)?;
+    match reports.format {
+        ReportFormat::Text => write_text(&mut out, document)?,
+        format => write!(out, "{}", rendered(suite, document, data, format)?)?,
+    }
     out.flush()
 }
 
@@ -55,7 +50,11 @@ pub(crate) fn print(
 ) -> io::Result<()> {
     match format {
         ReportFormat::Text => write_text(out, document),
-        format => write!(out, "{}", rendered(document, data, format)?),
+        format => write!(
+            out,
+            "{}",
+            rendered(&document.title, document, data, format)?
+        ),
     }
 }
 
@@ -66,13 +65,14 @@ pub(crate) fn write_files(
     files: &[ReportFile],
 ) -> io::Result<()> {
     for file in files {
-        let text = rendered(document, data, file.format)?;
+        let text = rendered(&document.title, document, data, file.format)?;
         files::write(&file.path, &text)?;
     }
     Ok(())
 }
 
 fn rendered(
+    suite: &str,
     document: &Document,
     data: &impl Serialize,
     format: ReportFormat,
@@ -87,7 +87,9 @@ fn rendered(
         ReportFormat::Html => document::html(document),
         ReportFormat::Github => document::annotations(document),
         ReportFormat::Junit => {
-            let text = junit(document).to_string().map_err(io::Error::other)?;
+            let text = junit(suite, document)
+                .to_string()
+                .map_err(io::Error::other)?;
             format!("{}\n", text.trim_end())
         }
     })
@@ -118,8 +120,8 @@ fn write_text(out: &mut impl Write, document: &Document) -> io::Result<()> {
 }
 
 /// The cases as a test report, which CI servers read.
-fn junit(document: &Document) -> quick_junit::Report {
-    let mut suite = TestSuite::new(XmlString::new(&document.title));
+fn junit(name: &str, document: &Document) -> quick_junit::Report {
+    let mut suite = TestSuite::new(XmlString::new(name));
     for case in &document.cases {
         let mut status = match case.verdict {
             Rating::Good | Rating::Warning => TestCaseStatus::success(),
@@ -130,7 +132,7 @@ fn junit(document: &Document) -> quick_junit::Report {
             status.set_description(&case.text);
         }
         let mut test = TestCase::new(case.name.as_str(), status);
-        test.set_classname(document.title.as_str());
+        test.set_classname(name);
         if case.verdict == Rating::Warning {
             test.set_system_out(&case.text);
         }

@@ -1,7 +1,7 @@
 //! swarmlab-core: a deterministic discrete-event simulator of Docker Swarm.
 //!
 //! The crate is a pure function of a scenario, inputs and a seed. It does no I/O, reads no clock,
-//! starts no threads and prints nothing. `docs/architecture.md` describes its structure.
+//! starts no threads and prints nothing. `docs/internals/architecture.md` describes its structure.
 //!
 //! For tests, start with [`lab`]. Modules that are hidden from the documentation are parts of the
 //! model.

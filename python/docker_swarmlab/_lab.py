@@ -29,6 +29,7 @@ class Options(TypedDict, total=False):
     files: Mapping[str, str] | None
     directory: StrPath | None
     allow_read: Sequence[StrPath]
+    budget: int
     name: str
 
 
@@ -61,11 +62,12 @@ class Lab:
         files: Mapping[str, str] | None = None,
         directory: StrPath | None = None,
         allow_read: Sequence[StrPath] = (),
+        budget: int = 1,
         name: str = "scenario",
     ) -> None:
         """Parse the text of a scenario. Raises `ScenarioError`.
 
-        `set`, `seed`, `ties` and `until` override it as the flags of `swarmlab run` do. Commands
+        `set`, `seed`, `ties`, `until` and `budget` work as the flags of `swarmlab run` do. Commands
         read their files from `files`, then from `directory`. Outside of the project's folders they
         read only the files and folders in `allow_read`. Errors call the scenario `name`.
         """
@@ -73,6 +75,8 @@ class Lab:
             raise TypeError("Lab takes the text of a scenario; Lab.load reads a file")
         if seed is not None and not 0 <= seed < 2**64:
             raise ValueError(f"seed must be from 0 to 2**64 - 1, found {seed}")
+        if not 1 <= budget < 2**32:
+            raise ValueError(f"budget must be from 1 to 2**32 - 1, found {budget}")
         if isinstance(allow_read, str):
             raise TypeError("allow_read takes a list of paths")
         source = Source(
@@ -82,6 +86,7 @@ class Lab:
             files=dict(files or {}),
             directory=None if directory is None else Path(directory).absolute(),
             allow_read=tuple(Path(path).absolute() for path in allow_read),
+            budget=budget,
             seed=seed,
             ties=ties,
             until=None if until is None else written(until),

@@ -25,6 +25,7 @@ class Source:
     ties: str | None
     until: str | None
     allow_read: tuple[Path, ...] = ()
+    budget: int = 1
 
 
 def written(value: Value) -> str:

@@ -126,7 +126,8 @@ impl Batch {
         let sweep = variations
             .collect::<Result<_, _>>()
             .and_then(|all| Sweep::new(all, seeds));
-        let batch = SweepBatch::new(lab.get().input.clone(), sweep.map_err(error::of_value)?);
+        let batch = SweepBatch::new(lab.get().input.clone(), sweep.map_err(error::of_value)?)
+            .within(lab.get().budget);
         Ok(Self {
             lab,
             run_count: batch.run_count(),
@@ -156,10 +157,11 @@ impl Batch {
             name,
             input,
             scenario,
+            budget,
             ..
         } = lab.get();
         let batch = py
-            .detach(|| CheckBatch::new(input, scenario, &search))
+            .detach(|| CheckBatch::within(input, scenario, &search, "", *budget))
             .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))?;
         Ok(Self {
             lab,
@@ -180,6 +182,7 @@ impl Batch {
             remedies,
         } = wanted;
         let mut search = SequenceSearch::new(depth);
+        search.budget = lab.get().budget;
         search.lasting_ns = error::duration_ns(&lasting)?;
         (search.seed_count, search.run_count_max) = (seeds, runs);
         (search.only_expected, search.tries_remedies) = (only_expected, remedies);

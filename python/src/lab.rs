@@ -12,7 +12,7 @@ use swarmlab_core::explore::batch::{self, BatchInput};
 use swarmlab_core::lab;
 use swarmlab_core::report::document::{self, Document};
 use swarmlab_core::scenario::{Scenario, Setting};
-use swarmlab_core::simulation::Options;
+use swarmlab_core::simulation::{Budget, Options};
 use swarmlab_core::time::SimTime;
 
 use crate::property::{self, PropertyFields};
@@ -34,6 +34,7 @@ struct Source {
     seed: Option<u64>,
     ties: Option<String>,
     until: Option<String>,
+    budget: u32,
 }
 
 #[pyclass(frozen, module = "docker_swarmlab._native")]
@@ -41,6 +42,7 @@ pub(crate) struct Lab {
     pub(crate) name: String,
     pub(crate) input: BatchInput,
     pub(crate) scenario: Scenario,
+    pub(crate) budget: Budget,
     loader: Option<Loader>,
     /// Warnings about the scenario; empty if there are none.
     #[pyo3(get)]
@@ -91,6 +93,7 @@ impl Lab {
                 },
                 name,
                 scenario,
+                budget: Budget::RUN.times(source.budget),
                 loader,
             })
         })
@@ -169,10 +172,12 @@ impl Lab {
 impl Lab {
     pub(crate) fn lab(&self) -> lab::Lab {
         let (given, loader) = (self.input.files.clone(), self.loader.clone());
-        lab::Lab::new(&self.input).files(move |name| {
-            let given = given.get(name).cloned();
-            given.or_else(|| files::read(loader.as_ref()?, name))
-        })
+        lab::Lab::new(&self.input)
+            .within(self.budget)
+            .files(move |name| {
+                let given = given.get(name).cloned();
+                given.or_else(|| files::read(loader.as_ref()?, name))
+            })
     }
 }
 

@@ -15,7 +15,7 @@ from docker_swarmlab import _native
 PACKAGE = Path(__file__).parent.parent
 
 
-@pytest.mark.parametrize("page", ["README.md", "../docs/python.md"])
+@pytest.mark.parametrize("page", ["README.md", "../docs/guides/python.md"])
 def test_examples_run(page: str) -> None:
     Path("scenarios").symlink_to(PACKAGE.parent / "scenarios")
     blocks = re.findall(r"```python\n(.*?)```", (PACKAGE / page).read_text(), re.DOTALL)

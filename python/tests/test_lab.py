@@ -139,3 +139,14 @@ def test_a_scenario_reads_only_its_project(tmp_path_factory: pytest.TempPathFact
     with pytest.raises(swarmlab.ScenarioError, match="allow_read"):
         session.docker("sh setup.sh")
     assert session.docker("cat ../note").stdout == "MARKER"
+
+
+def test_the_budget_can_be_raised() -> None:
+    line = "x=x; for i in $(seq 19); do x=$x$x; done; echo $x >a; cat a a a a a a a a >b"
+    text = f"cluster: {{managers: 1}}\nsteps:\n- run: {line}; while sleep 1; do cp b c; done\n"
+    for factor, steps in [(1, 50_000_000), (2, 100_000_000)]:
+        lab = pickle.loads(pickle.dumps(Lab(text, budget=factor)))
+        report = lab.run(check=False)
+        assert f"budget of work, {steps} steps" in str(report.data()["verdict"]["cut_short"])
+    with pytest.raises(ValueError, match="budget must be"):
+        Lab(text, budget=0)

@@ -4,12 +4,17 @@ import { Console, Simulation } from "swarmlab";
 
 const swarm = new Console("cluster: {managers: 1, workers: 2}");
 assert.equal(swarm.typeLine("docker service create --name web --replicas 3 nginx").exitCode, 0);
-assert.match(swarm.typeLine("docker service ls").text, /web +replicated +3\/3/);
+assert.equal(swarm.typeLine("crash worker1").exitCode, 0);
+assert.equal(swarm.typeLine("tick 30s").exitCode, 0);
+assert.match(swarm.typeLine("docker service ps web").text, /worker1 +Shutdown/);
+assert.match(swarm.typeLine("docker service ls").text, /web +replicated +4\/3/);
 
 const run = new Simulation(swarm.scenario());
 run.runToEnd();
 assert.match(run.timeline(), /web/);
 assert.equal(run.fingerprint(), swarm.fingerprint());
+run.seekNs(10_000_000_000n);
+assert.equal(run.nowNs, 10_000_000_000n);
 
 assert.match(run.verdict(), /"passes":true/);
 const mistyped = new Simulation("{cluster: {managers: 1}, steps: [{run: docker servce ls}]}");

@@ -1,10 +1,11 @@
 //! The console for browsers: the same as in `swarmlab shell`.
 
 use swarmlab_core::console::{self, CallerRequest};
+use swarmlab_core::course::Exercise;
 use swarmlab_core::report::incremental::IncrementalView;
 use swarmlab_core::report::{availability, timeline};
-use swarmlab_core::scenario::Scenario;
 use swarmlab_core::shell;
+use swarmlab_core::simulation::Budget;
 use wasm_bindgen::prelude::*;
 
 use crate::play::text;
@@ -67,9 +68,10 @@ impl Console {
     /// seed.
     #[wasm_bindgen(constructor)]
     pub fn new(yaml: &str, seed: Option<u64>) -> Result<Self, JsError> {
-        let console = Scenario::parse(yaml).and_then(|(mut scenario, _warnings)| {
+        let console = Exercise::parse(yaml).and_then(|(mut file, _warnings)| {
+            let scenario = file.scenario_mut();
             scenario.seed = seed.unwrap_or(scenario.seed);
-            console::Console::new(scenario)
+            file.into_console(Budget::RUN)
         });
         let console = console.map_err(|mistakes| error(yaml, &mistakes))?;
         Ok(Self {
@@ -87,6 +89,12 @@ impl Console {
     #[wasm_bindgen(js_name = typeLine)]
     pub fn type_line(&mut self, line: &str) -> Answer {
         answer(self.console.type_line(line))
+    }
+
+    /// What a newcomer is told after the last line: the JSON of an array of `Message`.
+    #[wasm_bindgen(js_name = takeTips)]
+    pub fn take_tips(&mut self) -> String {
+        text(&self.console.take_tips()[..])
     }
 
     /// Splits a pasted text into commands, ignoring copied prompts and output.
@@ -130,7 +138,7 @@ impl Console {
 
     /// The session so far, including typed commands, as a scenario file.
     pub fn scenario(&self) -> String {
-        self.console.scenario().to_yaml()
+        self.console.to_yaml()
     }
 
     /// The current simulated time.

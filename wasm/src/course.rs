@@ -1,7 +1,6 @@
 //! Lessons for the playground.
 
-use swarmlab_core::course::{self, Error, LessonView, Prediction, author};
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::course::{self, Error, Exercise, Prediction, author};
 use swarmlab_core::time::SimTime;
 use wasm_bindgen::prelude::*;
 
@@ -12,14 +11,16 @@ use crate::play::text;
 /// The texts of a lesson in a language: the JSON of a `LessonView`.
 #[wasm_bindgen]
 pub fn lesson(yaml: &str, language: &str) -> Result<String, JsError> {
-    let view = LessonView::of(&read(yaml)?, language).map_err(|why| refuse(yaml, &why))?;
+    let view = read(yaml)?
+        .view(language)
+        .map_err(|why| refuse(yaml, &why))?;
     Ok(text(&view))
 }
 
 /// The run that answers the question of a lesson: the JSON of a `Prediction`, or `null`.
 #[wasm_bindgen]
 pub fn prediction(yaml: &str) -> Result<String, JsError> {
-    let prediction = Prediction::of(&read(yaml)?).map_err(|why| refuse(yaml, &why))?;
+    let prediction = Prediction::of(read(yaml)?.scenario()).map_err(|why| refuse(yaml, &why))?;
     Ok(text(&prediction))
 }
 
@@ -28,6 +29,12 @@ impl Console {
     /// Plays a copy to the end of the lesson and judges its goals: the JSON of an array of `Goal`.
     pub fn goals(&self, language: &str) -> String {
         text(&course::goals(&self.console, language)[..])
+    }
+
+    /// Whether a solution of the lesson still solves it from here.
+    #[wasm_bindgen(js_name = isRepairable)]
+    pub fn is_repairable(&self) -> bool {
+        Exercise::of(&self.console).is_repairable(&self.console)
     }
 
     /// What has changed since a moment, as possible goals of a lesson: the JSON of an array of `PossibleGoal`.
@@ -43,9 +50,9 @@ impl Console {
     }
 }
 
-fn read(yaml: &str) -> Result<Scenario, JsError> {
-    let (scenario, _) = Scenario::parse(yaml).map_err(|why| error(yaml, &why))?;
-    Ok(scenario)
+fn read(yaml: &str) -> Result<Exercise, JsError> {
+    let (exercise, _) = Exercise::parse(yaml).map_err(|why| error(yaml, &why))?;
+    Ok(exercise)
 }
 
 fn refuse(yaml: &str, why: &Error) -> JsError {

@@ -9,7 +9,7 @@ use swarmlab_core::console::Ahead;
 use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::ids::TaskId;
 use swarmlab_core::report::incremental::IncrementalView;
-use swarmlab_core::report::{json, picture, reasons, requests, timeline, view};
+use swarmlab_core::report::{json, mechanism, picture, reasons, requests, timeline, view};
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::simulation::{Options, Simulation};
 use swarmlab_core::time::SimTime;
@@ -114,6 +114,11 @@ impl Console {
     pub fn why(&self, id: u32) -> Option<String> {
         let why = reasons::of(self.console.simulation(), TaskId(id))?;
         Some(text(&why))
+    }
+
+    /// What updaters, managers and the routing mesh are doing: the JSON of a `Mechanism`.
+    pub fn mechanism(&self) -> String {
+        text(&mechanism::of(self.console.simulation()))
     }
 
     /// The requests of the current second, by client: the JSON of an array of `Requests`.

@@ -14,10 +14,8 @@ os.environ["no_proxy"] = "127.0.0.1"
 
 @pytest.fixture
 def served(tmp_path: Path) -> Iterator[Served]:
-    server = Served(tmp_path)
-    yield server
-    server.process.kill()
-    server.process.wait()
+    with Served(tmp_path) as server:
+        yield server
 
 
 @pytest.fixture

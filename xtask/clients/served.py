@@ -1,6 +1,7 @@
 """`swarmlab serve` for one test."""
 
 import os
+import pty
 import re
 import subprocess
 import time
@@ -24,14 +25,30 @@ def eventually(look: Callable[[], T | None]) -> T:
 
 
 class Served:
-    """A manager and two workers on free loopback ports."""
+    """A swarm on free loopback ports: that of a scenario, or a manager and two workers."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, *scenario: str) -> None:
         self.folder = folder
         self.log = folder / "serve.log"
         with self.log.open("w") as log:
-            command = [PROGRAM, "serve", "--port", "0", "--speed", "50"]
-            self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log)
+            command = [PROGRAM, "serve", "--port", "0", "--speed", "50", *scenario]
+            # The server takes commands only from a terminal.
+            self.terminal, own_end = pty.openpty()
+            stdin = own_end if scenario else subprocess.DEVNULL
+            self.process = subprocess.Popen(command, cwd=folder, stdin=stdin, stdout=log)
+            os.close(own_end)
+
+    def __enter__(self) -> "Served":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.process.kill()
+        self.process.wait()
+        os.close(self.terminal)
+
+    def type(self, line: str) -> None:
+        """Types a line at the server's console, such as `crash worker1`."""
+        os.write(self.terminal, f"{line}\n".encode())
 
     def printed(self, pattern: str) -> str:
         """Waits for a line of the server, and returns the group of the pattern."""

@@ -12,12 +12,13 @@ const DOCKER_VERSION: &str = "28.2.2";
 
 /// Installs the client libraries, and lints and runs their tests.
 pub fn check() -> anyhow::Result<String> {
-    system::install(&[system::PYTHON, system::NODE])?;
+    system::install(&[system::PYTHON, system::NODE, system::SHELLCHECK])?;
     let program = process::build("swarmlab")?;
     let work = process::target_dir().join("clients");
+    let promtool = system::promtool(&work.join("prometheus"))?;
     let python = |line: &str| {
         let mut python = command(work.join("venv/bin/python"), "", &format!("-m {line}"));
-        process::run(python.env("SWARMLAB", &program))
+        process::run(python.env("SWARMLAB", &program).env("PROMTOOL", &promtool))
     };
     // The docker client waits five seconds after each change of a service; the builds use that time.
     let first = std::thread::scope(|scope| {

@@ -58,7 +58,7 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     }
     if arguments.only != Some(Part::Web) {
         built_page()?;
-        process::run(process::cargo().args(["build", "--release", "--locked"]))?;
+        native::build(process::cargo(), "release")?;
         let program = process::executable("release", "swarmlab");
         native::archive(&program, &out)?;
         native::deb(&program, &out)?;
@@ -105,7 +105,7 @@ fn copy_from_project(names: &[&str], to: &Path) -> anyhow::Result<()> {
 }
 
 /// Copies a file or a directory, and creates the directories above it.
-fn copy(from: &Path, to: &Path) -> anyhow::Result<()> {
+pub(crate) fn copy(from: &Path, to: &Path) -> anyhow::Result<()> {
     if from.is_dir() {
         for entry in from.read_dir()? {
             let name = entry?.file_name();

@@ -1,7 +1,7 @@
 //! Set-up and checks of the project, as a library so that tests can call them.
 //!
-//! There is one module per subcommand ([`test`], [`fuzz`], [`bench`], [`playground`], [`dist`]) and
-//! per larger test stage. They share [`process`], which runs programs, [`system`], which installs
+//! There is one module per subcommand ([`test`], [`fuzz`], [`bench`], [`playground`], [`book`],
+//! [`dist`]) and per larger test stage. They share [`process`], which runs programs, [`system`], which installs
 //! them, and [`wasm`], which builds and runs the core for browsers.
 //!
 //! Nothing here depends on the core, so that `cargo xtask` starts quickly after the core has
@@ -9,6 +9,7 @@
 
 pub mod api;
 pub mod bench;
+pub mod book;
 pub mod clients;
 pub mod dist;
 pub mod fuzz;

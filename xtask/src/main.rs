@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
-use xtask::{api, bench, dist, fuzz, playground, process, test};
+use xtask::{api, bench, book, dist, fuzz, playground, process, test};
 
 #[derive(Parser)]
 #[command(about = "Set-up and checks of the project")]
@@ -23,6 +23,8 @@ enum Command {
     Conformance(Forwarded),
     Api(api::Arguments),
     Bench(bench::Arguments),
+    /// Build the manual with mdBook, and put it beside the playground in target/site
+    Book,
     Dist(dist::Arguments),
     Fuzz(fuzz::Arguments),
     Playground(playground::Arguments),
@@ -42,6 +44,7 @@ fn main() -> anyhow::Result<ExitCode> {
         Command::Conformance(it) => process::forward("swarmlab-conformance", &it.arguments),
         Command::Api(arguments) => api::main(&arguments),
         Command::Bench(arguments) => bench::main(&arguments),
+        Command::Book => book::main(),
         Command::Dist(arguments) => dist::main(&arguments),
         Command::Fuzz(arguments) => fuzz::main(&arguments),
         Command::Playground(arguments) => playground::main(&arguments),

@@ -17,13 +17,16 @@ use crate::{dist, process, system};
 #[derive(clap::Args, Debug)]
 pub struct Arguments {
     /// Serve it on this machine after the build
-    #[arg(long)]
+    #[arg(long, group = "served")]
     serve: bool,
+    /// Serve it, and open it in the browser
+    #[arg(long, group = "served")]
+    open: bool,
     /// Port to serve it on
-    #[arg(long, default_value_t = 4173, requires = "serve")]
+    #[arg(long, default_value_t = 4173, requires = "served")]
     port: u16,
     /// Build only the core and its bindings, for use with `npm run dev`
-    #[arg(long, conflicts_with = "serve")]
+    #[arg(long, conflicts_with = "served")]
     core_only: bool,
 }
 
@@ -120,13 +123,14 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     dist::npm::complete()?;
     npm(&["run", "build"])?;
     writeln!(out, "wasm/playground/dist: the page")?;
-    if arguments.serve {
+    if arguments.serve || arguments.open {
         let port = arguments.port.to_string();
         writeln!(out, "http://127.0.0.1:{port}/ (Ctrl-C ends)")?;
         out.flush()?;
         let mut npm = process::program("npm");
         npm.current_dir(directory());
         npm.args(["run", "preview", "--", "--strictPort", "--port", &port]);
+        npm.args(arguments.open.then_some("--open"));
         let status = npm.status().context("npm serves the page")?;
         anyhow::ensure!(status.success(), "serving the page: {status}");
     }

@@ -1,9 +1,10 @@
 //! Runs other programs.
 
 use std::ffi::OsStr;
-use std::io;
+use std::io::{self, BufRead as _, BufReader, Read};
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitCode, Output};
+use std::process::{Command, ExitCode, Output, Stdio};
+use std::sync::{Mutex, PoisonError};
 
 use anyhow::Context as _;
 
@@ -70,14 +71,71 @@ pub fn forward(name: &str, arguments: &[String]) -> anyhow::Result<ExitCode> {
 /// Runs a program and returns its output. If it fails, the output is part of the error.
 pub fn run(command: &mut Command) -> anyhow::Result<String> {
     let line = describe(command);
-    let output = command.output().with_context(|| format!("`{line}`"))?;
+    note(&line);
+    let output = output_of(command).with_context(|| format!("`{line}`"))?;
     let printed = printed(&output);
     anyhow::ensure!(
         output.status.success(),
-        "{printed}\n`{line}`: {}",
+        "{}\n`{line}`: {}",
+        without_progress(&printed),
         output.status
     );
     Ok(printed)
+}
+
+/// The output of cargo or nextest without the lines that only show that it is at work.
+fn without_progress(printed: &str) -> String {
+    let starts = ["Checking ", "Compiling ", "Downloaded ", "PASS ["];
+    let is_progress = |line: &str| starts.iter().any(|it| line.trim_start().starts_with(it));
+    let lines: Vec<&str> = printed.lines().filter(|it| !is_progress(it)).collect();
+    lines.join("\n")
+}
+
+static LAST_LINE: Mutex<String> = Mutex::new(String::new());
+
+/// The last line that a program of [`run`] has printed, or its command line if it has printed none.
+pub fn last_line() -> String {
+    LAST_LINE
+        .lock()
+        .unwrap_or_else(PoisonError::into_inner)
+        .clone()
+}
+
+fn note(line: &str) {
+    let line = line.trim().replace(char::is_control, " ");
+    if !line.is_empty() {
+        *LAST_LINE.lock().unwrap_or_else(PoisonError::into_inner) = line;
+    }
+}
+
+/// Like [`Command::output`], and notes each line as it comes.
+fn output_of(command: &mut Command) -> io::Result<Output> {
+    command
+        .stdin(Stdio::null())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped());
+    let mut child = command.spawn()?;
+    let (stdout, stderr) = (child.stdout.take(), child.stderr.take());
+    std::thread::scope(|scope| {
+        let stderr = scope.spawn(|| stderr.map_or(Ok(Vec::new()), read_lines));
+        let stdout = stdout.map_or(Ok(Vec::new()), read_lines);
+        Ok(Output {
+            status: child.wait()?,
+            stdout: stdout?,
+            stderr: stderr.join().expect("reading does not panic")?,
+        })
+    })
+}
+
+fn read_lines(stream: impl Read) -> io::Result<Vec<u8>> {
+    let (mut stream, mut all) = (BufReader::new(stream), Vec::new());
+    loop {
+        let start = all.len();
+        if stream.read_until(b'\n', &mut all)? == 0 {
+            return Ok(all);
+        }
+        note(&String::from_utf8_lossy(&all[start..]));
+    }
 }
 
 /// Like [`run`], and fails unless the output contains `expected`.

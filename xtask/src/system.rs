@@ -1,6 +1,6 @@
 //! Installs missing programs with the system's package manager, or says which line does.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 
@@ -66,6 +66,25 @@ pub const PYTHON: Tool = Tool {
     ],
 };
 
+/// Checks the script of `swarmlab maintain`.
+pub const SHELLCHECK: Tool = Tool {
+    name: "shellcheck",
+    is_installed: || find("shellcheck").is_some(),
+    packages: [
+        "shellcheck",
+        "ShellCheck",
+        "shellcheck",
+        "shellcheck",
+        "shellcheck",
+    ],
+};
+/// Checks metrics and alert rules.
+const PROMTOOL: Tool = Tool {
+    name: "promtool",
+    is_installed: || find("promtool").is_some(),
+    packages: ["prometheus"; 5],
+};
+
 /// The oldest node that the page's bundler runs on.
 const NODE_VERSION_MIN: [u32; 2] = [20, 19];
 
@@ -121,6 +140,26 @@ pub fn install_node() -> anyhow::Result<String> {
          (https://nodejs.org)"
     );
     Ok(version)
+}
+
+/// The path of promtool. Debian's package would start a server, so it is only unpacked into `folder`.
+pub fn promtool(folder: &Path) -> anyhow::Result<PathBuf> {
+    let unpacked = folder.join("usr/bin/promtool");
+    if find("promtool").is_some() || find("apt-get").is_none() {
+        install(&[PROMTOOL])?;
+        return find("promtool").context("the package prometheus has no promtool");
+    }
+    if !unpacked.exists() {
+        std::fs::create_dir_all(folder)?;
+        let line = "get() { apt-get download promtool || apt-get download prometheus; }; \
+                    { get || { apt-get update && get; }; } && dpkg-deb -x prom*.deb . && rm prom*.deb";
+        process::run(
+            process::program("sh")
+                .args(["-c", line])
+                .current_dir(folder),
+        )?;
+    }
+    Ok(unpacked)
 }
 
 fn install_line(manager: usize, tools: &[Tool], needs_sudo: bool) -> String {

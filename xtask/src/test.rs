@@ -1,8 +1,9 @@
 //! `cargo xtask test`: all set-up and checks, in stages.
 //!
-//! Each stage prints one line with its time. The first failure stops the run and shows the output
+//! Each stage shows its progress, and then prints one line with its time. The first failure stops the run and shows the output
 //! of its stage.
 
+mod progress;
 mod stages;
 
 use std::cell::OnceCell;
@@ -12,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use crate::wasm::{self, Toolchain};
 
-use stages::{STAGES, Stage};
+use stages::{QUICK, STAGES, Stage};
 
 /// Set up everything that the tests need, and run all of them
 #[derive(clap::Args, Debug)]
@@ -20,6 +21,9 @@ pub struct Arguments {
     /// Run only these stages
     #[arg(long, value_name = "STAGE", value_delimiter = ',', value_parser = stage)]
     only: Vec<&'static Stage>,
+    /// Run only the rules for the sources and the fast Rust tests
+    #[arg(long, conflicts_with = "only")]
+    quick: bool,
     /// List the stages
     #[arg(long)]
     list: bool,
@@ -34,6 +38,7 @@ fn stage(name: &str) -> Result<&'static Stage, String> {
 #[derive(Debug, Default)]
 struct Shared {
     runs_all_stages: bool,
+    is_quick: bool,
     toolchain: OnceCell<Toolchain>,
     package: OnceCell<wasm::Package>,
 }
@@ -67,22 +72,27 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
         }
         return Ok(ExitCode::SUCCESS);
     }
-    let stages: Vec<&Stage> = if arguments.only.is_empty() {
+    let stages: Vec<&Stage> = if arguments.quick {
+        STAGES
+            .iter()
+            .filter(|it| QUICK.contains(&it.name))
+            .collect()
+    } else if arguments.only.is_empty() {
         STAGES.iter().collect()
     } else {
         arguments.only.clone()
     };
     let shared = Shared {
-        runs_all_stages: arguments.only.is_empty(),
+        runs_all_stages: stages.len() == STAGES.len(),
+        is_quick: arguments.quick,
         ..Shared::default()
     };
     let start = Instant::now();
     let mut test_counts = Vec::new();
     for (index, stage) in stages.iter().enumerate() {
-        write!(out, "{:<12} ", stage.name)?;
-        out.flush()?;
         let stage_start = Instant::now();
-        let result = (stage.run)(&shared);
+        let result = progress::during(stage.name, || (stage.run)(&shared));
+        write!(out, "{:<12} ", stage.name)?;
         let time = seconds(stage_start.elapsed());
         match result {
             Ok(note) => {

@@ -9,20 +9,19 @@ use swarmlab_core::explore::fault::Kind;
 use super::{Overrides, Parts, ReportFile, ReportFormat, duration, report_file};
 
 pub(super) const HELP: &str = "\
-Injects failures (power, network, engine, process, a whole zone), one at a time, whenever something
-happens in the scenario. Each run must still meet the scenario's `always` and `end` expectations.
-In addition, every service must keep at least one serving task and recover, updates must finish,
-and no request may fail.
+Injects failures, one at a time, whenever something happens in the scenario. Each run must still meet the \
+scenario's `always` and `end` expectations. Every service must also keep a serving task and recover, updates must \
+finish, and no more requests may fail than without the failure. Slow links, lost disks, `mute` and `stall` are never \
+injected.
 
-With --depth, it tries operations in a row instead, the shortest sequences first, and tests
-remedies for what it finds.
+With --depth, it tries operations in a row instead, the shortest sequences first, and tests remedies for what it finds.
 
 Examples:
   swarmlab check scenario.yaml
   swarmlab check --kind power --lasting 10m scenario.yaml
       nodes that stay down for 10 minutes
   swarmlab check --kind zone cluster.yaml
-      all nodes with the same label, such as zone=a, lose their power at once
+      all nodes with the same label, such as zone=a, lose power at once
   swarmlab check --depth 3 scenario.yaml
       the shortest sequence of operations that breaks something
   swarmlab check --faults 2 scenario.yaml
@@ -31,6 +30,8 @@ Examples:
       no failures: do the expectations hold for 200 placements?
   swarmlab check --only-expected --keep broken scenario.yaml
       for CI; replay the failing cases with `swarmlab run broken/*.yaml`
+  swarmlab check --from-docker --accepted accepted.yml --fail-on high
+      for a weekly job; `--write-accepted REASON` adds today's findings to the file
   swarmlab check --faults 2 --runs 100000 --resume runs.jsonl cluster.yaml
       after Ctrl-C or a crash, the same command continues
 
@@ -43,8 +44,12 @@ Exit codes:
 #[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub(crate) struct Check {
     /// Scenario file, or - for standard input
-    #[arg(value_name = "FILE")]
-    pub(crate) file: PathBuf,
+    #[arg(
+        value_name = "FILE",
+        required_unless_present = "from_docker",
+        conflicts_with = "from_docker"
+    )]
+    pub(crate) file: Option<PathBuf>,
     /// Search sequences of up to N operations: maintenance, outage, update, rollback, scaling, a new node
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=8))]
     #[arg(conflicts_with_all = ["faults", "kind", "moments"])]
@@ -93,6 +98,12 @@ pub(crate) struct Check {
     pub(crate) quiet: bool,
     #[command(flatten)]
     pub(crate) parts: Parts,
+    #[command(flatten)]
+    pub(crate) engine: super::Engine,
+    #[command(flatten)]
+    pub(crate) gate: super::Gate,
+    #[command(flatten)]
+    pub(crate) limits: super::Limits,
 }
 
 /// Output formats of a check.
@@ -100,6 +111,7 @@ pub(crate) struct Check {
 pub(crate) enum CheckFormat {
     Report(ReportFormat),
     Jsonl,
+    Prometheus,
 }
 
 fn format() -> impl TypedValueParser<Value = CheckFormat> {
@@ -108,8 +120,14 @@ fn format() -> impl TypedValueParser<Value = CheckFormat> {
         .filter_map(ValueEnum::to_possible_value);
     let jsonl =
         PossibleValue::new("jsonl").help("One JSON object per run, printed as the runs finish");
-    PossibleValuesParser::new(reports.chain([jsonl])).map(|name| {
-        ReportFormat::from_str(&name, false).map_or(CheckFormat::Jsonl, CheckFormat::Report)
+    let prometheus = PossibleValue::new("prometheus")
+        .help("Metrics, for the textfile collector of node-exporter");
+    PossibleValuesParser::new(reports.chain([jsonl, prometheus])).map(|name| {
+        match ReportFormat::from_str(&name, false) {
+            Ok(format) => CheckFormat::Report(format),
+            Err(_) if name == "jsonl" => CheckFormat::Jsonl,
+            Err(_) => CheckFormat::Prometheus,
+        }
     })
 }
 

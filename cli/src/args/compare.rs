@@ -23,7 +23,7 @@ runs, or to the second alone if the runs would otherwise be identical.
 
 Exit codes (like diff):
   0  both runs are identical
-  1  the runs differ
+  1  the runs differ, a command in one of them is invalid, or a limit has stopped one
   2  invalid arguments or an unreadable file";
 
 #[derive(Debug, Args)]
@@ -49,4 +49,6 @@ pub(crate) struct Compare {
     /// Output format
     #[arg(long, value_enum, default_value_t = ExplainFormat::Text)]
     pub(crate) format: ExplainFormat,
+    #[command(flatten)]
+    pub(crate) limits: super::Limits,
 }

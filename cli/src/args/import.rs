@@ -28,23 +28,10 @@ Then:
 #[derive(Debug, Args)]
 pub(crate) struct Import {
     /// Files with docker inspect output of any kind; default: standard input
-    #[arg(value_name = "FILE")]
+    #[arg(value_name = "FILE", conflicts_with = "from_docker")]
     pub(crate) files: Vec<PathBuf>,
-    /// Ask the docker engine of a manager instead of reading files; nothing is changed there
-    #[arg(long, conflicts_with = "files")]
-    pub(crate) from_docker: bool,
-    /// Docker context of the manager; default: as docker chooses it
-    #[arg(long, value_name = "NAME", requires = "from_docker")]
-    pub(crate) context: Option<String>,
-    /// Address of the manager, such as ssh://root@manager1
-    #[arg(
-        long,
-        short = 'H',
-        value_name = "HOST",
-        requires = "from_docker",
-        conflicts_with = "context"
-    )]
-    pub(crate) host: Option<String>,
+    #[command(flatten)]
+    pub(crate) engine: super::Engine,
     /// Output file; default: standard output
     #[arg(long, short, value_name = "FILE")]
     pub(crate) output: Option<PathBuf>,

@@ -13,7 +13,9 @@ Examples:
   swarmlab learn my-lesson.yaml      a lesson of your own
 
 In a lesson, type docker commands. After each line you read whether the lesson is solved, or what is
-missing. `hint`, `task`, `goal`, `solution`, `undo`, `reset` and `next` help.";
+missing. `hint`, `task`, `goal`, `solution`, `undo`, `reset` and `next` help.
+`vi FILE` and `nano FILE` open $EDITOR.
+Solved lessons are kept in $XDG_STATE_HOME/swarmlab/lessons.json.";
 
 pub(super) const MARK: &str = "\
 Learners hand in what `save FILE` writes in a lesson, or the file that the playground saves.
@@ -22,7 +24,8 @@ Examples:
   swarmlab mark handed-in/*.yaml
   swarmlab mark --lesson my-lesson.yaml --format csv handed-in/*.yaml > marks.csv
 
-The goals are those of the lesson, not those in the files: what was typed is played again.
+The goals are those of the lesson, not those in the files: what was typed is played again. A file is
+marked by the revision of the lesson that it was made for.
 
 Exit codes:
   0  every file was marked
@@ -37,7 +40,7 @@ pub(crate) struct Lesson {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum LessonCommand {
-    /// Prove that lessons can be solved, and only by solving them
+    /// Check that right answers solve a lesson, and wrong ones do not
     Test(LessonTest),
 }
 
@@ -49,6 +52,9 @@ pub(crate) struct LessonTest {
     /// Number of random seeds; each gives a placement that SwarmKit could have chosen
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) seeds: u32,
+    /// Fail for warnings too: wrong verdicts on made-up answers, and missing translations
+    #[arg(long)]
+    pub(crate) strict: bool,
 }
 
 #[derive(Debug, Args)]
@@ -56,7 +62,7 @@ pub(crate) struct Learn {
     /// Name or file of the lesson; default: list them
     #[arg(value_name = "LESSON", add = complete::lessons())]
     pub(crate) lesson: Option<String>,
-    /// Language of the texts, such as en or ko; default: that of the environment
+    /// Language of the texts, such as en or ko; default: from the locale
     #[arg(long, value_name = "CODE")]
     pub(crate) language: Option<String>,
     #[command(flatten)]
@@ -65,7 +71,7 @@ pub(crate) struct Learn {
 
 #[derive(Debug, Args)]
 pub(crate) struct Mark {
-    /// Sessions that learners hand in
+    /// Files that learners hand in
     #[arg(required = true, value_name = "FILE")]
     pub(crate) files: Vec<PathBuf>,
     /// Lesson files; default: the built-in ones

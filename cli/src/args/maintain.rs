@@ -16,6 +16,8 @@ Examples:
   swarmlab maintain --reboot 5m cluster.yaml
   swarmlab maintain --order zone=a,zone=b cluster.yaml
       only these nodes, in this order
+  swarmlab maintain --from-docker --script reboot.sh
+      rehearses on the real cluster, and writes a script that does it
   swarmlab maintain --format html cluster.yaml > maintenance.html
 
 Exit codes:
@@ -26,8 +28,12 @@ Exit codes:
 #[derive(Debug, Args)]
 pub(crate) struct Maintain {
     /// Scenario with the cluster, or - for standard input
-    #[arg(value_name = "CLUSTER")]
-    pub(crate) file: PathBuf,
+    #[arg(
+        value_name = "CLUSTER",
+        required_unless_present = "from_docker",
+        conflicts_with = "from_docker"
+    )]
+    pub(crate) file: Option<PathBuf>,
     /// How long each node is away
     #[arg(long, value_name = "TIME", default_value = "90s", value_parser = duration)]
     pub(crate) reboot: u64,
@@ -38,4 +44,15 @@ pub(crate) struct Maintain {
     pub(crate) overrides: Overrides,
     #[command(flatten)]
     pub(crate) reports: Reports,
+    /// Write the script that does the maintenance to this file, instead of printing it
+    #[arg(long, value_name = "FILE")]
+    pub(crate) script: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) images: super::Images,
+    #[command(flatten)]
+    pub(crate) engine: super::Engine,
+    #[command(flatten)]
+    pub(crate) gate: super::Gate,
+    #[command(flatten)]
+    pub(crate) limits: super::Limits,
 }

@@ -5,13 +5,17 @@ mod check;
 mod compare;
 mod completions;
 mod diagnostic;
+mod engine;
 mod example;
 mod explain;
+mod gate;
 mod import;
 mod lesson;
+mod listen;
 mod maintain;
 mod man;
 mod merge;
+mod overview;
 mod plan;
 mod playground;
 mod run;
@@ -23,8 +27,8 @@ mod sweep;
 
 use std::path::PathBuf;
 
-use clap::{Args, Parser, Subcommand, ValueEnum};
-use swarmlab_core::engine::Image;
+use clap::{Args, CommandFactory as _, Parser, Subcommand, ValueEnum};
+use swarmlab_core::engine::{Image, Serving};
 use swarmlab_core::scenario::{Scenario, Setting};
 use swarmlab_core::simulation::Budget;
 use swarmlab_core::time::{SimTime, parse_duration};
@@ -34,10 +38,13 @@ pub(crate) use check::{Check, CheckFormat};
 pub(crate) use compare::Compare;
 pub(crate) use completions::Completions;
 pub(crate) use diagnostic::Diagnostic;
+pub(crate) use engine::Engine;
 pub(crate) use example::Example;
 pub(crate) use explain::Explain;
+pub(crate) use gate::Gate;
 pub(crate) use import::Import;
 pub(crate) use lesson::{Learn, Lesson, LessonCommand, LessonTest, Mark, MarkFormat};
+pub(crate) use listen::Listen;
 pub(crate) use maintain::Maintain;
 pub(crate) use man::Man;
 pub(crate) use merge::{Merge, Parts};
@@ -57,11 +64,16 @@ pub(crate) struct Arguments {
     #[command(subcommand)]
     pub(crate) command: Command,
     /// When to use colours
-    #[arg(long, global = true, value_enum, default_value_t = Color::Auto, value_name = "WHEN")]
+    #[arg(long, global = true, value_enum, default_value_t = Color::Auto, value_name = "WHEN", display_order = 900)]
     pub(crate) color: Color,
     /// Let scenarios and stack files read this file or folder, too
-    #[arg(long, global = true, value_name = "PATH")]
+    #[arg(long, global = true, value_name = "PATH", display_order = 900)]
     pub(crate) allow_read: Vec<PathBuf>,
+}
+
+/// The program as clap parses and describes it.
+pub(crate) fn program() -> clap::Command {
+    overview::grouped(Arguments::command())
 }
 
 const ABOUT: &str = "Simulate a Docker Swarm cluster and see what a change or a failure does to it";
@@ -116,7 +128,7 @@ pub(crate) enum Command {
     /// Run a scenario with many parameter values and tabulate the results
     #[command(after_long_help = sweep::HELP)]
     Sweep(Sweep),
-    /// Put the shards of a sweep or a check together
+    /// Merge the shards of a sweep or a check
     #[command(after_long_help = merge::HELP)]
     Merge(Merge),
     /// Show where two runs diverge, and why
@@ -131,13 +143,13 @@ pub(crate) enum Command {
     /// Find the smallest cluster for stacks, with room for a failure
     #[command(after_long_help = size::HELP)]
     Size(Size),
-    /// Create a scenario from the docker inspect output of a real cluster
+    /// Create a scenario from a real cluster, or from its docker inspect output
     #[command(after_long_help = import::HELP)]
     Import(Import),
     /// Learn Docker Swarm in lessons that the simulator checks
     #[command(after_long_help = lesson::LEARN)]
     Learn(Learn),
-    /// Test lessons
+    /// Test your own lessons
     Lesson(Lesson),
     /// Mark the lessons that learners hand in
     #[command(after_long_help = lesson::MARK)]
@@ -159,6 +171,18 @@ pub(crate) enum Command {
 }
 
 impl Command {
+    /// The engine that it can ask.
+    pub(crate) const fn engine_mut(&mut self) -> Option<&mut Engine> {
+        match self {
+            Self::Check(it) => Some(&mut it.engine),
+            Self::Import(it) => Some(&mut it.engine),
+            Self::Maintain(it) => Some(&mut it.engine),
+            Self::Plan(it) => Some(&mut it.engine),
+            Self::Size(it) => Some(&mut it.engine),
+            _ => None,
+        }
+    }
+
     /// The files that its arguments name as outputs.
     pub(crate) fn outputs(&self) -> Vec<PathBuf> {
         let (reports, others): (&[ReportFile], Vec<&PathBuf>) = match self {
@@ -166,7 +190,9 @@ impl Command {
             Self::Check(check) => (&check.report, check.parts.resume.iter().collect()),
             Self::Sweep(sweep) => (&[], sweep.parts.resume.iter().collect()),
             Self::Plan(plan) => (&plan.reports.report, plan.save.iter().collect()),
-            Self::Maintain(maintain) => (&maintain.reports.report, Vec::new()),
+            Self::Maintain(maintain) => {
+                (&maintain.reports.report, maintain.script.iter().collect())
+            }
             Self::Size(size) => (&size.reports.report, Vec::new()),
             Self::Import(import) => (&[], import.output.iter().collect()),
             _ => return Vec::new(),
@@ -212,7 +238,7 @@ pub(crate) struct Overrides {
 /// How much a run may use.
 #[derive(Clone, Copy, Debug, Args)]
 pub(crate) struct Limits {
-    /// Allow so many times the usual work and memory
+    /// Multiply the limits on the work and memory of a run
     #[arg(long, value_name = "FACTOR", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
     budget: u32,
 }
@@ -236,10 +262,10 @@ pub(crate) enum Ties {
 /// What is known of images that a scenario does not describe.
 #[derive(Clone, Debug, Default, Args)]
 pub(crate) struct Images {
-    /// Size of all images that are not described, such as 300MB; default: they are pulled at once
+    /// Size of images that the scenario does not describe, such as 300MB; default: pulls take no time
     #[arg(long, value_name = "SIZE")]
     pub(crate) image_size: Option<Bytes>,
-    /// How long their processes take to start; default: 1s
+    /// Time from the start of their containers until they serve requests; default: 0s
     #[arg(long, value_name = "TIME", value_parser = duration)]
     pub(crate) start_time: Option<u64>,
 }
@@ -250,7 +276,10 @@ impl Images {
         if self.image_size.is_some() || self.start_time.is_some() {
             let image = Image {
                 size: self.image_size,
-                start: self.start_time.map(Duration),
+                serving: Serving {
+                    warm_up: self.start_time.map(Duration),
+                    ..Serving::default()
+                },
                 ..Image::default()
             };
             scenario.images.insert("*".to_owned(), image);

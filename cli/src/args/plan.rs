@@ -13,6 +13,8 @@ Examples:
       `swarmlab import` writes cluster.yaml
   swarmlab plan -c base.yml -c live.yml shop --against cluster.yaml
       the arguments of `docker stack deploy`
+  swarmlab plan -c stack.yml shop --from-docker --fail-on high
+      asks the real cluster; also fails for lost data and for an outage of a minute
   swarmlab plan stack.yml --nodes 3+4
       external objects, labels and names of nodes are assumed to exist
   swarmlab plan stack.yml --against cluster.yaml --format markdown
@@ -25,7 +27,7 @@ Examples:
 
 Exit codes:
   0  the deployment would succeed
-  1  docker would refuse it, or a task could not be placed
+  1  docker would refuse it, a task could not be placed, or an update would fail or roll back
   2  invalid arguments or an unreadable file
 With --detailed-exitcode:
   0  no changes
@@ -33,29 +35,46 @@ With --detailed-exitcode:
   2  there are changes, and the deployment would succeed";
 
 #[derive(Debug, Args)]
-#[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub(crate) struct Plan {
     /// Stack files; later files override earlier ones. With -c: the name of the stack
     #[arg(required = true, value_name = "FILE")]
     pub(crate) files: Vec<PathBuf>,
     /// Stack file, as for docker stack deploy; repeat it to override
-    #[arg(long, short = 'c', value_name = "FILE", conflicts_with = "name")]
+    #[arg(
+        long,
+        short = 'c',
+        value_name = "FILE",
+        conflicts_with = "name",
+        value_delimiter = ','
+    )]
     pub(crate) compose_file: Vec<PathBuf>,
     /// Stack name; default: the name of the first file
     #[arg(long, value_name = "STACK")]
     pub(crate) name: Option<String>,
     /// Scenario with the cluster to deploy to, after its steps have run
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", conflicts_with = "from_docker")]
     pub(crate) against: Option<PathBuf>,
     /// Number of managers and workers, such as 1+3
-    #[arg(long, value_name = "M+W", conflicts_with = "against", value_parser = nodes)]
+    #[arg(long, value_name = "M+W", conflicts_with_all = ["against", "from_docker"], value_parser = nodes)]
     pub(crate) nodes: Option<(u32, u32)>,
     /// Time in the scenario to deploy at; default: its end
     #[arg(long, value_name = "TIME", value_parser = moment, requires = "against")]
     pub(crate) at: Option<SimTime>,
     /// Remove services that are not in the stack files
-    #[arg(long)]
-    pub(crate) prune: bool,
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "BOOL")]
+    pub(crate) prune: Option<bool>,
+    /// When to ask the registry for digests, as for docker stack deploy; default: always
+    #[arg(long, value_name = "WHEN", value_parser = ["always", "changed", "never"])]
+    pub(crate) resolve_image: Option<String>,
+    /// Send the login of the registry to the nodes, as for docker stack deploy
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "BOOL")]
+    pub(crate) with_registry_auth: Option<bool>,
+    /// Ignored: a plan always waits for the result
+    #[arg(long, short, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "BOOL")]
+    detach: Option<bool>,
+    /// Ignored: a plan shows no progress
+    #[arg(long, short, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "BOOL")]
+    quiet: Option<bool>,
     #[command(flatten)]
     pub(crate) images: Images,
     #[command(flatten)]
@@ -74,4 +93,15 @@ pub(crate) struct Plan {
     pub(crate) detailed_exitcode: bool,
     #[command(flatten)]
     pub(crate) limits: super::Limits,
+    #[command(flatten)]
+    pub(crate) engine: super::Engine,
+    #[command(flatten)]
+    pub(crate) gate: super::Gate,
+}
+
+impl Plan {
+    /// Whether the user names a cluster. Otherwise a new one is assumed.
+    pub(crate) const fn has_cluster(&self) -> bool {
+        self.against.is_some() || self.engine.from_docker
+    }
 }

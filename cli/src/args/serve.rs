@@ -2,7 +2,7 @@
 
 use clap::Args;
 
-use super::Swarm;
+use super::{Listen, Swarm};
 use crate::commands::serve::guard;
 
 pub(super) const HELP: &str = "\
@@ -14,7 +14,8 @@ Examples:
   swarmlab serve --nodes 3+5              one port per node
   swarmlab serve --speed 10 cluster.yaml  run ten times as fast as real time
 
-Listens on loopback only. Any client of the Docker Engine API can connect, but no web page.";
+Listens on loopback, unless --listen names another address. Any client of the Docker Engine API can connect, \
+without a password; web pages cannot.";
 
 #[derive(Debug, Args)]
 pub(crate) struct Serve {
@@ -23,6 +24,8 @@ pub(crate) struct Serve {
     /// Port of the first node; further nodes use the ports after it
     #[arg(long, default_value_t = 2375)]
     pub(crate) port: u16,
+    #[command(flatten)]
+    pub(crate) listen: Listen,
     /// Simulated seconds per real second
     #[arg(long, value_name = "FACTOR", default_value_t = 1.0, value_parser = speed)]
     pub(crate) speed: f64,

@@ -9,8 +9,8 @@ use swarmlab_core::units::{Bytes, Cpus};
 use super::Reports;
 
 pub(super) const HELP: &str = "\
-Finds the smallest number of workers with which every task of the stacks gets a node, even if a node or
-a zone fails. What services reserve counts, as for docker's scheduler.
+Finds the smallest number of workers on which every task of the stacks fits, even after a node or a zone \
+fails. Like docker's scheduler, it counts reservations, not real use.
 
 Examples:
   swarmlab size shop.yml monitoring.yml
@@ -18,6 +18,8 @@ Examples:
   swarmlab size --cpus 8 --memory 32GB shop.yml
   swarmlab size --against cluster.yaml shop.yml
       is my cluster large enough? `swarmlab import` writes cluster.yaml
+  swarmlab size --from-docker
+      is the real cluster large enough for what it runs?
   swarmlab size --against cluster.yaml --lose zone=datacenter shop.yml
       survive the loss of all nodes with the same value of the label `datacenter`
 
@@ -29,16 +31,16 @@ Exit codes:
 #[derive(Debug, Args)]
 pub(crate) struct Size {
     /// Stack files; each is a stack with the name of the file
-    #[arg(required = true, value_name = "STACK")]
+    #[arg(required_unless_present_any = ["against", "from_docker"], value_name = "STACK")]
     pub(crate) stacks: Vec<PathBuf>,
     /// Scenario with the cluster to deploy to; default: a new cluster
-    #[arg(long, value_name = "CLUSTER")]
+    #[arg(long, value_name = "CLUSTER", conflicts_with = "from_docker")]
     pub(crate) against: Option<PathBuf>,
     /// What may fail: node, zone=LABEL or nothing
     #[arg(long, value_name = "WHAT", default_value = "node")]
     pub(crate) lose: Lose,
     /// Number of managers of a new cluster
-    #[arg(long, value_name = "N", default_value_t = 3, conflicts_with = "against",
+    #[arg(long, value_name = "N", default_value_t = 3, conflicts_with_all = ["against", "from_docker"],
           value_parser = clap::value_parser!(u32).range(1..=7))]
     pub(crate) managers: u32,
     /// CPUs of each node of a new cluster
@@ -46,7 +48,7 @@ pub(crate) struct Size {
         long,
         value_name = "N",
         default_value = "4",
-        conflicts_with = "against"
+        conflicts_with_all = ["against", "from_docker"]
     )]
     pub(crate) cpus: Cpus,
     /// Memory of each node of a new cluster
@@ -54,9 +56,22 @@ pub(crate) struct Size {
         long,
         value_name = "SIZE",
         default_value = "16GB",
-        conflicts_with = "against"
+        conflicts_with_all = ["against", "from_docker"]
     )]
     pub(crate) memory: Bytes,
     #[command(flatten)]
     pub(crate) reports: Reports,
+    #[command(flatten)]
+    pub(crate) engine: super::Engine,
+    #[command(flatten)]
+    pub(crate) gate: super::Gate,
+    #[command(flatten)]
+    pub(crate) limits: super::Limits,
+}
+
+impl Size {
+    /// Whether the user names a cluster. Otherwise a new one is assumed.
+    pub(crate) const fn has_cluster(&self) -> bool {
+        self.against.is_some() || self.engine.from_docker
+    }
 }

@@ -44,6 +44,8 @@ pub(crate) struct Sweep {
     pub(crate) strict: bool,
     #[command(flatten)]
     pub(crate) parts: Parts,
+    #[command(flatten)]
+    pub(crate) limits: super::Limits,
 }
 
 /// Output formats of a sweep.

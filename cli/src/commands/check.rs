@@ -10,11 +10,15 @@ use swarmlab_core::explore::document::{Extent, document};
 use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::explore::sequences::{SequenceBatch, SequenceSearch};
 use swarmlab_core::report::document::Document;
+use swarmlab_core::report::metrics::prometheus;
+use swarmlab_core::report::verdict::Verdict;
 use swarmlab_core::scenario::Scenario;
 
 use crate::args::{self, CheckFormat, Color, ReportFormat};
 use crate::batch::{self, End, Sink};
+use crate::cluster::{self, ClusterText};
 use crate::exit_code::ExitCode;
+use crate::gate::Gate;
 use crate::output::{self, complain};
 use crate::progress::Counter;
 use crate::{claims, files, input, report};
@@ -22,17 +26,34 @@ use crate::{claims, files, input, report};
 const TEXT: CheckFormat = CheckFormat::Report(ReportFormat::Text);
 
 pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode> {
-    let args::Check {
-        file,
-        parts,
-        format,
-        ..
-    } = arguments;
+    let args::Check { parts, format, .. } = arguments;
+    let gate = Gate::read(&arguments.gate, color)?;
     let streams = *format == CheckFormat::Jsonl;
     let writes_files = !arguments.report.is_empty() || arguments.keep.is_some();
     batch::check_shard(parts, streams, writes_files || !streams && *format != TEXT)?;
-    let Some((input, scenario)) = batch::load(file, &arguments.overrides, color)? else {
+    if parts.shard.is_some() && gate.is_given() {
+        return Err(io::Error::other(
+            "a shard has no findings of its own: pass --accepted and --fail-on to the run that resumes the merged file",
+        ));
+    }
+    if arguments.engine.from_docker && (parts.shard.is_some() || parts.resume.is_some()) {
+        return Err(io::Error::other(
+            "--shard and --resume need the same snapshot each time: save one with `swarmlab import --from-docker -o FILE`",
+        ));
+    }
+    let Some(ClusterText { text, path: file }) =
+        cluster::read(arguments.file.as_deref(), &arguments.engine, color)?
+    else {
         return Ok(ExitCode::Input);
+    };
+    let Some((input, scenario)) = batch::parse(text, file, &arguments.overrides, color)? else {
+        return Ok(ExitCode::Input);
+    };
+    let report = CheckReport {
+        arguments,
+        scenario: &scenario,
+        gate,
+        color,
     };
     let refuse = |mistakes| {
         input::report_with(
@@ -44,7 +65,7 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
         );
         Ok(ExitCode::Input)
     };
-    let reports = parts.shard.is_none() && (writes_files || !streams);
+    let reports = parts.shard.is_none() && (writes_files || !streams || report.gate.is_given());
     if let Some(depth) = arguments.depth {
         batch::catch_ctrl_c()?;
         let counter = Counter::new(0, 0);
@@ -59,9 +80,7 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
             &go_on,
         );
         drop(go_on);
-        return listed.map_or_else(refuse, |batch| {
-            run_sequences(&batch, arguments, reports, color)
-        });
+        return listed.map_or_else(refuse, |batch| run_sequences(&batch, &report, reports));
     }
     let search = search(arguments);
     let first_record = parts
@@ -69,17 +88,28 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
         .as_deref()
         .map(crate::records::first_record)
         .unwrap_or_default();
-    let batch = match CheckBatch::continuing(&input, &scenario, &search, &first_record) {
+    let batch = match CheckBatch::within(
+        &input,
+        &scenario,
+        &search,
+        &first_record,
+        arguments.limits.budget(),
+    ) {
         Ok(batch) => batch,
         Err(mistakes) => return refuse(mistakes),
     };
     if let Some(shortfall) = batch.check().shortfall(&search) {
         complain!("swarmlab: warning: {shortfall} with --runs");
     }
+    run_faults(&batch, &report, reports)
+}
+
+fn run_faults(batch: &CheckBatch, report: &CheckReport<'_>, reports: bool) -> io::Result<ExitCode> {
+    let arguments = report.arguments;
     let mut holds = true;
     for requirement in batch.check().untested().filter(|_| !reports) {
         holds = false;
-        complain!("swarmlab: not put to the test: {requirement}");
+        complain!("swarmlab: not tested: {requirement}");
     }
     for problem in batch.check().failing_problems() {
         holds = false;
@@ -92,12 +122,14 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
     }
     let mut verdicts = Vec::new();
     let print: Sink<'_> = &mut output::write_document;
-    let end = batch::run(&batch, parts, streams.then_some(print), |verdict| {
+    let sink = (arguments.format == CheckFormat::Jsonl).then_some(print);
+    let end = batch::run(batch, &arguments.parts, sink, |verdict| {
         holds &= verdict.is_empty();
         verdicts.extend(reports.then_some(verdict));
     })?;
     if reports {
-        let findings = batch.findings(verdicts);
+        let mut findings = batch.findings(verdicts);
+        report.gate.apply(&mut findings.verdict)?;
         holds = findings.verdict.passes;
         let kept = findings
             .promises
@@ -106,12 +138,11 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
             .filter_map(|(number, it)| {
                 Some((it.promise.to_string(), findings.scenario(number, 0)?))
             });
-        write(
+        report.write(
             &|file, extent| document(&findings, file, extent),
             &findings,
+            &findings.verdict,
             kept,
-            arguments,
-            color,
         )?;
     }
     Ok(if holds && matches!(end, End::Complete) {
@@ -123,10 +154,10 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
 
 fn run_sequences(
     batch: &SequenceBatch,
-    arguments: &args::Check,
+    report: &CheckReport<'_>,
     reports: bool,
-    color: Color,
 ) -> io::Result<ExitCode> {
+    let arguments = report.arguments;
     let (mut results, mut is_complete) = (Vec::new(), false);
     if !batch.is_interrupted() {
         let print: Sink<'_> = &mut output::write_document;
@@ -140,6 +171,7 @@ fn run_sequences(
         batch.verdict().clone()
     } else {
         let mut findings = batch.findings(&results);
+        report.gate.apply(&mut findings.verdict)?;
         if reports {
             let indexes: Vec<usize> = (0..findings.requirements.len()).collect();
             let remedies = crate::many::map(&indexes, |&index| {
@@ -156,12 +188,11 @@ fn run_sequences(
                     it.counterexample.as_ref()?.scenario.clone(),
                 ))
             });
-            write(
+            report.write(
                 &|file, extent| findings.document(file, extent),
                 &findings,
+                &findings.verdict,
                 kept,
-                arguments,
-                color,
             )?;
         }
         findings.verdict
@@ -176,7 +207,10 @@ fn run_sequences(
         output::complain_of_assumptions(&verdict.assumed);
     }
     Ok(
-        if verdict.passes && is_complete && results.iter().all(|it| it.broken.is_empty()) {
+        if verdict.passes
+            && is_complete
+            && (reports || results.iter().all(|it| it.broken.is_empty()))
+        {
             ExitCode::Ok
         } else {
             ExitCode::Failed
@@ -190,33 +224,48 @@ fn sequence_search(arguments: &args::Check, depth: u8) -> SequenceSearch {
     search.run_count_max = arguments.runs as usize;
     search.seed_count = arguments.seeds.into();
     search.only_expected = arguments.only_expected;
+    search.budget = arguments.limits.budget();
     search.tries_remedies = !arguments.no_remedies && !arguments.quiet;
     search
 }
 
-/// `kept` has a scenario for each broken requirement.
-fn write(
-    document: &dyn Fn(&str, Extent) -> Document,
-    findings: &impl Serialize,
-    kept: impl Iterator<Item = (String, Scenario)>,
-    arguments: &args::Check,
+/// How the result of a check is judged and written.
+struct CheckReport<'a> {
+    arguments: &'a args::Check,
+    scenario: &'a Scenario,
+    gate: Gate<'a>,
     color: Color,
-) -> io::Result<()> {
-    let extent = match arguments.format {
-        _ if arguments.quiet => Extent::BRIEF,
-        TEXT if arguments.report.is_empty() => Extent::SHORT,
-        _ => Extent::FULL,
-    };
-    let document = document(&arguments.file.to_string_lossy(), extent);
-    report::write_files(&document, findings, &arguments.report)?;
-    if let CheckFormat::Report(format) = arguments.format {
-        let mut out = output::stdout(color);
-        report::print(&mut out, &document, findings, format)?;
+}
+
+impl CheckReport<'_> {
+    /// `kept` has a scenario for each broken requirement.
+    fn write(
+        &self,
+        document: &dyn Fn(&str, Extent) -> Document,
+        findings: &impl Serialize,
+        verdict: &Verdict,
+        kept: impl Iterator<Item = (String, Scenario)>,
+    ) -> io::Result<()> {
+        let (arguments, file) = (self.arguments, self.arguments.file.as_deref());
+        let extent = match arguments.format {
+            _ if arguments.quiet => Extent::BRIEF,
+            TEXT if arguments.report.is_empty() => Extent::SHORT,
+            _ => Extent::FULL,
+        };
+        let mut document = document(&file.map(Path::to_string_lossy).unwrap_or_default(), extent);
+        cluster::place_cases(&mut document, file, self.scenario);
+        report::write_files(&document, findings, &arguments.report)?;
+        let mut out = output::stdout(self.color);
+        match arguments.format {
+            CheckFormat::Report(format) => report::print(&mut out, &document, findings, format)?,
+            CheckFormat::Prometheus => write!(out, "{}", prometheus(verdict))?,
+            CheckFormat::Jsonl => {}
+        }
         out.flush()?;
-    }
-    match &arguments.keep {
-        Some(directory) => keep(kept, directory, arguments.force),
-        None => Ok(()),
+        match &arguments.keep {
+            Some(directory) => keep(kept, directory, arguments.force),
+            None => Ok(()),
+        }
     }
 }
 

@@ -7,7 +7,6 @@ use serde::Serialize;
 use swarmlab_core::explore::compare::{self, Both, Comparing, Comparison};
 use swarmlab_core::report::problems::Problem;
 use swarmlab_core::scenario::{Scenario, Setting};
-use swarmlab_core::simulation::Budget;
 
 use crate::args::{Color, Compare, ExplainFormat, Overrides};
 use crate::exit_code::ExitCode;
@@ -17,7 +16,7 @@ use crate::progress::Progress;
 
 pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
     let Some(overrides) = overrides(arguments) else {
-        complain!("swarmlab: there are two runs, so nothing can be given three times");
+        complain!("swarmlab: an option can be given at most twice, once for each run");
         return Ok(ExitCode::Input);
     };
     let load = |path: &Path, set: &[Setting]| {
@@ -25,7 +24,13 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
             set: set.to_vec(),
             ..Overrides::default()
         };
-        let loaded = input::load(path, &settings, Past::Forgotten, Budget::RUN, color);
+        let loaded = input::load(
+            path,
+            &settings,
+            Past::Forgotten,
+            arguments.limits.budget(),
+            color,
+        );
         loaded.map(|(scenario, _)| scenario)
     };
     let other = arguments.other.as_ref();
@@ -45,7 +50,7 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
     };
     let scenarios = Both { a, b }.zip(overrides.as_ref());
     let scenarios = scenarios.map(|(scenario, overrides)| overridden(scenario, overrides));
-    let compared = Comparing::new(&scenarios.a, &scenarios.b);
+    let compared = Comparing::within(&scenarios.a, &scenarios.b, arguments.limits.budget());
     let mut comparing = compared.map_err(|mistakes| io::Error::other(mistakes.to_string()))?;
     let mut progress = Progress::new(true);
     while comparing.go_on() {
@@ -66,6 +71,13 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
             complain!("swarmlab: {part}: {problem}");
         }
     }
+    let verdicts = &comparison.verdicts;
+    for (part, verdict) in [("A", &verdicts.a), ("B", &verdicts.b)] {
+        for limit in &verdict.cut_short {
+            complain!("swarmlab: {part}: not known: {limit}");
+        }
+    }
+    let is_whole = verdicts.a.cut_short.is_empty() && verdicts.b.cut_short.is_empty();
     let mut out = output::stdout(color);
     match arguments.format {
         ExplainFormat::Text => {
@@ -92,7 +104,7 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
     // Two runs with the same error are equal, but neither shows what was asked for.
     let mut problems = a.iter().chain(b);
     let has_mistake = problems.any(Problem::is_mistake);
-    Ok(if comparison.is_same() && !has_mistake {
+    Ok(if comparison.is_same() && is_whole && !has_mistake {
         ExitCode::Ok
     } else {
         ExitCode::Failed

@@ -4,32 +4,27 @@ use std::borrow::Cow;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::import::{ImportSummary, InspectOutput, import};
+use swarmlab_core::import::ImportSummary;
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::{Options, Simulation};
 
 use crate::args::{self, Color};
-use crate::docker::{self, Endpoint};
 use crate::exit_code::ExitCode;
 use crate::files::Readers;
 use crate::output::{self, complain};
-use crate::{files, input};
+use crate::{cluster, files, input};
 
 /// Maximum number of variables named in a warning.
 const PASSWORDS_SHOWN_MAX: usize = 3;
 
 pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode> {
-    let sources = sources(arguments)?;
-    let inputs: Vec<InspectOutput<'_>> = sources
-        .iter()
-        .map(|(_, text)| InspectOutput { text })
-        .collect();
-    let imported = import(&inputs, arguments.redact);
-    for ((name, text), diagnostics) in sources.iter().zip(&imported.diagnostics) {
-        input::report(diagnostics, text, name, color);
-    }
-    let Some(mut scenario) = imported.scenario else {
+    let imported = if arguments.engine.from_docker {
+        cluster::snapshot(&arguments.engine, arguments.redact, color)?
+    } else {
+        cluster::imported(&sources(arguments)?, arguments.redact, color)
+    };
+    let Some(mut scenario) = imported else {
         return Ok(ExitCode::Input);
     };
     if let Some(title) = &arguments.title {
@@ -67,11 +62,6 @@ pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode
 
 /// The names and texts of the inputs.
 fn sources(arguments: &args::Import) -> io::Result<Vec<(String, String)>> {
-    if arguments.from_docker {
-        let endpoint = Endpoint::find(arguments.host.as_deref(), arguments.context.as_deref())?;
-        let answers = docker::ask(&endpoint)?.into_iter();
-        return Ok(answers.map(|answer| (answer.name, answer.text)).collect());
-    }
     let standard_input = [PathBuf::from("-")];
     let files = match arguments.files.as_slice() {
         [] => &standard_input[..],

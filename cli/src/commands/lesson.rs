@@ -3,7 +3,7 @@
 use std::io::{self, Write as _};
 
 use anstyle::{AnsiColor, Style};
-use swarmlab_core::course;
+use swarmlab_core::course::LANGUAGES;
 
 use crate::args::{Color, Lesson, LessonCommand, LessonTest};
 use crate::exit_code::ExitCode;
@@ -19,6 +19,7 @@ pub(crate) fn run(arguments: &Lesson, color: Color) -> io::Result<ExitCode> {
 fn prove(arguments: &LessonTest, color: Color) -> io::Result<ExitCode> {
     const GOOD: Style = AnsiColor::Green.on_default();
     const BAD: Style = AnsiColor::Red.on_default();
+    const WARNING: Style = AnsiColor::Yellow.on_default();
     let mut lessons = Vec::new();
     let mut code = ExitCode::Ok;
     for path in &arguments.files {
@@ -27,27 +28,33 @@ fn prove(arguments: &LessonTest, color: Color) -> io::Result<ExitCode> {
             None => code = ExitCode::Input,
         }
     }
-    if arguments.files.is_empty() {
+    let is_course = arguments.files.is_empty();
+    if is_course {
         lessons = lessons::built_in();
     }
+    let languages: &[&str] = if is_course { &LANGUAGES } else { &[] };
     let seed_count = u64::from(arguments.seeds);
-    let results = many::map(&lessons, |lesson| {
-        course::prove(&lesson.scenario, seed_count)
-    });
+    let results = many::map(&lessons, |it| it.exercise.test(seed_count, languages));
     let mut out = output::stdout(color);
     for (Named { name, .. }, result) in lessons.iter().zip(results) {
-        let faults = match result {
-            Ok(faults) => faults,
-            Err(error) => vec![error.to_string()],
+        let (mut faults, mut warnings) = match result {
+            Ok(it) => (it.faults, [it.wrong_verdicts, it.missing_texts].concat()),
+            Err(error) => (vec![error.to_string()], Vec::new()),
         };
+        if is_course || arguments.strict {
+            faults.append(&mut warnings);
+        }
         if faults.is_empty() {
             writeln!(out, "{GOOD}✓ {name}{GOOD:#}")?;
-            continue;
+        } else {
+            code = code.max(ExitCode::Failed);
+            writeln!(out, "{BAD}✗ {name}{BAD:#}")?;
         }
-        code = code.max(ExitCode::Failed);
-        writeln!(out, "{BAD}✗ {name}{BAD:#}")?;
         for fault in faults {
             writeln!(out, "    {fault}")?;
+        }
+        for warning in warnings {
+            writeln!(out, "    {WARNING}warning:{WARNING:#} {warning}")?;
         }
     }
     out.flush()?;

@@ -2,27 +2,29 @@
 
 use std::io;
 
-use swarmlab_core::maintenance::{self, MaintenanceOptions, Order, Rehearsal};
-use swarmlab_core::simulation::Budget;
+use swarmlab_core::maintenance::{self, Error, MaintenanceOptions, Order, Rehearsal};
+use swarmlab_core::report::document::DocumentPart;
 
 use crate::args::{self, Color};
+use crate::cluster::{self, ClusterText};
 use crate::exit_code::ExitCode;
-use crate::input::{self, Past};
+use crate::files::{self, Readers};
+use crate::gate::Gate;
 use crate::output::complain;
-use crate::{many, report};
+use crate::{batch, input, many, report};
 
 pub(crate) fn run(arguments: &args::Maintain, color: Color) -> io::Result<ExitCode> {
-    let overrides = &arguments.overrides;
-    let loaded = input::load(
-        &arguments.file,
-        overrides,
-        Past::Forgotten,
-        Budget::RUN,
-        color,
+    let (file, gate) = (
+        arguments.file.as_deref(),
+        Gate::read(&arguments.gate, color)?,
     );
-    let Some((scenario, _)) = loaded else {
+    let Some(ClusterText { text, path }) = cluster::read(file, &arguments.engine, color)? else {
         return Ok(ExitCode::Input);
     };
+    let Some((input, mut scenario)) = batch::parse(text, path, &arguments.overrides, color)? else {
+        return Ok(ExitCode::Input);
+    };
+    arguments.images.put_into(&mut scenario);
     let question = MaintenanceOptions {
         reboot_ns: arguments.reboot,
         order: if arguments.order.is_empty() {
@@ -31,17 +33,52 @@ pub(crate) fn run(arguments: &args::Maintain, color: Color) -> io::Result<ExitCo
             Order::Given(arguments.order.clone())
         },
     };
-    let rehearsal = match Rehearsal::new(&scenario, input::options(overrides), &question) {
+    let rehearsal = match Rehearsal::within(
+        &scenario,
+        input.options,
+        &question,
+        arguments.limits.budget(),
+    ) {
         Ok(rehearsal) => rehearsal,
+        Err(Error::Scenario(mistakes)) => {
+            input::report_with(
+                &input.settings,
+                &mistakes,
+                &input.text,
+                &path.to_string_lossy(),
+                color,
+            );
+            return Ok(ExitCode::Input);
+        }
         Err(error) => {
-            complain!("swarmlab: {}: {error}", arguments.file.display());
+            complain!("swarmlab: {}: {error}", path.display());
             return Ok(ExitCode::Input);
         }
     };
     let played = many::map(rehearsal.orders(), |(by, nodes)| rehearsal.play(*by, nodes));
-    let (best, others) = maintenance::best(played);
-    let document = maintenance::document(&best, &others);
-    report::write(&document, &best, &arguments.reports, color)?;
+    let (mut best, others) = maintenance::best(played);
+    gate.apply(&mut best.verdict)?;
+    let mut document = match &arguments.script {
+        Some(script) => {
+            files::write_script(script, best.script())?;
+            let mut document = maintenance::document_without_script(&best, &others);
+            document.parts.push(DocumentPart::Paragraph(format!(
+                "The script is in {}. Its first lines say how to run it.",
+                script.display()
+            )));
+            document
+        }
+        None => maintenance::document(&best, &others),
+    };
+    cluster::place_cases(&mut document, file, &scenario);
+    report::write_for(
+        Readers::Usual,
+        "Maintenance",
+        &document,
+        &best,
+        &arguments.reports,
+        color,
+    )?;
     Ok(if best.succeeds() {
         ExitCode::Ok
     } else {

@@ -3,27 +3,25 @@
 use std::io::{self, Write as _};
 use std::path::PathBuf;
 
-use swarmlab_core::course::GoalState;
 use swarmlab_core::course::marks::{self, Mark};
+use swarmlab_core::course::{Exercise, GoalState};
 use swarmlab_core::escape::cell;
 use swarmlab_core::report::document::{Document, DocumentPart, ListItem, Rating, Table, text};
-use swarmlab_core::scenario::Scenario;
 
 use crate::args::{self, Color, MarkFormat};
 use crate::exit_code::ExitCode;
 use crate::{files, lessons, many, output, report};
 
 pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> {
-    let mut lessons: Vec<Scenario> = Vec::new();
+    let mut lessons: Vec<Exercise> = Vec::new();
     for path in &arguments.lesson {
         match lessons::read(path, color)? {
-            Some(lesson) => lessons.push(lesson.scenario),
+            Some(lesson) => lessons.push(lesson.exercise),
             None => return Ok(ExitCode::Input),
         }
     }
     if lessons.is_empty() {
-        let built_in = lessons::built_in().into_iter();
-        lessons.extend(built_in.map(|lesson| lesson.scenario));
+        lessons = lessons::all_revisions();
     }
     let budget = arguments.limits.budget().for_lesson();
     let marks = many::map(&arguments.files, |path| {
@@ -35,14 +33,18 @@ pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> 
         let name = name.unwrap_or(path.as_os_str());
         let name = name.to_string_lossy();
         match files::read_at_most(path, marks::session_bytes_max(budget)) {
-            Ok(Some(text)) => marks::mark_within(&name, &text, &lessons, "en", budget),
+            Ok(Some(text)) => marks::mark_by_revision(&name, &text, &lessons, "en", budget),
             Ok(None) => Mark::too_large(&name, budget),
             Err(error) => Mark::unmarked(&name, error.to_string()),
         }
     });
     let mut out = output::stdout(color);
     match arguments.format {
-        MarkFormat::Text => write!(out, "{}", text(&document(&marks), report::width()))?,
+        MarkFormat::Text => write!(
+            out,
+            "{}",
+            text(&document(&marks, &lessons), report::width())
+        )?,
         MarkFormat::Json => {
             let value = serde_json::to_value(&marks).map_err(io::Error::other)?;
             writeln!(out, "{value:#}")?;
@@ -58,7 +60,7 @@ pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> 
 }
 
 /// The marks as a document: a row for each file with a column for each goal, then what is not reached.
-fn document(marks: &[Mark]) -> Document {
+fn document(marks: &[Mark], lessons: &[Exercise]) -> Document {
     let mut table = Table::new(&["name", "lesson", "#goals", "#lines"]);
     let goal_count = marks.iter().map(|mark| mark.goals.len()).max().unwrap_or(0);
     table
@@ -79,9 +81,7 @@ fn document(marks: &[Mark]) -> Document {
         });
         let cells = [
             mark.name.clone(),
-            mark.lesson
-                .clone()
-                .unwrap_or_else(|| "not marked".to_owned()),
+            lesson_name(mark, lessons),
             format!("{reached} of {}", mark.goals.len()),
             mark.lines.to_string(),
         ];
@@ -111,15 +111,38 @@ fn document(marks: &[Mark]) -> Document {
     }
 }
 
+/// The title of the lesson of a mark, with its revision if there is a newer one.
+fn lesson_name(mark: &Mark, lessons: &[Exercise]) -> String {
+    let (Some(title), Some(revision)) = (&mark.lesson, mark.revision) else {
+        return "not marked".to_owned();
+    };
+    let is_same = |it: &&Exercise| match &mark.id {
+        Some(id) => it.id() == Some(id),
+        None => it.scenario().title.as_ref() == Some(title),
+    };
+    if lessons
+        .iter()
+        .filter(is_same)
+        .any(|it| it.revision() > revision)
+    {
+        format!("{title} (revision {revision})")
+    } else {
+        title.clone()
+    }
+}
+
 /// A record for each goal of each file.
 fn write_csv(out: &mut impl io::Write, marks: &[Mark]) -> io::Result<()> {
     let mut csv = csv::Writer::from_writer(out);
-    csv.write_record(["name", "lesson", "lines", "goal", "reached", "why"])?;
+    csv.write_record([
+        "name", "lesson", "lines", "goal", "reached", "why", "revision",
+    ])?;
     for mark in marks {
         let (name, lines) = (cell(&mark.name), mark.lines.to_string());
         let lesson = cell(mark.lesson.as_deref().unwrap_or_default());
+        let revision = mark.revision.map(|it| it.to_string()).unwrap_or_default();
         if let Some(error) = &mark.error {
-            csv.write_record([&*name, &*lesson, &lines, "", "no", &*cell(error)])?;
+            csv.write_record([&*name, &*lesson, &lines, "", "no", &*cell(error), ""])?;
         }
         for goal in &mark.goals {
             let is_reached = goal.state == GoalState::Reached;
@@ -129,7 +152,15 @@ fn write_csv(out: &mut impl io::Write, marks: &[Mark]) -> io::Result<()> {
                 ("no", &*goal.why)
             };
             let number = (goal.index + 1).to_string();
-            csv.write_record([&*name, &*lesson, &lines, &number, reached, &*cell(why)])?;
+            csv.write_record([
+                &*name,
+                &*lesson,
+                &lines,
+                &number,
+                reached,
+                &*cell(why),
+                &revision,
+            ])?;
         }
     }
     csv.flush()

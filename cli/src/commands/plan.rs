@@ -3,15 +3,16 @@
 use std::io;
 use std::path::PathBuf;
 
-use swarmlab_core::plan::{self, DeploymentPlan};
+use swarmlab_core::plan::{self, DeploymentPlan, PlanOptions};
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::simulation::{Options, Simulation};
 
-use crate::args::{self, Color};
+use crate::args::{self, Color, Overrides};
 use crate::exit_code::ExitCode;
 use crate::files::Readers;
+use crate::gate::Gate;
 use crate::output::complain;
-use crate::{files, input, report, stacks};
+use crate::{cluster, files, input, report, stacks};
 
 pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> {
     let wrong_input = if arguments.detailed_exitcode {
@@ -19,17 +20,20 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
     } else {
         ExitCode::Input
     };
-    let Some(mut scenario) = cluster(arguments, color)? else {
+    let gate = Gate::read(&arguments.gate, color)?;
+    let Some(mut scenario) = scenario(arguments, color)? else {
         return Ok(wrong_input);
     };
     let here = std::env::current_dir()?;
     let here = here.to_string_lossy();
     let (files, name) = stack(arguments)?;
     let mut question = stacks::question(files, name, &here);
-    question.prune = arguments.prune;
+    question.prune = arguments.prune == Some(true);
     let client = stacks::bring_files(&mut scenario, files, &question.files)?;
     // Without a given cluster, assume that the external resources of the stack files exist.
-    if arguments.against.is_none() {
+    if arguments.has_cluster() {
+        question.assumed = plan::assume_unread(&mut scenario, &client, &question.files);
+    } else {
         question.assumed = plan::assume_external(&mut scenario, &client, &question.files, &[]);
         let nodes = plan::assume_nodes(&mut scenario, &client, &question.files);
         question.assumed.extend(nodes);
@@ -55,20 +59,23 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
             simulation.run_to_end();
         }
     }
-    let mut plan = if arguments.show_values {
-        plan::plan_with_values(&simulation, &scenario, &question)
-    } else {
-        plan::plan(&simulation, &scenario, &question)
-    };
+    plan::override_variables(&mut simulation, &mut scenario, &question, &client);
+    let mut options = PlanOptions::default();
+    options.resolve_image.clone_from(&arguments.resolve_image);
+    options.with_registry_auth = arguments.with_registry_auth == Some(true);
+    options.shows_values = arguments.show_values;
+    let mut plan = plan::plan_with(&simulation, &scenario, &question, &options);
     plan.relative_to(&here);
+    gate.apply(&mut plan.verdict)?;
     if let Some(path) = &arguments.save {
         let rested_at = simulation.moment().time;
-        let rehearsal = plan::rehearsal(&scenario, &question, rested_at, &here);
+        let rehearsal = plan::rehearsal_with(&scenario, &question, &options, rested_at, &here);
         files::write_scenario(path, &rehearsal, arguments.force)?;
     }
     let readers = Readers::only_owner_if(arguments.show_values);
     report::write_for(
         readers,
+        &format!("Stack {}", plan.stack),
         &plan::document(&plan),
         &plan,
         &arguments.reports,
@@ -102,9 +109,14 @@ fn exit_code(plan: &DeploymentPlan, detailed: bool) -> ExitCode {
 }
 
 /// The scenario of the cluster to deploy to.
-fn cluster(arguments: &args::Plan, color: Color) -> io::Result<Option<Scenario>> {
-    if let Some(path) = &arguments.against {
-        return input::scenario(path, color);
+fn scenario(arguments: &args::Plan, color: Color) -> io::Result<Option<Scenario>> {
+    if arguments.has_cluster() {
+        return cluster::load(
+            arguments.against.as_deref(),
+            &arguments.engine,
+            &Overrides::default(),
+            color,
+        );
     }
     let (managers, workers) = arguments.nodes.unwrap_or((1, 2));
     let text = format!("cluster: {{managers: {managers}, workers: {workers}}}\n");

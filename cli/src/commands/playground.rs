@@ -1,15 +1,14 @@
-//! `swarmlab playground`: serves the static page on loopback, or writes it to a directory.
+//! `swarmlab playground`: serves the static page, or writes it to a directory.
 
 use std::borrow::Cow;
 use std::io::{self, Write as _};
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::SocketAddr;
 use std::path::{Component, Path, PathBuf};
 
 use axum::Router;
 use axum::http::{StatusCode, Uri, header};
 use axum::response::{IntoResponse as _, Response};
 use axum::routing::get;
-use tokio::net::TcpListener;
 
 use crate::args::{Color, Playground};
 use crate::exit_code::ExitCode;
@@ -43,7 +42,10 @@ pub(crate) fn run(arguments: &Playground) -> io::Result<ExitCode> {
         None => tokio::runtime::Builder::new_current_thread()
             .enable_all()
             .build()?
-            .block_on(serve(from, arguments.port))?,
+            .block_on(serve(
+                from,
+                (arguments.listen.address, arguments.port).into(),
+            ))?,
     }
     Ok(ExitCode::Ok)
 }
@@ -61,11 +63,8 @@ fn export(directory: &Path) -> io::Result<()> {
     Ok(())
 }
 
-async fn serve(from: Option<PathBuf>, port: u16) -> io::Result<()> {
-    let address = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
-    let listener = TcpListener::bind(address).await.map_err(|error| {
-        io::Error::other(format!("{address}: {error}; another --port may be free"))
-    })?;
+async fn serve(from: Option<PathBuf>, address: SocketAddr) -> io::Result<()> {
+    let listener = super::serve::listen(address).await?;
     let mut out = output::stdout(Color::Auto);
     writeln!(out, "http://{}/ (Ctrl-C ends)", listener.local_addr()?)?;
     out.flush()?;

@@ -85,7 +85,7 @@ impl std::fmt::Display for Tally {
             write!(f, ", {BAD}{failed} that fail{BAD:#}")?;
         }
         if wrong > 0 {
-            write!(f, ", {BAD}{wrong} that cannot be played{BAD:#}")?;
+            write!(f, ", {BAD}{wrong} that cannot be simulated{BAD:#}")?;
         }
         Ok(())
     }
@@ -425,8 +425,8 @@ impl Played<'_> {
         let now = self.outcome.ended_at_ns;
         let why = match self.outcome.end {
             End::Until => "as asked",
-            End::Quiet => "nothing is left to happen",
-            End::Overtime => "still busy long after the last step; --until goes on",
+            End::Quiet => "the swarm is idle",
+            End::Overtime => "still busy long after the last step; --until runs longer",
             End::TooManyEvents => "over its budget",
         };
         writeln!(out, "{DIM}ended at {now}: {why}{DIM:#}")?;

@@ -21,7 +21,7 @@ mod tty;
 mod typing;
 
 use std::io::{self, IsTerminal as _, Write as _};
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -45,6 +45,8 @@ struct Served {
     output: Output,
     /// Signals that something happened in the swarm.
     changed: Notify,
+    /// The address of `--listen`.
+    address: IpAddr,
     /// The names of `--allow-host`.
     allowed_hosts: Vec<String>,
 }
@@ -92,13 +94,31 @@ pub(crate) fn run(arguments: &Serve, color: Color) -> io::Result<ExitCode> {
         }),
         output: Output::new(),
         changed: Notify::new(),
+        address: arguments.listen.address,
         allowed_hosts: arguments.allow_host.clone(),
     });
+    if !served.address.is_loopback() {
+        crate::output::complain!(
+            "warning: anyone who can reach {} can read and change this swarm, its secrets included",
+            served.address
+        );
+    }
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
     runtime.block_on(serve(&served, nodes, arguments))?;
     Ok(ExitCode::Ok)
+}
+
+/// Binds a port. The error names the option that helps.
+pub(super) async fn listen(address: SocketAddr) -> io::Result<TcpListener> {
+    TcpListener::bind(address).await.map_err(|error| {
+        let tip = match error.kind() {
+            io::ErrorKind::AddrNotAvailable => "--listen needs an address of this machine",
+            _ => "another --port may be free",
+        };
+        io::Error::new(error.kind(), format!("{address}: {error}; {tip}"))
+    })
 }
 
 async fn serve(served: &Arc<Served>, nodes: Vec<String>, arguments: &Serve) -> io::Result<()> {
@@ -114,11 +134,7 @@ async fn serve(served: &Arc<Served>, nodes: Vec<String>, arguments: &Serve) -> i
         };
         let port =
             port.ok_or_else(|| io::Error::other("there are not enough ports for all nodes"))?;
-        let address = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
-        let listener = TcpListener::bind(address).await.map_err(|error| {
-            let tip = "another --port may be free";
-            io::Error::new(error.kind(), format!("{address}: {error}; {tip}"))
-        })?;
+        let listener = listen((served.address, port).into()).await?;
         let address = listener.local_addr()?;
         writeln!(out, "{node:width$}  DOCKER_HOST=tcp://{address}")?;
         out.flush()?;
@@ -127,7 +143,7 @@ async fn serve(served: &Arc<Served>, nodes: Vec<String>, arguments: &Serve) -> i
     }
     let (exit, mut exits) = mpsc::channel(1);
     if io::stdin().is_terminal() {
-        let tip = "Ctrl-C ends; words of the shell can be typed meanwhile, such as `crash NODE`";
+        let tip = "Ctrl-C ends; you can type commands of the shell here, such as `crash NODE`";
         writeln!(out, "{tip}")?;
         out.flush()?;
         let (typed, exit) = (Arc::clone(served), exit.clone());

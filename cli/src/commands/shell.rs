@@ -1,9 +1,11 @@
 //! `swarmlab shell`
 
+mod editor;
+
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::io::{self, IsTerminal as _, Write};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use rustyline::completion::{Completer, FilenameCompleter, Pair};
 use rustyline::error::ReadlineError;
@@ -12,17 +14,21 @@ use rustyline::hint::{Hinter, HistoryHinter};
 use rustyline::history::FileHistory;
 use rustyline::validate::Validator;
 use rustyline::{CompletionType, Config, Context, Editor, Helper};
-use swarmlab_core::console::{CallerRequest, Console};
+use swarmlab_core::console::{self, CallerRequest, Console};
 use swarmlab_core::{escape, shell};
 
 use crate::args::{Color, Shell};
 use crate::exit_code::ExitCode;
 use crate::files::Readers;
-use crate::loader::Refusal;
+use crate::output::complain;
 use crate::{files, input, output};
 
 pub(crate) fn run(arguments: &Shell, color: Color) -> io::Result<ExitCode> {
-    let Some(console) = input::console(&arguments.swarm, color)? else {
+    let beginning = |managers, workers| match arguments.machines {
+        Some(count) => console::machines_beginning(count),
+        None => console::session_beginning(managers, workers),
+    };
+    let Some(console) = input::console_from(&arguments.swarm, beginning, color)? else {
         return Ok(ExitCode::Input);
     };
     hold(console, &mut Unguided, arguments.strict)
@@ -40,7 +46,7 @@ pub(super) fn hold(console: Console, guide: &mut impl Guide, strict: bool) -> io
 /// What accompanies a session, such as a lesson.
 pub(super) trait Guide {
     /// The text above the first prompt.
-    fn greeting(&self, console: &Console) -> String;
+    fn greeting(&self, console: &Console, is_terminal: bool) -> String;
 
     /// Runs a command of its own. `None` if the line is for the console.
     fn answer(&mut self, console: &mut Console, line: &str) -> Option<String>;
@@ -53,8 +59,12 @@ pub(super) trait Guide {
 struct Unguided;
 
 impl Guide for Unguided {
-    fn greeting(&self, console: &Console) -> String {
-        greeting(console)
+    fn greeting(&self, console: &Console, is_terminal: bool) -> String {
+        if is_terminal {
+            greeting(console)
+        } else {
+            String::new()
+        }
     }
 
     fn answer(&mut self, _: &mut Console, _: &str) -> Option<String> {
@@ -79,12 +89,33 @@ fn guided(
         out.flush()?;
         return Ok(Next::Line);
     }
-    let next = enter(console, line, may_overwrite)?;
+    let next = match editor::called(line).filter(|_| !console.is_inside()) {
+        Some((editor, operands)) => edit(console, &editor, &operands)?,
+        None => enter(console, line, may_overwrite)?,
+    };
     if !matches!(next, Next::Exit) {
+        // On standard error, so that they change no transcript.
+        for tip in console.take_tips() {
+            complain!("hint: {tip}");
+        }
         write!(out, "{}", guide.comment(console))?;
         out.flush()?;
     }
     Ok(next)
+}
+
+/// Runs a line that calls an editor.
+fn edit(console: &mut Console, editor: &str, operands: &[String]) -> io::Result<Next> {
+    let edited = match operands {
+        [name] => bring_files(console, &format!("cat {}", shell::quoted(name)))
+            .and_then(|()| editor::edit(console, editor, name).map_err(|why| why.to_string())),
+        _ => Err(format!("usage: {editor} FILE")),
+    };
+    let Err(why) = edited else {
+        return Ok(Next::Line);
+    };
+    writeln!(output::stdout(Color::Auto), "{editor}: {why}")?;
+    Ok(Next::Failed)
 }
 
 /// What to do after a line.
@@ -105,7 +136,7 @@ pub(super) fn enter(
 ) -> io::Result<Next> {
     let mut out = output::stdout(Color::Auto);
     if let Err(why) = bring_files(console, line) {
-        writeln!(out, "{}", why.for_program())?;
+        writeln!(out, "{why}")?;
         out.flush()?;
         return Ok(Next::Failed);
     }
@@ -122,7 +153,7 @@ pub(super) fn enter(
             overwrites,
         }) => {
             if !overwrites && Path::new(&path).exists() && !may_overwrite(&path)? {
-                answer.text = format!("{path} is there already; `save! {path}` overwrites it\n");
+                answer.text = format!("{path} exists; `save! {path}` overwrites it\n");
                 answer.exit_code = 1;
             } else if let Err(error) =
                 files::write_for(Readers::of(&console.scenario()), Path::new(&path), &text)
@@ -151,18 +182,18 @@ pub(super) fn enter(
 }
 
 /// Gives the console the local files that a line reads, as if they had been copied to the nodes.
-fn bring_files(console: &mut Console, line: &str) -> Result<(), Refusal> {
+fn bring_files(console: &mut Console, line: &str) -> Result<(), String> {
     let (mut asked, mut loader) = (BTreeSet::new(), input::loader());
     // A stack file can name further files, so look again after each one.
     while let Some(name) = input::first_new(console.files_of(line), &mut asked) {
         let text = if console.is_typed(line, &name) {
             loader.trust(Path::new(&name));
-            loader.read_typed(&name)?
+            loader.read_typed(&name)
         } else {
-            loader.read(&name)?
+            loader.read(&name)
         };
-        if let Some(text) = text {
-            console.bring(line, &name, &text);
+        if let Some(text) = text.map_err(|why| why.for_program())? {
+            console.try_bring(line, &name, &text)?;
         }
     }
     Ok(())
@@ -171,6 +202,8 @@ fn bring_files(console: &mut Console, line: &str) -> Result<(), Refusal> {
 /// Runs the lines of a file or a pipe, and echoes them, so that the output is a complete
 /// transcript.
 fn transcribe(mut console: Console, guide: &mut impl Guide, strict: bool) -> io::Result<ExitCode> {
+    let greeting = guide.greeting(&console, false);
+    write!(output::stdout(Color::Auto), "{greeting}")?;
     let mut pending = String::new();
     for line in files::lines(io::stdin().lock()) {
         let line = line?;
@@ -231,9 +264,16 @@ fn greeting(console: &Console) -> String {
         1 => "one node".to_owned(),
         count => format!("{count} nodes"),
     };
+    let cluster = if script.steps.is_empty() && script.nodes.iter().all(|node| !node.joined) {
+        format!(
+            "Docker on {nodes}, and no swarm yet. `docker swarm init` creates one; `ssh NODE` logs in to a node."
+        )
+    } else {
+        format!("A simulated swarm of {nodes}. {first}")
+    };
     format!(
-        "A simulated swarm of {nodes}. {first}\n\
-         `help` lists the other words, Tab completes, Ctrl-D leaves.\n"
+        "{cluster}\n\
+         `help` lists the other commands, Tab completes, Ctrl-D leaves.\n"
     )
 }
 
@@ -243,7 +283,7 @@ fn converse(console: Console, guide: &mut impl Guide, strict: bool) -> io::Resul
     let pressed = interrupter.clone();
     // The line editor handles Ctrl-C while a line is typed; this handles it while a command runs.
     ctrlc::set_handler(move || pressed.press()).map_err(io::Error::other)?;
-    let greeting = guide.greeting(&console);
+    let greeting = guide.greeting(&console, true);
     // Complete as bash does: the common prefix first, then a list.
     let config = Config::builder().completion_type(CompletionType::List);
     let editor = Editor::with_config(config.build());
@@ -253,7 +293,7 @@ fn converse(console: Console, guide: &mut impl Guide, strict: bool) -> io::Resul
         hinter: HistoryHinter::new(),
         files: FilenameCompleter::new(),
     }));
-    let history = history_file();
+    let history = files::state("history");
     if let Some(path) = &history {
         // The file does not exist on first use.
         let _ = editor.load_history(path);
@@ -290,8 +330,8 @@ fn converse(console: Console, guide: &mut impl Guide, strict: bool) -> io::Resul
             }
             // Ctrl-C discards the line, as in any shell.
             Err(ReadlineError::Interrupted) => pending.clear(),
-            // Ctrl-D in a container leaves the container.
-            Err(ReadlineError::Eof) if editor.helper().is_some_and(|it| it.console.is_inside()) => {
+            // Ctrl-D leaves a container or an ssh connection first.
+            Err(ReadlineError::Eof) if editor.helper().is_some_and(|it| it.console.is_nested()) => {
                 if let Some(typist) = editor.helper_mut() {
                     typist.console.type_line("exit");
                 }
@@ -317,16 +357,6 @@ fn ask_to_overwrite(path: &str) -> io::Result<bool> {
     let mut reply = String::new();
     io::stdin().read_line(&mut reply)?;
     Ok(matches!(reply.trim(), "y" | "Y" | "yes"))
-}
-
-/// The file that keeps the history of typed lines.
-fn history_file() -> Option<PathBuf> {
-    let state = std::env::var_os("XDG_STATE_HOME").filter(|path| !path.is_empty());
-    let state = state.map(PathBuf::from).or_else(|| {
-        let home = std::env::home_dir()?;
-        Some(home.join(".local").join("state"))
-    })?;
-    Some(state.join("swarmlab").join("history"))
 }
 
 /// The helper of the line editor: completion and hints.

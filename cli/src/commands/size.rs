@@ -1,18 +1,22 @@
 //! `swarmlab size`
 
 use std::io;
+use std::path::PathBuf;
 
-use swarmlab_core::plan::Deployment;
+use swarmlab_core::plan::{self, Deployment};
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::shell::HostShells;
 use swarmlab_core::sizing::{self, Lose, ResizableCluster};
 
-use crate::args::{self, Color};
+use crate::args::{self, Color, Overrides};
 use crate::exit_code::ExitCode;
+use crate::files::Readers;
+use crate::gate::Gate;
 use crate::output::complain;
-use crate::{input, report, stacks};
+use crate::{cluster, input, report, stacks};
 
 pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> {
+    let gate = Gate::read(&arguments.gate, color)?;
     let Some(mut scenario) = scenario(arguments, color)? else {
         return Ok(ExitCode::Input);
     };
@@ -27,16 +31,25 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
         .flat_map(|stack| stack.files.clone())
         .collect();
     let client = stacks::bring_files(&mut scenario, &arguments.stacks, &files)?;
-    let cluster = cluster(arguments, scenario, client);
-    let sizing = match sizing::size(&cluster, &stacks, &arguments.lose) {
+    for stack in &stacks {
+        plan::assume_unread(&mut scenario, &client, &stack.files);
+    }
+    let cluster = resizable(arguments, scenario.clone(), client).within(arguments.limits.budget());
+    let mut sizing = match sizing::size(&cluster, &stacks, &arguments.lose) {
         Ok(sizing) => sizing,
         Err(error) => {
             complain!("swarmlab: {error}");
             return Ok(ExitCode::Input);
         }
     };
-    report::write(
-        &sizing::document(&sizing),
+    gate.apply(&mut sizing.verdict)?;
+    let mut document = sizing::document(&sizing);
+    let file = arguments.stacks.first().or(arguments.against.as_ref());
+    cluster::place_cases(&mut document, file.map(PathBuf::as_path), &scenario);
+    report::write_for(
+        Readers::Usual,
+        &document.title,
+        &document,
         &sizing,
         &arguments.reports,
         color,
@@ -48,8 +61,8 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
     })
 }
 
-fn cluster(arguments: &args::Size, scenario: Scenario, client: HostShells) -> ResizableCluster {
-    if arguments.against.is_some() {
+fn resizable(arguments: &args::Size, scenario: Scenario, client: HostShells) -> ResizableCluster {
+    if arguments.has_cluster() {
         return ResizableCluster::existing(scenario);
     }
     let zone = match &arguments.lose {
@@ -60,8 +73,13 @@ fn cluster(arguments: &args::Size, scenario: Scenario, client: HostShells) -> Re
 }
 
 fn scenario(arguments: &args::Size, color: Color) -> io::Result<Option<Scenario>> {
-    if let Some(path) = &arguments.against {
-        return input::scenario(path, color);
+    if arguments.has_cluster() {
+        return cluster::load(
+            arguments.against.as_deref(),
+            &arguments.engine,
+            &Overrides::default(),
+            color,
+        );
     }
     let (managers, cpus, memory) = (arguments.managers, arguments.cpus, arguments.memory);
     let text = format!(

@@ -2,8 +2,9 @@
 //! current context.
 //!
 //! Upstream: docker/cli `cli/command/cli.go` (resolveContextName), `cli/flags/options.go`,
-//! `cli/context/store`. Left out: named pipes of Windows, and roots of the system for TLS.
+//! `cli/context/store`. Left out: named pipes of Windows, and `HTTP_PROXY`.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -25,6 +26,10 @@ pub(crate) struct Endpoint {
     pub(super) host: Host,
     /// For TCP: how the connection is encrypted, if it is.
     pub(super) tls: Option<Tls>,
+    /// For TCP: the path of the address, which comes before each route.
+    prefix: String,
+    /// The headers that the user has set for all requests.
+    pub(super) headers: Vec<(String, String)>,
     /// The context that named it, unless it is the default one.
     context: Option<String>,
 }
@@ -84,8 +89,12 @@ impl Endpoint {
             }
             variable("DOCKER_CONTEXT").or_else(|| current_context(&config))
         });
+        let headers = headers(&config, variable("DOCKER_CUSTOM_HEADERS"))?;
         if let Some(name) = context.filter(|name| name != DEFAULT_CONTEXT) {
-            return of_context(&config, &name);
+            return Ok(Self {
+                headers,
+                ..of_context(&config, &name)?
+            });
         }
         let given = given.or_else(|| variable("DOCKER_HOST"));
         let verifies = variable("DOCKER_TLS_VERIFY").is_some();
@@ -95,19 +104,50 @@ impl Endpoint {
         } else {
             None
         };
-        Self::new(given.as_deref().unwrap_or(DEFAULT_HOST), tls, None)
+        Ok(Self {
+            headers,
+            ..Self::new(given.as_deref().unwrap_or(DEFAULT_HOST), tls, None)?
+        })
     }
 
     fn new(host: &str, tls: Option<Tls>, context: Option<String>) -> io::Result<Self> {
+        if host.starts_with("https://") && tls.is_none() {
+            let message = format!(
+                "`{host}` needs certificates: set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH, as for the docker client"
+            );
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
+        }
+        let address = host.split_once("://").map_or(host, |(_, rest)| rest);
+        let prefix = address
+            .find('/')
+            .map_or("", |at| address[at..].trim_end_matches('/'))
+            .to_owned();
         let port = if tls.is_some() { PORT_TLS } else { PORT };
         let host = Host::parse(host, port).ok_or_else(|| {
             let message = format!(
-                "`{host}` is no address of docker: write unix://PATH, tcp://HOST:PORT or \
+                "`{host}` is not a docker host: expected unix://PATH, tcp://HOST:PORT or \
                  ssh://USER@HOST"
             );
             io::Error::new(io::ErrorKind::InvalidInput, message)
         })?;
-        Ok(Self { host, tls, context })
+        Ok(Self {
+            host,
+            tls,
+            prefix,
+            headers: Vec::new(),
+            context,
+        })
+    }
+
+    /// The header `Host` and the start of each path, as the docker client sends them.
+    pub(super) fn host_and_prefix(&self) -> (String, &str) {
+        match &self.host {
+            Host::Tcp { name, port } if name.contains(':') => {
+                (format!("[{name}]:{port}"), &self.prefix)
+            }
+            Host::Tcp { name, port } => (format!("{name}:{port}"), &self.prefix),
+            Host::Unix(_) | Host::Ssh { .. } => ("api.moby.localhost".to_owned(), ""),
+        }
     }
 
     /// What to try if it cannot be reached.
@@ -185,13 +225,50 @@ fn name_and_port(text: &str) -> Option<(String, Option<u16>)> {
 #[serde(rename_all = "camelCase", default)]
 struct Config {
     current_context: Option<String>,
+    #[serde(rename = "HttpHeaders")]
+    http_headers: Option<BTreeMap<String, String>>,
+}
+
+impl Config {
+    fn read(folder: &Path) -> Option<Self> {
+        serde_json::from_str(&files::read(&folder.join("config.json")).ok()?).ok()
+    }
 }
 
 /// The context that `docker context use` has chosen.
 fn current_context(config: &Path) -> Option<String> {
-    let text = files::read(&config.join("config.json")).ok()?;
-    let config: Config = serde_json::from_str(&text).ok()?;
-    config.current_context.filter(|name| !name.is_empty())
+    Config::read(config)?
+        .current_context
+        .filter(|name| !name.is_empty())
+}
+
+/// The headers of `DOCKER_CUSTOM_HEADERS`, a line of CSV, which replace those of the configuration.
+fn headers(config: &Path, custom: Option<String>) -> io::Result<Vec<(String, String)>> {
+    let Some(custom) = custom else {
+        return Ok(Config::read(config)
+            .and_then(|it| it.http_headers)
+            .into_iter()
+            .flatten()
+            .collect());
+    };
+    let mut reader = csv::ReaderBuilder::new()
+        .has_headers(false)
+        .from_reader(custom.as_bytes());
+    let record = reader
+        .records()
+        .next()
+        .and_then(Result::ok)
+        .unwrap_or_default();
+    let pairs = record.iter().map(|field| {
+        let (name, value) = field
+            .split_once('=')
+            .filter(|(name, _)| !name.trim().is_empty())?;
+        Some((name.trim().to_owned(), value.to_owned()))
+    });
+    // The values may be tokens, so the message does not show them.
+    pairs
+        .collect::<Option<_>>()
+        .ok_or_else(|| io::Error::other("DOCKER_CUSTOM_HEADERS: expected NAME=VALUE,NAME=VALUE"))
 }
 
 #[derive(Deserialize)]
@@ -232,9 +309,10 @@ fn of_context(config: &Path, name: &str) -> io::Result<Endpoint> {
             names.push(context.name);
             continue;
         }
-        let docker = context.endpoints.docker.ok_or_else(|| {
-            io::Error::other(format!("the context `{name}` has no address of docker"))
-        })?;
+        let docker = context
+            .endpoints
+            .docker
+            .ok_or_else(|| io::Error::other(format!("the context `{name}` has no docker host")))?;
         let folder = contexts.join("tls").join(folder).join("docker");
         let tls = if folder.is_dir() || docker.skips_verification {
             Some(Tls::read(&folder, docker.skips_verification)?)

@@ -15,20 +15,21 @@ use http_body_util::{BodyExt as _, Empty};
 use hyper::body::Bytes;
 use hyper::client::conn::http1::{self, SendRequest};
 use hyper::header::HOST;
-use hyper::{Request, StatusCode};
+use hyper::{Request, Response, StatusCode};
 use hyper_util::rt::TokioIo;
 use serde::Deserialize;
+use swarmlab_core::import::{InspectOutput, unnamed_networks};
 
 pub(crate) use endpoint::Endpoint;
 
-/// What the import asks, after `/info`.
-const PATHS: [&str; 6] = [
-    "/nodes",
-    "/services",
-    "/tasks",
-    "/networks",
-    "/configs",
-    "/secrets",
+/// What the import asks after `/info`, and whether it can do without. Socket proxies often refuse secrets.
+const KINDS: [(&str, bool); 6] = [
+    ("nodes", false),
+    ("services", false),
+    ("tasks", true),
+    ("networks", true),
+    ("configs", true),
+    ("secrets", true),
 ];
 /// How long an engine may take for an answer.
 const PATIENCE: Duration = Duration::from_mins(1);
@@ -41,8 +42,11 @@ pub(crate) struct Answer {
     pub(crate) text: String,
 }
 
+/// The answers, and the kinds of objects that the engine refuses to show.
+pub(crate) type Answers = (Vec<Answer>, Vec<&'static str>);
+
 /// Asks a manager for everything that describes its cluster.
-pub(crate) fn ask(endpoint: &Endpoint) -> io::Result<Vec<Answer>> {
+pub(crate) fn ask(endpoint: &Endpoint) -> io::Result<Answers> {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
@@ -52,20 +56,42 @@ pub(crate) fn ask(endpoint: &Endpoint) -> io::Result<Vec<Answer>> {
     answers
 }
 
-async fn ask_all(endpoint: &Endpoint) -> io::Result<Vec<Answer>> {
+async fn ask_all(endpoint: &Endpoint) -> io::Result<Answers> {
     let mut connection = Connection::open(endpoint).await?;
-    let info = connection.get("/info").await?;
-    check(endpoint, &info.text)?;
-    let mut answers = vec![info];
-    for path in PATHS {
-        answers.push(connection.get(path).await?);
+    connection.negotiate().await?;
+    let (mut answers, mut refused) = Answers::default();
+    for (kind, is_optional) in [("info", true)].into_iter().chain(KINDS) {
+        match connection.get(&format!("/{kind}")).await {
+            Ok(answer) if kind == "info" => {
+                check(endpoint, &answer.text)?;
+                answers.push(answer);
+            }
+            Ok(answer) => answers.push(answer),
+            Err(error) if is_optional && error.kind() == io::ErrorKind::PermissionDenied => {
+                refused.push(kind);
+            }
+            Err(error) => return Err(error),
+        }
     }
-    Ok(answers)
+    let inputs: Vec<_> = answers
+        .iter()
+        .map(|it| InspectOutput { text: &it.text })
+        .collect();
+    for id in unnamed_networks(&inputs)
+        .iter()
+        .filter(|_| !refused.contains(&"networks"))
+    {
+        // The import warns about a network that stays unknown.
+        answers.extend(connection.get(&format!("/networks/{id}")).await.ok());
+    }
+    Ok((answers, refused))
 }
 
 struct Connection<'e> {
     endpoint: &'e Endpoint,
     sender: SendRequest<Empty<Bytes>>,
+    /// `/v1.45`, once the engine has named its version.
+    version: String,
 }
 
 impl<'e> Connection<'e> {
@@ -90,43 +116,88 @@ impl<'e> Connection<'e> {
         let opened = opened.await.map_err(late).flatten();
         let (sender, connection) = opened.map_err(unreachable)?;
         tokio::spawn(connection);
-        Ok(Self { endpoint, sender })
+        Ok(Self {
+            endpoint,
+            sender,
+            version: String::new(),
+        })
     }
 
-    async fn get(&mut self, path: &str) -> io::Result<Answer> {
+    /// Uses the version of the engine in paths, as the docker client does: some proxies allow no others.
+    async fn negotiate(&mut self) -> io::Result<()> {
+        let answer = self.send("/_ping").await?;
+        let version = answer
+            .headers()
+            .get("Api-Version")
+            .and_then(|it| it.to_str().ok());
+        let version = version.filter(|it| it.bytes().all(|it| it == b'.' || it.is_ascii_digit()));
+        self.version = version.map(|it| format!("/v{it}")).unwrap_or_default();
+        Ok(())
+    }
+
+    fn failed(&self, kind: io::ErrorKind, path: &str, why: &str) -> io::Error {
+        io::Error::new(
+            kind,
+            format!("docker at {}: GET {path}: {why}", self.endpoint),
+        )
+    }
+
+    async fn send(&mut self, path: &str) -> io::Result<Response<Bytes>> {
         // An engine may close the connection between two requests.
         if self.sender.ready().await.is_err() {
-            *self = Self::open(self.endpoint).await?;
+            self.sender = Self::open(self.endpoint).await?.sender;
         }
-        let name = format!("GET {path}");
-        let failed = |why: &dyn std::fmt::Display| {
-            let endpoint = self.endpoint;
-            io::Error::other(format!("docker at {endpoint}: {name}: {why}"))
-        };
-        let request = Request::get(path).header(HOST, "docker");
-        let request = request.body(Empty::new()).map_err(io::Error::other)?;
+        let (host, prefix) = self.endpoint.host_and_prefix();
+        let mut request =
+            Request::get(format!("{prefix}{}{path}", self.version)).header(HOST, host);
+        for (name, value) in &self.endpoint.headers {
+            request = request.header(name, value);
+        }
+        let request = request
+            .body(Empty::new())
+            .map_err(|it| self.failed(io::ErrorKind::InvalidInput, path, &it.to_string()))?;
         let answered = tokio::time::timeout(PATIENCE, async {
-            let response = self.sender.send_request(request).await?;
-            let status = response.status();
-            let body = response.into_body().collect().await?.to_bytes();
-            Ok::<_, hyper::Error>((status, body))
+            let (head, body) = self.sender.send_request(request).await?.into_parts();
+            Ok::<_, hyper::Error>(Response::from_parts(head, body.collect().await?.to_bytes()))
         });
-        let tip = self.endpoint.tip();
-        let answered = answered
-            .await
-            .map_err(|_| failed(&format!("no answer\n{tip}")))?;
-        let (status, body) =
-            answered.map_err(|error| failed(&format!("{}\n{tip}", reason(&error))))?;
-        let text = String::from_utf8_lossy(&body).into_owned();
-        if status != StatusCode::OK {
-            let refusal = serde_json::from_str::<Refusal>(&text);
-            let why = refusal.map_or_else(
-                |_| format!("{status}: {}", text.lines().next().unwrap_or_default()),
-                |refusal| refusal.message,
-            );
-            return Err(failed(&why));
-        }
-        Ok(Answer { name, text })
+        let why = match answered.await {
+            Ok(Ok(response)) => return Ok(response),
+            Ok(Err(error)) => reason(&error),
+            Err(_) => "no answer".to_owned(),
+        };
+        Err(self.failed(
+            io::ErrorKind::Other,
+            path,
+            &format!("{why}\n{}", self.endpoint.tip()),
+        ))
+    }
+
+    /// The error is `PermissionDenied` if the answer is 403.
+    async fn get(&mut self, path: &str) -> io::Result<Answer> {
+        let response = self.send(path).await?;
+        let (status, text) = (
+            response.status(),
+            String::from_utf8_lossy(response.body()).into_owned(),
+        );
+        let kind = match status {
+            StatusCode::OK => {
+                return Ok(Answer {
+                    name: format!("GET {path}"),
+                    text,
+                });
+            }
+            StatusCode::FORBIDDEN => io::ErrorKind::PermissionDenied,
+            _ => io::ErrorKind::Other,
+        };
+        let why = serde_json::from_str::<Refusal>(&text).map_or_else(
+            |_| {
+                text.lines()
+                    .next()
+                    .map_or_else(|| status.to_string(), |line| format!("{status}: {line}"))
+            },
+            |refusal| refusal.message,
+        );
+        Err(self.failed(kind, path, &why))
     }
 }
 
@@ -170,7 +241,7 @@ struct Manager {
 /// Checks that the engine is a manager of a swarm.
 fn check(endpoint: &Endpoint, info: &str) -> io::Result<()> {
     let info: Info = serde_json::from_str(info).map_err(|_| {
-        let message = format!("{endpoint} does not answer as docker does");
+        let message = format!("{endpoint} is not a docker engine");
         io::Error::new(io::ErrorKind::InvalidData, message)
     })?;
     let Info { name, swarm } = info;

@@ -7,13 +7,15 @@ use std::sync::Arc;
 use tokio_rustls::rustls::client::danger::{
     HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier,
 };
+use tokio_rustls::rustls::client::{WebPkiServerVerifier, verify_server_name};
 use tokio_rustls::rustls::crypto::{
     CryptoProvider, ring, verify_tls12_signature, verify_tls13_signature,
 };
 use tokio_rustls::rustls::pki_types::pem::PemObject as _;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
+use tokio_rustls::rustls::server::ParsedCertificate;
 use tokio_rustls::rustls::{
-    ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
+    CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
 };
 
 use crate::files;
@@ -23,7 +25,7 @@ use crate::files;
 pub(super) struct Tls(pub(super) Arc<ClientConfig>);
 
 impl Tls {
-    /// Reads `ca.pem`, and `cert.pem` and `key.pem` if they exist. Without `verifies`, any
+    /// Reads `ca.pem`, and `cert.pem` and `key.pem` if they exist. With `accepts_any`, any
     /// certificate of the engine is accepted, which the user has asked for.
     pub(super) fn read(folder: &Path, accepts_any: bool) -> io::Result<Self> {
         #[expect(deprecated, reason = "the newer provider needs CMake to be compiled")]
@@ -32,18 +34,14 @@ impl Tls {
         let builder = builder
             .with_safe_default_protocol_versions()
             .map_err(io::Error::other)?;
-        let builder = if accepts_any {
-            let verifier = Arc::new(AnyServer(provider));
-            builder
-                .dangerous()
-                .with_custom_certificate_verifier(verifier)
+        let trust = if accepts_any {
+            None
         } else {
-            let mut roots = RootCertStore::empty();
-            for certificate in certificates(&folder.join("ca.pem"))? {
-                roots.add(certificate).map_err(io::Error::other)?;
-            }
-            builder.with_root_certificates(roots)
+            Some(Trust::read(&folder.join("ca.pem"), &provider)?)
         };
+        let builder = builder
+            .dangerous()
+            .with_custom_certificate_verifier(Arc::new(EngineVerifier(provider, trust)));
         let (certificate, key) = (folder.join("cert.pem"), folder.join("key.pem"));
         let config = if certificate.exists() || key.exists() {
             let chain = certificates(&certificate)?;
@@ -74,20 +72,56 @@ fn bad(path: &Path, why: &dyn std::fmt::Display) -> io::Error {
     )
 }
 
-/// Accepts every certificate, as the docker client does without `DOCKER_TLS_VERIFY`.
+/// The certificates that vouch for an engine.
 #[derive(Debug)]
-struct AnyServer(Arc<CryptoProvider>);
+struct Trust {
+    roots: Vec<CertificateDer<'static>>,
+    chains: Arc<WebPkiServerVerifier>,
+}
 
-impl ServerCertVerifier for AnyServer {
+impl Trust {
+    /// Those of a file, or of the system if there is no such file.
+    fn read(path: &PathBuf, provider: &Arc<CryptoProvider>) -> io::Result<Self> {
+        let of_system = (!path.exists()).then(|| rustls_native_certs::load_native_certs().certs);
+        let roots = of_system
+            .filter(|it| !it.is_empty())
+            .map_or_else(|| certificates(path), Ok)?;
+        let mut store = RootCertStore::empty();
+        store.add_parsable_certificates(roots.iter().cloned());
+        let chains =
+            WebPkiServerVerifier::builder_with_provider(Arc::new(store), Arc::clone(provider))
+                .build();
+        Ok(Self {
+            roots,
+            chains: chains.map_err(|error| bad(path, &error))?,
+        })
+    }
+}
+
+/// Accepts the certificates that the docker client accepts: without `DOCKER_TLS_VERIFY`, all.
+#[derive(Debug)]
+struct EngineVerifier(Arc<CryptoProvider>, Option<Trust>);
+
+impl ServerCertVerifier for EngineVerifier {
     fn verify_server_cert(
         &self,
-        _: &CertificateDer<'_>,
-        _: &[CertificateDer<'_>],
-        _: &ServerName<'_>,
-        _: &[u8],
-        _: UnixTime,
+        own: &CertificateDer<'_>,
+        chain: &[CertificateDer<'_>],
+        name: &ServerName<'_>,
+        ocsp: &[u8],
+        now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        Ok(ServerCertVerified::assertion())
+        let Some(Trust { roots, chains }) = &self.1 else {
+            return Ok(ServerCertVerified::assertion());
+        };
+        match chains.verify_server_cert(own, chain, name, ocsp, now) {
+            // Go accepts a root as the certificate of a server. webpki refuses that, after it has checked the dates.
+            Err(Error::InvalidCertificate(CertificateError::Other(_))) if roots.contains(own) => {
+                verify_server_name(&ParsedCertificate::try_from(own)?, name)
+                    .map(|()| ServerCertVerified::assertion())
+            }
+            result => result,
+        }
     }
 
     fn verify_tls12_signature(

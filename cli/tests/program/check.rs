@@ -33,8 +33,8 @@ fn everything_goes_wrong_once() {
                   runs twice: web for 250ms [network]
 
             What helps:
-              no task serves: replicas on several nodes would go on serving
-              runs twice: swarm does not stop what it cannot reach: whatever keeps the data has to refuse the
+              no task serves: replicas on several nodes would keep serving
+              runs twice: swarm cannot stop a task on an unreachable node, so the storage has to lock out the
                 second one
 
             19 runs, 18 of them with one failure that lasts 1m0s

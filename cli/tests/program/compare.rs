@@ -15,7 +15,7 @@ fn two_files_are_compared() {
     assert_eq!((code, stderr.as_str()), (Some(1), ""), "{stdout}");
     for part in [
         "  + at 10.000s  crash worker1\n",
-        "  B   10.000s  ! worker1 loses its power\n",
+        "  B   10.000s  ! worker1 loses power\n",
     ] {
         assert!(stdout.contains(part), "{part}\n{stdout}");
     }
@@ -40,7 +40,7 @@ fn a_file_is_compared_with_itself() {
             A  -
             B  -
 
-            The same, event by event: fingerprint fc413b03ebf74a41
+            Identical, event by event: fingerprint fc413b03ebf74a41
             ? assumed: these images start within a second and keep running: app:latest
                 → `images.NAME` with `size`, `warm_up` or `exits`
         "#]],
@@ -70,7 +70,7 @@ fn what_is_given_once_and_twice() {
         SCENARIO,
         2,
         &expect![[r#"
-        swarmlab: there are two runs, so nothing can be given three times
+        swarmlab: an option can be given at most twice, once for each run
     "#]],
     );
 }

@@ -21,18 +21,20 @@ fn recorded() -> Value {
     serde_json::from_str(include_str!("engine.json")).expect("JSON")
 }
 
+/// The next request of a connection.
+fn read_head(stream: &mut impl Read) -> Option<String> {
+    let mut head = Vec::new();
+    while !head.ends_with(b"\r\n\r\n") {
+        let mut byte = [0];
+        stream.read_exact(&mut byte).ok()?;
+        head.push(byte[0]);
+    }
+    String::from_utf8(head).ok()
+}
+
 /// Answers the requests of one connection. Anything but a GET fails the test.
 fn answer(mut stream: impl Read + Write, answers: &Value) {
-    loop {
-        let mut head = Vec::new();
-        while !head.ends_with(b"\r\n\r\n") {
-            let mut byte = [0];
-            match stream.read(&mut byte) {
-                Ok(1) => head.push(byte[0]),
-                _ => return,
-            }
-        }
-        let head = String::from_utf8_lossy(&head);
+    while let Some(head) = read_head(&mut stream) {
         let path = head
             .strip_prefix("GET ")
             .and_then(|rest| rest.split(' ').next());
@@ -94,6 +96,7 @@ fn import(
         "TLS",
         "TLS_VERIFY",
         "CERT_PATH",
+        "CUSTOM_HEADERS",
     ] {
         program.env_remove(format!("DOCKER_{variable}"));
     }
@@ -137,6 +140,35 @@ fn a_manager_is_asked() {
             - manager1
             - worker1
             - worker2
+          snapshot:
+            changed_at: 2026-11-22T17:13:46Z
+            unresolved:
+            - app:1
+            - redis:7
+            nodes:
+              manager1:
+                id: 31e3cxti3ecam2au0uueypk3o
+              worker1:
+                id: q173f750y21hz4mk0t7qfafe8
+              worker2:
+                id: znjxhulpylf1rx2zagae6mx2s
+            services:
+              my_web:
+                tasks:
+                - slot: 1
+                  node: worker2
+                  state: failed
+                  error: 'starting container failed: failed to set up container networking: container ba71aba812ea122c3775c1d341e001c3de11e7fcf90fc2f71899633b422842f6: endpoint join on GW Network failed: driver failed programming external connectivity on endpoint gateway_93ede83f8c26 (cfbf26d586ef6cb3f600a259eb99dbf037175e36c12f41e7da6d44cc58f6042a): failed to start userland proxy for port mapping 0.0.0.0:9091:172.18.0.5:81/udp: failed to start docker-proxy, check that the current version is in your $PATH'
+                  exit_code: 128
+                - slot: 2
+                  node: worker1
+                  state: failed
+                  error: 'starting container failed: failed to set up container networking: container 4ca9f7ab8b28b12a507158dd5d66db88038a6bb64fa0f3c0089969e26725d322: endpoint join on GW Network failed: driver failed programming external connectivity on endpoint gateway_edeb997a285f (877fbf27f62ab50c349ebfbf2d6038447890f048f0c5792cac63aed93fa99728): failed to start userland proxy for port mapping 0.0.0.0:9091:172.18.0.6:81/udp: failed to start docker-proxy, check that the current version is in your $PATH'
+                  exit_code: 128
+                failures:
+                - stage: start
+                  exit_code: 128
+                  error: 'starting container failed: failed to set up container networking: container ba71aba812ea122c3775c1d341e001c3de11e7fcf90fc2f71899633b422842f6: endpoint join on GW Network failed: driver failed programming external connectivity on endpoint gateway_93ede83f8c26 (cfbf26d586ef6cb3f600a259eb99dbf037175e36c12f41e7da6d44cc58f6042a): failed to start userland proxy for port mapping 0.0.0.0:9091:172.18.0.5:81/udp: failed to start docker-proxy, check that the current version is in your $PATH'
     "#]]
     .assert_eq(tasks.expect("tasks"));
     // The environment and contexts lead to the same engine.
@@ -196,7 +228,7 @@ fn what_is_no_manager_is_named() {
         &["-H", "ftp://x"],
         &[],
         &expect![[r#"
-        swarmlab: `HOST` is no address of docker: write unix://PATH, tcp://HOST:PORT or ssh://USER@HOST
+        swarmlab: `HOST` is not a docker host: expected unix://PATH, tcp://HOST:PORT or ssh://USER@HOST
     "#]],
     );
     let socket = std::env::temp_dir().join(format!("swarmlab-{}.sock", std::process::id()));
@@ -280,10 +312,145 @@ fn certificates_of_the_environment_and_of_contexts_are_used() {
     let (_, stderr, code) = import(&home, &["-H", &host], &[]);
     assert_eq!(code, Some(2));
     expect![[r#"
-        swarmlab: docker at tcp://HOST: GET /info: invalid HTTP version parsed
+        swarmlab: docker at tcp://HOST: GET /_ping: invalid HTTP version parsed
         Does docker listen there? With TLS, set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH
     "#]]
     .assert_eq(&stderr.replace(&address, "HOST"));
+    std::fs::remove_dir_all(&home).expect("the directory");
+}
+
+#[test]
+#[expect(deprecated, reason = "the newer provider needs CMake to be compiled")]
+fn a_self_signed_engine_is_trusted_by_its_own_certificate() {
+    let home = directory("docker-self-signed", &[]);
+    let self_signed = || {
+        let key = KeyPair::generate().expect("a key");
+        let mut params = CertificateParams::new(vec!["127.0.0.1".to_owned()]).expect("parameters");
+        // As `openssl req -x509` makes it.
+        params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+        (params.self_signed(&key).expect("a certificate"), key)
+    };
+    let (certificate, key) = self_signed();
+    let key = PrivateKeyDer::Pkcs8(PrivatePkcs8KeyDer::from(key.serialize_der()));
+    let config = ServerConfig::builder()
+        .with_no_client_auth()
+        .with_single_cert(vec![certificate.der().clone()], key);
+    let address = serve(recorded(), Some(config.expect("a configuration")));
+    let path = home.to_string_lossy();
+    let environment = [("DOCKER_TLS_VERIFY", "1"), ("DOCKER_CERT_PATH", &*path)];
+    for (trusted, scheme, expected) in [
+        (&certificate, "tcp", 0),
+        (&certificate, "https", 0),
+        (&self_signed().0, "tcp", 2),
+    ] {
+        std::fs::write(home.join("ca.pem"), trusted.pem()).expect("a file");
+        let (_, stderr, code) = import(
+            &home,
+            &["-H", &format!("{scheme}://{address}")],
+            &environment,
+        );
+        assert_eq!(code, Some(expected), "{stderr}");
+    }
+    std::fs::remove_dir_all(&home).expect("the directory");
+}
+
+#[test]
+fn https_is_never_sent_unencrypted() {
+    let host = format!("https://{}", serve(recorded(), None));
+    refused(
+        &["-H", &host],
+        &[],
+        &expect![[r#"
+        swarmlab: `HOST` needs certificates: set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH, as for the docker client
+    "#]],
+    );
+}
+
+/// A socket proxy below `/docker` that wants a token and a version in the path, refuses some kinds of objects, and closes
+/// the connection after each answer.
+fn serve_proxy(refused: &'static [&str]) -> String {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let address = listener.local_addr().expect("an address");
+    let answers = recorded();
+    std::thread::spawn(move || {
+        for mut stream in listener.incoming().flatten() {
+            let head = read_head(&mut stream).unwrap_or_default();
+            let path = head.split(' ').nth(1).unwrap_or_default();
+            let route = path
+                .strip_prefix("/docker/v1.45")
+                .filter(|it| !refused.contains(it));
+            let (status, body) = match route.and_then(|it| answers.get(it)) {
+                _ if !head.to_lowercase().contains("\r\nx-token: a,b\r\n") => {
+                    ("401 Unauthorized", String::new())
+                }
+                _ if path == "/docker/_ping" => ("200 OK", "OK".to_owned()),
+                Some(body) => ("200 OK", body.to_string()),
+                None => (
+                    "403 Forbidden",
+                    "<html>Request forbidden by administrative rules.</html>".to_owned(),
+                ),
+            };
+            let length = body.len();
+            let _ = write!(
+                stream,
+                "HTTP/1.1 {status}\r\nApi-Version: 1.45\r\nConnection: close\r\nContent-Length: {length}\r\n\r\n{body}"
+            );
+        }
+    });
+    format!("tcp://{address}/docker")
+}
+
+#[test]
+fn a_socket_proxy_leads_to_an_engine() {
+    let home = directory("docker-proxy", &[]);
+    let token = [("DOCKER_CUSTOM_HEADERS", "\"X-Token=a,b\"")];
+    let direct = import(
+        &home,
+        &["-H", &format!("tcp://{}", serve(recorded(), None))],
+        &[],
+    );
+    let open = serve_proxy(&[]);
+    assert_eq!(import(&home, &["-H", &open], &token), direct);
+
+    let mut told = String::new();
+    let strict = serve_proxy(&["/info", "/swarm", "/secrets", "/configs"]);
+    for (host, variables) in [
+        (&open, &[][..]),
+        (&strict, &token),
+        (&serve_proxy(&["/services"]), &token),
+    ] {
+        let (_, stderr, code) = import(
+            &home,
+            &["-H", host, "-o", "cluster.yaml", "--force"],
+            variables,
+        );
+        told += &stderr.replace(host.trim_end_matches("/docker"), "HOST");
+        told += if code == Some(0) {
+            "(ok)\n"
+        } else {
+            "(fails)\n"
+        };
+    }
+    expect![[r#"
+        swarmlab: docker at HOST: GET /info: 401 Unauthorized
+        (fails)
+        warning: HOST refuses GET /info: the import continues without it
+        warning: HOST refuses GET /configs: the import continues without it
+        warning: HOST refuses GET /secrets: the import continues without it
+        Imported: 1 manager, 2 workers, 2 services with 3 tasks.
+        Next: swarmlab plan my.yml --name my --against cluster.yaml
+        (ok)
+        swarmlab: docker at HOST: GET /services: 403 Forbidden: <html>Request forbidden by administrative rules.</html>
+        (fails)
+    "#]].assert_eq(&told);
+
+    std::fs::create_dir_all(home.join(".docker")).expect("a directory");
+    std::fs::write(
+        home.join(".docker/config.json"),
+        r#"{"HttpHeaders": {"X-Token": "a,b"}}"#,
+    )
+    .expect("a file");
+    assert_eq!(import(&home, &["-H", &open], &[]), direct);
     std::fs::remove_dir_all(&home).expect("the directory");
 }
 
@@ -341,6 +508,10 @@ fn a_simulated_swarm_is_asked_as_a_real_one() {
     let (stdout, stderr, code) = import(&home, &[], &[("DOCKER_HOST", host)]);
     served.kill().expect("it ends");
     served.wait().expect("it has ended");
+    let taken_at = stdout
+        .lines()
+        .find_map(|it| it.strip_prefix("    taken_at: "))
+        .expect("a time");
     assert_eq!(code, Some(0), "{stderr}");
     expect![[r#"
         version: 1
@@ -350,10 +521,17 @@ fn a_simulated_swarm_is_asked_as_a_real_one() {
           - name: swarm-manager
             role: manager
           - name: swarm-worker1
+          snapshot:
+            taken_at: TIME
+            nodes:
+              swarm-manager:
+                id: 6u6j7sjo3z6rn3u5t0v02nr5h
+              swarm-worker1:
+                id: d1uvaqcc8ist5g5ur8ur1bh60
         Imported: 1 manager, 1 worker, 0 services.
         Next: save it with -o cluster.yaml, for swarmlab plan --against
     "#]]
-    .assert_eq(&format!("{stdout}{stderr}"));
+    .assert_eq(&format!("{}{stderr}", stdout.replace(taken_at, "TIME")));
     let (_, _, code) = run_in(&home, &["import", "--context", "x"], &[]);
     assert_eq!(code, Some(2));
     std::fs::remove_dir_all(&home).expect("the directory");

@@ -92,7 +92,7 @@ fn only_scenarios_are_replaced() {
         let (_, stderr, code) = crate::run_in(&folder, &words, &[]);
         (stderr, code)
     };
-    let refusal = "the file is there already and is not a scenario; --force replaces it";
+    let refusal = "the file exists and is not a scenario; --force replaces it";
     for line in [
         "import nodes.json -o shop.yml",
         "plan shop.yml --save nodes.json",

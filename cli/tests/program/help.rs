@@ -6,14 +6,16 @@ use expect_test::{expect, expect_file};
 
 use crate::{check, run, run_in};
 
-/// The commands, in the order of the help.
-const COMMANDS: [&str; 19] = [
+/// All commands.
+const COMMANDS: [&str; 21] = [
     "run",
     "shell",
+    "serve",
     "playground",
     "explain",
     "check",
     "sweep",
+    "merge",
     "compare",
     "plan",
     "maintain",
@@ -48,6 +50,7 @@ fn helps() {
     for command in COMMANDS {
         add(&[command, "--help"]);
     }
+    add(&["lesson", "test", "--help"]);
     expect_file!["expected/help.txt"].assert_eq(&all);
 }
 
@@ -68,6 +71,7 @@ fn mistakes_in_arguments() {
         &["sweep", "-", "--vary", "N=1..200", "--vary", "M=1..200"],
         &["shell", "--nodes", "three"],
         &["shell", "--nodes", "0+1"],
+        &["serve", "--listen", "localhost"],
         &["completions", "cmd"],
         &["man", "rum"],
         &["diagnostic", "E9999"],

@@ -73,13 +73,17 @@ fn a_change_to_a_real_cluster_is_rehearsed() {
         ],
         "",
     );
-    assert_eq!((stdout.as_str(), code), ("", Some(0)));
+    assert_eq!((stdout.as_str(), code), ("", Some(0)), "{stderr}");
     expect![[r#"
         FOLDER/services.json:1:2: warning[W0004]: no file has the tasks of the services: where they run is a guess
           |
         1 | [{
           |  ^
           = help: add the output of docker inspect $(docker node ps -q $(docker node ls -q))
+        FOLDER/services.json:3:13: warning[W0004]: the digest of shop/web:1 is too short and left out
+          |
+        3 |     "Spec": {
+          |             ^
         Imported: 1 manager, 0 workers, 1 service.
         Next: swarmlab plan shop.yml --name shop --against FOLDER/cluster.yaml
     "#]].assert_eq(&stderr.replace(&*directory.to_string_lossy(), "FOLDER"));
@@ -92,7 +96,7 @@ fn a_change_to_a_real_cluster_is_rehearsed() {
               Image: shop/web:1 → shop/web:2
 
         Fewer tasks than before for a while:
-          shop_web: 1 of 2 at the fewest, 1.2s in all
+          shop_web: as few as 1 of 2, for 1.2s in total
 
         Existing risks:
           Runs on one node only
@@ -147,12 +151,26 @@ fn a_cluster_is_read_from_standard_input_and_redacted() {
                     Replicas: 2
                 EndpointSpec:
                   Mode: vip
+              snapshot:
+                unresolved:
+                - image1:1
+                nodes:
+                  node1:
+                    id: id1xxxxxxxxxxxxxxxxxxxxxx
+                unread:
+                - info
+                left_out:
+                - what `--redact` removes
             standard input:13:2: warning[W0004]: no file has the tasks of the services: where they run is a guess
                |
             13 | [{
                |  ^
                = help: add the output of docker inspect $(docker node ps -q $(docker node ls -q))
-            standard input:15:13: warning[W0004]: the network shop_default is in none of the files: another stands for it
+            standard input:15:13: warning[W0004]: the digest of shop/web:1 is too short and left out
+               |
+            15 |     "Spec": {
+               |             ^
+            standard input:15:13: warning[W0004]: the network shop_default is in none of the files: a default overlay network replaces it
                |
             15 |     "Spec": {
                |             ^
@@ -169,7 +187,7 @@ fn what_is_no_cluster_is_refused() {
         "[{\"a\": 1}]",
         2,
         &expect![[r#"
-        standard input:1:2: error[E0023]: this is nothing that can be imported
+        standard input:1:2: error[E0023]: this is not a node, service, task, network, config or secret
           |
         1 | [{"a": 1}]
           |  ^^^^^^^^
@@ -191,7 +209,11 @@ fn what_is_no_cluster_is_refused() {
             1 | [{
               |  ^
               = help: add the output of docker inspect $(docker node ps -q $(docker node ls -q))
-            standard input:3:13: warning[W0004]: the network shop_default is in none of the files: another stands for it
+            standard input:3:13: warning[W0004]: the digest of shop/web:1 is too short and left out
+              |
+            3 |     "Spec": {
+              |             ^
+            standard input:3:13: warning[W0004]: the network shop_default is in none of the files: a default overlay network replaces it
               |
             3 |     "Spec": {
               |             ^

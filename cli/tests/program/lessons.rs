@@ -1,16 +1,18 @@
 //! `swarmlab learn`, `lesson test` and `mark`.
 
-use expect_test::expect;
+use std::path::Path;
 
-use crate::{check, plan, run};
+use expect_test::{expect, expect_file};
 
-/// Solved, not solved by the start or the typical mistake, whatever the placement; all texts in both
-/// languages.
+use crate::{check, plan, program, run};
+
+/// Solved, not solved by the start or the typical mistake, whatever the placement; the right verdict on every answer
+/// that is made up; all texts in both languages.
 #[test]
 fn every_lesson_holds_what_it_promises() {
     let (text, error, code) = run(&["lesson", "test", "--seeds", "5"], "");
     let lessons = text.lines().filter(|line| line.starts_with('✓')).count();
-    assert_eq!((lessons, error.as_str(), code), (30, "", Some(0)), "{text}");
+    assert_eq!((lessons, error.as_str(), code), (40, "", Some(0)), "{text}");
 }
 
 #[test]
@@ -31,7 +33,7 @@ next
     expect![[r#"
         1/1: running   
         · `web` does not have two running replicas. `docker service ls` lists the services of the swarm; for `web`, the column REPLICAS should read 2/2. A container from `docker run` does not count.
-        1/2  `docker run` starts a container on one machine only. For the whole swarm there is `docker service`; `docker service --help` lists its commands.
+        1/2  `docker run` starts a container on one machine only. On a swarm, use `docker service`; `docker service --help` lists its commands.
         1/2: running   
         ✓ Solved. You say how many replicas you want; the swarm decides which machines run them."#]].assert_eq(&told.join("\n"));
 }
@@ -45,7 +47,7 @@ fn a_lost_goal_asks_for_undo() {
         .filter(|line| line.starts_with(['·', '✗']))
         .collect();
     expect![[r#"
-        ✗ 실패한 요청이 있습니다. `shop`의 새 태스크는 처음 5초 동안 응답할 수 없는데, 헬스 체크가 없으면 스웜은 그동안에도 요청을 보냅니다. `undo`로 마지막 명령을 되돌릴 수 있습니다.
+        ✗ 실패한 요청이 있습니다. `shop`의 새 태스크는 처음 5초 동안 응답할 수 없는데, 헬스 체크가 없으면 스웜은 그동안에도 요청을 보냅니다. `undo`로 마지막 명령을 되돌리거나 `reset`으로 처음부터 다시 할 수 있습니다.
         · 95초가 지났을 때 `shop`이 `shop:2` 이미지로 모두 업데이트되어 있지 않습니다. `docker service inspect --pretty shop`에 이미지가 나오고, UpdateStatus에 업데이트 상태가 나옵니다."#]].assert_eq(&told.join("\n"));
 }
 
@@ -73,9 +75,9 @@ fn a_class_is_marked_at_once() {
         &expect![[r#"
             Marks
 
-              name  lesson              goals  lines  goal 1
-              ana   The first service  1 of 1      1  ✓
-              ben   The first service  0 of 1      1  ✗
+              name  lesson              goals  lines  goal 1  goal 2  goal 3
+              ana   The first service  3 of 3      1  ✓       ✓       ✓
+              ben   The first service  0 of 3      1  ✗       ✗       ✗
               cem   not marked         0 of 0      0
               torn  not marked         0 of 0      0
 
@@ -84,6 +86,8 @@ fn a_class_is_marked_at_once() {
                   `web` does not have two running replicas. `docker service ls` lists the services of the swarm;
                     for `web`, the column REPLICAS should read 2/2. A container from `docker run` does not
                     count.
+                  `web` must run the image `nginx`. `docker service ls` shows the image of each service.
+                  `web` must be a replicated service, which is the default. `docker service ls` shows its mode.
               ✗ cem
                   altered: its goals are not as in the lesson
               ✗ torn
@@ -98,11 +102,15 @@ fn a_class_is_marked_at_once() {
         "",
         1,
         &expect![[r#"
-            name,lesson,lines,goal,reached,why
-            ana,The first service,1,1,yes,
-            ben,The first service,1,1,no,"`web` does not have two running replicas. `docker service ls` lists the services of the swarm; for `web`, the column REPLICAS should read 2/2. A container from `docker run` does not count."
-            cem,,0,,no,altered: its goals are not as in the lesson
-            torn,,0,,no,"not a session: line 2, column 9: this is not YAML: while parsing a node, did not find expected node content"
+            name,lesson,lines,goal,reached,why,revision
+            ana,The first service,1,1,yes,,2
+            ana,The first service,1,2,yes,,2
+            ana,The first service,1,3,yes,,2
+            ben,The first service,1,1,no,"`web` does not have two running replicas. `docker service ls` lists the services of the swarm; for `web`, the column REPLICAS should read 2/2. A container from `docker run` does not count.",2
+            ben,The first service,1,2,no,`web` must run the image `nginx`. `docker service ls` shows the image of each service.,2
+            ben,The first service,1,3,no,"`web` must be a replicated service, which is the default. `docker service ls` shows its mode.",2
+            cem,,0,,no,altered: its goals are not as in the lesson,
+            torn,,0,,no,"not a session: line 2, column 9: this is not YAML: while parsing a node, did not find expected node content",
         "#]],
     );
     std::fs::remove_dir_all(directory).expect("the directory goes");
@@ -123,18 +131,149 @@ expect: [{at: end, service: web, running: 1}]
     let (text, _, code) = run(&["lesson", "test", &path], "");
     expect![[r#"
         ✗ easy.yaml
-            title has no text in `ko`
-            idea has no text in `en`
-            idea has no text in `ko`
-            task has no text in `ko`
-            mistake has no text in `en`
-            mistake has no text in `ko`
-            `why` of goal 1 has no text in `en`
-            `why` of goal 1 has no text in `ko`
-            the start alone reaches the goal
+            the goal is reached without any command
             `wrong` reaches the goal
     "#]]
     .assert_eq(&text.replace(&path, "easy.yaml"));
     assert_eq!(code, Some(1));
     std::fs::remove_dir_all(directory).expect("the directory goes");
+}
+
+/// Types lines in a lesson, and returns the file that is handed in.
+fn hand_in(directory: &Path, lesson: &str, typed: &str) -> String {
+    let path = directory.join("work.yaml").to_string_lossy().into_owned();
+    run(&["learn", lesson], &format!("{typed}\nsave! {path}\n"));
+    path
+}
+
+/// The mark of a file in a few words.
+fn marked(arguments: &[&str]) -> String {
+    let (text, _, _) = run(&[&["mark", "--format", "json"], arguments].concat(), "");
+    let marks: serde_json::Value = serde_json::from_str(&text).expect("JSON");
+    let mut goals = marks[0]["goals"].as_array().expect("goals").iter();
+    let missed = goals.find(|goal| goal["state"] != "reached");
+    let said = missed.map_or(&marks[0]["error"], |goal| &goal["why"]);
+    let said = said.as_str().unwrap_or("solved");
+    format!("revision {}: {said}\n", marks[0]["revision"])
+}
+
+#[test]
+fn only_the_work_itself_counts() {
+    let directory = plan::directory("fair", &[]);
+    let mut text = String::new();
+    for (lesson, typed) in [
+        ("in-for-repair", "crash swarm-worker2"),
+        ("in-for-repair", "ssh swarm-worker2 systemctl stop docker"),
+        ("no-majority", "goto 10s\ndocker service scale web=6"),
+        ("it-comes-back", "kill web.2\ndocker service rm web"),
+        (
+            "first-service",
+            "seed 3\ndocker service create -d --name web --replicas 2 nginx:1.27",
+        ),
+        ("three-managers", "docker node promote swarm-worker1"),
+        (
+            "only-one-copy",
+            "tick 5m\ndocker service update -d --image blog:2 blog",
+        ),
+        (
+            "a-newer-version",
+            "docker service update -d --update-delay 2m --image redis:6.2.5-alpine my-database",
+        ),
+        (
+            "one-of-them-dies",
+            "docker service update --constraint-rm node.hostname==swarm-worker1 \
+             --constraint-add node.hostname==swarm-worker3 --update-order start-first shop",
+        ),
+    ] {
+        let mark = marked(&[&hand_in(&directory, lesson, typed)]);
+        text.extend([lesson, ": ", &typed.replace('\n', "; "), "\n    ", &mark]);
+    }
+    expect_file!["expected/fair-marks.txt"].assert_eq(&text);
+    std::fs::remove_dir_all(directory).expect("the directory goes");
+}
+
+const OWN: &str = "\
+title: Two replicas
+lesson:
+  id: two
+  begins: 5s
+  task: Run two replicas of nginx as `web`.
+  solution: docker service create --name web --replicas 2 nginx
+cluster: {managers: 1}
+until: 1m
+expect: [{at: end, service: web, running: 2}]
+";
+
+#[test]
+fn work_is_marked_by_its_revision() {
+    let second = OWN
+        .replace("Two replicas", "Three")
+        .replace("id: two", "id: two\n  revision: 2")
+        .replace("running: 2", "running: 3");
+    let directory = plan::directory("revisions", &[("1.yaml", OWN), ("2.yaml", &second)]);
+    let [first, second] = ["1.yaml", "2.yaml"].map(|it| directory.join(it).display().to_string());
+    let typed = "docker service create --name web --replicas 2 redis";
+    let work = hand_in(&directory, &first, typed);
+    let mut text = marked(&["--lesson", &second, "--lesson", &first, &work]);
+    text += &marked(&["--lesson", &second, &work]);
+    // The built-in lesson did not ask for the image at first.
+    let earlier = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../lessons/earlier/first-service.1.yaml"
+    );
+    text += &marked(&[&hand_in(&directory, earlier, typed)]);
+    text += &marked(&[&hand_in(&directory, "first-service", typed)]);
+    expect_file!["expected/revisions.txt"].assert_eq(&text);
+    std::fs::remove_dir_all(directory).expect("the directory goes");
+}
+
+#[test]
+fn a_teacher_is_warned_of_wrong_verdicts() {
+    let exempt = |kind: &str| OWN.replace("id: two", &format!("exempt: {{{kind}: Any will do.}}"));
+    let files = [OWN, &exempt("other-image"), &exempt("leaving")];
+    let directory = plan::directory("warned", &[]);
+    let path = directory.join("own.yaml").display().to_string();
+    let mut text = String::new();
+    for (file, expected) in files.into_iter().zip([1, 0, 1]) {
+        std::fs::write(&path, file).expect("a file");
+        let (said, _, code) = run(&["lesson", "test", &path], "");
+        let (_, _, strict) = run(&["lesson", "test", "--strict", &path], "");
+        assert_eq!((code, strict), (Some(0), Some(expected)), "{said}");
+        text += &said.replace(&path, "own.yaml");
+    }
+    expect_file!["expected/warned.txt"].assert_eq(&text);
+    std::fs::remove_dir_all(directory).expect("the directory goes");
+}
+
+/// The editor is `sed`.
+#[cfg(unix)]
+#[test]
+fn the_terminal_teaches_asks_and_remembers() {
+    let typed = "7\n1\ndocker service rm shop_web\nreset\nvi shop.yml\ndocker stack deploy -c shop.yml shop\n";
+    let directory = plan::directory("taught", &[("typed", typed)]);
+    let learn = |arguments: &[&str]| {
+        let typed = std::fs::File::open(directory.join("typed")).expect("a file");
+        let mut program = program(&[&["learn", "--language", "en"], arguments].concat());
+        let program = program.env("XDG_STATE_HOME", &directory);
+        let done = program
+            .env("EDITOR", "sed -i.old s/2/4/")
+            .stdin(typed)
+            .output();
+        String::from_utf8(done.expect("it runs").stdout).expect("text")
+    };
+    expect_file!["expected/taught.txt"].assert_eq(&learn(&["the-file-decides"]));
+    let list = learn(&[]);
+    let solved: Vec<&str> = list.lines().filter(|line| line.ends_with('✓')).collect();
+    assert!(
+        matches!(solved[..], [line] if line.starts_with("the-file-decides")),
+        "{list}"
+    );
+    std::fs::remove_dir_all(directory).expect("the directory goes");
+}
+
+#[test]
+fn a_dead_end_offers_a_way_back() {
+    let typed = "docker service create -d --name web redis\nundo\n";
+    let (text, _, _) = run(&["learn", "first-service", "--language", "en"], typed);
+    assert_eq!(text.matches("`reset` starts over").count(), 1, "{text}");
 }

@@ -4,9 +4,12 @@ mod check;
 mod compare;
 mod docker;
 mod files;
+mod gating;
 mod help;
 mod import;
 mod lessons;
+#[cfg(target_os = "linux")]
+mod limits;
 mod maintain;
 mod merge;
 mod plan;
@@ -22,6 +25,7 @@ mod schemas;
 mod serve;
 mod stacks;
 mod sweep;
+mod tutorials;
 
 use std::io::Write as _;
 use std::process::{Command, Stdio};
@@ -43,6 +47,8 @@ expect:
 fn program(arguments: &[&str]) -> Command {
     let mut program = Command::new(env!("CARGO_BIN_EXE_swarmlab"));
     program.args(arguments);
+    // Not the history and the progress of whoever runs the tests.
+    program.env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"));
     for variable in [
         "SWARMLAB_SEED",
         "NO_COLOR",
@@ -130,7 +136,7 @@ fn a_run_tells_what_happened() {
             ? assumed: these images start within a second and keep running: app:latest
                 → `images.NAME` with `size`, `warm_up` or `exits`
             ✗ 1 of 2 expectations fail
-            ended at 5.000s: nothing is left to happen
+            ended at 5.000s: the swarm is idle
             fingerprint fc413b03ebf74a41  → swarmlab run - --seed 1
         "#]],
     );
@@ -149,7 +155,7 @@ fn a_quiet_run_tells_what_fails() {
             ? assumed: these images start within a second and keep running: app:latest
                 → `images.NAME` with `size`, `warm_up` or `exits`
             ✗ 1 of 2 expectations fail
-            ended at 5.000s: nothing is left to happen
+            ended at 5.000s: the swarm is idle
             fingerprint d71c5bf68b53e450  → swarmlab run - --seed 7
         "#]],
     );
@@ -236,7 +242,7 @@ fn reasons() {
               → worker1   0, 0
                 manager1  1, 1
 
-            What became of it (task 1k0yn60v0efw57ynnfguemek9):
+            History (task 1k0yn60v0efw57ynnfguemek9):
                1.000s  created
                1.000s  pending
                1.050s  assigned to worker1
@@ -266,10 +272,10 @@ fn kinds_of_mistakes() {
         "",
         0,
         &expect![[r#"
-        E0013: There is no such node.
+            E0013: Unknown node.
 
-        A step or an expectation names a node that the cluster does not have.
-    "#]],
+            A step or an expectation names a node that is not in the cluster.
+        "#]],
     );
     check(
         &["diagnostic", "E9999"],
@@ -308,7 +314,7 @@ fn a_shell_reads_lines() {
             ID             NAME      MODE         REPLICAS   IMAGE          PORTS
             bwjt7vhofk0d   web       replicated   2/2        nginx:latest   
             [6.201s] swarm-manager$ tok
-            unknown word "tok"; did you mean `top`?
+            unknown command "tok"; did you mean `top`?
         "#]],
     );
     let (stdout, _, code) = run(&["shell", "--strict", "--nodes", "1+3"], "tok\nstatus\n");
@@ -330,7 +336,7 @@ fn a_file_is_not_overwritten_by_accident() {
     std::fs::write(&file, "mine\n").expect("a file");
     let path = file.to_string_lossy();
     let (stdout, ..) = run(&["shell"], &format!("save {path}\n"));
-    assert!(stdout.contains("is there already; `save! "), "{stdout}");
+    assert!(stdout.contains("exists; `save! "), "{stdout}");
     assert_eq!(std::fs::read_to_string(&file).expect("a file"), "mine\n");
     for line in ["save!", "save --force"] {
         std::fs::write(&file, "mine\n").expect("a file");

@@ -1,8 +1,26 @@
 //! `swarmlab maintain` and `swarmlab size`: rehearsals of a whole cluster.
 
-use expect_test::expect;
+use expect_test::{Expect, expect};
 
-use crate::{check, plan, run};
+use crate::{plan, run};
+
+/// The report without the functions of its script, which the tests with real clients run.
+fn brief(text: &str) -> String {
+    let script = text.find("#!/bin/sh").zip(
+        text.find("\nmaintain ")
+            .or_else(|| text.find("\n  maintain ")),
+    );
+    script.map_or_else(
+        || text.to_owned(),
+        |(from, to)| format!("{}...{}", &text[..from], &text[to..]),
+    )
+}
+
+fn check(arguments: &[&str], input: &str, code: i32, expected: &Expect) {
+    let (stdout, stderr, ended) = run(arguments, input);
+    expected.assert_eq(&brief(&(stdout + &stderr)));
+    assert_eq!(ended, Some(code));
+}
 
 const CLUSTER: &str = "\
 cluster: {managers: 3, workers: 2}
@@ -34,13 +52,13 @@ fn a_maintenance_says_what_is_interrupted() {
                   → `docker service update --force once` starts them again
 
             Without a running task for a while:
-              ✗ once: 2 times, for up to 1m44s, with worker2, manager1
               ✗ db: 1m36s, with worker1
                   no suitable node (scheduling constraints not satisfied on 4 nodes; 1 node not available for
                     new tasks)
+              ✗ once: 2 times, for up to 1m32s, with worker2, manager1
 
             Fewer tasks than before for a while:
-              web: 2 of 3 at the fewest, 3s in all
+              web: as few as 2 of 3, for 3s in total
 
             Requests that fail:
               ! web:8080: 4 of 5014
@@ -58,20 +76,27 @@ fn a_maintenance_says_what_is_interrupted() {
               as listed, the leader last           8m22s            6                4                     2
               fewest tasks first, the leader last  8m36s            5                6                     2
 
-            Commands:
-              for node in manager2 manager3 worker1 worker2 manager1; do
-                docker node update --availability drain "$node"
-                # 1. Wait until `docker node ps $node` lists no running task.
-                # 2. Reboot the node, and wait until `docker node ls` lists it as Ready.
-                docker node update --availability active "$node"
-              done
-
             Assumed:
               these images start within a second and keep running: app:latest
                   → `images.NAME` with `size`, `warm_up` or `exits`
+              these likely mistakes have no effect: db runs postgres, which exits at its first start unless
+                POSTGRES_PASSWORD is set
+                  → correct them, or see their effect with `well_known_images: true`
 
-            ✗ It takes 8m22s, and 2 services are interrupted, 1 service does not recover, 4 of 5014 requests
-              fail.
+            Commands:
+              ...
+              maintain manager2 manager2 manager active ''
+              maintain manager3 manager3 manager active ''
+              maintain worker1 worker1 worker active db
+              unwatch once
+              maintain worker2 worker2 worker active ''
+              maintain manager1 manager1 manager active ''
+              rm -f "$PROGRESS"
+              say "All nodes are done."
+              )
+
+            ✗ 1 service does not recover; db is down for 1m36s and 1 other service for a shorter time; 4 of 5014
+              requests fail. It takes 8m22s.
         "#]],
     );
 }
@@ -92,34 +117,35 @@ fn only_some_nodes_are_maintained() {
         text,
         0,
         &expect![[r#"
-        Maintenance of 2 nodes, one after the other
+            Maintenance of 2 nodes, one after the other
 
-          node      starts after  drained in  takes  tasks moved
-          manager3            0s          1s   5m7s            0
-          manager2          5m7s          1s  5m13s            0
+              node      starts after  drained in  takes  tasks moved
+              manager3            0s          1s   5m7s            0
+              manager2          5m7s          1s  5m13s            0
 
-        Commands:
-          for node in manager3 manager2; do
-            docker node update --availability drain "$node"
-            # 1. Wait until `docker node ps $node` lists no running task.
-            # 2. Reboot the node, and wait until `docker node ls` lists it as Ready.
-            docker node update --availability active "$node"
-          done
+            Commands:
+              ...
+              maintain manager3 manager3 manager active ''
+              maintain manager2 manager2 manager active ''
+              rm -f "$PROGRESS"
+              say "All nodes are done."
+              )
 
-        ✓ It takes 10m20s. Every service keeps a running task.
-    "#]],
+            ✓ It takes 10m20s. Every service keeps a running task.
+        "#]],
     );
     let (_, error, code) = run(&["maintain", "--order", "worker9", "-"], text);
     expect![[r#"
-        swarmlab: -: no node that is ready has the name `worker9`, and none has it as a label such as `zone=a`
-    "#]].assert_eq(&error);
+        swarmlab: -: `worker9` is neither the name nor a label (KEY=VALUE) of a node that is ready
+    "#]]
+    .assert_eq(&error);
     assert_eq!(code, Some(2));
 }
 
 #[test]
 fn a_single_manager_takes_the_quorum_with_it() {
     let (text, _, code) = run(&["maintain", "-"], "cluster: {managers: 1}\n");
-    expect!["✗ It takes 1m32s, and 1 node takes the quorum with it."]
+    expect!["✗ 1 node costs the quorum while it is away. It takes 1m32s."]
         .assert_eq(text.lines().last().unwrap_or_default());
     assert_eq!(code, Some(1));
 }
@@ -166,6 +192,9 @@ fn a_size_names_its_limit() {
             Assumed:
               these images start within a second and keep running: app:latest
                   → `images.NAME` with `size`, `warm_up` or `exits`
+              these likely mistakes have no effect: shop_db runs postgres, which exits at its first start unless
+                POSTGRES_PASSWORD is set
+                  → correct them, or see their effect with `well_known_images: true`
               what the files refer to exists: node db1
                   → `--against` with your cluster
 
@@ -191,6 +220,9 @@ fn a_size_names_its_limit() {
             Assumed:
               these images start within a second and keep running: app:latest
                   → `images.NAME` with `size`, `warm_up` or `exits`
+              these likely mistakes have no effect: shop_db runs postgres, which exits at its first start unless
+                POSTGRES_PASSWORD is set
+                  → correct them, or see their effect with `well_known_images: true`
               what the files refer to exists: node db1, zones a, b, c with the label zone
                   → `--against` with your cluster
 
@@ -212,7 +244,7 @@ fn reports_have_formats() {
             expect![[r###"
                 ## Maintenance of 1 node, one after the other
 
-                ❌ **It takes 1m35s, and 1 service is interrupted, 1 of 945 requests fail.**
+                ❌ **db is down for 1m33s; 1 of 945 requests fail. It takes 1m35s.**
 
                 | node | starts after | drained in | takes | tasks moved | failed requests |
                 | --- | ---: | ---: | ---: | ---: | ---: |
@@ -235,21 +267,22 @@ fn reports_have_formats() {
                       0                                                      1m35s
                 ```
 
-                ### Commands
-
-                ```sh
-                for node in worker1; do
-                  docker node update --availability drain "$node"
-                  # 1. Wait until `docker node ps $node` lists no running task.
-                  # 2. Reboot the node, and wait until `docker node ls` lists it as Ready.
-                  docker node update --availability active "$node"
-                done
-                ```
-
                 ### Assumed
 
                 - these images start within a second and keep running: app:latest
                   - → \`images.NAME\` with \`size\`, \`warm_up\` or \`exits\`
+                - these likely mistakes have no effect: db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
+                  - → correct them, or see their effect with \`well_known_images: true\`
+
+                ### Commands
+
+                ```sh
+                ...
+                maintain worker1 worker1 worker active db
+                rm -f "$PROGRESS"
+                say "All nodes are done."
+                )
+                ```
             "###]],
         ),
         (
@@ -257,13 +290,14 @@ fn reports_have_formats() {
             expect![[r#"
                 <?xml version="1.0" encoding="UTF-8"?>
                 <testsuites name="swarmlab" tests="2" failures="1" errors="0">
-                    <testsuite name="Maintenance of 1 node, one after the other" tests="2" disabled="0" errors="0" failures="1">
-                        <testcase name="worker1" classname="Maintenance of 1 node, one after the other">
-                            <failure message="db has no running task for 1m33s">db has no running task for 1m33s
+                    <testsuite name="Maintenance" tests="2" disabled="0" errors="0" failures="1">
+                        <testcase name="worker1" classname="Maintenance">
+                            <failure message="db has no running task for 1m33s, with worker1">db has no running task for 1m33s, with worker1
                 1 requests fail</failure>
                         </testcase>
-                        <testcase name="Assumed" classname="Maintenance of 1 node, one after the other">
-                            <system-out>these images start within a second and keep running: app:latest → `images.NAME` with `size`, `warm_up` or `exits`</system-out>
+                        <testcase name="Assumed" classname="Maintenance">
+                            <system-out>these images start within a second and keep running: app:latest → `images.NAME` with `size`, `warm_up` or `exits`
+                these likely mistakes have no effect: db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set → correct them, or see their effect with `well_known_images: true`</system-out>
                         </testcase>
                     </testsuite>
                 </testsuites>
@@ -272,14 +306,29 @@ fn reports_have_formats() {
         (
             "github",
             expect![[r#"
-                ::error title=worker1::db has no running task for 1m33s%0A1 requests fail
-                ::warning title=Assumed::these images start within a second and keep running: app:latest → `images.NAME` with `size`, `warm_up` or `exits`
-                ::error title=Maintenance of 1 node%2C one after the other::It takes 1m35s, and 1 service is interrupted, 1 of 945 requests fail.
+                ::error title=Maintenance of 1 node%2C one after the other::db is down for 1m33s; 1 of 945 requests fail. It takes 1m35s.
+                ::error title=worker1::db has no running task for 1m33s, with worker1%0A1 requests fail
+                ::warning title=Assumed::these images start within a second and keep running: app:latest → `images.NAME` with `size`, `warm_up` or `exits`%0Athese likely mistakes have no effect: db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set → correct them, or see their effect with `well_known_images: true`
             "#]],
         ),
     ] {
         let arguments = ["maintain", "--order", "worker1", "--format", format, "-"];
         let (text, _, _) = run(&arguments, CLUSTER);
-        expected.assert_eq(&text);
+        expected.assert_eq(&brief(&text));
     }
+}
+
+#[test]
+fn managers_with_autolock_are_unlocked_and_reported() {
+    let cluster = "cluster: {managers: 3}\nsteps: [{run: docker swarm update --autolock}]";
+    let (text, _, code) = run(&["maintain", "-", "--format", "json"], cluster);
+    let json: serde_json::Value = serde_json::from_str(&text).expect("JSON");
+    expect![[r#"
+        [
+          "manager1 stays locked after its reboot and needs `docker swarm unlock`",
+          "manager2 stays locked after its reboot and needs `docker swarm unlock`",
+          "manager3 stays locked after its reboot and needs `docker swarm unlock`"
+        ]"#]]
+    .assert_eq(&format!("{:#}", json["verdict"]["failed"]));
+    assert_eq!(code, Some(1));
 }

@@ -60,7 +60,7 @@ fn mistyped_lines_fail_a_run() {
                 → did you mean --replicas?
             ✗ line 5: dokcer service ls: dokcer: command not found (`help` lists what is simulated)
             ! line 6: docker service scale wbe=5: wbe: Error response from daemon: service wbe not found
-            ended at 3.000s: nothing is left to happen
+            ended at 3.000s: the swarm is idle
             fingerprint 0d5521e3038ce5f5  → swarmlab run - --seed 1
         "#]],
     );
@@ -115,7 +115,7 @@ fn a_missing_stack_file_fails_a_run_and_a_check() {
         Untitled  -
         ✗ line 3: docker stack deploy -c shop.yml shop: open shop.yml: no such file or directory
             → shop.yml: put it beside the scenario file, or into `files` in it
-        ended at 0.250s: nothing is left to happen
+        ended at 0.250s: the swarm is idle
         fingerprint 4fdfe9914f27274f  → swarmlab run - --seed 1
     "#]],
     );
@@ -187,7 +187,7 @@ fn a_service_that_lacks_tasks_fails_a_strict_run() {
             ! nowhere: nowhere.1 waits for a node: no suitable node (scheduling constraints not satisfied on 3 nodes)
                 → add a node that fits; `explain nowhere.1` shows what is missing
             ✗ 1 of 1 expectations hold, but the run has failed
-            ended at 2.250s: nothing is left to happen
+            ended at 2.250s: the swarm is idle
             fingerprint b0734f8afde2d3bc  → swarmlab run - --seed 1
         "#]],
     );
@@ -205,7 +205,7 @@ fn endless_rejection_is_told() {
         &expect![[r#"
             Untitled  -
             ! two: 0 of 3 tasks running
-            ! two: two.manager1, two.worker1, two.worker2 are rejected every 5s, without end: assigned node no longer meets constraints
+            ! two: two.manager1, two.worker1, two.worker2 are rejected every 5s, indefinitely: assigned node no longer meets constraints
                 → add a node that fits, or let the service ask for less
             ended at 120.000s: as asked
             fingerprint f87c1feb2177e0a7  → swarmlab run - --seed 1
@@ -222,7 +222,7 @@ fn what_the_cluster_refuses_fails_a_strict_run() {
         &expect![[r#"
         Untitled  -
         ! line 3: docker node rm worker1: Error response from daemon: rpc error: code = FailedPrecondition desc = node d1uvaqcc8ist5g5ur8ur1bh60 is not down and can't be removed
-        ended at 0.250s: nothing is left to happen
+        ended at 0.250s: the swarm is idle
         fingerprint d1ff822ece2ca2f5  → swarmlab run - --seed 1
     "#]],
     );
@@ -241,7 +241,7 @@ fn a_failure_can_be_expected() {
         &expect![[r#"
         Untitled  -
         ✗ line 3: docker node inspect worker1: it succeeded, but `fails: true` expects a failure
-        ended at 0.250s: nothing is left to happen
+        ended at 0.250s: the swarm is idle
         fingerprint f18da4643b1fb820  → swarmlab run - --seed 1
     "#]],
     );
@@ -263,7 +263,7 @@ expect:
         ✗ line 3: manager1: tasks 1: seen tasks 0
             Something has to run.
         ✗ 1 of 1 expectations fail
-        ended at 0.250s: nothing is left to happen
+        ended at 0.250s: the swarm is idle
         fingerprint 593f16b687474917  → swarmlab run - --seed 1
     "#]],
     );
@@ -286,7 +286,7 @@ fn what_was_saved_expects_the_same_failures() {
 fn runs_with_the_same_mistake_are_no_success() {
     let (stdout, stderr, code) = run(&["compare", "-"], TYPOS);
     assert_eq!(code, Some(1));
-    assert!(stdout.contains("The same, event by event"), "{stdout}");
+    assert!(stdout.contains("Identical, event by event"), "{stdout}");
     assert!(
         stderr.contains("A: line 4: docker service create"),
         "{stderr}"

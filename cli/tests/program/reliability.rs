@@ -90,7 +90,7 @@ fn a_plan_fails_if_the_deployment_is_rolled_back() {
     let folder = directory("rolled-back", &[("c.yaml", cluster), ("s.yml", stack)]);
     let (output, _, code) = run_in(&folder, &["plan", "s.yml", "--against", "c.yaml"], &[]);
     assert!(
-        code == Some(1) && output.contains("0 of 1 run: invalid signal: X"),
+        code == Some(1) && output.contains("1 of 1 run: invalid signal: X"),
         "{output}"
     );
     std::fs::remove_dir_all(&folder).expect("the folder");

@@ -71,7 +71,7 @@ steps:
         .lines()
         .filter(|line| line.contains("short of tasks"))
         .collect();
-    expect!["! web: short of tasks for 1.8s in 3 spells (the longest 600ms); lowest 2 of 3, first at 11.500s"]
+    expect!["! web: short of tasks for 1.8s in 3 periods (the longest 600ms); lowest 2 of 3, first at 11.500s"]
         .assert_eq(&told.join("\n"));
     let (stdout, ..) = run(&["run", "--show", "availability", "-"], update);
     let chart = stdout.split_once("\nweb\n").expect("a chart").1;
@@ -112,10 +112,10 @@ steps:
         ! web: its update waits for web.1: no suitable node (scheduling constraints not satisfied on 3 nodes)
             → add a node that fits, or let the service ask for less
         ! manager1: `docker service update --constraint-add node.labels.disk==ssd web` has not returned
-            → Ctrl-C stops waiting; what the line has started goes on
+            → Ctrl-C stops waiting; what the command has started continues
         ? assumed: these images start within a second and keep running: app:1
             → `images.NAME` with `size`, `warm_up` or `exits`
-        ended at 11.650s: nothing is left to happen
+        ended at 11.650s: the swarm is idle
         fingerprint b10568b7d2e8b0ed  → swarmlab run - --seed 1
     "#]].assert_eq(&stdout);
     let (stdout, ..) = run(&["run", "--format", "json", "-"], update);
@@ -144,7 +144,7 @@ fn several_files() {
     let stdout = stdout.replace(good.path(), "good.yaml");
     expect![[r#"
         Good  good.yaml
-        ended at 0.250s: nothing is left to happen
+        ended at 0.250s: the swarm is idle
         fingerprint 93d6479505126ec3  → swarmlab run good.yaml --seed 1
 
         Two tasks  -
@@ -153,10 +153,10 @@ fn several_files() {
         ? assumed: these images start within a second and keep running: app:latest
             → `images.NAME` with `size`, `warm_up` or `exits`
         ✗ 1 of 2 expectations fail
-        ended at 5.000s: nothing is left to happen
+        ended at 5.000s: the swarm is idle
         fingerprint fc413b03ebf74a41  → swarmlab run - --seed 1
 
-        4 files: 1 as expected, 1 that fail, 2 that cannot be played
+        4 files: 1 as expected, 1 that fail, 2 that cannot be simulated
     "#]]
     .assert_eq(&stdout);
 }

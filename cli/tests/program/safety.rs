@@ -403,14 +403,17 @@ fn a_class_is_marked_although_some_files_are_over_a_limit() {
     }
     let (marks, code) = home.output("", &mut mark, "");
     let (solved, others): (Vec<&str>, Vec<&str>) =
-        marks.lines().partition(|it| it.ends_with(",yes,"));
-    assert_eq!((solved.len(), code), (195, 1), "{marks}");
+        marks.lines().partition(|it| it.contains(",yes,"));
+    // The lesson has three goals.
+    assert_eq!((solved.len(), code), (3 * 195, 1), "{marks}");
     expect![[r#"
-        name,lesson,lines,goal,reached,why
-        file,,0,,no,"cannot be played: at 1.016s, the run is over its budget of work, 250000 steps; `--budget 10` allows ten times as much"
-        large,,0,,no,"the file is over the limit of size, 2 MiB; `--budget 10` allows ten times as much"
-        nesting,The first service,1,1,no,"`web` does not have two running replicas. `docker service ls` lists the services of the swarm; for `web`, the column REPLICAS should read 2/2. A container from `docker run` does not count."
-        tasks,,0,,no,"cannot be played: at 1.000s, the run is over its budget of memory, 64 MiB; `--budget 10` allows ten times as much"
-        work,,0,,no,"cannot be played: at 1.000s, the run is over its budget of work, 250000 steps; `--budget 10` allows ten times as much""#]].assert_eq(&others.join("\n"));
+        name,lesson,lines,goal,reached,why,revision
+        file,,0,,no,"cannot be played: at 1.016s, the run is over its budget of work, 250000 steps; `--budget 10` allows ten times as much",
+        large,,0,,no,"the file is over the limit of size, 2 MiB; `--budget 10` allows ten times as much",
+        nesting,The first service,1,1,no,"`web` does not have two running replicas. `docker service ls` lists the services of the swarm; for `web`, the column REPLICAS should read 2/2. A container from `docker run` does not count.",2
+        nesting,The first service,1,2,no,`web` must run the image `nginx`. `docker service ls` shows the image of each service.,2
+        nesting,The first service,1,3,no,"`web` must be a replicated service, which is the default. `docker service ls` shows its mode.",2
+        tasks,,0,,no,"cannot be played: at 1.000s, the run is over its budget of memory, 64 MiB; `--budget 10` allows ten times as much",
+        work,,0,,no,"cannot be played: at 1.000s, the run is over its budget of work, 250000 steps; `--budget 10` allows ten times as much","#]].assert_eq(&others.join("\n"));
     assert_eq!(home.run("", "mark large --budget 2", "").1, 0);
 }

@@ -2,7 +2,7 @@
 
 use std::io::{BufRead as _, BufReader, Lines, Read as _, Write as _};
 use std::net::{Shutdown, TcpStream};
-use std::process::{Child, ChildStdout, Stdio};
+use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::{Duration, SystemTime};
 
 use expect_test::{Expect, expect};
@@ -25,8 +25,24 @@ impl Served {
 
     fn start(is_read: bool) -> Self {
         let arguments = ["serve", "--port", "0", "--speed", "1000", "--nodes", "1+1"];
-        let mut program = program(&arguments)
-            .args(["--allow-host", "Proxy.example"])
+        Self::of(
+            program(&arguments).args(["--allow-host", "Proxy.example"]),
+            is_read,
+        )
+    }
+
+    /// Under the cap on memory and processor time.
+    #[cfg(target_os = "linux")]
+    fn capped(is_read: bool) -> Self {
+        let cap = crate::limits::CAP;
+        let line = format!("{cap}; exec \"$0\" serve --port 0 --nodes 1+1");
+        let mut capped = Command::new("sh");
+        capped.args(["-c", &line, env!("CARGO_BIN_EXE_swarmlab")]);
+        Self::of(&mut capped, is_read)
+    }
+
+    fn of(command: &mut Command, is_read: bool) -> Self {
+        let mut program = command
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
             .spawn()
@@ -70,6 +86,27 @@ impl Served {
         let end = answer.windows(4).position(|four| four == b"\r\n\r\n");
         let body = answer.split_off(end.expect("a head") + 4);
         (String::from_utf8_lossy(&answer).into_owned(), body)
+    }
+
+    /// Takes over a connection, sends input, and gives the first line that comes back.
+    #[cfg(target_os = "linux")]
+    fn answer_to_input(&self, node: usize, path: &str, input: &str) -> String {
+        let mut stream = TcpStream::connect(&self.addresses[node]).expect("a connection");
+        let patience = Some(Duration::from_mins(5));
+        stream.set_read_timeout(patience).expect("a time-out");
+        let head = "Host: localhost\r\nConnection: Upgrade\r\nUpgrade: tcp\r\nContent-Length: 2";
+        write!(stream, "POST {path} HTTP/1.1\r\n{head}\r\n\r\n{{}}").expect("it is sent");
+        let mut answer = BufReader::new(stream.try_clone().expect("a connection"));
+        let mut line = String::new();
+        while line != "\r\n" {
+            line.clear();
+            assert_ne!(answer.read_line(&mut line).expect("a head"), 0);
+        }
+        stream.write_all(input.as_bytes()).expect("it is sent");
+        answer.read_exact(&mut [0; 8]).expect("a frame");
+        line.clear();
+        answer.read_line(&mut line).expect("a line");
+        line
     }
 
     fn json(&self, node: usize, request: &str, body: &str) -> Value {
@@ -289,7 +326,7 @@ fn the_terminal_belongs_to_the_shell() {
     let script = format!(
         "set -m; {program} serve --port 0 --nodes 1+0 & sleep 2; jobs; kill %1; wait %1 2>/dev/null"
     );
-    let output = std::process::Command::new("script")
+    let output = Command::new("script")
         .args(["--quiet", "--return", "--command"])
         .arg(format!("bash -c '{script}'"))
         .arg("/dev/null")
@@ -381,4 +418,106 @@ fn pages_of_other_sites_are_refused() {
             "{headers}: {answer}"
         );
     }
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn requests_over_a_limit_are_refused_and_the_next_is_answered() {
+    let served = Served::capped(true);
+    let service = |more: &str| {
+        format!(r#"{{"Name": "a", "TaskTemplate": {{"ContainerSpec": {{"Image": "a"}}}}, {more}}}"#)
+    };
+    let mut told = String::new();
+    for body in [
+        " ".repeat((4 << 20) + 1),
+        service(&format!(r#""Labels": {}"#, r#"{"a":"#.repeat(100_000))),
+        service(r#""Mode": {"Replicated": {"Replicas": 4000000000}}"#),
+        service(r#""Labels": {}"#),
+    ] {
+        let (head, body) = served.ask(0, "POST /v1.50/services/create", &body);
+        told.extend([&head[9..13], String::from_utf8_lossy(&body).trim(), "\n"]);
+    }
+    expect![[r#"
+        413 the body is too large
+        400 {"message":"invalid JSON: recursion limit exceeded at line 1 column 706"}
+        501 {"message":"rpc error: code = Unimplemented desc = services of more than 100000 tasks are not simulated"}
+        201 {"ID":"bwjt7vhofk0d5qkaswvjgipwz","Warnings":null}
+    "#]].assert_eq(&told);
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn archives_and_input_over_a_limit_are_refused() {
+    let served = Served::capped(true);
+    let (node, id) = served.container();
+    let large = "x".repeat((4 << 20) + 1);
+    let (head, body) = served.ask(
+        node,
+        &format!("PUT /containers/{id}/archive?path=/"),
+        &large,
+    );
+    let mut told = format!("{}{}", &head[9..13], String::from_utf8_lossy(&body));
+
+    let declared = r#"{"Cmd":["sleep","1d"],"AttachStdin":true,"AttachStderr":true}"#;
+    let exec = served.json(node, &format!("POST /containers/{id}/exec"), declared);
+    let start = format!("/exec/{}/start", exec["Id"].as_str().expect("an id"));
+    told += &served.answer_to_input(node, &start, &large);
+
+    let sleeper = r#"{"Image":"alpine","Cmd":["sleep","1d"],"OpenStdin":true}"#;
+    served.ask(0, "POST /images/create?fromImage=alpine&tag=latest", "");
+    served.json(0, "POST /containers/create?name=box", sleeper);
+    served.ask(0, "POST /containers/box/start", "");
+    let attach = "/containers/box/attach?stream=1&stdin=1&stderr=1";
+    told += &served.answer_to_input(0, attach, &"x".repeat(10 << 20));
+    expect![[r#"
+        413 {"message":"archives of more than 4 MiB are not simulated"}
+        more than 4 MiB of standard input is not simulated
+        {"message":"more than 8 MiB of unread standard input is not simulated"}
+    "#]]
+    .assert_eq(&told);
+    assert!(served.ask(0, "GET /_ping", "").0.contains(" 200 "));
+}
+
+/// All of 127.0.0.0/8 is loopback on Linux.
+#[cfg(target_os = "linux")]
+#[test]
+fn it_listens_on_the_address_that_it_is_given() {
+    let arguments = ["serve", "--port", "0", "--listen", "127.0.0.2"];
+    let mut served = Served::of(&mut program(&arguments), false);
+    assert!(served.addresses[0].starts_with("127.0.0.2:"));
+    let published = r#""EndpointSpec":{"Ports":[{"TargetPort":80,"PublishedPort":1}]},"Name""#;
+    served.json(
+        0,
+        "POST /services/create",
+        &WEB.replace(r#""Name""#, published),
+    );
+    let mut lines = served
+        .output
+        .take()
+        .expect("an output")
+        .map_while(Result::ok);
+    let bound = lines.find(|line| line.contains("http://")).expect("a port");
+    assert!(bound.contains("http://127.0.0.2:"), "{bound}");
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn published_ports_over_the_limit_are_named() {
+    let mut served = Served::capped(false);
+    let ports =
+        (0..129).map(|it| format!(r#"{{"TargetPort":80,"PublishedPort":{}}}"#, 21_000 + it));
+    let ports = ports.collect::<Vec<_>>().join(",");
+    let published = format!(r#""EndpointSpec":{{"Ports":[{ports}]}},"Name""#);
+    served.json(
+        0,
+        "POST /services/create",
+        &WEB.replace(r#""Name""#, &published),
+    );
+    let mut lines = served
+        .output
+        .take()
+        .expect("an output")
+        .map_while(Result::ok);
+    let refused = lines.find(|line| line.contains("not bound"));
+    expect!["web  *:21128  not bound: the limit is 128 ports"].assert_eq(&refused.expect("a port"));
 }

@@ -89,6 +89,16 @@ pub enum ObjectId {
 #[derive(Clone, Debug)]
 pub struct IdTexts {
     streams: Arc<[Stream; 8]>,
+    /// By index.
+    nodes: Arc<[NodeIdentity]>,
+}
+
+/// What a real cluster calls a node.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct NodeIdentity {
+    pub(crate) id: Option<String>,
+    /// Set if it differs from the one in the store, which tells machines apart.
+    pub(crate) hostname: Option<String>,
 }
 
 impl IdTexts {
@@ -106,14 +116,34 @@ impl IdTexts {
         ];
         Self {
             streams: Arc::new(purposes.map(|purpose| Stream::new(seed, purpose))),
+            nodes: Arc::default(),
         }
+    }
+
+    /// Gives the first nodes the names that they have in a real cluster.
+    pub(crate) fn name_nodes(&mut self, nodes: Vec<NodeIdentity>) {
+        self.nodes = nodes.into();
+    }
+
+    /// The ID of a node in the real cluster.
+    pub(crate) fn real_id(&self, node: NodeId) -> Option<&str> {
+        self.nodes.get(node.index())?.id.as_deref()
+    }
+
+    /// The hostname of a node in the real cluster, if the store has another one.
+    #[inline]
+    pub(crate) fn real_hostname(&self, node: NodeId) -> Option<&str> {
+        self.nodes.get(node.index())?.hostname.as_deref()
     }
 
     /// The 25-character ID of an object.
     pub fn text(&self, id: impl Into<ObjectId>) -> String {
         let (kind, index) = match id.into() {
             ObjectId::Cluster => return self.cluster(0),
-            ObjectId::Node(id) => (1, id.0),
+            ObjectId::Node(id) => match self.real_id(id) {
+                Some(real) => return real.to_owned(),
+                None => (1, id.0),
+            },
             ObjectId::Service(id) => (2, id.0),
             ObjectId::Task(id) => (3, id.0),
             ObjectId::Network(id) => (4, id.0),

@@ -113,16 +113,20 @@ impl SimTime {
 
     /// Date and time in whole seconds.
     fn whole_seconds(self) -> String {
-        let seconds = EPOCH_UNIX_SECONDS + self.0 / SECOND;
-        let (year, month, day) = civil_from_days(seconds / 86_400);
-        let second_of_day = seconds % 86_400;
-        let (hour, minute, second) = (
-            second_of_day / 3600,
-            second_of_day / 60 % 60,
-            second_of_day % 60,
-        );
-        format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}")
+        format_unix(self.to_unix_s())
     }
+}
+
+/// A time in seconds since 1970 as date and time in UTC: `2026-01-31T09:00:00`.
+pub(crate) fn format_unix(seconds: u64) -> String {
+    let (year, month, day) = civil_from_days(seconds / 86_400);
+    let second_of_day = seconds % 86_400;
+    let (hour, minute, second) = (
+        second_of_day / 3600,
+        second_of_day / 60 % 60,
+        second_of_day % 60,
+    );
+    format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}")
 }
 
 impl Add<u64> for SimTime {

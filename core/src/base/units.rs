@@ -135,7 +135,7 @@ impl Bandwidth {
     fn parse(text: &str) -> Result<Self, UnitError> {
         let Bytes(amount) = Bytes::parse(text.strip_suffix("/s").unwrap_or(text))?;
         if amount == 0 {
-            return Err("nothing would ever arrive with a bandwidth of 0".to_owned());
+            return Err("the bandwidth must be greater than 0".to_owned());
         }
         Ok(Self(amount))
     }

@@ -5,7 +5,7 @@ use super::syntax::{Command, CommandKind, PartKind, Script, Word};
 impl Script {
     /// Whether the first word of a command, at any depth, begins with a text that passes a test. Programs
     /// that a variable, `xargs` or another script names are not found.
-    pub(crate) fn names_program(&self, is_meant: fn(&str) -> bool) -> bool {
+    pub(crate) fn names_program(&self, is_meant: impl Fn(&str) -> bool + Copy) -> bool {
         let mut commands = self.items.iter().flat_map(|item| item.commands.iter());
         commands.any(|command| command.names_program(is_meant))
     }
@@ -25,7 +25,7 @@ impl Command {
             || parts.any(|part| matches!(&part.kind, PartKind::Variable(name, _) if name == "?"))
     }
 
-    pub(super) fn names_program(&self, is_meant: fn(&str) -> bool) -> bool {
+    pub(super) fn names_program(&self, is_meant: impl Fn(&str) -> bool + Copy) -> bool {
         let in_script = |script: &Script| script.names_program(is_meant);
         let in_word = |word: &Word| {
             word.parts
@@ -34,10 +34,10 @@ impl Command {
         };
         match &self.kind {
             CommandKind::Simple { assignments, words } => {
-                let is_exec = words.first().and_then(Word::bare) == Some("exec");
+                let is_prefix = matches!(words.first().and_then(Word::bare), Some("exec" | "sudo"));
                 let mut starts = words
                     .iter()
-                    .take(1 + usize::from(is_exec))
+                    .take(1 + usize::from(is_prefix))
                     .filter_map(|word| word.parts.first());
                 starts.any(|it| matches!(&it.kind, PartKind::Text(text) if is_meant(text)))
                     || words

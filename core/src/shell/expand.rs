@@ -14,9 +14,9 @@ use super::syntax::{Expansion, Part, PartKind, Script, Word};
 use crate::base::budget::{Allowance, Expense, NESTING_MAX};
 
 /// The maximum total length of the words of a command.
-const LENGTH_MAX: usize = 1 << 20;
+pub(crate) const COMMAND_BYTES_MAX: usize = 1 << 20;
 /// The same for all texts that are made on the way there.
-const MADE_BYTES_MAX: usize = 8 * LENGTH_MAX;
+const MADE_BYTES_MAX: usize = 8 * COMMAND_BYTES_MAX;
 /// What a list of words needs for each.
 const WORD_BYTES: usize = 16;
 /// The maximum length of a value in `${NAME#...}` and `${NAME%...}`, which try every possible length.
@@ -210,7 +210,7 @@ impl<'e> Expander<'e> {
     }
 
     fn check_length(&self) -> Result<(), Stop> {
-        if self.length > LENGTH_MAX {
+        if self.length > COMMAND_BYTES_MAX {
             return Err(Stop::Fails("argument list too long".to_owned()));
         }
         Ok(())
@@ -437,19 +437,17 @@ impl<'e> Expander<'e> {
             for choice in choices(inside)? {
                 self.make(size)?;
                 let mut word = word.clone();
-                word.parts[index].kind = PartKind::Text(format!("{before}{choice}"));
+                word.parts[index].kind = PartKind::Text(before.to_owned());
                 let mut rest = Word {
                     parts: word.parts.split_off(index + 1),
                 };
-                if !after.is_empty() {
-                    rest.parts.insert(
-                        0,
-                        Part {
-                            is_quoted: false,
-                            kind: PartKind::Text(after.to_owned()),
-                        },
-                    );
-                }
+                rest.parts.insert(
+                    0,
+                    Part {
+                        is_quoted: false,
+                        kind: PartKind::Text(format!("{choice}{after}")),
+                    },
+                );
                 for rest in self.braces(&rest, depth + 1)? {
                     self.make(size)?;
                     let mut word = word.clone();
@@ -477,20 +475,43 @@ fn size_of_word(word: &Word) -> usize {
     sizes.map(|size| size + WORD_BYTES).sum()
 }
 
-/// Splits a text at its first braces, if they contain `,` or `..`: before, inside, after.
+/// Splits a text at its first braces that hold a list or a range: before, inside, after.
 fn between_braces(text: &str) -> Option<(&str, &str, &str)> {
-    let (before, rest) = text.split_once('{')?;
-    let (inside, after) = rest.split_once('}')?;
-    let has_choice = inside.contains(',') || inside.contains("..");
-    (has_choice && !inside.contains('{')).then_some((before, inside, after))
+    // The start of each open brace, and whether it has a comma of its own.
+    let mut open: Vec<(usize, bool)> = Vec::new();
+    let mut first: Option<(usize, usize)> = None;
+    for (at, byte) in text.bytes().enumerate() {
+        match (byte, open.last_mut()) {
+            (b'{', _) => open.push((at, false)),
+            (b',', Some((_, is_list))) => *is_list = true,
+            (b'}', Some(&mut (start, is_list))) => {
+                open.pop();
+                let is_first = first.is_none_or(|(known, _)| start < known);
+                if is_first && (is_list || range(&text[start + 1..at]).is_some()) {
+                    first = Some((start, at));
+                }
+            }
+            _ => {}
+        }
+    }
+    let (start, end) = first?;
+    Some((&text[..start], &text[start + 1..end], &text[end + 1..]))
+}
+
+/// The ends of `1..3`.
+fn range(inside: &str) -> Option<(i64, i64)> {
+    let (from, to) = inside.split_once('.')?;
+    Some((from.parse().ok()?, to.strip_prefix('.')?.parse().ok()?))
 }
 
 fn choices(inside: &str) -> Result<Vec<String>, Stop> {
-    let Some((from, to)) = inside.split_once("..") else {
-        return Ok(inside.split(',').map(str::to_owned).collect());
-    };
-    let (Ok(from), Ok(to)) = (from.parse::<i64>(), to.parse::<i64>()) else {
-        return Ok(vec![format!("{{{inside}}}")]);
+    let Some((from, to)) = range(inside) else {
+        let mut depth = 0;
+        let is_between = |it| {
+            depth += i32::from(it == '{') - i32::from(it == '}');
+            it == ',' && depth == 0
+        };
+        return Ok(inside.split(is_between).map(str::to_owned).collect());
     };
     if from.abs_diff(to) >= BRACES_MAX as u64 {
         return Err(Stop::Fails("argument list too long".to_owned()));

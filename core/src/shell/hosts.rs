@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::FlatMap;
+use crate::base::collections::{BTreeMap, FlatMap};
 use crate::shell::{Call, Files, Shell, absolute};
 
 /// The initial directory of every shell, which is also the home directory.
@@ -31,6 +31,8 @@ pub struct HostShells {
     shell: Shell,
     /// Its standard input.
     input: Option<Arc<str>>,
+    /// The addresses of the hosts, by hostname.
+    addresses: Arc<BTreeMap<String, String>>,
 }
 
 impl Default for HostShells {
@@ -51,11 +53,20 @@ impl Default for HostShells {
             machines: Arc::default(),
             shell,
             input: None,
+            addresses: Arc::default(),
         }
     }
 }
 
 impl HostShells {
+    /// Hosts that know their addresses, by hostname.
+    pub(crate) fn with_addresses(addresses: BTreeMap<String, String>) -> Self {
+        Self {
+            addresses: Arc::new(addresses),
+            ..Self::default()
+        }
+    }
+
     /// Selects the host on which the next command line runs.
     pub fn stand_at(&mut self, hostname: &str) {
         if !self.machines.contains_key(hostname) {
@@ -154,6 +165,16 @@ impl HostShells {
                 machine
                     .files
                     .write("/etc/hostname", format!("{hostname}\n"));
+                machine.files.write("/etc/docker/", "");
+                if let Some(address) = self.addresses.get(hostname)
+                    && machine.files.read("/etc/hosts").is_none()
+                {
+                    let hosts = format!("127.0.0.1\tlocalhost\n{address}\t{hostname}\n");
+                    machine.files.write("/etc/hosts", hosts);
+                }
+                if machine.shell.value("HOSTNAME").is_none() {
+                    machine.shell.set("HOSTNAME", hostname);
+                }
                 machine
             });
         &mut machine.files

@@ -22,6 +22,7 @@ mod state;
 pub mod syntax;
 mod words;
 
+pub(crate) use expand::COMMAND_BYTES_MAX;
 pub use files::{Files, absolute, file_bytes, file_text};
 pub(crate) use files::{ReadOnlyPaths, below, differing};
 pub use hosts::{HostShells, WORKING_DIRECTORY, directory};
@@ -31,6 +32,7 @@ pub use paste::{Paste, paste};
 pub(crate) use pattern::matches as matches_pattern;
 pub use process::{Call, Printed, Process, ProcessStep};
 pub(crate) use process::{Reads, Snag};
+pub(crate) use programs::out_of_scope;
 pub use programs::{Outside, PROGRAMS, Program, find, not_found};
 pub use state::Shell;
 pub use words::{is_script, quoted, split};

@@ -152,6 +152,12 @@ impl Shell {
             user: self.user.clone(),
             ..Self::default()
         };
+        // Each bash sets it, and none exports it.
+        if let Some(name) = self.value("HOSTNAME").filter(|_| self.is_bash)
+            && shell.value("HOSTNAME").is_none()
+        {
+            shell.set("HOSTNAME", name);
+        }
         if shell.value("PWD") != Some(&self.directory) {
             shell.set("PWD", &*self.directory);
         }

@@ -229,6 +229,18 @@ impl Constraint {
     }
 }
 
+/// A node with the hostname that constraints see. An import renames nodes that share one.
+#[inline]
+pub(crate) fn with_real_hostname<'n>(node: &'n Node, ids: &IdTexts) -> std::borrow::Cow<'n, Node> {
+    let mut node = std::borrow::Cow::Borrowed(node);
+    if let Some(real) = ids.real_hostname(node.id)
+        && let Some(description) = &mut node.to_mut().description
+    {
+        real.clone_into(&mut std::sync::Arc::make_mut(description).hostname);
+    }
+    node
+}
+
 /// Whether a node satisfies all constraints.
 pub fn node_matches(constraints: &[Constraint], properties: NodeProperties<'_>) -> bool {
     constraints

@@ -3,7 +3,7 @@
 //!
 //! May use: `base`, `shell`.
 //! Modules, each using only those before it: `network`, `request_stats`, `model`, `store`, `endpoints`,
-//! `constraint`, `api`, `ca`, `message`, `engine`, `raft`, `context`, `naming`, `registry`, `template`, `payload`.
+//! `constraint`, `api`, `ca`, `message`, `engine`, `raft`, `observed`, `context`, `naming`, `registry`, `template`, `payload`.
 
 pub(crate) mod api;
 pub mod ca;
@@ -15,6 +15,7 @@ pub(crate) mod message;
 pub(crate) mod model;
 pub(crate) mod naming;
 pub(crate) mod network;
+pub(crate) mod observed;
 pub(crate) mod payload;
 pub(crate) mod raft;
 pub(crate) mod registry;

@@ -2,9 +2,12 @@
 //!
 //! Upstream: `distribution/reference`. Registries have every image that the scenario does not call missing.
 
-use crate::state::context::Settings;
-use crate::state::engine::{ALL_OTHER_IMAGES, Image, split_name};
-use crate::state::model::TaskSpec;
+use crate::state::context::{Context, Settings};
+use crate::state::engine::{
+    ALL_OTHER_IMAGES, Image, WELL_KNOWN_IMAGES, WellKnownImage, split_name,
+};
+use crate::state::message::{Message, tip};
+use crate::state::model::{Service, TaskSpec};
 
 /// The familiar name of an image reference, with a tag and without a digest: `web:latest` for
 /// `docker.io/library/web@sha256:...`.
@@ -28,7 +31,7 @@ pub(crate) fn local_name(reference: &str) -> String {
 /// The key under which a declared image is stored: the repository if it lists its tags, else the
 /// familiar name.
 pub(crate) fn image_key(name: &str, image: &Image) -> String {
-    if name == ALL_OTHER_IMAGES {
+    if name == ALL_OTHER_IMAGES || name == WELL_KNOWN_IMAGES {
         return name.to_owned();
     }
     let name = familiar(name);
@@ -38,9 +41,77 @@ pub(crate) fn image_key(name: &str, image: &Image) -> String {
     }
 }
 
-/// The declared image of a task.
+/// How the image of a task behaves: as the scenario declares, or as is typical for it if the scenario asks for that.
 pub(crate) fn image_of<'s>(settings: &'s Settings, spec: &TaskSpec) -> Option<&'s Image> {
-    declared_image(settings, spec.container.origin())
+    let declared = declared_image(settings, spec.container.origin());
+    if !uses_well_known(settings) || declared.is_some_and(Image::describes_process) {
+        return declared;
+    }
+    let known = WellKnownImage::of(spec.container.origin());
+    known
+        .and_then(|it| it.typical(&spec.container))
+        .or(declared)
+}
+
+/// Whether the scenario has `well_known_images: true`.
+pub(crate) fn uses_well_known(settings: &Settings) -> bool {
+    settings.images.contains_key(WELL_KNOWN_IMAGES)
+}
+
+/// Whether the scenario has an entry for the name or the repository of an image.
+pub(crate) fn is_listed(settings: &Settings, reference: &str) -> bool {
+    let (name, images) = (familiar(reference), &settings.images);
+    images.contains_key(&name) || images.contains_key(split_name(&name).0)
+}
+
+/// The question whether an official image was meant.
+pub(crate) fn misspelling(settings: &Settings, reference: &str) -> Option<Message> {
+    let meant = WellKnownImage::meant_by(reference).filter(|_| !is_listed(settings, reference))?;
+    Some(tip::misspelled(
+        split_name(&familiar(reference)).0,
+        meant.name,
+    ))
+}
+
+/// Why a service would not work with the real image. `well_known_images` makes that happen.
+pub(crate) fn doubts(context: &Context, service: &Service) -> Vec<Message> {
+    let (settings, container) = (&context.settings, &service.spec.task.container);
+    let reference = container.origin();
+    if declared_image(settings, reference).is_some_and(Image::describes_process) {
+        return Vec::new();
+    }
+    let Some(image) = WellKnownImage::of(reference) else {
+        let is_own = context.images.has_name(&familiar(reference));
+        return Vec::from_iter(misspelling(settings, reference).filter(|_| !is_own));
+    };
+    let lacking = image.lacking(container);
+    let lacking = lacking.map(|name| tip::needs_variable(service.name(), image.name, name));
+    let ports = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
+    let targets: Vec<u32> = ports.map(|port| port.target_port).collect();
+    let typical = image.typical(container).and_then(|it| it.serving.port);
+    let other_port = typical
+        .filter(|port| image.port.is_none() && !targets.is_empty() && !targets.contains(port))
+        .map(|port| tip::other_port(service.name(), image.name, port.into()));
+    lacking.into_iter().chain(other_port).collect()
+}
+
+/// What a newcomer should know about the image of a service.
+pub(crate) fn tips(context: &Context, service: &Service) -> Vec<Message> {
+    let (mut tips, container) = (doubts(context, service), &service.spec.task.container);
+    let name = familiar(&container.image);
+    if context.images.is_unpushed(&name) {
+        tips.push(tip::not_pushed(service.name(), &name));
+    }
+    let known = WellKnownImage::of(container.origin());
+    if let Some(image) = known.filter(|_| tips.is_empty() && uses_well_known(&context.settings))
+        && let Some(path) = image
+            .volumes
+            .first()
+            .filter(|_| container.mounts.is_empty())
+    {
+        tips.push(tip::unsaved_data(service.name(), image.name, path));
+    }
+    tips
 }
 
 /// The declaration of an image: for its tag, or else for its repository, or else for all others.

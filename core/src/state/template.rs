@@ -96,7 +96,7 @@ pub(super) fn names(context: &Context, node: NodeId, task: &Task) -> Value {
         },
         "Node": {
             "ID": ids.text(node),
-            "Hostname": description.map(|description| &description.hostname),
+            "Hostname": ids.real_hostname(node).or(description.map(|it| it.hostname.as_str())),
             "Platform": {
                 "Architecture": platform.map(|platform| &platform.architecture),
                 "OS": platform.map(|platform| &platform.os),

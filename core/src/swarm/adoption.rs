@@ -1,73 +1,147 @@
-//! A swarm that already runs tasks when the simulation begins.
+//! A swarm that already has tasks when the simulation begins.
 //!
 //! A new leader finds such tasks in the store and adopts them (`orchestrator::task_init`), whether or
-//! not the scheduler would place them there now. The allocator gives them addresses first.
+//! not the scheduler would place them there now. The allocator gives them addresses first. A task that had a
+//! node and was not running yet starts there from the beginning.
 
 use std::sync::Arc;
 
 use super::{Leader, Swarm};
-use crate::base::collections::FlatMap;
+use crate::base::collections::{BTreeSet, FlatMap};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
+use crate::base::time::SimTime;
 use crate::manager::orchestrator::task::new_task;
 use crate::manager::scheduler::generic;
+use crate::node::agent::adopt_volumes;
 use crate::state::context::Components;
-use crate::state::model::{GenericResource, Task, TaskState, Text};
-
-const MESSAGE_STARTED: Text = Text::constant("started");
-const MESSAGE_FINISHED: Text = Text::constant("finished");
+use crate::state::engine::Assignments;
+use crate::state::model::{
+    Cluster, ContainerStatus, GenericResource, Service, ServiceSpec, Task, TaskState, Text,
+};
 
 /// A task from before the simulation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub(crate) struct OldTask {
-    /// Its service.
     pub(crate) service: ServiceId,
     /// Its slot; 0 if the service has one task on each node.
     pub(crate) slot: u64,
-    /// Its node.
-    pub(crate) node: NodeId,
-    /// Whether it has run to completion. Otherwise it is running.
-    pub(crate) is_complete: bool,
+    pub(crate) node: Option<NodeId>,
+    pub(crate) state: TaskState,
+    pub(crate) desired_state: TaskState,
+    /// The spec that it was made from, unless that is the present one.
+    pub(crate) spec: Option<Arc<ServiceSpec>>,
+    pub(crate) error: String,
+    pub(crate) exit_code: i32,
+    /// Whether its end no longer counts as a restart.
+    pub(crate) is_expired: bool,
+}
+
+impl OldTask {
+    /// A wanted task with the present spec.
+    pub(crate) fn new(
+        service: &Service,
+        slot: u64,
+        node: Option<NodeId>,
+        state: TaskState,
+    ) -> Self {
+        let mode = service.spec.mode;
+        Self {
+            service: service.id,
+            slot: if mode.is_of_nodes() { 0 } else { slot },
+            node,
+            state,
+            desired_state: if mode.is_job() {
+                TaskState::Complete
+            } else {
+                TaskState::Running
+            },
+            spec: None,
+            error: String::new(),
+            exit_code: 0,
+            is_expired: false,
+        }
+    }
+
+    /// Whether its agent still has its container.
+    fn has_container(&self) -> bool {
+        self.state == TaskState::Running
+            || (self.state, self.desired_state) == (TaskState::Complete, TaskState::Complete)
+    }
+
+    /// The task as it is created. Unless it has ended, it is new, so that it gets addresses.
+    fn created(&self, cluster: &Cluster, service: &Service, now: SimTime) -> Task {
+        let made_from = Service {
+            spec: Arc::clone(self.spec.as_ref().unwrap_or(&service.spec)),
+            ..service.clone()
+        };
+        let mut task = new_task(cluster, &made_from, self.slot, self.node, now);
+        task.desired_state = self.desired_state;
+        // Without a version, a task is compared by its spec and is not part of the restart history.
+        if self.spec.is_some() || self.is_expired {
+            task.spec_version = None;
+        }
+        if self.state > TaskState::Running && !self.has_container() {
+            task.status.state = self.state;
+            task.status.message = message(self.state);
+            task.status.err = Text::from(self.error.clone());
+            task.status.container = self.node.map(|_| ContainerStatus {
+                exit_code: self.exit_code,
+                ..ContainerStatus::default()
+            });
+        }
+        task
+    }
+}
+
+const fn message(state: TaskState) -> Text {
+    Text::constant(match state {
+        TaskState::Assigned => "scheduler assigned task to node",
+        TaskState::Rejected => "preparing",
+        TaskState::Complete => "finished",
+        TaskState::Shutdown => "shutdown",
+        _ => "started",
+    })
 }
 
 impl Swarm {
-    /// Creates tasks on their nodes, then lets a new leader take over. No component may have seen
-    /// their services yet.
+    /// Creates tasks on their nodes, the oldest of a slot first, then lets a new leader take over. No component
+    /// may have seen their services yet.
     pub(crate) fn adopt(&mut self, old: &[OldTask]) {
         let settings = Arc::make_mut(&mut self.kernel.settings);
         let components = std::mem::replace(&mut settings.components, Components::ALLOCATOR);
         self.restart_leader();
         let now = self.kernel.now;
-        let created: Vec<(TaskId, bool)> = self.write(|tx| {
+        let created: Vec<(TaskId, &OldTask)> = self.write(|tx| {
             let cluster = Arc::clone(tx.store().cluster());
-            let create = |old: &OldTask| {
-                let service = tx.store().service(old.service).cloned()?;
-                let mut task = new_task(&cluster, &service, old.slot, Some(old.node), now);
-                if service.spec.mode.is_job() {
-                    task.desired_state = TaskState::Complete;
-                }
-                Some((tx.create_task(task), old.is_complete))
-            };
-            old.iter().filter_map(create).collect()
+            let created = old.iter().filter_map(|old| {
+                let task = old.created(&cluster, tx.store().service(old.service)?, now);
+                Some((tx.create_task(task), old))
+            });
+            created.collect()
         });
-        let tasks = created.into_iter().filter_map(|(id, is_complete)| {
+        let tasks = created.iter().filter_map(|&(id, old)| {
             let task = self.kernel.store.task(id)?;
             // A task stays new if its network has no address left.
-            (task.status.state == TaskState::Pending).then(|| {
+            let is_placed = old.node.is_some() && old.state >= TaskState::Assigned;
+            (is_placed && task.status.state == TaskState::Pending).then(|| {
                 let mut task = Task::clone(task);
-                (task.status.state, task.status.message) = if is_complete {
-                    (TaskState::Complete, MESSAGE_FINISHED)
+                task.status.state = if old.has_container() {
+                    old.state
                 } else {
-                    (TaskState::Running, MESSAGE_STARTED)
+                    TaskState::Assigned
                 };
+                task.status.message = message(task.status.state);
                 task
             })
         });
         let tasks = tasks.collect();
         self.start_old(tasks);
+        self.restore_volumes(&created);
         Arc::make_mut(&mut self.kernel.settings).components = components;
         self.leader.stop(&mut self.kernel);
         self.leader = Leader::trusting(&mut self.kernel);
         self.settle();
+        self.resume_old(&created);
     }
 
     /// Puts tasks on their nodes.
@@ -76,7 +150,7 @@ impl Swarm {
         for task in &mut tasks {
             let Some(node) = task.node_id else { continue };
             let wanted = &task.spec.resources.reservations.generic;
-            if !wanted.is_empty() && task.status.state == TaskState::Running {
+            if !wanted.is_empty() && task.status.state <= TaskState::Running {
                 let free = free.entry(node).or_insert_with(|| {
                     let node = self.kernel.store.node(node);
                     let offered =
@@ -87,8 +161,14 @@ impl Swarm {
                 });
                 task.assigned_generic_resources = generic::claim(free, wanted);
             }
+            if task.status.state == TaskState::Assigned {
+                continue;
+            }
+            // Its agent learns only afterwards that it is to stop.
+            let mut wanted = task.clone();
+            wanted.desired_state = wanted.desired_state.min(TaskState::Complete);
             let agent = self.agents.get_mut(node);
-            task.status.container = agent.adopt(&mut self.kernel, node, task);
+            task.status.container = agent.adopt(&mut self.kernel, node, &wanted);
             self.proxies.note(&Arc::new(task.clone()));
             self.kernel.changed.note_assigned(task.service_id);
         }
@@ -97,5 +177,38 @@ impl Swarm {
                 tx.update_task(old.id, |task| *task = old);
             }
         });
+    }
+
+    /// The data of a slot is where its last container was.
+    fn restore_volumes(&mut self, created: &[(TaskId, &OldTask)]) {
+        let mut seen = BTreeSet::new();
+        for &(id, old) in created.iter().rev() {
+            let has_run = old.state >= TaskState::Running && old.state != TaskState::Rejected;
+            let task = self.kernel.store.task(id).filter(|_| has_run).cloned();
+            if let Some((task, node)) = task.zip(old.node)
+                && !task.spec.container.mounts.is_empty()
+                && (seen.insert((old.service, task.slot_key())) || old.state == TaskState::Running)
+            {
+                adopt_volumes(&mut self.kernel, node, &task);
+            }
+        }
+    }
+
+    /// Hands the agents the tasks that they have yet to start or to stop.
+    fn resume_old(&mut self, created: &[(TaskId, &OldTask)]) {
+        for &(id, old) in created {
+            let task = self.kernel.store.task(id).filter(|task| {
+                task.status.state == TaskState::Assigned
+                    || task.status.state == TaskState::Running && !task.is_wanted()
+            });
+            if let Some((task, node)) = task.zip(old.node) {
+                let assignments = Assignments {
+                    changed: vec![Arc::clone(task)],
+                    withdrawn: Vec::new(),
+                };
+                self.deliver(node, &assignments);
+            }
+        }
+        self.settle();
     }
 }

@@ -180,8 +180,9 @@ fn shared_slot(store: &Store, task: TaskId) -> Option<String> {
         return None;
     }
     let tasks = store.tasks_of_slot(service.id, task.slot_key());
+    // A snapshot can have any tasks, and those of its earlier specs have no version.
     let to_run: Vec<String> = tasks
-        .filter(|other| other.desired_state <= TaskState::Running)
+        .filter(|other| other.desired_state <= TaskState::Running && other.spec_version.is_some())
         .map(|other| describe(store, other))
         .collect();
     (to_run.len() > 1).then(|| to_run.join(", "))

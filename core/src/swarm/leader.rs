@@ -137,6 +137,11 @@ impl Leader {
 
     /// Passes a committed transaction to the components that may write in response.
     pub(super) fn react(&mut self, context: &mut Context, commit: &Commit) {
+        if context.settings.components.orchestrators && !context.store.is_quiet() {
+            for change in &commit.changes {
+                constraint_enforcer::overtake_allocator(context, change);
+            }
+        }
         if let Some(allocator) = &mut self.allocator {
             for change in &commit.changes {
                 allocator.on_change(change);
@@ -301,6 +306,15 @@ impl Leader {
     /// Registers a node's session and returns its full assignment set.
     pub fn register(&mut self, context: &mut Context, node: NodeId) -> Option<Assignments> {
         Some(self.dispatcher.as_mut()?.register(context, node))
+    }
+
+    /// The full assignment set of a node whose session goes on.
+    pub(crate) fn all_assignments(
+        &mut self,
+        context: &Context,
+        node: NodeId,
+    ) -> Option<Assignments> {
+        Some(self.dispatcher.as_mut()?.all_assignments(context, node))
     }
 
     /// Accepts status reports from an agent.

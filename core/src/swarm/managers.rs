@@ -26,6 +26,8 @@ impl Swarm {
         *raft = group;
         self.acting = self.kernel.raft.leader();
         self.set_signer();
+        let key = self.kernel.store.cluster().unlock_key;
+        self.kernel.raft.lock_disks(key);
         self.kernel.raft.take_news();
         let nodes: Vec<NodeId> = self.kernel.store.nodes().map(|node| node.id).collect();
         for node in nodes {

@@ -19,6 +19,7 @@ use crate::base::kernel::Timer;
 use crate::node::mesh::{Asker, Owner};
 use crate::state::ca::Signer;
 use crate::state::context::{Changed, Event, RecentChanges, RecordKind};
+use crate::state::engine::Hosts;
 use crate::state::message::{Message, event};
 use crate::state::model::{Cluster, Meta};
 use crate::state::raft::{Group, MemberId};
@@ -292,6 +293,11 @@ impl Swarm {
         let newest = named.max_by_key(|node| node.id);
         let newest =
             newest.and_then(|node| Some((node.status.addr.parse().ok()?, Owner::Node(node.id))));
+        let newest = newest.or_else(|| {
+            let mut machines = self.kernel.hosts.machines.iter().enumerate();
+            let (index, (_, address)) = machines.find(|(_, it)| it.0 == host || it.1 == host)?;
+            Some((address.parse().ok()?, Owner::Node(Hosts::outside_id(index))))
+        });
         match (newest, found.first()) {
             (Some(machine), known) if known.is_none_or(|known| known.0 == machine.0) => {
                 vec![machine]

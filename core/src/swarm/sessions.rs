@@ -19,6 +19,7 @@ use crate::base::ids::NodeId;
 use crate::base::kernel::Timer;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::state::context::Event;
+use crate::state::engine::Assignments;
 use crate::state::raft::{MemberId, ProcessState};
 
 /// The initial back-off, and the base of each increase (`initialSessionFailureBackoff`).
@@ -352,7 +353,9 @@ impl Swarm {
 
     /// Exchanges what was missed while a session was silent.
     fn catch_up(&mut self, node: NodeId) {
-        self.tell_all(node);
+        self.join_gossip(node);
+        let assignments = self.leader.all_assignments(&self.kernel, node);
+        self.tell_all(node, assignments);
         self.report_news(node);
     }
 
@@ -488,7 +491,9 @@ impl Swarm {
             self.ask_for_certificate(node);
             self.tell_root(node);
         }
-        self.tell_all(node);
+        self.join_gossip(node);
+        let assignments = self.leader.register(&mut self.kernel, node);
+        self.tell_all(node, assignments);
         true
     }
 
@@ -500,10 +505,9 @@ impl Swarm {
         context.absences.join(node, context.now, has_peer);
     }
 
-    /// Sends a node the keys for gossip and its full assignment set.
-    fn tell_all(&mut self, node: NodeId) {
-        self.join_gossip(node);
-        if let Some(assignments) = self.leader.register(&mut self.kernel, node) {
+    /// Sends a node its full assignment set, if there is a dispatcher.
+    fn tell_all(&mut self, node: NodeId, assignments: Option<Assignments>) {
+        if let Some(assignments) = assignments {
             let agent = self.agents.get_mut(node);
             agent.keep_only(&mut self.kernel, &assignments.changed);
             self.tell(node, assignments);

@@ -2,13 +2,14 @@
 //! for tests.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`, `run`.
-//! Modules, each using only those before it: `explore`, `rehearse`, `plan`, `import`,
+//! Modules, each using only those before it: `local_data`, `explore`, `rehearse`, `plan`, `import`,
 //! `maintenance`, `sizing`, `lab`, `course`, `playground_schema`, `strategies`.
 
 pub(crate) mod course;
 pub(crate) mod explore;
 pub(crate) mod import;
 pub mod lab;
+mod local_data;
 pub(crate) mod maintenance;
 pub(crate) mod plan;
 #[cfg(feature = "schema")]

@@ -3,7 +3,7 @@
 use schemars::generate::SchemaSettings;
 use serde_json::{Value, json};
 
-use crate::run::report::{incremental, reasons, requests, timeline, view};
+use crate::run::report::{incremental, mechanism, reasons, requests, timeline, view};
 use crate::run::scenario::Verb;
 use crate::state::message;
 use crate::tools::course::{self, author};
@@ -15,6 +15,7 @@ pub fn json_schema() -> Value {
     let mut generator = SchemaSettings::draft2020_12().into_generator();
     generator.subschema_for::<incremental::News>();
     generator.subschema_for::<view::TaskView>();
+    generator.subschema_for::<mechanism::Mechanism>();
     generator.subschema_for::<reasons::PlacementReasons>();
     generator.subschema_for::<timeline::TimelineEntry>();
     generator.subschema_for::<requests::Requests>();

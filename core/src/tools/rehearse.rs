@@ -2,14 +2,21 @@
 
 use serde::Serialize;
 
+use super::local_data::{has_local_data, keeps_data};
+use crate::base::collections::FlatSet;
+use crate::base::ids::ServiceId;
 use crate::base::time::{HOUR, MINUTE, format_duration};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
-use crate::run::report::stalls;
+use crate::manager::scheduler::explain::remedy::Remedy;
+use crate::run::report::{problems, stalls};
 use crate::run::scenario::Action;
 use crate::run::simulation::{Halt, RunLimit, Simulation};
-use crate::state::context::Context;
-use crate::state::message::Message;
-use crate::state::model::{Labels, NodeRole, NodeState, TaskName};
+use crate::state::context::{Context, Record, RecordKind};
+use crate::state::message::{Message, check};
+use crate::state::model::{
+    Labels, NodeRole, NodeState, RestartCondition, Service, TaskName, TaskState,
+};
+use crate::state::store::{Change, Store};
 use crate::swarm::Swarm;
 
 /// How long the managers get to mark a lost node DOWN. They need three heartbeat periods, 15 s by default.
@@ -51,7 +58,7 @@ pub(crate) fn lose(simulation: &Simulation, nodes: &[&str]) -> Aftermath {
             .filter_map(|&id| run.swarm().kernel.store.node(id));
         lost.any(|node| node.status.state != NodeState::Down)
     });
-    if halt != Halt::Condition {
+    if halt != Halt::Condition && !fork.is_over_budget() {
         let waited = format_duration(NOTICE_NS);
         return Aftermath::Unknown(format!(
             "the managers do not notice the loss within {waited}"
@@ -106,6 +113,77 @@ pub(crate) fn unplaced(swarm: &Swarm, stack: Option<&str>) -> Vec<Unplaced> {
         messages: Vec::new(),
     });
     waiting.collect()
+}
+
+/// What would place a task without taking it away from its data, and whether it only lacks what others hold.
+/// With `is_loss`, the question is what helps while a node is down, so bringing it back is no answer.
+pub(crate) fn remedies(simulation: &Simulation, task: &str, is_loss: bool) -> (Vec<Message>, bool) {
+    let context = &simulation.swarm().kernel;
+    let explained = simulation.find_task(task).and_then(|subject| {
+        Some((
+            context.store.task(subject.task)?,
+            simulation.explain(subject.task)?.1,
+        ))
+    });
+    let Some((task, explanation)) = explained else {
+        return (Vec::new(), false);
+    };
+    let safe = explanation.remedies.iter().filter(|it| {
+        keeps_data(context, &task.spec, it)
+            && !(is_loss
+                && context
+                    .store
+                    .node(it.node)
+                    .is_some_and(|node| node.status.state == NodeState::Down))
+    });
+    let mut messages: Vec<Message> = safe.map(Remedy::message).collect();
+    if messages.is_empty() && is_loss && has_local_data(&task.spec) {
+        messages.push(check::share_data());
+    }
+    (messages, explanation.fits_without_others)
+}
+
+/// Whether a service is meant to have no running task for most of the time: its tasks complete, and are started again
+/// after a minute or more, or never.
+pub(crate) fn runs_now_and_then(store: &Store, service: &Service) -> bool {
+    let policy = service.spec.task.restart.unwrap_or_default();
+    let ended = store.tasks_of_service(service.id).filter(|it| {
+        matches!(
+            it.status.state,
+            TaskState::Complete | TaskState::Failed | TaskState::Rejected
+        )
+    });
+    !service.spec.mode.is_job()
+        && (policy.condition != RestartCondition::Any || policy.delay_ns >= MINUTE)
+        && ended
+            .max_by_key(|it| it.id)
+            .is_some_and(|it| it.status.state == TaskState::Complete)
+}
+
+/// The services whose tasks come and go by themselves, so that the cluster never comes to rest.
+pub(crate) fn restless(simulation: &Simulation) -> FlatSet<ServiceId> {
+    let store = &simulation.swarm().kernel.store;
+    let loops = problems::loops(simulation).into_iter();
+    let looping = loops.filter_map(|it| store.service_by_name(&it.service));
+    let repeats =
+        |it: &Service| it.spec.task.restart.unwrap_or_default().condition == RestartCondition::Any;
+    let periodic = store
+        .services()
+        .filter(|it| repeats(it) && runs_now_and_then(store, it));
+    looping.chain(periodic).map(|it| it.id).collect()
+}
+
+/// The service that a record is about.
+pub(crate) fn service_of(store: &Store, record: &Record) -> Option<ServiceId> {
+    match &record.what {
+        RecordKind::Change(Change::Task(delta)) => delta.object().service_id,
+        RecordKind::Change(Change::Service(delta)) => Some(delta.object().id),
+        RecordKind::Fault { what, .. } => {
+            let task = what.arg("task")?.to_string();
+            Some(store.service_by_name(TaskName::parse(&task).service)?.id)
+        }
+        _ => None,
+    }
 }
 
 /// Whether something belongs to a stack.

@@ -226,7 +226,11 @@ fn a_hidden_change_is_still_a_change() {
     "#]]
     .assert_eq(
         &(fields(plan::plan(&simulation, &scenario, &question()))
-            + &fields(plan::plan_with_values(&simulation, &scenario, &question()))),
+            + &fields({
+                let mut options = plan::PlanOptions::default();
+                options.shows_values = true;
+                plan::plan_with(&simulation, &scenario, &question(), &options)
+            })),
     );
     let saved = plan::rehearsal(&scenario, &question(), simulation.moment().time, "/root");
     assert_eq!(

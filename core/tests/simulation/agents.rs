@@ -163,7 +163,7 @@ fn a_killed_process_fails_its_task() {
             5.000s no container of web.2 runs: nothing to kill
             5.100s web.1  failed: task: non-zero exit (137)
             5.100s web.1  to be shut down
-            5.100s web.1  created, to be prepared and wait
+            5.100s web.1  created; will wait in the state ready
             5.150s web.1  assigned to w1
             10.100s web.1  may start now
             10.700s web.1  running on w1
@@ -188,11 +188,11 @@ fn a_node_crashes_joins_and_recovers() {
             0.050s web.1  assigned to w1
             1.100s web.1  running on w1
             5.000s node w2 joined
-            10.000s w1 loses its power
-            11.000s w1 has no power that it could lose
+            10.000s w1 loses power
+            11.000s w1 is already off
             19.935s node w1 is down: heartbeat failure
             19.935s web.1  to be shut down
-            19.935s web.1  created, to be prepared and wait
+            19.935s web.1  created; will wait in the state ready
             19.985s web.1  assigned to w2
             24.935s web.1  may start now
             25.500s web.1  running on w2
@@ -217,11 +217,11 @@ fn a_short_loss_of_power_is_not_seen_by_managers() {
             0.000s bwjt7vhofk0d5qkaswvjgipwz
             0.050s web.1  assigned to w1
             1.100s web.1  running on w1
-            10.000s w1 loses its power
+            10.000s w1 loses power
             12.000s w1 has power again and boots
             13.500s web.1  failed: task: non-zero exit (255)
             13.500s web.1  to be shut down
-            13.500s web.1  created, to be prepared and wait
+            13.500s web.1  created; will wait in the state ready
             13.550s web.1  assigned to w1
             18.500s web.1  may start now
             19.100s web.1  running on w1
@@ -243,7 +243,7 @@ steps:
             0.000s bwjt7vhofk0d5qkaswvjgipwz
             0.050s web.1  assigned to w1
             1.100s web.1  running on w1
-            10.000s w1 loses its power
+            10.000s w1 loses power
             19.935s node w1 is down: heartbeat failure
             19.935s web.1  to be shut down
             86419.935s web.1  orphaned on w1
@@ -263,8 +263,8 @@ fn impossible_steps_are_noted() {
 - {at: 4s, join: w2}",
         &expect![[r#"
             1.000s w1 has not crashed: nothing to recover
-            1.000s w2 is no node of the swarm: it cannot crash
-            2.000s w1 loses its power
+            1.000s w2 is not a node of the swarm, so it cannot crash
+            2.000s w1 loses power
             3.000s w1$ docker node ls
             3.000s w1 is switched off
             3.000s exit code 1

@@ -64,7 +64,7 @@ fn an_update_that_stops_first_and_one_that_starts_first() {
 - {at: 10s, run: docker service update -d --update-order start-first --image app:2 b}",
         60,
         &expect![[r#"
-            a: short of tasks for 1.8s in 3 spells (the longest 600ms); lowest 2 of 3, first at 11.500s
+            a: short of tasks for 1.8s in 3 periods (the longest 600ms); lowest 2 of 3, first at 11.500s
               0.000s 0 of 3
               1.100s 3 of 3
               11.500s 2 of 3
@@ -137,7 +137,7 @@ steps:
 - run: docker service create -d --name job --mode replicated-job app",
         20,
         &expect![[r#"
-            web: short of tasks for 10.9s in 2 spells (the longest 5.6s), and still short; lowest 0 of 1, first at 5.100s
+            web: short of tasks for 10.9s in 2 periods (the longest 5.6s), and still short; lowest 0 of 1, first at 5.100s
               0.000s 0 of 1
               1.100s 1 of 1
               5.100s 0 of 1

@@ -38,24 +38,24 @@ fn one_thing_at_a_time() {
               ✗ If a fails
                   no task serves: shop for 600ms [power]
                   requests fail: people (36 of 125 fail) [power, network, engine, freeze]
-                  the update does not end: shop (paused) [power, network, engine, freeze]
+                  the update does not complete: shop (paused) [power, network, engine, freeze]
               ✗ If b fails
                   no task serves: shop for 600ms [power]
                   requests fail: people (35 of 125 fail) [power, network, engine, freeze]
-                  the update does not end: shop (paused) [power, network, engine, freeze]
+                  the update does not complete: shop (paused) [power, network, engine, freeze]
               ✗ If the process of a task ends
                   no task serves: shop for 600ms
                   requests fail: people (15 of 125 fail)
-                  the update does not end: shop (paused)
+                  the update does not complete: shop (paused)
               ✗ If m fails
                   requests fail: people (33 of 125 fail) [power, network, engine, freeze]
-                  the update does not end: shop (paused) [network]
+                  the update does not complete: shop (paused) [network]
 
             What helps:
-              no task serves: replicas on several nodes would go on serving
-              the update does not end: `docker service update` goes on with it; --update-failure-action and
-                --update-max-failure-ratio let it go on by itself
-              requests fail: clients that try again, or a load balancer that asks its nodes for life
+              no task serves: its tasks share a node: allow more nodes, and set `max_replicas_per_node`
+              the update does not complete: `docker service update` resumes it; --update-failure-action and
+                --update-max-failure-ratio keep it from pausing
+              requests fail: clients that retry, or a load balancer with health checks for its nodes
 
             54 runs, 53 of them with one failure that lasts 1m0s
 
@@ -122,24 +122,24 @@ fn what_needs_two_faults_is_told_only_once() {
               ✗ If b fails
                   no task serves: shop for 300ms [power]
                   requests fail: people (29 of 125 fail) [power]
-                  the update does not end: shop (paused) [power]
+                  the update does not complete: shop (paused) [power]
               ✗ If a fails
                   requests fail: people (27 of 125 fail) [power]
-                  the update does not end: shop (paused) [power]
-              ✗ If a loses its power and b loses its power
+                  the update does not complete: shop (paused) [power]
+              ✗ If a loses power and b loses power
                   no task serves: shop for 1m2.5s
-              ✗ If b loses its power, and after its repair a loses its power
+              ✗ If b loses power, and after its repair a loses power
                   no task serves: shop for 18.9s
-              ✗ If m loses its power and a loses its power
+              ✗ If m loses power and a loses power
                   no task serves: shop for 553ms
               ✗ If m fails
                   requests fail: people (27 of 125 fail) [power]
 
             What helps:
-              no task serves: replicas on several nodes would go on serving
-              the update does not end: `docker service update` goes on with it; --update-failure-action and
-                --update-max-failure-ratio let it go on by itself
-              requests fail: clients that try again, or a load balancer that asks its nodes for life
+              no task serves: its tasks share a node: allow more nodes, and set `max_replicas_per_node`
+              the update does not complete: `docker service update` resumes it; --update-failure-action and
+                --update-max-failure-ratio keep it from pausing
+              requests fail: clients that retry, or a load balancer with health checks for its nodes
 
             26 runs, 6 of them with one failure that lasts 1m0s, 19 with several
 
@@ -295,7 +295,7 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
           ✗ line 3: web: serving at least 3: no run has a failure while it applies; allow more `--runs` or
             another `--kind`
 
-        ✗ 1 of 1 requirements were not put to the test
+        ✗ 1 of 1 requirements were not tested
     "#]],
     );
 }
@@ -320,7 +320,7 @@ expect: [{at: end, service: app, serving: 1}]
         &expect![[r#"
         What breaks if something fails
 
-          ✗ If worker1 loses its power, and after its repair worker2 loses its power
+          ✗ If worker1 loses power, and after its repair worker2 loses power
               line 3: app: serving 1: serving 0
 
         16 runs, 3 of them with one failure that lasts 1m0s, 12 with several

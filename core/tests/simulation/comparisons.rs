@@ -58,7 +58,7 @@ fn the_same_twice() {
         A  one
         B  other
 
-        The same, event by event: fingerprint 788ef556c827befa
+        Identical, event by event: fingerprint 788ef556c827befa
     "#]],
     );
     // Only IDs depend on the seed here.
@@ -125,7 +125,7 @@ fn another_constraint() {
 
         Why web.1 goes elsewhere:
           A    1.050s  worker1: manager1 cannot take it: node.role==worker, but it is "manager" here
-          B    1.050s  manager1: it is as good as worker1, and the names decide
+          B    1.050s  manager1: it is as good as worker1, and the tie is broken by name
 
         Results:
                                A           B
@@ -159,7 +159,7 @@ fn a_service_that_uses_up_the_resources() {
           B   30.050s  · web.5  assigned to worker3
 
         Why web.4 goes elsewhere:
-          A   30.050s  worker1: it is as good as worker2, and the names decide
+          A   30.050s  worker1: it is as good as worker2, and the tie is broken by name
           B   30.050s  worker2: worker1 cannot take it: needs 1 GiB of memory, 0 B free
 
         Results:
@@ -226,10 +226,10 @@ fn a_task_that_cannot_be_scheduled() {
         The first difference:
           B   30.000s  · node worker3 is now drain
           B   30.000s  · web.3  to be shut down
-          B   30.000s  · web.3  created, to be prepared and wait
+          B   30.000s  · web.3  created; will wait in the state ready
 
         Why web.4 goes elsewhere:
-          A   30.050s  worker1: it is as good as worker2, and the names decide
+          A   30.050s  worker1: it is as good as worker2, and the tie is broken by name
           B   30.050s  worker2: it has fewer tasks of the service (1) than worker1 (2)
 
         Results:
@@ -303,12 +303,12 @@ fn a_node_that_crashes() {
             Everything is the same before 40.000s.
 
             Different actions:
-              B   40.000s  ! worker1 loses its power
+              B   40.000s  ! worker1 loses power
 
             The first difference:
               B   49.935s  ! node worker1 is down: heartbeat failure
               B   49.935s  · web.1, web.4  to be shut down
-              B   49.935s  · web.1, web.4  created, to be prepared and wait
+              B   49.935s  · web.1, web.4  created; will wait in the state ready
 
             Results:
                                                 A                      B
@@ -381,7 +381,7 @@ fn a_different_end() {
             How the scenarios differ:
               ~ until: nothing is left to do → 20s
 
-            The same happens in the swarm at the same moments, as long as both go on.
+            The swarm has the same events at the same times, until one run ends.
 
             Different results:
                                                A                      B
@@ -419,8 +419,8 @@ fn chance() {
               B    1.050s  · web.3  assigned to worker3
 
             Why web.3 goes elsewhere:
-              A    1.050s  worker2: it is as good as worker3, and chance decides
-              B    1.050s  worker3: it is as good as worker2, and chance decides
+              A    1.050s  worker2: it is as good as worker3, and the tie is broken at random
+              B    1.050s  worker3: it is as good as worker2, and the tie is broken at random
 
             Results:
                                    A                      B
@@ -445,7 +445,7 @@ fn lines_that_fail_and_images_that_are_slow() {
 
             Everything is the same before 2.100s.
 
-            The first event at another time:
+            The first event whose time differs:
               A    2.100s  · web.1  running on worker1
               A    2.100s  · web.2  running on worker2
               A    2.100s  · web.3  running on worker3
@@ -512,7 +512,7 @@ fn clients_whose_requests_fail() {
               A   20.000s    manager1$ docker service update -d --image nginx:2 --update-order stop-first web
               B   20.000s    manager1$ docker service update -d --image nginx:2 --update-order start-first web
 
-            The first event at another time:
+            The first event whose time differs:
               A   20.000s  · web.1  to be shut down
               A   23.500s  · web.1  may start now
               B   20.000s  · web.1  may start now
@@ -523,7 +523,7 @@ fn clients_whose_requests_fail() {
               B   20.050s  · web.1  assigned to worker1
 
             Why web.1 goes elsewhere:
-              A   20.050s  manager1: it is as good as worker1, and the names decide
+              A   20.050s  manager1: it is as good as worker1, and the tie is broken by name
               B   20.050s  worker1: it has fewer tasks of the service (0) than manager1 (1)
 
             Results:
@@ -568,7 +568,7 @@ fn for_a_page() {
         let _ = writeln!(told, "{} {} {}", one.part, one.line.at, one.line.text);
     }
     expect![[r#"
-        B 20.000s worker1 loses its power
+        B 20.000s worker1 loses power
         B 29.935s node worker1 is down: heartbeat failure
         B 29.935s web.1  to be shut down
     "#]]

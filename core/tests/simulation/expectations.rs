@@ -155,8 +155,8 @@ fn a_service_that_crashes_costs_the_shell_seconds() {
     let answer = console.type_line("docker service create -q --name job alpine false");
     expect![[r#"
         bwjt7vhofk0d5qkaswvjgipwz
-        (Ctrl-C: no end of it is in sight)
-        job: job.1 fails every 5.6s, without end: task: non-zero exit (1)
+        (Ctrl-C: the command would keep waiting)
+        job: job.1 fails every 5.6s, indefinitely: task: non-zero exit (1)
         [15.001s] manager1$ "#]]
     .assert_eq(&(answer.text + &console.prompt()));
     let (_, mut saved) = simulation(&console.scenario().to_yaml(), Options::default());

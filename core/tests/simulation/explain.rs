@@ -65,7 +65,7 @@ steps:
             Filter results for each node:
               east      ✗ constraints: node.labels.zone==b, but it is "a" here
               manager1  ✗ constraints: node.labels.zone==b, but it is not set here; node.role==worker, but it is "manager" here
-              west      ✗ ready: the node is ready and pause; it has to be ready and active
+              west      ✗ ready: the node's state is ready and its availability is pause; it has to be ready and active
                         · constraints: node.labels.zone==b, but it is not set here
 
             Any of these would place it:
@@ -140,13 +140,13 @@ steps:
 ",
         "web.4",
         &expect![[r#"
-            at 1.050s: web.4 goes to b1: every candidate has had its share, and now they take turns.
+            at 1.050s: web.4 goes to b1: the candidates are balanced, so they take turns.
 
             Filter results for each node:
               a1        ✓ passes
               a2        ✓ passes
               b1        ✓ passes
-              manager1  ✗ ready: the node is ready and drain; it has to be ready and active
+              manager1  ✗ ready: the node's state is ready and its availability is drain; it has to be ready and active
 
             How the group was divided by the spread preferences:
               (no label): has 0, each should have 1; asked for 2, took 0

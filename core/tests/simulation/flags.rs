@@ -325,7 +325,6 @@ fn some_changes_replace_tasks() {
         --hostname h
         --image app:2
         --init
-        --isolation default
         --limit-cpu 1
         --limit-memory 1GiB
         --limit-pids 9
@@ -363,6 +362,7 @@ fn some_changes_replace_tasks() {
         --env-add A=1
         --health-start-interval 1s
         --image app:1
+        --isolation default
         --label-add a=b
         --label-rm c
         --log-opt a=b

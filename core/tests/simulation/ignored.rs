@@ -1,4 +1,4 @@
-//! Every flag and every field of the Engine API has an effect, is refused, or is listed in `docs/ignored.md`.
+//! Every flag and every field of the Engine API has an effect, is refused, or is listed in `docs/reference/ignored.md`.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ use swarmlab_core::shell::{quoted, split};
 
 /// The pairs of a table of the page: each code of the first column with each of the second.
 fn listed(heading: &str) -> BTreeSet<(String, String)> {
-    let page = include_str!("../../../docs/ignored.md");
+    let page = include_str!("../../../docs/reference/ignored.md");
     let section = page
         .split("\n## ")
         .find(|it| it.starts_with(heading))
@@ -30,7 +30,7 @@ fn listed(heading: &str) -> BTreeSet<(String, String)> {
 
 /// Valid values for every kind of flag. The first that parses is used.
 const VALUES: &str = "7 7s k=7 10.0.0.0/8 10.0.0.7 h:10.0.0.7 target=/x spread=node.id nofile=7 file://x global drain \
-                      never json rollback continue start-first on-failure dnsrr manager container multi all mount protocol=cfssl,url=https://ca";
+                      never json rollback continue start-first on-failure dnsrr manager container multi all mount hyperv protocol=cfssl,url=https://ca";
 
 fn unread_flags(spec: &CommandSpec, path: &str, unread: &mut BTreeSet<(String, String)>) -> usize {
     let below =

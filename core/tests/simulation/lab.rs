@@ -92,13 +92,13 @@ expect:
     check(
         &error.expect_err("no scenario"),
         &expect![[r#"
-        the scenario has mistakes:
-        scenario:1:21: error[E0005]: `cluster.managers`: expected a number of nodes or a list of them, found the text `none`
-          |
-        1 | cluster: {managers: none}
-          |                     ^^^^
+            the scenario has errors:
+            scenario:1:21: error[E0005]: `cluster.managers`: expected a number of nodes or a list of them, found the text `none`
+              |
+            1 | cluster: {managers: none}
+              |                     ^^^^
 
-    "#]],
+        "#]],
     );
 }
 
@@ -112,7 +112,7 @@ fn a_service_that_never_runs_does_not_converge() -> Result<(), Error> {
         &error,
         &expect![[r#"
             docker service create --name web --constraint node.role==worker nginx: it never returns
-            (Ctrl-C: nothing more would happen by itself)
+            (Ctrl-C: the command would never return)
             ! web: web.1 waits for a node: no suitable node (scheduling constraints not satisfied on 1 node)
               → add a node that fits; `explain web.1` shows what is missing"#]],
     );

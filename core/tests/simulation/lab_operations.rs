@@ -37,7 +37,7 @@ fn a_built_cluster_equals_a_written_one() -> Result<(), Error> {
         .expect_err("a name is taken");
     assert_eq!(
         format!("{error:?}"),
-        "the scenario has mistakes:\ntwo nodes are called `w1`"
+        "the scenario has errors:\ntwo nodes are called `w1`"
     );
     Ok(())
 }
@@ -95,8 +95,8 @@ fn an_impossible_operation_names_the_possible_ones() -> Result<(), Error> {
     ];
     let told = wrong.map(|it| swarm.apply(&it).expect_err("it is impossible").to_string());
     expect![[r#"
-        outage w3: `w3` is no node or label of a node that is ready: expected `m`, `w1` or `w2`
-        scale web: `web` is no replicated service: expected `shop_web`
+        outage w3: `w3` is not a node or label of a node that is ready: expected `m`, `w1` or `w2`
+        scale web: `web` is not a replicated service: expected `shop_web`
         join w1: there is no machine outside of the swarm (`joined: false`)"#]]
     .assert_eq(&told.join("\n"));
     Ok(())
@@ -149,8 +149,8 @@ fn plan_maintain_and_size_are_functions() -> Result<(), Error> {
         sizing.to_string(),
     ];
     expect![[r#"
-        ✗ Not everything would run: shop_web lacks tasks.
-        ✗ It takes 3m20s, and 1 node takes the quorum with it, 1 service is interrupted.
+        ✗ shop_web lacks tasks.
+        ✗ 1 node costs the quorum while it is away; shop_web is down for 1s. It takes 3m20s.
         ✗ The cluster is too small: it needs 4 workers, and has 2. One failure cannot be survived at any
           size."#]]
     .assert_eq(

@@ -5,6 +5,9 @@ use std::fmt::Write as _;
 use expect_test::expect;
 use serde_json::json;
 use swarmlab_core::console::Console;
+use swarmlab_core::explore::batch::BatchInput;
+use swarmlab_core::explore::check::Search;
+use swarmlab_core::explore::check_batch::CheckBatch;
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::simulation::{Budget, End, Options, Simulation};
@@ -224,4 +227,36 @@ fn a_console_takes_the_line_back_and_goes_on() {
         the last command is undone; at 7200.001s
         loop
     "#]].assert_eq(&text);
+}
+
+#[test]
+fn a_check_names_the_limit_that_only_a_run_with_a_failure_exceeds() {
+    // The container loops while `db` has no address, which only a failure brings about.
+    let text = "\
+cluster: {managers: [{name: m}], workers: [{name: w}]}
+until: 20s
+steps:
+- {at: 0s, run: docker network create -d overlay n}
+- {at: 0s, run: docker service create -d --name db --network n --constraint node.role==worker nginx}
+- at: 5s
+  run: >-
+    docker service create -d --name app --network n --constraint node.role==manager alpine
+    sh -c 'while getent hosts tasks.db; do sleep 5; done; while true; do i=$((i+1)); done'
+";
+    let (scenario, _) = Scenario::parse(text).expect("a scenario");
+    let input = BatchInput {
+        text: text.to_owned(),
+        ..BatchInput::default()
+    };
+    let batch =
+        CheckBatch::within(&input, &scenario, &Search::default(), "", BUDGET).expect("a check");
+    let check = batch.check();
+    let verdicts = check.cases().iter().map(|it| check.play(it)).collect();
+    let findings = check.clone().findings(verdicts);
+    assert!(!findings.hold());
+    let text = findings.to_string();
+    assert!(
+        text.contains("the run is over its budget of work, 20000 steps"),
+        "{text}"
+    );
 }

@@ -60,8 +60,8 @@ steps:
 - {at: 120s, run: \"docker service ls --format '{{.Name}}'\"}
 ",
         &expect![[r#"
-            5.000s # manager2 loses its power
-            5.000s # manager3 loses its power
+            5.000s # manager2 loses power
+            5.000s # manager3 loses power
             6.000s $ docker service create --detach --name late app
             7.000s $ docker service create --detach --name never app
             7.000s $ docker service ls
@@ -148,7 +148,7 @@ steps:
         &expect![[r#"
             1.000s $ docker service create --detach --name web --constraint node.role==worker app
             1.000s bwjt7vhofk0d5qkaswvjgipwz
-            5.000s # manager1 loses its power
+            5.000s # manager1 loses power
             6.000s $ docker node ls
             6.000s manager1 is switched off
             30.000s # manager1 has power again and boots
@@ -176,7 +176,7 @@ steps:
             6.000s $ docker node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'
             6.000s m1 Ready Leader
             m2 Ready Reachable
-            7.000s # m2 loses its power
+            7.000s # m2 loses power
             60.000s $ docker node ls
             60.000s Error response from daemon: rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that too few managers are online. Make sure more than half of the managers are online.
         "#]],
@@ -258,13 +258,13 @@ steps:
         &expect![[r#"
             1.000s $ docker service create --detach --name old app
             1.000s bwjt7vhofk0d5qkaswvjgipwz
-            6.000s # manager3 loses its power
+            6.000s # manager3 loses power
             10.000s $ docker service create --detach --name web app
             10.000s 73q4gxx25exiacg6zwl7uxal0
             11.000s $ docker service rm old
             11.000s old
-            20.000s # manager1 loses its power
-            20.000s # manager2 loses its power
+            20.000s # manager1 loses power
+            20.000s # manager2 loses power
             30.000s # manager3 has power again and boots
             60.000s $ docker swarm init --force-new-cluster
             60.000s Swarm initialized: current node (1wpdu02phoapte8fr0uif5ycl) is now a manager.
@@ -286,6 +286,65 @@ steps:
     assert_eq!(services(&run), ["old", "next"]);
 }
 
+/// When each command ends at the last of three managers, after these steps.
+fn ends_without_a_quorum(steps: &str) -> Vec<String> {
+    let text = format!(
+        "\
+cluster: {{managers: 3}}
+steps:
+- {{at: 5s, crash: manager1}}
+- {{at: 5s, crash: manager2}}
+{steps}"
+    );
+    let (_, mut run) = simulation(&text, Options::default());
+    run.run_to_end();
+    let ends = run.records().iter().filter_map(|record| match record.what {
+        RecordKind::Exit { process, code } => Some(format!("{process}: {code} at {}", record.at)),
+        _ => None,
+    });
+    ends.collect()
+}
+
+#[test]
+fn a_new_cluster_waits_for_the_calls_that_hang_at_its_engine() {
+    let force = "- {at: 10s, on: manager3, run: docker swarm init --force-new-cluster}\n";
+    let list = "- {at: 6s, on: manager3, run: docker node ls}\n";
+    assert_eq!(ends_without_a_quorum(force), ["0: 0 at 18.000s"]);
+    // A later call to the managers queues up behind it and does not delay it. Containers are not concerned.
+    let later = "\
+- {at: 12s, on: manager3, run: docker service ls}
+- {at: 13s, on: manager3, run: docker ps}
+";
+    assert_eq!(
+        ends_without_a_quorum(&format!("{list}{force}{later}")),
+        [
+            "3: 0 at 13.000s",
+            "0: 1 at 26.000s",
+            "2: 1 at 26.000s",
+            "1: 0 at 34.000s"
+        ]
+    );
+}
+
+#[test]
+fn an_engine_goes_on_with_interrupted_calls_before_a_new_cluster() {
+    let steps = "\
+- {at: 6s, on: manager3, run: docker node ls}
+- {at: 7s, interrupt: manager3}
+- {at: 10s, on: manager3, run: docker swarm init --force-new-cluster}
+";
+    assert_eq!(ends_without_a_quorum(steps)[1..], ["1: 0 at 34.000s"]);
+    let later = "\
+- {at: 11s, interrupt: manager3}
+- {at: 33s, on: manager3, run: docker node ls}
+- {at: 35s, on: manager3, run: docker node ls}
+";
+    assert_eq!(
+        ends_without_a_quorum(&format!("{steps}{later}"))[2..],
+        ["2: 1 at 33.000s", "3: 0 at 35.000s"]
+    );
+}
+
 #[test]
 fn cut_off_managers_without_a_majority_join_the_new_cluster() {
     check(
@@ -300,7 +359,7 @@ steps:
 ",
         &expect![[r#"
             5.000s # manager3 cut off from all others
-            40.000s # manager1 loses its power
+            40.000s # manager1 loses power
             60.000s $ docker swarm init --force-new-cluster --autolock=false
             68.000s # manager3 starts a separate swarm: swarm 2
             68.000s Swarm initialized: current node (1wpdu02phoapte8fr0uif5ycl) is now a manager.
@@ -428,7 +487,7 @@ steps:
 
             Remember to store this key in a password manager, since without it you
             will not be able to restart the manager.
-            3.000s # manager1 loses its power
+            3.000s # manager1 loses power
             4.000s # manager1 has power again and boots
             10.000s $ docker swarm unlock
             10.000s Error response from daemon: invalid key string

@@ -226,19 +226,19 @@ fn managers_are_counted() {
           manager1 is unreachable: 2 of 3 managers are still a majority, but if one more fails, nothing can be changed
             `recover manager1` starts it again
         partition manager2
-          manager1, manager3 are unreachable: 1 of 3 managers are no majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
+          manager1, manager3 are unreachable: 1 of 3 managers are not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
             `recover manager1` starts it again
         tick 30s
-          manager1, manager2 are unreachable: 1 of 3 managers are no majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
+          manager1, manager2 are unreachable: 1 of 3 managers are not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
             `recover manager1` starts it again
         heal
-          manager1, manager2 are unreachable: 1 of 3 managers are no majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
+          manager1, manager2 are unreachable: 1 of 3 managers are not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
             `recover manager1` starts it again
         tick 30s
           manager1 is unreachable: 2 of 3 managers are still a majority, but if one more fails, nothing can be changed
             `recover manager1` starts it again
         crash manager3
-          manager1, manager3 are unreachable: 1 of 3 managers are no majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
+          manager1, manager3 are unreachable: 1 of 3 managers are not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
             `recover manager1` starts it again
     "#]].assert_eq(&told);
 }
@@ -388,7 +388,7 @@ traffic:
     let mut console = Console::new(scenario).expect("a valid scenario");
     let answer = console.type_line("docker service create --reserve-memory 100GB app");
     assert!(
-        answer.text.contains("nothing more would happen"),
+        answer.text.contains("the command would never return"),
         "{}",
         answer.text
     );

@@ -86,7 +86,7 @@ fn a_limit_of_restarts_that_is_never_reached() {
         120,
         &web.replace("WINDOW", "4s"),
         &expect![[r#"
-        ! web: web.1 is restarted without end: with a restart delay of 5s, the limit of 2 attempts in 4s is never reached
+        ! web: web.1 is restarted indefinitely: with a restart delay of 5s, the limit of 2 attempts in 4s is never reached
           → `docker service update --restart-window 0s web` counts every attempt
     "#]],
     );
@@ -185,7 +185,7 @@ steps:
         let failures = views[0].failures.iter().map(ToString::to_string);
         failures.collect::<Vec<_>>().join("\n")
     };
-    expect!["57 came while no task accepted connections (more replicas, on several nodes)"]
+    expect!["57 arrived while no task accepted connections (more replicas, on several nodes)"]
         .assert_eq(&told("docker node update --availability drain worker1"));
-    expect!["58 came while no task accepted connections (more replicas, or `--update-order start-first`)"].assert_eq(&told("docker service update -d --force web"));
+    expect!["58 arrived while no task accepted connections (more replicas, or `--update-order start-first`)"].assert_eq(&told("docker service update -d --force web"));
 }

@@ -111,9 +111,9 @@ steps:
           ✗ x_mistyped: 0 of 1 run: No such image: app:tow
 
         Fewer tasks than before for a while:
-          x_updated: 1 of 3 at the fewest, 14m55.5s in all
-          ! x_crashing: 0 of 1 at the fewest, 12m41.6s in all
-          ! x_lost: 0 of 1 at the fewest, 14m57.9s in all"#]].assert_eq(text);
+          ! x_lost: as few as 0 of 1, for 14m57.9s in total
+          ! x_crashing: as few as 0 of 1, for 12m41.6s in total
+          x_updated: as few as 1 of 3, for 14m55.5s in total"#]].assert_eq(text);
 }
 
 /// The loss of one of three managers is tested, but not that of one of two, which would stop the
@@ -156,7 +156,7 @@ fn managers_that_may_not_fail() {
                  x_web.2  running on manager2
                  x_web.3  running on manager3
 
-        If manager1 fails, 5 CPUs and 10GiB on the other nodes are not reserved.
+        If manager1 fails, the other nodes have 5 CPUs and 10GiB free.
 
         Assumed:
           these images are on every node and start within a second: a:latest
@@ -182,7 +182,7 @@ fn managers_that_may_not_fail() {
                  x_web.2  running on manager2
                  x_web.3  running on worker1
 
-        If worker1 fails, 7.5 CPUs and 15GiB on the other nodes are not reserved.
+        If worker1 fails, the other nodes have 7.5 CPUs and 15GiB free.
 
         Assumed:
           these images are on every node and start within a second: a:latest
@@ -204,7 +204,7 @@ fn managers_that_may_not_fail() {
                  x_web.2  running on manager2
                  x_web.3  running on manager3
 
-        If manager1 fails, 7.5 CPUs and 15GiB on the other nodes are not reserved.
+        If manager1 fails, the other nodes have 7.5 CPUs and 15GiB free.
 
         Assumed:
           these images are on every node and start within a second: a:latest
@@ -231,12 +231,12 @@ steps:
     expect![[r#"
         Stack shop: 0 to create, 1 to change, 0 to remove; 1 stays as it is
 
-          ~ service shop_web (3 of 4 tasks are replaced)
+          ~ service shop_web (2 of 4 tasks are replaced)
               Replicas: 4 → 3
               Placement.Constraints: - node.labels.x==y
 
         Fewer tasks than before for a while:
-          shop_web: 1 of 3 at the fewest, 2.2s in all
+          shop_web: as few as 1 of 3, for 2.2s in total
 
         Risks:
           Managers that run tasks: manager1
@@ -249,14 +249,14 @@ steps:
              0s  service shop_web scaled to 3 replicas
                  shop_web.4  to be removed
                  update of shop_web begins
-                 shop_web.1  created, to be prepared and wait
+                 shop_web.1  created; will wait in the state ready
                  shop_web.1  to be shut down
                  shop_web.4  deleted
            50ms  shop_web.1  shutdown
                  shop_web.1  assigned to manager1
                  shop_web.1  may start now
            1.1s  shop_web.1  running on manager1
-                 shop_web.2  created, to be prepared and wait
+                 shop_web.2  created; will wait in the state ready
                  shop_web.2  to be shut down
           1.15s  shop_web.2  shutdown
                  shop_web.2  assigned to worker1

@@ -28,7 +28,7 @@ steps:
         1 | cluster: {managers: 2, workers: 1}
           | ^
 
-        test.yaml:7:3: error[E0022]: this line cannot be read: unterminated quote: the ' has no second one
+        test.yaml:7:3: error[E0022]: this line cannot be read: unterminated quote: the ' is not closed
           |
         7 | - {at: 2s, run: "docker service create 'app"}
           |   ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^

@@ -167,7 +167,7 @@ calls: {{shop_web: [db], shop_db: [web], nobody: [db]}}
     expect![[r#"
         people: 0 of 600 ok; 600 with an HTTP error
           600 failed in a proxy or in a service that was called
-          shop.example.com: 508 for 1m0s, because the calls went round in a cycle through shop_web
+          shop.example.com: 508 for 1m0s, because the calls formed a cycle through shop_web
         508 Loop Detected
         assumed: nobody (`calls` names no service)
     "#]]
@@ -183,7 +183,7 @@ fn a_rule_that_is_not_understood_is_reported() {
     expect![[r#"
         200
         200
-        (a container of traefik has answered; what it says is known if the scenario gives the image an `answer`)
+        (shop_traefik.1 on manager1 has answered; what traefik says is known if the scenario gives the image an `answer`)
         404
         assumed: shop_traefik (the rule Host(`odd.example.com`) && Method(`GET`) of shop_web)
     "#]].assert_eq(&printed(&shop(labels, rest)));
@@ -353,7 +353,7 @@ fn a_maintenance_reports_each_route_and_each_global_service_that_is_out() {
     expect![[r#"
         shop.example.com: [
             "260 found no node that answers the load balancer",
-            "6 came while no task accepted connections (more replicas, on several nodes)",
+            "6 arrived while no task accepted connections (more replicas, on several nodes)",
             "3 went to a node that was down or cut off",
             "2 went to a node whose engine was away or had just started",
             "shop.example.com: 404 for 15s, because shop_web had no serving task",
@@ -362,7 +362,7 @@ fn a_maintenance_reports_each_route_and_each_global_service_that_is_out() {
         ]
         edge:81: [
             "250 found no node that answers the load balancer",
-            "5 came while no task accepted connections (more replicas, on several nodes)",
+            "5 arrived while no task accepted connections (more replicas, on several nodes)",
             "2 went to a task that was shutting down",
         ]
     "#]].assert_eq(&told);
@@ -388,12 +388,16 @@ fn a_check_sends_clients_to_the_routes() {
               requests fail: shop.example.com (110 of 389 fail) [stop, data, gossip]
 
         What helps:
-          no task serves: replicas on several nodes would go on serving
-          requests fail: clients that try again, or a load balancer that asks its nodes for life
+          no task serves: replicas on several nodes would keep serving
 
         13 runs, 12 of them with one failure that lasts 1m0s
 
         Only single failures were tried. `--depth 2` also tries one operation after another.
+
+        Assumed:
+          these likely mistakes have no effect: shop_db runs postgres, which exits at its first start unless
+            POSTGRES_PASSWORD is set
+              → correct them, or see their effect with `well_known_images: true`
 
         ✗ 4 of 10 requirements do not hold in every run
     "#]]

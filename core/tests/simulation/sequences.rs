@@ -111,9 +111,9 @@ fn the_scenario_selects_operations_and_adds_commands() {
         [maintain w1, maintain w2, update web]
         [maintain w1, maintain w2, update web, scale web]
         [outage new-node, join new-node, run docker service scale -d web=1]
-        line 5, column 21: outage new-node: `new-node` is no node or label of a node that is ready: expected `m`, `w1` or `w2`
+        line 5, column 21: outage new-node: `new-node` is not a node or label of a node that is ready: expected `m`, `w1` or `w2`
         scenario:5:21: error[E0006]: there is no operation `maintian`: expected `maintain`, `outage`, `update`, `rollback`, `scale`, `join` or `run`
-        line 5, column 23: scale wbe: `wbe` is no replicated service: expected `web`
+        line 5, column 23: scale wbe: `wbe` is not a replicated service: expected `web`
     "#]]
     .assert_eq(&told);
 }
@@ -157,7 +157,7 @@ operations: {only: [outage manager2]}";
         let _ = writeln!(told, "passes: {}; {}", verdict.passes, lines.join("; "));
     }
     expect![[r#"
-        passes: false; nothing was put to the test: it takes an operation, and an expectation with `always` or `at: end`
+        passes: false; nothing was tested: it takes an operation, and an expectation with `always` or `at: end`
         passes: false; m$ docker servce ls: docker: unknown command: docker servce; in 1 of the runs docker refused a command, first at `run docker servce ls`
         passes: true; in 1 of the runs docker refused a command, first at `run docker network create -d overlay once, run docker network create -d overlay once`
         passes: true; in 1 of the runs the cluster stayed busy or a node did not come back, first at `outage manager2`

@@ -101,7 +101,7 @@ dokcer ps
             $ if docker service inspect nothing > /dev/null 2>&1; then echo there; else echo missing; fi
             missing
             $ dokcer ps
-            unknown word "dokcer"; did you mean `docker`?
+            unknown command "dokcer"; did you mean `docker`?
             [1]
         "#]],
     );
@@ -253,4 +253,15 @@ fn a_page_of_a_course_can_be_pasted() {
         .type_line("curl -s localhost:8081; curl -s localhost:8081")
         .text;
     assert!(page.contains("Worker 1 says hello"), "{page}");
+}
+
+#[test]
+fn braces_expand_as_in_bash() {
+    check(
+        "echo a{b,c{1..2},}d {{x,y}} {3..1} {q} {{.A}},{{.B}} {a,b}{c,d}",
+        &expect![[r#"
+            $ echo a{b,c{1..2},}d {{x,y}} {3..1} {q} {{.A}},{{.B}} {a,b}{c,d}
+            abd ac1d ac2d ad {x} {y} 3 2 1 {q} {{.A}},{{.B}} ac ad bc bd
+        "#]],
+    );
 }

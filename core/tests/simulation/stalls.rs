@@ -10,7 +10,7 @@ use swarmlab_core::time::{MINUTE, SECOND, SimTime};
 use crate::commands::typed;
 use crate::simulation;
 
-/// Runs steps on a drained manager and three workers until nothing is left to happen, and returns
+/// Runs steps on a drained manager and three workers until the swarm is idle, and returns
 /// what is still waiting.
 fn check(rest: &str, expected: &Expect) {
     let text = format!(
@@ -49,7 +49,7 @@ fn an_update_whose_new_task_fits_nowhere() {
             ! web: its update waits for web.1: no suitable node (scheduling constraints not satisfied on 3 nodes; 1 node not available for new tasks)
               → add a node that fits, or let the service ask for less
             ! m1: `docker service update --constraint-add node.labels.x==y web` has not returned
-              → Ctrl-C stops waiting; what the line has started goes on
+              → Ctrl-C stops waiting; what the command has started continues
         "#]],
     );
 }
@@ -321,7 +321,7 @@ fn a_command_that_does_not_return() {
         "- run: docker service create --name none --mode global --constraint node.id==x app:1",
         &expect![[r#"
             ! m1: `docker service create --name none --mode global --constraint node.id==x app:1` has not returned
-              → Ctrl-C stops waiting; what the line has started goes on
+              → Ctrl-C stops waiting; what the command has started continues
         "#]],
     );
 }

@@ -376,3 +376,25 @@ fn a_second_manager_joins_and_should_not_leave() {
         "{refused}"
     );
 }
+
+#[test]
+fn a_reboot_within_the_timeout_changes_the_version_of_a_node() {
+    let (_, mut run) = simulation(
+        "
+cluster: {managers: 1, workers: 2}
+until: 60s
+steps: [{at: 10s, crash: worker1}, {at: 11s, recover: worker1}]
+",
+        Options::default(),
+    );
+    let mut version_at = |seconds| {
+        run.run_until(SimTime::from_secs(seconds));
+        typed(
+            &mut run,
+            "docker node inspect worker1 --format {{.Status.State}}/{{.Version.Index}}",
+        )
+    };
+    let (before, during, after) = (version_at(9), version_at(11), version_at(60));
+    assert_eq!(before, during);
+    assert!(after != before && after.contains("ready/"), "{after}");
+}

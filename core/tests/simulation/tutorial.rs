@@ -1,14 +1,14 @@
-//! The Rust code of `docs/property-tests.md`, and the files and outputs that the page shows.
+//! The Rust code of `docs/tutorials/property-tests.md`, and the files and outputs that the page shows.
 
 use proptest::prelude::*;
 use proptest::test_runner::{Config, TestError, TestRunner};
 use swarmlab_core::lab::{ClusterBuilder, Error, Lab, Property, SequenceSearch, node};
 use swarmlab_core::strategies::sequences;
 
-const PAGE: &str = include_str!("../../../docs/property-tests.md");
-const SHOP: &str = include_str!("../../../docs/examples/shop.yml");
-const FIXED: &str = include_str!("../../../docs/examples/shop-fixed.yml");
-const CLUSTER: &str = include_str!("../../../docs/examples/shop-cluster.yaml");
+const PAGE: &str = include_str!("../../../docs/tutorials/property-tests.md");
+const SHOP: &str = include_str!("../../../docs/sample/story/shop.yml");
+const FIXED: &str = include_str!("../../../docs/sample/story/shop-fixed.yml");
+const CLUSTER: &str = include_str!("../../../docs/sample/story/shop-cluster.yaml");
 
 fn shop(stack: &str) -> Lab {
     let cluster = ClusterBuilder::new()

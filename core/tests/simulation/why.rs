@@ -41,7 +41,7 @@ steps:
 - run: docker service create -d --name fine --restart-condition on-failure ok",
         &["once.1", "twice.1", "fine.1"],
         &expect![[r#"
-            once.1. What became of it (task 7tqckjuyw3060n3jq58ciicha):
+            once.1. History (task 7tqckjuyw3060n3jq58ciicha):
                0.000s  created
                0.000s  pending
                0.050s  assigned to manager1
@@ -49,7 +49,7 @@ steps:
                0.700s  starting
                1.100s  running on manager1
                3.100s  failed: task: non-zero exit (3): not replaced; the restart condition is none
-            twice.1. What became of it (task 7m0vhtl8hwl84k3jzntqj0bg4):
+            twice.1. History (task 7m0vhtl8hwl84k3jzntqj0bg4):
                3.100s  created to replace an earlier task: it starts when the task before it has stopped and the restart delay is over
                3.100s  pending
                3.150s  assigned to manager1
@@ -60,7 +60,7 @@ steps:
                8.700s  running on manager1
               10.700s  failed: task: non-zero exit (3): not replaced; the restart condition is any, with at most 1 attempt
             before it  1k0yn60v0efw57ynnfguemek9 failed: task: non-zero exit (3): replaced by 7m0vhtl8hwl84k3jzntqj0bg4 after a delay of 5s; the restart condition is any, with at most 1 attempt
-            fine.1. What became of it (task dma4jo5qr1iz9x266xw6j8c8z):
+            fine.1. History (task dma4jo5qr1iz9x266xw6j8c8z):
                0.000s  created
                0.000s  pending
                0.050s  assigned to worker2
@@ -82,7 +82,7 @@ fn nodes_that_are_drained_and_lost() {
 - {at: 20s, crash: worker2}",
         &["web.2", "web.3", "all.worker1", "all.worker2"],
         &expect![[r#"
-            web.2. What became of it (task a3gznif17ydartghi2ieuootd):
+            web.2. History (task a3gznif17ydartghi2ieuootd):
               10.000s  created to replace an earlier task: it starts when the task before it has stopped and the restart delay is over
               10.000s  pending
               10.050s  assigned to manager1
@@ -92,7 +92,7 @@ fn nodes_that_are_drained_and_lost() {
               11.600s  starting
               12.000s  running on manager1
             before it  1k0yn60v0efw57ynnfguemek9 shutdown: worker1 is drained
-            web.3. What became of it (task 01q0ybm3o9m7ar4f556a08gmt):
+            web.3. History (task 01q0ybm3o9m7ar4f556a08gmt):
               29.935s  created to replace an earlier task: it starts when the task before it has stopped and the restart delay is over
               29.935s  pending
               29.985s  assigned to manager1
@@ -102,7 +102,7 @@ fn nodes_that_are_drained_and_lost() {
               35.100s  starting
               35.500s  running on manager1
             before it  dma4jo5qr1iz9x266xw6j8c8z running: worker2 is down
-            all.worker1. What became of it (task ayaz78jyl8y6n8vuiyijjzfvg):
+            all.worker1. History (task ayaz78jyl8y6n8vuiyijjzfvg):
                0.000s  created
                0.000s  pending
                0.050s  assigned to worker1
@@ -111,7 +111,7 @@ fn nodes_that_are_drained_and_lost() {
                1.100s  running on worker1
               10.000s  told to shut down: worker1 is drained
               11.400s  shutdown
-            all.worker2. What became of it (task 1xkbeujc99f1bf4iftinfkovo):
+            all.worker2. History (task 1xkbeujc99f1bf4iftinfkovo):
                0.000s  created
                0.000s  pending
                0.050s  assigned to worker2
@@ -135,7 +135,7 @@ fn services_that_change() {
 - {at: 61s, run: docker node promote worker1}",
         &["web.1", "web.3", "gone.1", "wbe.1", "x.y"],
         &expect![[r#"
-            web.1. What became of it (task 01q0ybm3o9m7ar4f556a08gmt):
+            web.1. History (task 01q0ybm3o9m7ar4f556a08gmt):
               61.000s  created to replace an earlier task: it starts when the task before it has stopped and the restart delay is over
               61.000s  pending
               61.050s  assigned to worker2
@@ -146,7 +146,7 @@ fn services_that_change() {
               66.600s  running on worker2
             before it  ayaz78jyl8y6n8vuiyijjzfvg rejected: assigned node no longer meets constraints: replaced by 01q0ybm3o9m7ar4f556a08gmt after a delay of 5s; the restart condition is any
                        7tqckjuyw3060n3jq58ciicha shutdown: web was updated, and a new task replaces it
-            web.3. What became of it (task dma4jo5qr1iz9x266xw6j8c8z):
+            web.3. History (task dma4jo5qr1iz9x266xw6j8c8z):
                0.000s  created
                0.000s  pending
                0.050s  assigned to worker1
@@ -172,7 +172,7 @@ fn a_node_that_stops_meeting_a_constraint() {
 - {at: 10s, run: docker node update --label-rm zone worker1}",
         &["web.1"],
         &expect![[r#"
-            web.1. What became of it (task 1k0yn60v0efw57ynnfguemek9):
+            web.1. History (task 1k0yn60v0efw57ynnfguemek9):
               10.000s  created to replace an earlier task: it starts when the task before it has stopped and the restart delay is over
               10.000s  pending
               10.050s  pending: no suitable node (scheduling constraints not satisfied on 3 nodes)
@@ -204,7 +204,7 @@ steps: [{run: docker service create -d --name web bad}]";
         Suitable nodes, best first (tasks of the service, all tasks):
           → manager1  0, 0
 
-        What became of it (task 7tqckjuyw3060n3jq58ciicha):
+        History (task 7tqckjuyw3060n3jq58ciicha):
            0.000s  created
            0.000s  pending
            0.050s  assigned to manager1

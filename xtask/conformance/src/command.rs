@@ -23,10 +23,10 @@ pub struct Arguments {
     /// Fail also if something cannot be compared yet
     #[arg(long)]
     strict: bool,
-    /// Write docs/conformance.md (with the project's own data and all rows)
+    /// Write docs/internals/conformance.md (with the project's own data and all rows)
     #[arg(long, conflicts_with_all = ["data", "only"])]
     write: bool,
-    /// Fail if docs/conformance.md is out of date
+    /// Fail if docs/internals/conformance.md is out of date
     #[arg(long, conflicts_with_all = ["data", "only", "write"])]
     check: bool,
     /// Print the recordings of a directory as lines for `recordings.jsonl`
@@ -59,9 +59,6 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     for (rule, lines) in report.known() {
         writeln!(out, "known difference, {lines} lines: {rule}")?;
     }
-    for name in &report.figures.wrong_plans {
-        writeln!(out, "known to be planned wrongly: {name}")?;
-    }
     write!(out, "{}", report.disagreement_list())?;
     if report.rows().next().is_none() {
         anyhow::bail!("there is nothing to compare: no such directory, or no such kind");
@@ -72,18 +69,20 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     let is_current =
         || std::fs::read_to_string(page_path()).is_ok_and(|kept| kept == page(&report));
     if arguments.check && !is_current() {
-        anyhow::bail!("docs/conformance.md is out of date: run `cargo xtask conformance --write`");
+        anyhow::bail!(
+            "docs/internals/conformance.md is out of date: run `cargo xtask conformance --write`"
+        );
     }
     let fails = report.disagreements() > 0 || (arguments.strict && report.not_yet() > 0);
     Ok(ExitCode::from(u8::from(fails)))
 }
 
-/// The path of docs/conformance.md.
+/// The path of docs/internals/conformance.md.
 pub fn page_path() -> PathBuf {
     let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
     workspace
         .unwrap_or(Path::new("."))
-        .join("docs/conformance.md")
+        .join("docs/internals/conformance.md")
 }
 
 const INTRODUCTION: &str = "\
@@ -91,8 +90,8 @@ const INTRODUCTION: &str = "\
 
 <!-- Written by `cargo xtask conformance --write`. -->
 
-`xtask/conformance/data` holds decisions of the real SwarmKit and recorded runs of real swarms. Each line is
-played on the model, and the results are compared. The model follows Docker 28.2.2.
+`xtask/conformance/data` holds decisions of the real SwarmKit and recorded runs of real swarms, one on each line.
+Each is played on the model, and the results are compared. The model follows Docker 28.2.2.
 ";
 
 const USAGE: &str = "
@@ -118,62 +117,95 @@ How results are compared:
   every recorded run is replayed from the state before it: some choice among ties must lead to the same
   counts and texts, up to an exchange of nodes that are equal for the scheduler.
 - `constraints`: the error text, or whether the node matches, is equal.
-- `recordings`: whole runs of a real swarm, command by command; see below.
+- `orchestration`: the real replicated orchestrator, with its updater and its restart supervisor.
+- `recordings`: whole runs of a real swarm, command by command; see [below](#recordings).
 - `deployments`: `plan` for a snapshot from just before a real `docker stack deploy`. The refusal, the success,
   the action for each service, the numbers of replaced and pending tasks, the jobs that run again and the data
   that is left behind are equal. Nodes are not compared.
 - `mesh`: requests through a real routing mesh with IPVS, on three nodes. For each client, the median number of
   failed requests over five seeds is within 15 % or 3 requests of a real run, and at most 1 where none failed.
-  Ports in host mode, UDP, the idle limit of 900 s and proxies have not been recorded.
+  Proxies have not been recorded.
 ";
 
 const RECORDINGS: &str = "
 ## Recordings
 
+The letter of a row is its topic:
+
+| row | topic | row | topic |
+| --- | --- | --- | --- |
+| a | scaling | k | lost managers and quorum |
+| b | rolling updates | l | roles and join tokens |
+| c | failing updates | m | stacks |
+| d | drain and pause | n | jobs |
+| e | lost workers | o | the constraint enforcer |
+| f | nodes that leave | p | error texts |
+| g | tasks that cannot be placed | q | rollbacks |
+| h | spread preferences | r | the task history limit |
+| i | global services | s | output of commands without `--detach` |
+| j | restart policies, stopped containers | t | errors of engines, health checks, ports |
+
 Each recording is played twice, with its commands and faults at the recorded times and nodes.
 
-- With the recorded choices: where SwarmKit's behaviour is random or depends on the machines, the model
-  follows the recording. This covers the choice among equally good nodes, the order of slots in an
-  update, how long it takes to create, start and stop containers, how processes end,
-  when a silent node is declared down, who wins an election and when, when managers and agents
-  reconnect, which task the constraint enforcer rejects, and whether an update sees a failure before the task is
-  replaced. Reports are written after 20 ms, which is a setting, and an engine that hung gets the fault `stall`.
-  A node that the model's filters reject is never chosen. Every task must then have the same node, desired
-  states, states, messages, errors and exit codes in the same order, and every change of a service and
-  every printed text and exit code must be equal. Times may differ by 0.7 s. States between ASSIGNED and
-  RUNNING can be missing in a recording, so they count as one.
-- Freely: the model makes its own choices. Whenever the recorded swarm had settled, the number of tasks in
-  each state and the sorted numbers of running tasks per node are equal, and the slots if all runs of the
-  recording agree on them. The states of every update, the states of stopped tasks, and printed texts
-  except for node names are equal too. Nothing is compared while the effects of a lost node are incomplete.
+**With the recorded choices.** Where SwarmKit's behaviour is random or depends on the machines, the model is told
+what happened:
+
+- which of several equally good nodes gets a task. A node that the model's filters reject is never chosen;
+- the order of slots in an update, and whether an update sees a failure before the task is replaced;
+- how long it takes to create, start and stop containers, how processes end, and whether and when health checks pass;
+- when a silent node is declared down, who wins an election and when, and when managers and agents reconnect;
+- which task the constraint enforcer rejects, and whether it sees a task before the allocator does;
+- which of the tasks that were created for a node gets it;
+- that the engine of a promoted node hung before it became a manager. It gets the fault `stall`.
+
+Reports are written after 20 ms, which is a setting. Every task must then have the same node, desired states, states,
+messages, errors and exit codes in the same order, and every change of a service and every printed text and exit code
+must be equal. Times may differ by 0.7 s. States between ASSIGNED and RUNNING can be missing in a recording, so they
+count as one.
+
+**Freely.** The model makes its own choices. Whenever the recorded swarm had settled, the number of tasks in each state
+and the sorted numbers of running tasks per node are equal, and the slots if all runs of the recording agree on them.
+The states of every update, the states of stopped tasks, and printed texts except for node names are equal too. Nothing
+is compared while the effects of a lost node are incomplete.
 
 Connections to published ports are repeated in the model and must get an answer or none, as recorded. The
-effects of `docker exec` are taken from the recording.
+effects of `docker exec` are taken from the recording. Where a recording notes that the recorder's own queries
+hung, these are repeated too, because `--force-new-cluster` waits for them.
 
 Ignored in printed texts: IDs, join tokens, ages, times of day, the engine's version, column widths,
 tasks that are just changing state, which of two containers that start together gets which ephemeral port,
-and which service of a stack is tried first. Each slot of a task list may match at its own moment.
+and which service of a stack is tried first. Each slot of a task list may match at its own moment. For 35 s after
+a manager has returned, `Unreachable` counts as `Reachable`.
 
 The model finds the errors of engines by itself, except those about the files of an image. Recordings
 whose containers run their own script or health check are compared only with the recorded choices.
+
+### Runs that chance decides
+
+Four runs are kept in `xtask/conformance/data/chance`, and `--data` with that folder reports them as disagreeing.
+The tests play them with their recorded choices.
+
+| scenario | with the recorded choices | freely |
+| --- | --- | --- |
+| two global services that do not fit together, on a network that is new to the nodes (3 runs) | equal, except for one row of `docker service ps` that caught a task in the 14 ms between two writes; writes take no time in the model | the real runs end in different ways, so no single run can agree with them all |
+| `--force-new-cluster` after two of three managers were lost | equal, except for what another version of the client prints | one worker is not back 24 s after the restart; really both were after 6 s. Which manager an agent tries next is random |
 ";
 
-const WRONG_PLANS: &str = "
-## Wrong plans
+const KNOWN: &str = "
+## Known differences
 
-For these deployments, the plan differs from what really happened. They are not in the table, and do not fail the
-command.
+A line is counted only under the first rule that it needs, so a rule with 0 lines may still be in use.
 
 ";
 
-/// The text of docs/conformance.md.
+/// The text of docs/internals/conformance.md.
 pub fn page(report: &Report) -> String {
     let (summary, table) = (summary(report), report.table());
     // A sum of vectors and runs would say nothing.
     let table = table.split("| all ").next().unwrap_or_default();
     let mut text = format!("{INTRODUCTION}\n{summary}{USAGE}\n## The table\n\n{table}");
     text.push_str(RECORDINGS);
-    text.push_str("\n## Known differences\n\n");
+    text.push_str(KNOWN);
     let known = report.known();
     for rule in RULES {
         let lines = known.get(rule.title).copied().unwrap_or(0);
@@ -192,10 +224,6 @@ pub fn page(report: &Report) -> String {
     }
     for (missing, lines) in report.missing() {
         let _ = writeln!(text, "- {lines} lines need {missing}.");
-    }
-    text.push_str(WRONG_PLANS);
-    for name in &report.figures.wrong_plans {
-        let _ = writeln!(text, "- `{name}`");
     }
     text
 }

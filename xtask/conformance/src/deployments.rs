@@ -15,25 +15,6 @@ const ROW: &str = "deployments";
 /// Where the files of a deployment are put.
 const FOLDER: &str = "/stack";
 
-/// The deployments whose plans are known to be wrong. The summary counts them as disagreeing, but they do not
-/// fail the command.
-const WRONG: [&str; 14] = [
-    "03-unchanged-mon",
-    "07-unchanged-blog",
-    "13-unchanged-git",
-    "15-unchanged-billing",
-    "21-scale-down-and-image",
-    "38-logging-option",
-    "51-explicit-default-removed",
-    "53-unchanged-explicit-grace",
-    "69-scaled-by-hand-no-replicas-key",
-    "79-paused-update-label-only",
-    "80-crash-loop-unchanged",
-    "84-stuck-update-same-file",
-    "88-database-moved",
-    "93-same-hostname-new-stack",
-];
-
 /// A deployment on a real swarm.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -50,6 +31,9 @@ pub struct Recorded {
     pub compose_files: Vec<String>,
     /// The name of the stack.
     pub stack: String,
+    /// Whether the command had `--prune`.
+    #[serde(default)]
+    pub prune: bool,
     /// The variables of the shell.
     pub environment: BTreeMap<String, String>,
     /// Whether docker refused the command.
@@ -86,21 +70,11 @@ pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
     recorded.retain(|it| it.beyond_snapshot.is_none());
     report.figures.beyond_snapshot = count - recorded.len();
     let objects: Vec<Value> = source.lines("objects")?;
-    let (listed, others): (Vec<_>, Vec<_>) = recorded
-        .into_iter()
-        .partition(|it| WRONG.contains(&it.name.as_str()));
     report.judge_all(
-        &others,
+        &recorded,
         |it| (ROW.to_owned(), &it.name),
         |it| judge(it, &objects),
     );
-    let is_wanted = report.wants(ROW);
-    for real in listed.iter().filter(|_| is_wanted) {
-        match judge(real, &objects) {
-            Verdict::Disagree(_) => report.figures.wrong_plans.push(real.name.clone()),
-            verdict => report.judge(ROW, &real.name, || verdict),
-        }
-    }
     Ok(())
 }
 
@@ -202,7 +176,7 @@ fn plan(real: &Recorded, objects: &[Value]) -> Option<DeploymentPlan> {
     let question = Deployment {
         stack: real.stack.clone(),
         files: real.compose_files.iter().map(path).collect(),
-        prune: false,
+        prune: real.prune,
         assumed: Vec::new(),
     };
     let mut simulation = Simulation::new(&scenario, Options::default()).ok()?;

@@ -22,8 +22,9 @@ pub const FILTERS_OF_ANOTHER_TASK: Rule = Rule {
         manager has one scheduler, so this has no effect there. The vectors were recorded with \
         several schedulers at once, so a filter could check a node against another scheduler's task. \
         No such run was seen without one of these filters. The rule applies only to recorded runs \
-        with a provable contradiction, node by node; all other runs of the line, and the summary of \
-        all runs, must agree.",
+        in which the model's own filters find such a contradiction, node by node, so it could also \
+        hide a mistake in those filters. All other runs of the line, and the summary of all runs, \
+        must agree.",
 };
 
 /// A recorded run in which a node was passed over.
@@ -66,11 +67,12 @@ pub const LOG_DRIVERS: Rule = Rule {
         and the model follows a later one.",
 };
 
-/// The model has no certificates.
+/// Certificates are random in a real swarm.
 pub const CERTIFICATES: Rule = Rule {
     title: "the certificates of the swarm",
-    reason: "`docker node inspect --pretty` ends with the swarm's root certificate and its issuer. The \
-        model computes when certificates expire and rotate, but has no certificates to print.",
+    reason: "`docker node inspect --pretty` ends with the swarm's root certificate and its issuer, \
+        which are random in a real swarm. They are not compared, and neither is the output of \
+        `docker swarm ca --rotate`.",
 };
 
 /// Errors that Engine 28.2.2 words differently.

@@ -10,6 +10,10 @@ use super::Report;
 pub struct Figures {
     /// The versions of Docker, by kind.
     pub engines: BTreeMap<&'static str, BTreeSet<String>>,
+    /// The number of commands in all recordings.
+    pub commands: usize,
+    /// How many of those caught a task between two states, so that only their exit code is compared.
+    pub commands_unsettled: usize,
     /// The number of recordings that are also compared with a run that makes its own choices.
     pub free: usize,
     /// How many of those agree in what does not depend on choices, without a known difference.
@@ -18,8 +22,6 @@ pub struct Figures {
     pub free_identical: usize,
     /// The number of deployments whose outcome a snapshot cannot tell.
     pub beyond_snapshot: usize,
-    /// The deployments whose plans are known to be wrong. They are in no row.
-    pub wrong_plans: Vec<String>,
 }
 
 /// The source of the generated vectors.
@@ -53,24 +55,25 @@ pub fn summary(report: &Report) -> String {
                 .sum::<usize>()
         };
         let [agree, known, not_yet, disagree] = [0, 1, 2, 3].map(cell);
-        let wrong_plans = if kinds == ["deployments"] {
-            figures.wrong_plans.len()
-        } else {
-            0
-        };
-        let disagree = disagree + wrong_plans;
         let _ = writeln!(
             text,
             "| {title} | {from} | {agree} | {known} | {not_yet} | {disagree} |"
         );
     }
+    let _ = writeln!(
+        text,
+        "\nThe whole runs were recorded on one machine without IPVS, so they do not test the routing mesh. Of their\n\
+         {} commands, {} caught a task between two states, and are compared by their exit code alone.",
+        figures.commands, figures.commands_unsettled
+    );
     let runs: usize = report.total("recordings").iter().sum();
     let _ = writeln!(
         text,
         "\nWithout recorded choices, {} of the {runs} whole runs can be compared. {} of them agree in what does not\n\
          depend on chance, with no known difference. In {}, every task, service and node also has the recorded story,\n\
-         at the recorded times.\n\n\
-         Deployments and mesh runs use no recorded choices. The wrong plans are listed at the end of this page.\n\
+         at the recorded times. Four more runs are in none of these figures: without recorded choices they\n\
+         [disagree](#runs-that-chance-decides).\n\n\
+         Deployments and mesh runs use no recorded choices.\n\
          {} more deployments are not compared, because their outcome depends on something that a snapshot does not show. The delays\n\
          of gossip were taken from the mesh runs, so these show that the model can reproduce them, not that it\n\
          predicts others.",

@@ -15,13 +15,12 @@ fn nothing_disagrees_and_the_page_is_current() {
     assert_eq!(report.total("constraints"), [1000, 0, 0, 0]);
     assert_eq!(report.total("orchestration"), [698, 2, 0, 0]);
     assert_eq!(report.total("recordings"), [83, 37, 0, 0]);
-    assert_eq!(report.total("deployments"), [44, 0, 0, 0]);
-    assert_eq!(report.figures.wrong_plans.len(), 14);
-    assert_eq!(report.total("mesh"), [27, 0, 0, 0]);
+    assert_eq!(report.total("deployments"), [70, 0, 0, 0]);
+    assert_eq!(report.total("mesh"), [33, 0, 0, 0]);
     let kept = std::fs::read_to_string(page_path()).unwrap_or_default();
     assert!(
         kept == page(&report),
-        "docs/conformance.md is out of date: run `cargo xtask conformance --write`"
+        "docs/internals/conformance.md is out of date: run `cargo xtask conformance --write`"
     );
 }
 

@@ -1,7 +1,10 @@
 //! The comparison with recordings notices what is wrong in them.
 
-use swarmlab_conformance::recordings::{Recording, Step, UpdateStatus, judge};
+use swarmlab_conformance::recordings::{
+    Recording, Step, UpdateStatus, choices, compare, judge, play,
+};
 use swarmlab_conformance::{Source, Verdict};
+use swarmlab_core::context::Choices;
 use swarmlab_core::model::TaskState;
 
 /// Recordings that agree, one of a kind.
@@ -32,6 +35,46 @@ fn a_folder_holds_the_same_recording() {
     let kept = Source::own().recordings().expect("readable data");
     let kept = kept.iter().find(|it| it.name == names[0]);
     assert_eq!(Some(&read[0]), kept);
+}
+
+fn of_chance() -> Vec<Recording> {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/data/chance");
+    Source::at(folder).recordings().expect("readable data")
+}
+
+/// What differs in a run with the recorded choices, apart from known differences.
+fn differences(recording: &Recording) -> Vec<String> {
+    let played = play::follow(recording, choices::of(recording)).expect("a run");
+    let findings = compare(recording, &played);
+    findings.unexplained.into_iter().map(|it| it.what).collect()
+}
+
+#[test]
+fn runs_that_chance_decides_are_repeated_with_their_choices() {
+    let found: Vec<Vec<String>> = of_chance().iter().map(differences).collect();
+    // This list caught a task between two writes, which are at one moment in the model.
+    let between_writes = "at 20.129 docker service ps --no-trunc big";
+    assert_eq!(found, [vec![], vec![between_writes], vec![], vec![]]);
+}
+
+#[test]
+fn a_new_cluster_comes_too_early_without_the_queries_of_the_recorder() {
+    let mut forced = of_chance().pop().expect("a recording");
+    assert_eq!(std::mem::take(&mut forced.silences).len(), 1);
+    assert!(differences(&forced).contains(&"task 1 of web.3 (app:1)".to_owned()));
+}
+
+/// The leader is killed at 6 s. Its last heartbeat left after 5 s, and ten ticks take more than 9 s.
+#[test]
+fn no_choice_elects_a_leader_before_the_timeout() {
+    let all = Source::own().recordings().expect("readable data");
+    let killed = all.iter().find(|it| it.name == "k-leader-killed");
+    let mut early = Choices::default();
+    early.push_election(choices::moment(13.9), "swarm-manager3".to_owned());
+    let played = play::follow(killed.expect("a recording"), early).expect("a run");
+    let mut changes = played.nodes.iter();
+    let first = changes.find(|it| it.t > 6.0 && it.state == "unknown");
+    assert!(first.is_none_or(|it| it.t > 14.0), "{first:?}");
 }
 
 /// Every recording that an edit changes has to disagree after it.

@@ -19,3 +19,4 @@ cluster:
     Mode: {Replicated: {Replicas: 2}}
     TaskTemplate: {ContainerSpec: {Image: "nginx:1.27"}}
   tasks: {web: [small1, small2]}
+  snapshot: {taken_at: 2026-01-31T09:00:00Z}

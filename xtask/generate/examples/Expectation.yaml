@@ -7,6 +7,7 @@ steps:
 traffic:
 - {name: users, to: "8080", rate: 10, from: 20s}
 expect:
+- {at: end, quorum: true}
 - {at: 20s, service: web, running: 3, serving: 3, pending: 0, desired: 3}
 - {eventually: 40s, service: web, node: worker1, running: {at_least: 1}}
 - {always: {from: 20s}, node: worker1, state: ready, availability: active, tasks: {at_most: 3}}

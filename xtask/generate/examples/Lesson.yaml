@@ -1,10 +1,15 @@
 title: More replicas
 lesson:
+  id: more-replicas
+  revision: 2
   chapter: 1
   minutes: 3
   begins: 10s
   title: {ko: 더 많은 레플리카}
+  concept: {en: A service is a desired state., ko: 서비스는 원하는 상태입니다.}
+  demo: docker service ps web
   idea: {en: You say how many replicas you want., ko: 필요한 레플리카 수만 정합니다.}
+  explanation: {en: The manager has added two tasks., ko: 매니저가 태스크 두 개를 추가했습니다.}
   task: {en: Let three replicas of `web` run., ko: "`web`의 레플리카를 세 개 실행하세요."}
   countdown: {to: begins+30s, text: {en: The sale begins, ko: 세일 시작}}
   hints:
@@ -13,6 +18,8 @@ lesson:
   also: [docker service update --replicas 3 web]
   wrong: docker service ls
   mistake: {en: Learners only look., ko: 확인만 합니다.}
+  any_of: [worker1, worker2]
+  exempt: {other-image: Any image will do.}
   ask:
     question: {en: How many replicas run now?, ko: 지금 레플리카는 몇 개인가요?}
     answers:
@@ -20,4 +27,5 @@ lesson:
     - {text: {en: Three, ko: 세 개}, when: {at: 9s, service: web, running: 3}}
 steps:
 - {at: 1s, run: docker service create --detach --name web nginx}
+- {at: begins+30s, crash: worker1}
 until: 1m

@@ -1,6 +1,7 @@
 lesson:
   ask:
-    question: A node loses its power. How many replicas run a minute later?
+    question: A node loses power. How many replicas run a minute later?
+    because: The manager replaces the task on another node.
     answers:
     - {text: Two, when: {at: 90s, service: web, serving: 2}}
     - {text: Three, when: {at: 90s, service: web, serving: 3}}

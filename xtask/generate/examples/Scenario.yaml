@@ -1,11 +1,12 @@
 version: 1
 title: A node goes away
-description: What becomes of the tasks of a node that loses its power?
+description: What becomes of the tasks of a node that loses power?
 seed: 7
 ties: seeded
 cluster: {managers: 1, workers: 2}
 images:
   web:1: {start: 2s}
+well_known_images: true
 timing:
   network_latency: 1ms
 environment: {TAG: "1"}
@@ -13,7 +14,7 @@ files:
   shop.yml: |
     services:
       web: {image: "web:${TAG}", deploy: {replicas: 2}}
-      db: {image: postgres}
+      db: {image: redis}
 calls: {shop_web: [db]}
 steps:
 - {at: 1s, run: docker stack deploy -c shop.yml shop}

@@ -4,6 +4,7 @@
 //! written by `cargo xtask conformance --write` instead.
 
 mod diagnostics_page;
+mod programs_page;
 mod scenario_page;
 mod typescript;
 
@@ -62,8 +63,9 @@ pub fn pages() -> Vec<Page> {
             "plan.schema.json",
             format!("{:#}\n", swarmlab_core::plan::json_schema()),
         ),
-        Page::new("docs/scenario.md", scenario_page::text(&schema)),
-        Page::new("docs/diagnostics.md", diagnostics_page::text()),
+        Page::new("docs/reference/scenario.md", scenario_page::text(&schema)),
+        Page::new("docs/reference/diagnostics.md", diagnostics_page::text()),
+        Page::new("docs/reference/programs.md", programs_page::text()),
         Page::new("wasm/playground/src/core.ts", typescript::text(&types)),
     ];
     for (name, schema) in swarmlab::derive_schemas() {

@@ -16,7 +16,7 @@ const INTRODUCTION: &str = "\
 
 A scenario is one YAML file: a cluster, steps and expectations. With `scenario.schema.json`, editors
 can complete and check it. Keys that start with `x-` are ignored everywhere and can hold your own
-notes. Errors and warnings have codes, which `docs/diagnostics.md` explains. Features that the
+notes. Errors and warnings have codes, which `docs/reference/diagnostics.md` explains. Features that the
 simulator does not support yet are rejected with E0021.
 ";
 /// The path prefix of definitions in the schema.

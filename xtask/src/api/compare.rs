@@ -18,6 +18,9 @@ const BUILT_BY_CALLERS: [&str; 11] = [
     "terminal::Request",
 ];
 
+/// Results that have a `Default` only because another type needs it. No page or example writes one as a literal.
+const NOT_BUILT_BY_CALLERS: [&str; 1] = ["scenario::Existing"];
+
 /// What would break a program that was written for `released`, one line each.
 pub(super) fn breaks(released: &Listing, current: &Listing, changelog: &str) -> Vec<String> {
     let mut breaks = Vec::new();
@@ -60,7 +63,8 @@ fn changes(path: &str, before: &Item, after: &Item, changelog: &str) -> Vec<Stri
         return found;
     };
     let has_default = is(before, "struct") && before.traits.contains("Default");
-    let is_built = BUILT_BY_CALLERS.contains(&path) || (has_default && !before.is_hidden);
+    let is_built = BUILT_BY_CALLERS.contains(&path)
+        || (has_default && !before.is_hidden && !NOT_BUILT_BY_CALLERS.contains(&path));
     let type_name = path.rsplit("::").next().unwrap_or(path);
     for name in now.difference(names) {
         // The fields of a new variant need no entry of their own.

@@ -7,14 +7,16 @@ use std::process::Command;
 use anyhow::Context as _;
 
 use super::{CHECKSUMS, built_page, copy, native, npm, pack_page, write_checksums};
-use crate::install::run_main_job;
+use crate::install::{self, run_main_job};
 use crate::{process, system};
 
 /// Runs the tests. The page has to be built.
 pub fn check() -> anyhow::Result<String> {
     built_page()?;
     lint()?;
-    let program = process::build("swarmlab")?;
+    // The stage `install` has compiled the same core.
+    native::build(install::unoptimised(process::cargo()), "dev")?;
+    let program = process::executable("install/debug", "swarmlab");
     let (out, outside) = (tempfile::tempdir()?, tempfile::tempdir()?);
     let (out, outside) = (out.path(), outside.path());
     let mut note = "archive, page, npm".to_owned();
@@ -22,6 +24,12 @@ pub fn check() -> anyhow::Result<String> {
     let prefix = unpack(&native::archive(&program, out)?, &outside.join("archive"))?;
     let installed = prefix.join("bin/swarmlab");
     run_main_job(&installed)?;
+    if std::env::consts::OS == "linux" {
+        let elf = process::expect(Command::new("readelf").arg("-ldW").arg(&installed), "LOAD")?;
+        let is_static = !elf.contains("INTERP") && !elf.contains("NEEDED");
+        anyhow::ensure!(is_static, "the program needs shared libraries:\n{elf}");
+        note = format!("static {note}");
+    }
     for file in [
         "man/man1/swarmlab-plan.1",
         "bash-completion/completions/swarmlab",
@@ -53,7 +61,7 @@ pub fn check() -> anyhow::Result<String> {
         note += ", .deb";
         note += use_plugin(&root.join("usr/libexec/docker"))?;
     } else {
-        note += "; .deb and plugin left out: no dpkg-dev";
+        note += "; .deb and plugin left out: no dpkg-deb";
     }
 
     write_checksums(out)?;

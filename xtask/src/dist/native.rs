@@ -4,8 +4,6 @@ use std::env::consts::{ARCH, EXE_SUFFIX, OS};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::Context as _;
-
 use super::{VERSION, copy, copy_from_project, pack};
 use crate::{process, system};
 
@@ -17,6 +15,24 @@ const COMPLETIONS: [(&str, &str); 4] = [
     ("powershell", "swarmlab/completions.ps1"),
 ];
 
+/// Builds the program with a profile. On Linux it is linked statically, so that it runs whatever glibc a
+/// server has.
+pub(super) fn build(mut cargo: Command, profile: &str) -> anyhow::Result<()> {
+    cargo.args([
+        "rustc",
+        "--locked",
+        "--package",
+        "swarmlab",
+        "--bin",
+        "swarmlab",
+    ]);
+    cargo.args(["--profile", profile]);
+    if OS == "linux" {
+        cargo.args(["--", "-C", "target-feature=+crt-static"]);
+    }
+    process::run(&mut cargo).map(drop)
+}
+
 /// Writes the archive for this platform.
 pub(super) fn archive(program: &Path, out: &Path) -> anyhow::Result<PathBuf> {
     let name = format!("swarmlab-{VERSION}-{OS}-{ARCH}");
@@ -25,7 +41,7 @@ pub(super) fn archive(program: &Path, out: &Path) -> anyhow::Result<PathBuf> {
 
 /// Writes the Debian package. `None` on systems without Debian's tools.
 pub(super) fn deb(program: &Path, out: &Path) -> anyhow::Result<Option<PathBuf>> {
-    if system::find("dpkg-shlibdeps").is_none() {
+    if system::find("dpkg-deb").is_none() {
         return Ok(None);
     }
     let staging = tempfile::tempdir()?;
@@ -41,19 +57,12 @@ pub(super) fn deb(program: &Path, out: &Path) -> anyhow::Result<Option<PathBuf>>
     let plugin = "root/usr/libexec/docker/cli-plugins/docker-swarmlab";
     run("ln", &["-s", "../../../bin/swarmlab", plugin])?;
 
-    // dpkg-shlibdeps only runs in a source package.
-    write(&staging.path().join("debian/control"), "")?;
-    let printed = run("dpkg-shlibdeps", &["-O", "root/usr/bin/swarmlab"])?;
-    let depends = (printed.lines())
-        .find_map(|line| line.strip_prefix("shlibs:Depends="))
-        .with_context(|| format!("dpkg-shlibdeps found no libraries: {printed}"))?;
     let architecture = run("dpkg", &["--print-architecture"])?.trim().to_owned();
     let usage = run("du", &["-sk", "root"])?;
     let size_kib = usage.split_whitespace().next().unwrap_or_default();
     let fixed = std::fs::read_to_string(process::root().join("packaging/control"))?;
     let control = format!(
-        "{fixed}Version: {VERSION}\nArchitecture: {architecture}\nDepends: {depends}\n\
-         Installed-Size: {size_kib}\n"
+        "{fixed}Version: {VERSION}\nArchitecture: {architecture}\nInstalled-Size: {size_kib}\n"
     );
     write(&root.join("DEBIAN/control"), &control)?;
     let file = out.join(format!("swarmlab_{VERSION}_{architecture}.deb"));

@@ -15,7 +15,7 @@ pub(super) struct Stage {
 pub(super) const STAGES: &[Stage] = &[
     Stage {
         name: "setup",
-        about: "installs what is missing: the wasm32 target, git, node, Chromium, Python",
+        about: "installs what is missing: the wasm32 target, rustfmt, clippy, git, node, Chromium, Python",
         run: set_up,
     },
     Stage {
@@ -100,11 +100,20 @@ pub(super) const STAGES: &[Stage] = &[
     },
 ];
 
+/// The stages of `--quick`.
+pub(super) const QUICK: [&str; 3] = ["tidy", "fmt", "test"];
+
 /// The environment variable with proptest's seed.
 const RANDOM_CASES: &str = "PROPTEST_RNG_SEED";
 
 fn set_up(shared: &Shared) -> anyhow::Result<String> {
     let toolchain = shared.toolchain()?;
+    // The minimal profile of rustup, which CI runners have, lacks these.
+    for (command, component) in [("fmt", "rustfmt"), ("clippy", "clippy")] {
+        if process::version(process::cargo().arg(command))?.is_none() {
+            process::run(process::program("rustup").args(["component", "add", component]))?;
+        }
+    }
     system::install(&[system::GIT, system::NODE, system::CHROMIUM, system::PYTHON])?;
     let node = system::install_node()?;
     Ok(format!(
@@ -115,34 +124,33 @@ fn set_up(shared: &Shared) -> anyhow::Result<String> {
 fn clippy(_: &Shared) -> anyhow::Result<String> {
     let mut cargo = process::cargo();
     cargo.args(["clippy", "--workspace", "--all-targets", "--all-features"]);
-    cargo.args(["--locked", "--quiet", "--", "--deny", "warnings"]);
-    process::run(&mut cargo)
+    cargo.args(["--locked", "--", "--deny", "warnings"]);
+    process::run(&mut cargo).map(|_| String::new())
 }
 
 /// Runs the tests, with cargo-nextest if it is installed.
 ///
 /// Property tests use the same random cases each time, so that the result only depends on the code.
 /// Set another seed, or run the tests without this command, to try new ones.
-fn tests(_: &Shared) -> anyhow::Result<String> {
+fn tests(shared: &Shared) -> anyhow::Result<String> {
     let mut nextest = process::cargo();
     let nextest = process::version(nextest.arg("nextest"))?;
     let mut cargo = process::cargo();
     if std::env::var_os(RANDOM_CASES).is_none() {
         cargo.env(RANDOM_CASES, "1");
     }
-    let targets = [
-        "--workspace",
-        "--all-features",
-        "--lib",
-        "--bins",
-        "--tests",
-    ];
+    let mut targets = vec!["--workspace", "--all-features", "--lib"];
+    if shared.is_quick {
+        targets.extend(["--test", "simulation", "--test", "docs", "--test", "manual"]);
+    } else {
+        targets.extend(["--bins", "--tests"]);
+    }
     if nextest.is_some() {
         cargo.args(["nextest", "run"]).args(targets).arg("--locked");
         cargo.args([
             "--no-fail-fast",
             "--status-level",
-            "fail",
+            "pass",
             "--hide-progress-bar",
         ]);
     } else {

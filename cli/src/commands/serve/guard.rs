@@ -9,8 +9,8 @@ use axum::extract::Request;
 use axum::http::header::{HOST, ORIGIN};
 use axum::http::uri::{Authority, Uri};
 
-/// Why a request is refused, if it is. `allowed` are the names of `--allow-host`.
-pub(super) fn refusal(request: &Request, allowed: &[String]) -> Option<String> {
+/// Why a request is refused, if it is. `own` is the address of `--listen`, and `allowed` are the names of `--allow-host`.
+pub(super) fn refusal(request: &Request, own: IpAddr, allowed: &[String]) -> Option<String> {
     let texts = |name| {
         let values = request.headers().get_all(name).iter();
         values.map(|value| String::from_utf8_lossy(value.as_bytes()).into_owned())
@@ -19,7 +19,7 @@ pub(super) fn refusal(request: &Request, allowed: &[String]) -> Option<String> {
     let mut port = None;
     for text in texts(HOST).chain(request.uri().authority().map(ToString::to_string)) {
         match text.parse() {
-            Ok(host) if is_local(&host) || is_allowed(&host) => port = host.port_u16(),
+            Ok(host) if is_local(&host, own) || is_allowed(&host) => port = host.port_u16(),
             // No browser sends that.
             Err(_) if text.is_empty() => {}
             host => return Some(message("Host", &text, host.ok().as_ref())),
@@ -29,7 +29,7 @@ pub(super) fn refusal(request: &Request, allowed: &[String]) -> Option<String> {
         let uri = text.parse::<Uri>().ok().filter(|it| it.scheme().is_some());
         match uri.as_ref().and_then(Uri::authority) {
             // Other ports of this machine have other pages, such as those that a scenario publishes.
-            Some(it) if is_local(it) && it.port_u16() == port || is_allowed(it) => None,
+            Some(it) if is_local(it, own) && it.port_u16() == port || is_allowed(it) => None,
             origin => Some(message("Origin", &text, origin)),
         }
     })
@@ -41,12 +41,13 @@ pub(crate) fn name_of(authority: &Authority) -> String {
 }
 
 /// Whether no site can have a name. Clients that may talk to a socket call any engine `docker`.
-fn is_local(authority: &Authority) -> bool {
+fn is_local(authority: &Authority, own: IpAddr) -> bool {
     let name = name_of(authority);
     let address = name.trim_matches(['[', ']']).parse::<IpAddr>();
     ["docker", "localhost"].contains(&name.as_str())
         || name.ends_with(".localhost")
-        || address.is_ok_and(|it| it.to_canonical().is_loopback() || it.is_unspecified())
+        || address
+            .is_ok_and(|it| it.to_canonical().is_loopback() || it.is_unspecified() || it == own)
 }
 
 fn message(header: &str, text: &str, authority: Option<&Authority>) -> String {

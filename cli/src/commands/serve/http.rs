@@ -34,7 +34,11 @@ pub(super) fn router(served: Arc<Served>, node: String) -> Router {
 }
 
 async fn answer(Shared(engine): Shared<Engine>, request: Request) -> Response<Body> {
-    if let Some(why) = guard::refusal(&request, &engine.served.allowed_hosts) {
+    if let Some(why) = guard::refusal(
+        &request,
+        engine.served.address,
+        &engine.served.allowed_hosts,
+    ) {
         return refuse(StatusCode::FORBIDDEN, &why);
     }
     let method = request.method().to_string();

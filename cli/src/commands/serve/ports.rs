@@ -1,8 +1,8 @@
-//! Binds published ports on loopback, and passes their HTTP requests to the swarm.
+//! Binds published ports on this machine, and passes their HTTP requests to the swarm.
 
 use std::collections::BTreeMap;
 use std::io;
-use std::net::Ipv4Addr;
+use std::net::IpAddr;
 use std::sync::Arc;
 
 use axum::body::Body;
@@ -40,7 +40,7 @@ impl Ports {
             if self.0.contains_key(&port) {
                 continue;
             }
-            let (listener, place) = match bind(port.port, count).await {
+            let (listener, place) = match bind(served.address, port.port, count).await {
                 Ok((listener, place)) => (Some(listener), place),
                 Err(why) => (None, format!("not bound: {why}")),
             };
@@ -55,16 +55,16 @@ impl Ports {
 }
 
 /// Binds a port, or a free one if it is in use or not permitted. Returns the text that names it.
-async fn bind(port: u16, bound_count: usize) -> io::Result<(TcpListener, String)> {
+async fn bind(address: IpAddr, port: u16, bound_count: usize) -> io::Result<(TcpListener, String)> {
     if bound_count >= LISTENERS_MAX {
         return Err(io::Error::other(format!(
             "the limit is {LISTENERS_MAX} ports"
         )));
     }
-    let (listener, note) = match TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await {
+    let (listener, note) = match TcpListener::bind((address, port)).await {
         Ok(listener) => (listener, String::new()),
         Err(why) => (
-            TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?,
+            TcpListener::bind((address, 0)).await?,
             format!(" ({port}: {})", why.kind()),
         ),
     };

@@ -44,8 +44,11 @@ fn await_input() -> io::Result<()> {
 
     const LOOK: Duration = Duration::from_millis(200);
     let stdin = io::stdin();
-    let is_in_foreground =
-        || Ok::<_, Errno>(rustix::termios::tcgetpgrp(&stdin)? == rustix::process::getpgrp());
+    let is_in_foreground = || match rustix::termios::tcgetpgrp(&stdin) {
+        // Only the controlling terminal has jobs. Any other may always be read.
+        Err(Errno::NOTTY) => Ok(true),
+        group => group.map(|it| it == rustix::process::getpgrp()),
+    };
     let timeout = Timespec::try_from(LOOK).map_err(io::Error::other)?;
     loop {
         if !is_in_foreground()? {

@@ -38,95 +38,89 @@ macro_rules! catalogue {
 }
 
 catalogue! {
-    /// The text is not YAML.
-    Syntax = "E0001": "The file cannot be read as YAML, so nothing more can be said about it. The \
-        usual reasons are a tab in the indentation (YAML wants spaces), a value that contains \
-        `: ` or ` #` and is not quoted, and a bracket or a quote that is never closed.",
-    /// A key is given twice.
-    DuplicateKey = "E0002": "A mapping holds the same key twice. YAML tools differ in which of \
-        them wins, so neither does here: remove one.",
-    /// There is no such key.
-    UnknownKey = "E0003": "A key that means nothing at this place: a typing error, or a key of \
-        another place. Keys that begin with `x-` are free for notes of your own.",
-    /// A key is missing.
-    MissingKey = "E0004": "Something that has no sensible default was not given.",
-    /// A value of another kind is needed.
-    WrongKind = "E0005": "The value is not of the kind that its key takes: a list where a number \
-        belongs, text where a mapping belongs. The message names both.",
-    /// The word is not one of those possible.
-    UnknownWord = "E0006": "The value must be one of a few words, and is none of them.",
-    /// The value cannot be read.
-    InvalidValue = "E0007": "The value is of the right kind but makes no sense: a duration \
-        without a unit (`5` instead of `5s`), a size in an unknown unit, a negative amount.",
-    /// A limit is exceeded.
-    Limit = "E0008": "The file asks for more than the simulator promises to handle. The limits \
-        exist so that a small text cannot fill the memory; the message names the one that was \
-        met.",
-    /// A feature of YAML that is not accepted.
-    RefusedYaml = "E0009": "Valid YAML that has no meaning here: a second document, tags of an \
-        application, keys that are not plain text, an alias inside of its own anchor, a merge key \
-        `<<` over something that is not a mapping.",
-    /// The file is empty.
-    Empty = "E0010": "There is nothing in the file. The smallest scenario is `cluster: {managers: \
-        1}`.",
-    /// The version is not known.
-    UnsupportedVersion = "E0011": "The file says that it is written in a version of the scenario \
-        language that this program does not know. There is one version so far: `version: 1`.",
-    /// A name is used twice.
-    DuplicateName = "E0012": "Two nodes have the same name. Docker would allow it, but steps and \
-        expectations name nodes, and could not say which one they mean.",
-    /// There is no such node.
-    UnknownNode = "E0013": "A step or an expectation names a node that the cluster does not have.",
-    /// The cluster has no manager.
-    NoManager = "E0014": "A swarm is founded by a manager; workers alone are not one. Give at \
-        least one node `role: manager`, or start with machines that are `joined: false` and let \
-        a step found the swarm.",
-    /// A step does nothing, or several things.
-    StepAction = "E0015": "A step does exactly one thing: it runs a docker line, or it is one \
-        fault. Split it into several steps; they may have the same time.",
-    /// The moment is not clear.
-    UnclearMoment = "E0016": "A step takes `at` (since the beginning) or `after` (since the step \
-        above), an expectation exactly one of `at`, `eventually` and `always`.",
-    /// The keys do not go together.
-    KeyConflict = "E0017": "Every one of these keys is known, but not beside the others: a \
-        predicate of nodes in an expectation about a service, an address for several nodes at \
-        once.",
-    /// The expectation expects nothing.
-    EmptyExpectation = "E0018": "An expectation names what it looks at (`service`, `node`, \
-        `task`, `traffic` or `output_of`) and what should be seen there.",
-    /// An address is used twice.
-    DuplicateAddress = "E0019": "Two nodes have the same address and could not reach each other. \
-        Leave the key out to have one handed out.",
-    /// The limits mean nothing.
-    EmptyRange = "E0020": "Nothing can lie between these limits, so the expectation could never \
-        hold; or everything can, so it always would.",
-    /// The simulator does not do this yet.
-    NotSimulated = "E0021": "The file is right, but asks for something that the simulator does not \
-        model yet. It is refused instead of passed over, so that no result rests on half of what \
-        was asked for.",
-    /// The line cannot be read.
-    CommandLine = "E0022": "The line of a step cannot be split into words as a shell would: a quote \
-        is never closed, or it ends in a backslash.",
-    /// This is nothing that can be imported.
-    NotInspected = "E0023": "`swarmlab import` reads the JSON that `docker node inspect`, `service \
-        inspect`, `network inspect`, `config inspect`, `secret inspect` and `docker info --format \
-        '{{json .}}'` print, one text or several, and needs at least the nodes. This is no JSON, or \
-        an object that none of them prints.",
-    /// The number of managers is even.
-    EvenManagers = "W0001": "With an even number of managers the swarm survives no more failures \
-        than with one less: 2 managers need both, 4 survive the loss of one, as 3 do. Real swarms \
-        have 1, 3, 5 or 7.",
-    /// The step is earlier than the one above it.
-    StepOrder = "W0002": "Steps are done in order of time, whatever their order in the file. \
-        Where the two differ, a reader is easily misled.",
-    /// The run ends before this.
-    AfterEnd = "W0003": "`until` ends the run before this moment: the step is never done, the \
-        expectation never looked at as written.",
-    /// The import leaves this out.
-    LeftOut = "W0004": "Something that docker shows of the cluster has no counterpart in a \
-        scenario, or could not be found, and is not in what was written. The message says what. If \
-        it matters for what you want to rehearse, the result will be different from that of the \
-        real cluster.",
+    /// Invalid YAML.
+    Syntax = "E0001": "The file is not valid YAML. The usual causes are a tab in the \
+        indentation, an unquoted value that contains `: ` or ` #`, and a bracket or a quote that is \
+        never closed.",
+    /// Duplicate key.
+    DuplicateKey = "E0002": "A mapping has the same key twice. YAML tools disagree about which \
+        one wins, so remove one.",
+    /// Unknown key.
+    UnknownKey = "E0003": "The key is misspelled, or belongs somewhere else in the file. Keys \
+        that start with `x-` are ignored, so you can use them for notes.",
+    /// Missing key.
+    MissingKey = "E0004": "A required key is missing. The message names it.",
+    /// Wrong type.
+    WrongKind = "E0005": "The value has the wrong type for its key, such as a list instead of a \
+        number. The message names both types.",
+    /// Unknown value.
+    UnknownWord = "E0006": "The key takes one of a fixed set of values, and this is not one of \
+        them.",
+    /// Invalid value.
+    InvalidValue = "E0007": "The value has the right type but is not valid: a duration without a \
+        unit (`5` instead of `5s`), a size with an unknown unit, a negative amount.",
+    /// Limit exceeded.
+    Limit = "E0008": "The file is over a limit of the simulator, and the message names it. \
+        Limits keep a small file from using all memory.",
+    /// Unsupported YAML feature.
+    RefusedYaml = "E0009": "The file is valid YAML, but has a second document, a custom tag, a \
+        key that is not a string, an alias inside its own anchor, or a merge key `<<` whose value is \
+        not a mapping.",
+    /// Empty file.
+    Empty = "E0010": "The file is empty. The smallest scenario is `cluster: {managers: 1}`.",
+    /// Unsupported version.
+    UnsupportedVersion = "E0011": "This program does not know that version of the scenario \
+        format. It reads `version: 1`.",
+    /// Duplicate name.
+    DuplicateName = "E0012": "Two nodes or two clients have the same name. Docker allows that \
+        for nodes, but steps and expectations refer to them by name.",
+    /// Unknown node.
+    UnknownNode = "E0013": "A step or an expectation names a node that is not in the cluster.",
+    /// No manager.
+    NoManager = "E0014": "A swarm needs a manager. Give at least one node `role: manager`, or \
+        start with machines that have `joined: false` and run `docker swarm init` in a step.",
+    /// Step without exactly one action.
+    StepAction = "E0015": "A step runs one command line or injects one fault. For more, write \
+        several steps; they may have the same time.",
+    /// Missing or conflicting time.
+    UnclearMoment = "E0016": "A step takes either `at` (since the start) or `after` (since the \
+        step above). An expectation takes exactly one of `at`, `eventually` and `always`.",
+    /// Conflicting keys.
+    KeyConflict = "E0017": "These keys cannot be used together, such as `address` with `count`, \
+        or a key for nodes in an expectation about a service.",
+    /// Expectation checks nothing.
+    EmptyExpectation = "E0018": "An expectation needs a subject (`service`, `node`, `task`, \
+        `traffic`, `page` or `output_of`) and at least one expected value, such as `running: 3`.",
+    /// Duplicate address.
+    DuplicateAddress = "E0019": "Two nodes have the same address, so they could not reach each \
+        other. A node without `address` gets a free one.",
+    /// Range matches no value, or every value.
+    EmptyRange = "E0020": "`at_least` is greater than `at_most`, so the expectation can never \
+        hold; or the range has every value, so it can never fail.",
+    /// Not simulated.
+    NotSimulated = "E0021": "The file is valid, but needs a feature that is not simulated. It is \
+        refused, because a result without that feature would be misleading.",
+    /// Syntax error in a command line.
+    CommandLine = "E0022": "The shell cannot parse the line of a step: a quote, a loop or a \
+        here-document is not closed, or the line uses syntax that is not simulated, such as a \
+        function.",
+    /// Not docker inspect output.
+    NotInspected = "E0023": "`swarmlab import` reads the JSON of `docker inspect` for nodes, \
+        services, tasks, networks, configs and secrets, and of `docker info --format '{{json .}}'`. \
+        It needs at least the nodes. This input is not JSON, or is some other object.",
+    /// Even number of managers.
+    EvenManagers = "W0001": "An even number of managers survives no more failures than one \
+        manager less: 2 survive none, and 4 survive one, as 3 do. Use 1, 3, 5 or 7.",
+    /// Steps out of order.
+    StepOrder = "W0002": "This step is earlier than the one above it. Steps run in order of \
+        time, not in the order of the file.",
+    /// Time after the end of the run.
+    AfterEnd = "W0003": "`until` ends the run before this time, so the step never runs, or the \
+        expectation is not checked at its time.",
+    /// Left out of the import.
+    LeftOut = "W0004": "The import lacks something that the cluster has, because a scenario \
+        cannot describe it or because it was not in the input. The message says what. Results that \
+        depend on it can differ from the real cluster.",
 }
 
 impl Code {

@@ -54,6 +54,8 @@ pub(crate) struct HistoryPosition {
 
 /// Maximum number of snapshots.
 const SNAPSHOT_COUNT_MAX: usize = 128;
+/// How many objects the snapshots may hold together. No budget counts them, so a large world gets few.
+const SNAPSHOT_WEIGHT_MAX: u64 = 400_000;
 /// Maximum number of snapshots that are left when records are shed.
 const SHED_SNAPSHOT_COUNT_MAX: usize = 16;
 /// Initial number of events between snapshots; doubled whenever there are too many.
@@ -434,7 +436,10 @@ impl<W: World> History<W> {
 
     fn take_snapshot(&mut self) {
         self.snapshots.push(self.copy(false));
-        self.thin_snapshots(SNAPSHOT_COUNT_MAX);
+        let fitting = SNAPSHOT_WEIGHT_MAX / self.world.weight().max(1);
+        let count = usize::try_from(fitting).unwrap_or(usize::MAX);
+        // With an even limit, the newest snapshot stays.
+        self.thin_snapshots(count.clamp(2, SNAPSHOT_COUNT_MAX) & !1);
     }
 
     /// Drops every second snapshot until few enough are left, and takes later ones as rarely.

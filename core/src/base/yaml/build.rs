@@ -195,7 +195,7 @@ impl TreeBuilder<'_> {
             Some(tag) if tag.is_yaml_core_schema() => Ok(tag.suffix == "str"),
             Some(tag) => self.refuse(
                 range.clone(),
-                format!("the tag `{tag}` has no meaning here; remove it"),
+                format!("the tag `{tag}` is not supported; remove it"),
             ),
         }
     }

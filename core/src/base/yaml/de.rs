@@ -359,11 +359,15 @@ impl<'a> VariantAccess<'a> for VariantName<'a> {
     }
 
     fn newtype_variant_seed<T: DeserializeSeed<'a>>(self, _: T) -> Result<T::Value, Error> {
-        Err(Error::custom("a word alone is not enough here"))
+        Err(Error::custom(
+            "this value needs settings: expected a mapping",
+        ))
     }
 
     fn tuple_variant<V: Visitor<'a>>(self, _: usize, _: V) -> Result<V::Value, Error> {
-        Err(Error::custom("a word alone is not enough here"))
+        Err(Error::custom(
+            "this value needs settings: expected a mapping",
+        ))
     }
 
     fn struct_variant<V: Visitor<'a>>(
@@ -371,6 +375,8 @@ impl<'a> VariantAccess<'a> for VariantName<'a> {
         _: &'static [&'static str],
         _: V,
     ) -> Result<V::Value, Error> {
-        Err(Error::custom("a word alone is not enough here"))
+        Err(Error::custom(
+            "this value needs settings: expected a mapping",
+        ))
     }
 }

@@ -25,7 +25,7 @@ impl YamlDocument<'_> {
     /// Decodes the document as a `T`. Invalid values are reported and dropped, both from the result
     /// and from this tree, so that the two stay consistent. None if a required value is invalid.
     pub fn decode<T: DeserializeOwned>(&mut self, diagnostics: &mut Diagnostics) -> Option<T> {
-        self.decode_with(&mut |document, failure| document.report(failure, diagnostics))
+        self.decode_with(diagnostics, &mut Self::report)
     }
 
     /// Like [`Self::decode`], but returns unknown keys instead of reporting them.
@@ -34,21 +34,27 @@ impl YamlDocument<'_> {
         diagnostics: &mut Diagnostics,
     ) -> (Option<T>, Vec<UnknownKey>) {
         let mut unknown = Vec::new();
-        let value = self.decode_with(&mut |document, failure| match &failure.what {
-            DecodeProblem::UnknownKey { key, .. } => unknown.push(UnknownKey {
-                path: path_of(&failure.path),
-                key: key.clone(),
-                span: document.node(failure.shown.unwrap_or(document.root)).span(),
-            }),
-            _ => document.report(failure, diagnostics),
-        });
+        let value =
+            self.decode_with(
+                diagnostics,
+                &mut |document, failure, diagnostics| match &failure.what {
+                    DecodeProblem::UnknownKey { key, .. } => unknown.push(UnknownKey {
+                        path: path_of(&failure.path),
+                        key: key.clone(),
+                        span: document.node(failure.shown.unwrap_or(document.root)).span(),
+                    }),
+                    _ => document.report(failure, diagnostics),
+                },
+            );
         (value, unknown)
     }
 
     fn decode_with<T: DeserializeOwned>(
         &mut self,
-        report: &mut dyn FnMut(&Self, &DecodeFailure),
+        diagnostics: &mut Diagnostics,
+        report: &mut dyn FnMut(&Self, &DecodeFailure, &mut Diagnostics),
     ) -> Option<T> {
+        let mut last = self.root;
         for _ in 0..ATTEMPTS_MAX {
             let asides = Asides::default();
             let result = T::deserialize(NodeDeserializer {
@@ -56,19 +62,26 @@ impl YamlDocument<'_> {
                 asides: &asides,
             });
             for aside in asides.into_inner() {
-                report(self, &aside.0);
+                report(self, &aside.0, diagnostics);
                 self.drop_culprit(&aside);
             }
             match result {
                 Ok(value) => return Some(value),
                 Err(error) => {
-                    report(self, &error.0);
+                    report(self, &error.0, diagnostics);
+                    last = error.0.shown.unwrap_or(last);
                     if !self.drop_culprit(&error) {
                         return None;
                     }
                 }
             }
         }
+        let message = format!("stopped after {ATTEMPTS_MAX} invalid values; there may be more");
+        diagnostics.push(Diagnostic::new(
+            Code::Limit,
+            self.node(last).span(),
+            message,
+        ));
         None
     }
 

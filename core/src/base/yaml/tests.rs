@@ -423,7 +423,7 @@ fn mistakes_in_the_yaml_itself() {
     check(
         "name: !secret a\n",
         expect![[r#"
-        t.yaml:1:7: error[E0009]: the tag `!secret` has no meaning here; remove it
+        t.yaml:1:7: error[E0009]: the tag `!secret` is not supported; remove it
           |
         1 | name: !secret a
           |       ^^^^^^^^^

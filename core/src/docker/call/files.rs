@@ -67,7 +67,8 @@ impl DryRun {
                     let (mut caller, host) = (client.clone(), client.hostname());
                     caller.stand_in(host, &call.shell);
                     caller.set_files(files.clone());
-                    for name in ParsedCall::of(call).files(&caller) {
+                    let of_compose = compose::ComposeCall::of(&call.words).map(|it| it.files());
+                    for name in of_compose.unwrap_or_else(|| ParsedCall::of(call).files(&caller)) {
                         if name != "-" {
                             names.extend(self.on_disk(caller.directory(), &name));
                         }
@@ -86,17 +87,24 @@ impl DryRun {
         names
     }
 
-    /// The name on the disk for a name in a directory of a machine. None in the machine's own directories.
-    fn on_disk(&mut self, directory: &str, name: &str) -> Option<String> {
+    /// The names on the disk for a name in a directory of a machine. None in the machine's own directories.
+    fn on_disk(&mut self, directory: &str, name: &str) -> Vec<String> {
         let name = match below(directory, WORKING_DIRECTORY) {
-            _ if name.starts_with('/') => name.to_owned(),
-            Some(rest) => joined(rest.trim_start_matches('/'), name),
-            None => joined(&self.outer_folder(directory)?, name),
+            _ if name.starts_with('/') => Some(name.to_owned()),
+            Some(rest) => Some(joined(rest.trim_start_matches('/'), name)),
+            None => self.outer_folder(directory).map(|it| joined(&it, name)),
         };
-        if name.ends_with('/') && !self.folders.contains(&name) {
-            self.folders.push(name.clone());
+        // `~` is the directory in which shells begin, so `~/shop` is also `shop` there.
+        let at_home = name.as_deref().and_then(|it| below(it, WORKING_DIRECTORY));
+        let at_home = at_home.map(|rest| joined(".", rest.trim_start_matches('/')));
+        let at_home = at_home.filter(|it| !it.is_empty() && !it.starts_with(".."));
+        let names: Vec<String> = name.into_iter().chain(at_home).collect();
+        for name in names.iter().filter(|name| name.ends_with('/')) {
+            if !self.folders.contains(name) {
+                self.folders.push(name.clone());
+            }
         }
-        Some(name)
+        names
     }
 
     /// The folder on the disk for a directory that is not below the first one.

@@ -48,11 +48,18 @@ pub enum ImageCommand {
     Logout {
         server: String,
     },
+    Build {
+        tags: Vec<String>,
+        quiet: bool,
+    },
 }
 
 impl ImageCommand {
     pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, CommandOutput> {
-        if let Some(flag) = ["tree", "all-tags"].iter().find(|it| matches.changed(it)) {
+        if let Some(flag) = ["tree", "all-tags", "iidfile"]
+            .iter()
+            .find(|it| matches.changed(it))
+        {
             return Err(CommandOutput::not_simulated(format!(
                 "--{flag} is not simulated for images"
             )));
@@ -64,6 +71,10 @@ impl ImageCommand {
             "inspect" => Self::Inspect {
                 images,
                 format: InspectFormat::read(matches)?,
+            },
+            "build" => Self::Build {
+                tags: matches.texts("tag"),
+                quiet,
             },
             "pull" => Self::Pull {
                 image: arg(0),

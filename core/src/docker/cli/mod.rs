@@ -138,7 +138,7 @@ fn typed(invocation: Invocation) -> Result<DockerCommand, CommandOutput> {
     Ok(match invocation.path.as_slice() {
         ["service", name] => DockerCommand::Service(service::ServiceCommand::read(name, matches)?),
         ["image", name]
-        | [name @ ("images" | "pull" | "push" | "tag" | "rmi" | "login" | "logout")] => {
+        | [name @ ("build" | "images" | "pull" | "push" | "tag" | "rmi" | "login" | "logout")] => {
             DockerCommand::Image(image::ImageCommand::read(name, matches)?)
         }
         ["node", name] => DockerCommand::Node(node::NodeCommand::read(name, matches)?),
@@ -191,8 +191,7 @@ fn invocation(words: &[String]) -> Result<Invocation, CommandOutput> {
         let name = path.join(" ");
         return Err(CommandOutput::not_simulated(format!(
             "docker: '{name}' has no part in a swarm and is not simulated"
-        ))
-        .with_hint(instead(&path).map(str::to_owned)));
+        )));
     }
     let matches = read_flags(spec, &path, words)?;
     let name = path.join(" ");
@@ -212,14 +211,6 @@ fn invocation(words: &[String]) -> Result<Invocation, CommandOutput> {
     Ok(Invocation {
         path: path.split_off(1),
         matches,
-    })
-}
-
-/// The swarm command that replaces a command for a single engine.
-fn instead(path: &[&str]) -> Option<&'static str> {
-    Some(match path.last().copied()? {
-        "build" => "declare the image in the scenario: `missing: true` with `preloaded_on: [NODE]`",
-        _ => return None,
     })
 }
 

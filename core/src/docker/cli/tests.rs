@@ -56,7 +56,7 @@ fn every_command_prints_its_recorded_help() {
         assert!(include_str!("help.txt").contains(after_path), "{path}");
         count += 1;
     });
-    assert_eq!(count, 130);
+    assert_eq!(count, 132);
 }
 
 /// The file contains command lines that the real client answers without an engine, with their output and

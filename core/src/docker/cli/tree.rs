@@ -96,8 +96,10 @@ const LABELS: FlagKind = FlagKind::List(ItemKind::Label);
 
 /// Commands whose number of arguments differs from their usage line.
 const ARGS: &[(&str, Arity)] = &[
+    ("docker build", Arity::Exactly(1)),
     ("docker container top", Arity::AtLeast(1)),
     ("docker help", Arity::Any),
+    ("docker image build", Arity::Exactly(1)),
     ("docker top", Arity::AtLeast(1)),
     ("docker volume update", Arity::Exactly(1)),
 ];

@@ -245,7 +245,7 @@ fn spec(
             tty: is("tty"),
             init: body.bool_of("init"),
             read_only: is("read_only"),
-            isolation: body.text_of("isolation"),
+            isolation: RuntimeOptions::stored_isolation(&body.text_of("isolation")),
             hosts: hosts(&body.texts_of("extra_hosts")),
             dns: DnsConfig {
                 nameservers: body.texts_of("dns"),

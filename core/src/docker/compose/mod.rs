@@ -8,7 +8,8 @@
 //! (`value`) until specs are made. Variables are replaced
 //! (`interpolate`, `template`), the tree is validated (`schema`) and brought into its normal form (`normal`,
 //! `volume`), and files are merged (`merge`). The table of keys (`tables`) drives these steps. `advice` has
-//! hints where docker only refuses, and `variables` tells which variables are used.
+//! hints where docker only refuses, and `variables` tells which variables are used. `single_engine` is
+//! `docker compose`.
 
 mod advice;
 mod convert;
@@ -20,6 +21,7 @@ mod merge;
 mod normal;
 mod parse;
 mod schema;
+mod single_engine;
 mod tables;
 mod template;
 #[cfg(test)]
@@ -38,6 +40,7 @@ pub use convert::{
 pub use error::StackError;
 pub use load::{Purpose, check_images, further_files, load};
 pub(crate) use load::{env_file, referred_files};
+pub(crate) use single_engine::ComposeCall;
 pub use types::{ServiceConfig, StackConfig};
 pub(crate) use variables::{VariableUse, variable_uses};
 pub use yaml::to_yaml;

@@ -1,4 +1,4 @@
-//! Every key of a stack file has an effect, is warned of, or is listed in `docs/ignored.md`.
+//! Every key of a stack file has an effect, is warned of, or is listed in `docs/reference/ignored.md`.
 
 use serde_json::{Value, json};
 
@@ -84,7 +84,7 @@ fn deployed(path: &str, value: Value) -> Option<String> {
 
 #[test]
 fn no_key_is_dropped() {
-    let page = include_str!("../../../../docs/ignored.md");
+    let page = include_str!("../../../../docs/reference/ignored.md");
     let mut paths = BTreeSet::new();
     leaves(&tables::FILE, "", &mut paths);
     assert!(paths.len() > 150);
@@ -107,7 +107,8 @@ fn no_key_is_dropped() {
         "tcp",
         "udp",
         "host",
-        "ingress"
+        "ingress",
+        "hyperv"
     ]);
     paths.retain(|path| {
         let results: BTreeSet<String> = values

@@ -23,7 +23,7 @@ use crate::swarm::Swarm;
 /// `docker info`
 pub(super) fn info(swarm: &Swarm, at: NodeId, format: &EngineFormat) -> CommandOutput {
     if *format == EngineFormat::Text {
-        return print::info(&engine(swarm, at));
+        return print::info_with_plugins(&engine(swarm, at), Some(swarm.kernel.machine(at)));
     }
     formatted(&api_info(swarm, at), format, "system.dockerInfo")
 }
@@ -47,7 +47,7 @@ pub(in crate::docker) fn leaderless_info(
         swarm.error = error.to_string();
         swarm.manager = Some(SwarmManagerInfo::default());
     }
-    print::info(&engine)
+    print::info_with_plugins(&engine, Some(swarm.kernel.machine(at)))
 }
 
 /// The response to `GET /info` of such a manager.
@@ -138,7 +138,7 @@ pub(in crate::docker) fn info_outside(
         ..described(description)
     };
     if *format == EngineFormat::Text {
-        return print::info(&engine);
+        return print::info_with_plugins(&engine, Some(description));
     }
     formatted(&info_of_engine(&engine), format, "system.dockerInfo")
 }

@@ -145,7 +145,11 @@ pub(in crate::docker) fn api_node(context: &Context, node: &Node) -> api::Node {
         addr: manager.address,
     });
     let id = context.ids.text(node.id);
-    api::Node::of(node, id, manager, Some(tls(context)))
+    let mut shown = api::Node::of(node, id, manager, Some(tls(context)));
+    context
+        .hostname(node)
+        .clone_into(&mut shown.description.hostname);
+    shown
 }
 
 /// The root certificate of the swarm, with its issuer.

@@ -69,7 +69,7 @@ fn row(context: &Context, node: &Node, at: NodeId) -> NodeRow {
     NodeRow {
         id: context.ids.text(node.id),
         is_self: node.id == at,
-        hostname: node.hostname().to_owned(),
+        hostname: context.hostname(node).to_owned(),
         state: node.status.state,
         availability: node.spec.availability,
         manager: manager_status(context, node),

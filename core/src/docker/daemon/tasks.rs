@@ -138,7 +138,7 @@ pub(super) fn task_row(context: &Context, task: &Task, options: &TaskListOptions
         (slot, _) => slot.to_string(),
     };
     let node = match task.node_id.map(|id| (id, context.store.node(id))) {
-        Some((_, Some(node))) if !options.no_resolve => node.hostname().to_owned(),
+        Some((_, Some(node))) if !options.no_resolve => context.hostname(node).to_owned(),
         Some((id, _)) => context.ids.text(id),
         None => String::new(),
     };

@@ -7,7 +7,9 @@ use crate::base::collections::StableSort as _;
 use crate::base::escape::html;
 use crate::base::ids::TaskId;
 use crate::docker::container_fs::{NGINX_ROOT, hostname, image_of, read};
+use crate::state::engine::{WellKnownImage, split_name};
 use crate::state::model::{NodeRole, TaskState};
+use crate::state::registry::uses_well_known;
 use crate::swarm::Swarm;
 
 /// The page of nginx for a missing file.
@@ -68,17 +70,23 @@ pub(super) fn served(
     let stored = swarm.task_of(task);
     let declared = stored
         .and_then(|task| crate::state::registry::image_of(&swarm.kernel.settings, &task.spec));
-    if let Some(answer) = declared.and_then(|image| image.serving.answer.as_ref()) {
-        let node = stored.and_then(|task| swarm.kernel.store.node(task.node_id?));
-        let name = swarm.standalones().get(task).map(|it| it.name.clone());
-        let name = name.or_else(|| stored.map(|task| swarm.kernel.store.task_name(task)));
+    let image = image_of(swarm, task);
+    let standalone = swarm.standalones().get(task);
+    let name = standalone.map(|it| it.name.clone());
+    let name = name.or_else(|| stored.map(|task| swarm.kernel.store.task_name(task)));
+    let node = stored.and_then(|task| swarm.kernel.store.node(task.node_id?));
+    let node = node
+        .map(|it| it.hostname())
+        .or(standalone.map(|it| &*it.host));
+    let (name, node) = (name.unwrap_or_default(), node.unwrap_or_default());
+    let answer = declared.and_then(|image| image.serving.answer.as_deref());
+    if let Some(answer) = answer.or_else(|| WellKnownImage::of(&image)?.answer) {
         let text = answer
             .replace("{hostname}", &hostname(swarm, task))
-            .replace("{task}", &name.unwrap_or_default())
-            .replace("{node}", node.map_or("", |node| node.hostname()));
+            .replace("{task}", &name)
+            .replace("{node}", node);
         return Page::found(format!("{}\n", text.trim_end_matches('\n')));
     }
-    let image = image_of(swarm, task);
     let path = path.split(['?', '#']).next().unwrap_or("/");
     match image.as_str() {
         "nginx" if !has_own_site => {
@@ -100,17 +108,28 @@ pub(super) fn served(
             }
         }
         "dockersamples/visualizer" => Page::found(visualizer(swarm)),
-        "traefik/whoami" | "containous/whoami" => {
-            Page::found(format!("Hostname: {}\n", hostname(swarm, task)))
+        "registry" if path == "/v2/_catalog" && uses_well_known(&swarm.kernel.settings) => {
+            Page::found(catalog(swarm))
         }
         image => Page {
             note: format!(
-                "(a container of {image} has answered; what it says is known if the scenario \
+                "({name} on {node} has answered; what {image} says is known if the scenario \
                  gives the image an `answer`)\n"
             ),
             ..Page::found("")
         },
     }
+}
+
+/// The repositories that were pushed to a registry with a port. Such registries are not told apart.
+fn catalog(swarm: &Swarm) -> String {
+    let names = swarm.kernel.images.pushed_names();
+    let repositories = names.filter_map(|name| split_name(name).0.split_once('/'));
+    let own = repositories.filter(|(registry, _)| registry.contains(':'));
+    let mut paths: Vec<String> = own.map(|(_, path)| format!("{path:?}")).collect();
+    paths.order();
+    paths.dedup();
+    format!("{{\"repositories\":[{}]}}\n", paths.join(","))
 }
 
 /// The page of the visualizer: each node with the tasks that are on it now.

@@ -1,5 +1,5 @@
 //! The fields of requests that are refused because they are not simulated, like their flags in the shell.
-//! `docs/ignored.md` lists those that are accepted without effect.
+//! `docs/reference/ignored.md` lists those that are accepted without effect.
 
 use serde_json::Value;
 

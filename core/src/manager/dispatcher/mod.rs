@@ -281,10 +281,17 @@ impl Dispatcher {
     }
 
     /// Starts a node's session: marks it READY and returns its full assignment set.
+    ///
+    /// A node that is READY already is written too, so its version shows a reboot that was too short to time out.
     pub fn register(&mut self, context: &mut Context, node: NodeId) -> Assignments {
         self.stop_waiting(context, node);
-        self.outgoing.remove(&node);
         set_state(context, node, NodeState::Ready, "");
+        self.all_assignments(context, node)
+    }
+
+    /// The full assignment set of a node, which replaces the changes that it was not sent yet.
+    pub(crate) fn all_assignments(&mut self, context: &Context, node: NodeId) -> Assignments {
+        self.outgoing.remove(&node);
         let tasks = context.store.tasks_of_node(node);
         Assignments {
             changed: tasks
@@ -348,13 +355,10 @@ impl Dispatcher {
 fn set_state(context: &mut Context, node: NodeId, state: NodeState, message: &'static str) {
     let now = context.now;
     let Ok(()) = context.store.update(now, |tx| {
-        let current = tx.store().node(node).map(|node| node.status.clone());
-        if current.is_some_and(|status| status.state != state || status.message != message) {
-            tx.update_node(node, |node| {
-                node.status.state = state;
-                node.status.message = Text::constant(message);
-            });
-        }
+        tx.update_node(node, |node| {
+            node.status.state = state;
+            node.status.message = Text::constant(message);
+        });
         Ok::<_, std::convert::Infallible>(())
     });
 }

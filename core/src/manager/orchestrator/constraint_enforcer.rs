@@ -34,6 +34,21 @@ pub fn on_change(context: &mut Context, change: &Change) {
     }
 }
 
+/// Handles a change of a node ahead of its turn, if it followed the creation of a task there and the enforcer
+/// gets to that task before the allocator. Upstream, each reads the changes at its own pace.
+pub(crate) fn overtake_allocator(context: &mut Context, change: &Change) {
+    let Change::Task(Delta::Created(task)) = change else {
+        return;
+    };
+    let node = task.node_id.and_then(|id| context.store.node(id));
+    if let Some(node) = node.filter(|node| node.meta.version > task.meta.version)
+        && is_seen_new(context, task)
+    {
+        let node = Arc::clone(node);
+        reject_noncompliant(context, &node);
+    }
+}
+
 fn reject_noncompliant(context: &mut Context, node: &Node) {
     if node.spec.availability != Availability::Active {
         return;
@@ -82,6 +97,18 @@ fn in_order<'c>(context: &'c Context, node: &Node) -> Vec<&'c Arc<Task>> {
     tasks
 }
 
+/// Whether the enforcer comes upon a task while it is NEW. Upstream reads the tasks of a node only when it gets
+/// round to the node's change, so it races with orchestrators and the allocator. By name, it never does.
+fn is_seen_new(context: &Context, task: &Task) -> bool {
+    if let Some(followed) = &context.followed {
+        return followed.was_seen_new(&context.store, task);
+    }
+    context.settings.ties == Ties::Seeded
+        && Stream::new(context.settings.seed, "races of the enforcer")
+            .block_at(task.id.0)
+            .is_multiple_of(2)
+}
+
 /// The tasks that a node has to reject.
 fn noncompliant(context: &Context, node: &Node) -> Vec<Arc<Task>> {
     let store = &context.store;
@@ -91,9 +118,8 @@ fn noncompliant(context: &Context, node: &Node) -> Vec<Arc<Task>> {
         .unwrap_or_default();
     let mut rejected = Vec::new();
     for task in in_order(context, node) {
-        // A task that was created after this change of the node did not exist when upstream handled it.
         let is_later = task.status.state == TaskState::New && task.meta.version > node.meta.version;
-        if is_later
+        if (is_later && !is_seen_new(context, task))
             || task.desired_state < TaskState::Assigned
             || !task.is_wanted()
             || task.status.state >= TaskState::Complete

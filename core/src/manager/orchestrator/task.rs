@@ -85,5 +85,8 @@ pub fn parse_constraints(expressions: &[String]) -> Vec<Constraint> {
 pub fn node_meets(constraints: &[Constraint], node: &Node, ids: &IdTexts) -> bool {
     let mut buffer = String::new();
     constraints.is_empty()
-        || constraint::node_matches(constraints, NodeProperties::of(node, ids, &mut buffer))
+        || constraint::node_matches(
+            constraints,
+            NodeProperties::of(&constraint::with_real_hostname(node, ids), ids, &mut buffer),
+        )
 }

@@ -310,7 +310,14 @@ impl Scheduler {
             return;
         }
         let mut order: Vec<TaskId> = self.pre_pending.iter().copied().collect();
-        if context.settings.ties == Ties::Seeded {
+        // Upstream goes through a map, so any of them can get the room that only one has.
+        if let Some(followed) = &context.followed {
+            order.order_by_key(|&id| {
+                let task = self.view.known_task(id);
+                let at = task.and_then(|task| followed.confirmed_at(&context.store, task));
+                at.unwrap_or(SimTime::MAX)
+            });
+        } else if context.settings.ties == Ties::Seeded {
             context.streams.ties.shuffle(&mut order);
         }
         let decisions: Vec<SchedulingDecision> = order

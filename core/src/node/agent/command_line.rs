@@ -1,86 +1,12 @@
 //! The command line of a container, from its service, its image, or both.
 //!
-//! Upstream: moby `daemon/commit.go` (`merge`), and the Dockerfiles of popular images. The command
-//! line of an image that is neither listed here nor declared by the scenario is unknown and shown
-//! as empty.
+//! Upstream: moby `daemon/commit.go` (`merge`). The command line of an image that is neither well known nor
+//! declared by the scenario is unknown and shown as empty.
 
 use crate::state::context::Settings;
+use crate::state::engine::WellKnownImage;
 use crate::state::model::TaskSpec;
 use crate::state::registry;
-
-/// Entrypoint and command of popular images by familiar name, sorted by name.
-const IMAGES: &[(&str, &[&str], &[&str])] = &[
-    (
-        "adminer",
-        &["entrypoint.sh", "docker-php-entrypoint"],
-        &["php", "-S", "[::]:8080", "-t", "/var/www/html"],
-    ),
-    ("alpine", &[], &["/bin/sh"]),
-    ("bash", &["docker-entrypoint.sh"], &["bash"]),
-    ("busybox", &[], &["sh"]),
-    (
-        "caddy",
-        &[],
-        &[
-            "caddy",
-            "run",
-            "--config",
-            "/etc/caddy/Caddyfile",
-            "--adapter",
-            "caddyfile",
-        ],
-    ),
-    ("debian", &[], &["bash"]),
-    ("dockersamples/visualizer", &[], &["npm", "start"]),
-    ("fedora", &[], &["/bin/bash"]),
-    ("golang", &[], &["bash"]),
-    ("grafana/grafana", &["/run.sh"], &[]),
-    (
-        "haproxy",
-        &["docker-entrypoint.sh"],
-        &["haproxy", "-f", "/usr/local/etc/haproxy/haproxy.cfg"],
-    ),
-    ("hello-world", &[], &["/hello"]),
-    ("httpd", &[], &["httpd-foreground"]),
-    ("mariadb", &["docker-entrypoint.sh"], &["mariadbd"]),
-    ("memcached", &["docker-entrypoint.sh"], &["memcached"]),
-    ("mongo", &["docker-entrypoint.sh"], &["mongod"]),
-    ("mysql", &["docker-entrypoint.sh"], &["mysqld"]),
-    (
-        "nginx",
-        &["/docker-entrypoint.sh"],
-        &["nginx", "-g", "daemon off;"],
-    ),
-    ("node", &["docker-entrypoint.sh"], &["node"]),
-    ("portainer/agent", &["./agent"], &[]),
-    ("portainer/portainer-ce", &["/portainer"], &[]),
-    ("postgres", &["docker-entrypoint.sh"], &["postgres"]),
-    ("prom/node-exporter", &["/bin/node_exporter"], &[]),
-    (
-        "prom/prometheus",
-        &["/bin/prometheus"],
-        &[
-            "--config.file=/etc/prometheus/prometheus.yml",
-            "--storage.tsdb.path=/prometheus",
-        ],
-    ),
-    ("python", &[], &["python3"]),
-    ("rabbitmq", &["docker-entrypoint.sh"], &["rabbitmq-server"]),
-    ("redis", &["docker-entrypoint.sh"], &["redis-server"]),
-    (
-        "registry",
-        &["/entrypoint.sh"],
-        &["/etc/docker/registry/config.yml"],
-    ),
-    ("traefik", &["/entrypoint.sh"], &["traefik"]),
-    ("traefik/whoami", &["/whoami"], &[]),
-    ("ubuntu", &[], &["/bin/bash"]),
-    (
-        "wordpress",
-        &["docker-entrypoint.sh"],
-        &["apache2-foreground"],
-    ),
-];
 
 /// The command line of a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -140,12 +66,9 @@ impl ContainerArgv {
 pub(super) fn well_known(
     reference: &str,
 ) -> Option<(&'static [&'static str], &'static [&'static str])> {
-    let name = reference.split('@').next().unwrap_or_default();
-    let name = name.strip_prefix("docker.io/").unwrap_or(name);
-    let name = name.strip_prefix("library/").unwrap_or(name);
-    let name = name.split(':').next().unwrap_or_default();
-    let found = IMAGES.binary_search_by_key(&name, |(known, ..)| known);
-    found.ok().map(|at| (IMAGES[at].1, IMAGES[at].2))
+    let image = WellKnownImage::of(reference)?;
+    let is_known = !image.entrypoint.is_empty() || !image.command.is_empty();
+    is_known.then_some((&image.entrypoint, &image.command))
 }
 
 #[cfg(test)]
@@ -155,11 +78,6 @@ mod tests {
     use expect_test::expect;
 
     use super::*;
-
-    #[test]
-    fn the_images_are_in_order() {
-        assert!(IMAGES.is_sorted_by(|a, b| a.0 < b.0));
-    }
 
     #[test]
     fn the_command_comes_from_the_service_or_the_image() {

@@ -18,6 +18,7 @@ use crate::state::model::{
     TaskState, Text,
 };
 use crate::state::naming::container_name;
+use crate::state::observed::{FailureStage, ObservedFailure};
 use crate::state::payload::{self, PayloadError};
 use crate::state::registry::familiar;
 use crate::state::template;
@@ -39,6 +40,8 @@ pub(super) struct Controller {
     pub(super) spec: Arc<TaskSpec>,
     /// Why the agent does not accept the task.
     pub(super) refusal: Option<String>,
+    /// How tasks like it end in the real cluster.
+    failure: Option<Arc<ObservedFailure>>,
     pub(super) owner: TaskOwner,
     /// Whether it is attached to a network other than the node's own.
     is_on_network: bool,
@@ -104,6 +107,7 @@ impl Controller {
             task: task.id,
             spec,
             refusal,
+            failure: (context.observed.failure(task.service_id, &task.spec, node)).cloned(),
             owner: TaskOwner::of(context, task),
             is_on_network: is_published || is_attached,
             is_host_network: engine::check_networks(&task.networks),
@@ -171,6 +175,9 @@ impl Controller {
         {
             return Err(err);
         }
+        if let Some(failure) = self.failure_at(FailureStage::Create) {
+            return Err(failure.error.clone());
+        }
         let image = use_image(context, &self.machine.hostname, &mut self.spec);
         if image.is_none() {
             let reference = self.spec.container.reference();
@@ -188,6 +195,29 @@ impl Controller {
         Ok(())
     }
 
+    fn failure_at(&self, stage: FailureStage) -> Option<&Arc<ObservedFailure>> {
+        self.failure.as_ref().filter(|it| it.stage == stage)
+    }
+
+    /// Lets the process end as those of its spec do in the real cluster.
+    fn end_as_observed(&mut self) {
+        let failure = self
+            .failure
+            .as_ref()
+            .filter(|it| matches!(it.stage, FailureStage::Health | FailureStage::Run));
+        let Some((failure, container)) = failure.zip(self.container.as_mut()) else {
+            return;
+        };
+        if failure.stage == FailureStage::Health {
+            container.health = Some(health::HealthPlan::default());
+            container.is_probed = false;
+        }
+        container.is_unhealthy = failure.error.contains("unhealthy container");
+        if let Some(at) = container.started_at {
+            container.end_by(at + failure.after_ns, failure.exit_code);
+        }
+    }
+
     /// Creates the container of a task that was there before the simulation began.
     pub(super) fn adopt(&mut self, context: &mut Context, task: &Task) {
         let host = &self.machine.hostname;
@@ -196,6 +226,9 @@ impl Controller {
             image: use_image(context, host, &mut self.spec),
             ..Container::of_old(&context.settings, task, &self.spec, context.now)
         });
+        if self.failure_at(FailureStage::Run).is_some() {
+            self.end_as_observed();
+        }
         if task.status.state == TaskState::Running
             && self
                 .container
@@ -272,6 +305,12 @@ impl Controller {
         context: &mut Context,
         busy: &[BoundPort],
     ) -> Result<(), String> {
+        if let Some(failure) = self.failure_at(FailureStage::Start).cloned() {
+            let container = self.container.get_or_insert_default();
+            container.started_at = None;
+            container.end = Some((context.now, failure.exit_code));
+            return Err(failure.error.clone());
+        }
         let bound = if self.has_host_ports() {
             self.bind(context, busy)
         } else {
@@ -390,6 +429,7 @@ impl Controller {
         if let Some((after_ns, code)) = context.choice(self.task).and_then(|choice| choice.end) {
             container.end = Some((at + after_ns, code));
         }
+        self.end_as_observed();
         (at, false)
     }
 

@@ -47,7 +47,7 @@ pub use signal::{KILL, TERM, signal_number};
 pub(crate) use standalone::{Phase, Standalone, Standalones};
 use timing::boot_ns;
 pub use volume::LOCAL;
-pub(crate) use volume::check_path;
+pub(crate) use volume::{adopt_volumes, check_path, stays_on_node};
 
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 use crate::state::engine::{BoundPort, StatusReport, signal};

@@ -6,25 +6,9 @@
 
 use super::{Container, ContainerProgram};
 use crate::state::context::Settings;
-use crate::state::engine::Serving;
+use crate::state::engine::{Serving, WellKnownImage};
 use crate::state::model::TaskSpec;
 use crate::state::registry;
-
-/// The ports of popular images, without tags.
-const FAMILIAR: [(&str, u32); 12] = [
-    ("containous/whoami", 80),
-    ("dockersamples/visualizer", 8080),
-    ("httpd", 80),
-    ("mariadb", 3306),
-    ("memcached", 11211),
-    ("mongo", 27017),
-    ("mysql", 3306),
-    ("nginx", 80),
-    ("postgres", 5432),
-    ("redis", 6379),
-    ("traefik", 80),
-    ("traefik/whoami", 80),
-];
 
 /// Where a process listens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,12 +50,8 @@ impl Listening {
         {
             return Self::Anywhere;
         }
-        let name = registry::familiar(container.origin());
-        let name = name
-            .rsplit_once(':')
-            .map_or(name.as_str(), |(name, _)| name);
-        let known = FAMILIAR.iter().find(|(familiar, _)| *familiar == name);
-        known.map_or(Self::Anywhere, |&(_, port)| Self::On(port))
+        let known = WellKnownImage::of(container.origin()).and_then(|image| image.port);
+        known.map_or(Self::Anywhere, Self::On)
     }
 
     /// Whether it listens on a port.

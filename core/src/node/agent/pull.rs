@@ -12,9 +12,11 @@ use std::sync::Arc;
 use super::timing;
 use crate::base::time::SimTime;
 use crate::state::context::Context;
-use crate::state::engine::{Content, ImageStore, LocalImage, split_name};
+use crate::state::engine::{Content, ImageStore, LocalImage};
 use crate::state::model::{ContainerSpec, TaskSpec};
-use crate::state::registry::{declared_image, familiar, is_missing, local_name};
+use crate::state::registry::{
+    declared_image, familiar, is_listed, is_missing, local_name, misspelling, uses_well_known,
+};
 
 /// Why a registry does not deliver an image.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,6 +39,11 @@ pub(crate) fn resolve(
     }
     if let Some(content) = context.images.pushed(&local_name(reference)) {
         return Ok(content.clone());
+    }
+    let is_misspelled =
+        uses_well_known(&context.settings) && misspelling(&context.settings, reference).is_some();
+    if is_misspelled || context.images.is_unpushed(&local_name(reference)) {
+        return Err(PullError::Denied);
     }
     if !is_missing(&context.settings, reference) {
         return Ok(initial(reference));
@@ -152,9 +159,8 @@ pub(crate) fn origin_of(context: &Context, image: &str, content: &Content) -> Op
     if *content.origin == *image {
         return None;
     }
-    let (name, images) = (familiar(image), &context.settings.images);
-    let is_declared =
-        |name: &str| images.contains_key(name) || images.contains_key(split_name(name).0);
+    let name = familiar(image);
+    let is_declared = |name: &str| is_listed(&context.settings, name);
     let applies = *content.origin != name && (is_declared(&content.origin) || !is_declared(&name));
     applies.then(|| Arc::clone(&content.origin))
 }

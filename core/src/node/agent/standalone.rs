@@ -155,8 +155,8 @@ pub(crate) struct Standalone {
     pub(crate) container: Container,
     pub(crate) phase: Phase,
     pub(crate) log: ContainerLog,
-    /// Standard input that its process has not read yet.
-    pub(crate) input: String,
+    /// Standard input that its process has not read yet, in the pieces in which it came: snapshots share them.
+    pub(crate) input: Vec<Arc<str>>,
     pub(crate) is_input_closed: bool,
     /// How often its process has exited, and the last exit code.
     pub(crate) exits: (u32, i32),
@@ -207,7 +207,7 @@ impl Standalone {
             },
             phase: Phase::Idle,
             log: ContainerLog::default(),
-            input: String::new(),
+            input: Vec::new(),
             is_input_closed: false,
             exits: (0, 0),
             restart_count: 0,

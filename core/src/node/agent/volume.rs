@@ -6,10 +6,13 @@
 //!
 //! Not modelled: anonymous volumes of tasks, and the plugins behind drivers other than `local`.
 
+use std::sync::Arc;
+
 use crate::base::ids::{NodeId, TaskId};
 use crate::state::context::{Context, RecordKind};
 use crate::state::message::{Message, fault};
-use crate::state::model::{LocalVolume, Mount, MountType, SlotKey, TaskSpec};
+use crate::state::model::{LocalVolume, Mount, MountType, SlotKey, Task, TaskSpec};
+use crate::state::template::expand_templates;
 
 /// The driver of volumes on the node's own disk.
 pub const LOCAL: &str = "local";
@@ -25,11 +28,21 @@ pub(super) fn mount(
     for mount in &spec.container.mounts {
         match mount.kind {
             MountType::Bind => check_path(context, node, &mount.source)?,
-            MountType::Volume if !mount.source.is_empty() => make(context, node, task, mount),
+            MountType::Volume if !mount.source.is_empty() => make(context, node, Some(task), mount),
             _ => {}
         }
     }
     Ok(())
+}
+
+/// Creates the volumes of a task from before the simulation.
+pub(crate) fn adopt_volumes(context: &mut Context, node: NodeId, task: &Task) {
+    let spec = expand_templates(context, node, task).unwrap_or_else(|_| Arc::clone(&task.spec));
+    for mount in &spec.container.mounts {
+        if mount.kind == MountType::Volume && !mount.source.is_empty() {
+            make(context, node, None, mount);
+        }
+    }
 }
 
 /// A path that the scenario lists for some nodes is missing on all others.
@@ -45,7 +58,14 @@ pub(crate) fn check_path(context: &Context, node: NodeId, path: &str) -> Result<
     ))
 }
 
-fn make(context: &mut Context, node: NodeId, task: TaskId, mount: &Mount) {
+/// Whether the data of a volume is on the disk of its node. With driver options it may be on a file server that
+/// all nodes share.
+pub(crate) fn stays_on_node(volume: &LocalVolume) -> bool {
+    volume.driver == LOCAL && volume.options.is_empty()
+}
+
+/// Creates a volume unless the node has it. `task` is the new task that needs it.
+fn make(context: &mut Context, node: NodeId, task: Option<TaskId>, mount: &Mount) {
     let name = &mount.source;
     let host = context.machine(node).hostname.clone();
     if context
@@ -65,9 +85,9 @@ fn make(context: &mut Context, node: NodeId, task: TaskId, mount: &Mount) {
         options: mount.options.volume_driver_opts.clone(),
         created_at: context.now,
     };
-    // With driver options it may be on a file server that all nodes share.
-    let stays_behind = driver == LOCAL && volume.options.is_empty();
-    if stays_behind && let Some(what) = left_behind(context, node, task, name) {
+    if stays_on_node(&volume)
+        && let Some(what) = task.and_then(|task| left_behind(context, node, task, name))
+    {
         context
             .trace
             .record(context.now, RecordKind::Fault { what, lost: None });

@@ -10,8 +10,8 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::{
-    BackendCandidate, Balancer, DataPlane, Delays, MeshView, Side, facts_of, loses_changed_ports,
-    news_of, publishers, target_port,
+    BackendCandidate, Balancer, DataPlane, Delays, Hops, MeshView, Side, facts_of,
+    loses_changed_ports, news_of, publishers, target_port,
 };
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::MICROSECOND;
@@ -113,6 +113,7 @@ impl DataPlane<'_> {
         port: u32,
         silent: &mut Option<TaskId>,
     ) -> ConnectResult {
+        self.mesh.contacts.hops = Hops::default();
         match to {
             Owner::Node(_) if self.cluster.is_isolated(asker) => ConnectResult::Unreachable,
             Owner::Node(node) => {
@@ -124,7 +125,8 @@ impl DataPlane<'_> {
                 }
                 let (context, key) = (self.cluster.context, (port, PortProtocol::Tcp));
                 let mut facts = publishers(self.cluster, key);
-                facts.retain(|fact| fact.is_on_ingress(context));
+                // Only nodes are part of the routing mesh.
+                facts.retain(|fact| fact.is_on_ingress(context) && !context.hosts.is_outside(node));
                 let news = news_of(context, &facts, node, &mut Delays::default());
                 let is_faulty = loses_changed_ports(context, node);
                 let balancer = Balancer::of_port(&facts, &news, context.now, key, is_faulty);
@@ -171,11 +173,13 @@ impl DataPlane<'_> {
 
     fn receive(&mut self, task: TaskId, port: u32) -> ConnectResult {
         self.mesh.contacts.server_port = Some(port);
+        self.mesh.contacts.hops.task = Some(task);
         received(self.cluster, task, port)
     }
 
     fn reach(&mut self, from: NodeId, task: TaskId, port: u32) -> ConnectResult {
         self.mesh.contacts.server_port = Some(port);
+        self.mesh.contacts.hops.task = Some(task);
         reached(self.cluster, from, task, port)
     }
 
@@ -187,6 +191,12 @@ impl DataPlane<'_> {
         (side, port): (Side, u32),
         silent: &mut Option<TaskId>,
     ) -> ConnectResult {
+        let backends = balancer.backends.iter().rev();
+        let hops = &mut self.mesh.contacts.hops;
+        hops.balancer = Some((at, side));
+        hops.backends = backends
+            .map(|&(index, is_open)| (facts[index].task.id, is_open))
+            .collect();
         let Some(number) = self.mesh.program(at, side, facts, balancer) else {
             // Without backends, the virtual IP does not exist on the node.
             return ConnectResult::Unreachable;
@@ -241,6 +251,13 @@ impl DataPlane<'_> {
         let news = news_of(context, &facts, at, &mut Delays::default());
         let balancer = Balancer::of_service(facts.len(), &news, context.now);
         (facts, balancer)
+    }
+}
+
+impl MeshView<'_> {
+    /// Whether a running task accepts a connection that has reached it.
+    pub(crate) fn accepts(self, task: TaskId, port: u32) -> bool {
+        received(self, task, port) == ConnectResult::Served(task)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::net::Ipv4Addr;
 
-use super::{Asker, DataPlane, Mesh, Owner};
+use super::{Asker, DataPlane, Hops, Mesh, Owner};
 use crate::base::ids::TaskId;
 
 /// Common top-level domains, apart from those of countries.
@@ -25,6 +25,8 @@ pub(crate) struct Contacts {
     pub(crate) server_port: Option<u32>,
     /// Whether nothing is known about the page that it has answered with.
     pub(crate) is_page_unknown: bool,
+    /// How far the last connection has come.
+    pub(crate) hops: Hops,
 }
 
 impl Mesh {
@@ -62,6 +64,7 @@ impl DataPlane<'_> {
         });
         if is_public && !self.cluster.is_isolated(asker) {
             contacts.internet = Some(host.to_owned());
+            self.mesh.last_internet_host = Some(host.to_owned());
         }
     }
 }

@@ -3,7 +3,7 @@
 //! Upstream: moby `daemon/libnetwork/{service_common,service_linux}.go`, and the kernel's IPVS. Each engine learns
 //! of endpoints by `gossip` and sets up its own `balancer` for them, with a `table` in the kernel. So nodes can
 //! disagree with each other and with the store. Tables are updated on demand: a swarm without connections costs
-//! nothing here.
+//! nothing here. `trail` keeps the way of the last request, for the playground.
 
 mod balancer;
 mod connect;
@@ -13,6 +13,7 @@ mod names;
 mod source;
 mod standalone;
 mod table;
+mod trail;
 
 pub(crate) use balancer::{Balancer, loses_changed_ports, publishers};
 pub use connect::{Asker, ConnectResult, Owner};
@@ -20,6 +21,9 @@ pub(crate) use contacts::Contacts;
 pub(crate) use gossip::{BackendCandidate, Delays, GossipUpdate, facts_of, news_of};
 pub(crate) use names::{NamedService, find_service, networks_of};
 pub use table::BackendTable;
+pub(crate) use trail::{Hops, RequestTrail, TrailEnd};
+
+use std::sync::Arc;
 
 use crate::base::collections::BTreeMap;
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
@@ -43,6 +47,10 @@ pub struct Mesh {
     /// The number of names that were resolved.
     questions: u64,
     pub(crate) contacts: Contacts,
+    /// The host on the internet that a program has last asked for.
+    pub(crate) last_internet_host: Option<String>,
+    /// The way of the last request of a program such as `curl`.
+    pub(crate) last_request: Option<Arc<RequestTrail>>,
 }
 
 /// What the mesh reads: the shared state, and the agents with their containers.

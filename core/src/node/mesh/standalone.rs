@@ -194,7 +194,8 @@ impl<'s> MeshView<'s> {
         protocol: PortProtocol,
     ) -> Option<(TaskId, u32)> {
         let is_local = asker.node == node && asker.container.is_none_or(|id| self.is_on_host(id));
-        let host = &self.context.machine(node).hostname;
+        let outside = self.context.hosts.outside_name(node);
+        let host = outside.unwrap_or(&self.context.machine(node).hostname);
         let found = self.context.ports.held(host).find(|(_, it)| {
             (it.port.published_port, it.port.protocol) == (port, protocol)
                 && (is_local || it.address.is_none_or(|address| !address.is_loopback()))

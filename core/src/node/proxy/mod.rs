@@ -22,8 +22,8 @@ use crate::base::time::{SECOND, SimTime};
 use crate::node::agent::Agents;
 use crate::node::mesh::MeshView;
 use crate::state::context::{Context, GapKind};
-use crate::state::model::Task;
-use traefik::Traefik;
+use crate::state::model::{Task, Version};
+use traefik::{ServiceLabels, Traefik};
 
 /// How long a task waits for a service that it is declared to call; an assumption.
 const CALL_TIMEOUT_NS: u64 = 30 * SECOND;
@@ -44,6 +44,7 @@ pub(crate) struct Proxies {
     has_unstarted: bool,
     /// Counts the changes of what a task does with a request.
     revision: u64,
+    labels: Arc<ServiceLabels>,
 }
 
 /// A task of Traefik or nginx.
@@ -54,6 +55,8 @@ struct Proxy {
     /// None for nginx.
     traefik: Option<Arc<Traefik>>,
     table: Option<Arc<RouteTable>>,
+    /// The version of the store that Traefik has its table from.
+    read_from: Option<Version>,
     next_at: SimTime,
     /// The number of requests of programs that it has passed on.
     turn: usize,
@@ -67,30 +70,39 @@ impl Proxy {
             node: task.node_id.unwrap_or(NodeId(0)),
             traefik,
             table: None,
+            read_from: None,
             next_at: SimTime::ZERO,
             turn: 0,
         })
     }
 
-    /// Reads its routes. A Traefik that gets no answer keeps those that it has.
-    fn read(&self, cluster: MeshView<'_>) -> Arc<RouteTable> {
-        let Some(traefik) = &self.traefik else {
-            return self
-                .table
-                .clone()
-                .unwrap_or_else(|| Arc::new(nginx::table(cluster, &self.task)));
-        };
-        let (context, raft) = (cluster.context, &cluster.context.raft);
+    /// Whether a Traefik would get an answer from the managers.
+    fn is_answered(&self, context: &Context) -> bool {
+        let raft = &context.raft;
         let leader = raft.leader().and_then(|it| raft.seat_of(it));
-        let has_manager = !traefik.uses_socket
+        let has_manager = self.traefik.as_ref().is_some_and(|it| !it.uses_socket)
             || (raft.member_on(self.node).is_some()
                 && !context.absences.is_away(self.node, context.now));
-        let is_answered = raft.is_empty()
+        raft.is_empty()
             || (has_manager
-                && leader.is_some_and(|it| context.network.connects(self.node, it.host)));
-        match &self.table {
-            Some(table) if !is_answered => Arc::clone(table),
-            _ => Arc::new(traefik.table(&self.task, is_answered.then_some(&context.store))),
+                && leader.is_some_and(|it| context.network.connects(self.node, it.host)))
+    }
+
+    /// Reads its routes, unless it keeps those that it has: nginx always does, and Traefik if it gets no answer or the
+    /// same one.
+    fn read(&self, cluster: MeshView<'_>, labels: &mut Arc<ServiceLabels>) -> Arc<RouteTable> {
+        let store = &cluster.context.store;
+        let is_answered = self.is_answered(cluster.context);
+        match (&self.traefik, &self.table) {
+            (None, None) => Arc::new(nginx::table(cluster, &self.task)),
+            (None, Some(table)) => Arc::clone(table),
+            (Some(_), Some(table)) if !is_answered || self.read_from == Some(store.version()) => {
+                Arc::clone(table)
+            }
+            (Some(traefik), _) => {
+                *labels = labels.current(store);
+                Arc::new(traefik.table(&self.task, is_answered.then_some((store, &**labels))))
+            }
         }
     }
 }
@@ -184,7 +196,10 @@ impl Proxies {
             };
             proxy.next_at = proxy.next_at.max(started_at);
             if proxy.next_at <= now {
-                let table = proxy.read(MeshView { context, agents });
+                let table = proxy.read(MeshView { context, agents }, &mut self.labels);
+                if proxy.is_answered(context) {
+                    proxy.read_from = Some(context.store.version());
+                }
                 let service = agent.container_of(id).map_or("", |it| it.service_name);
                 for doubt in &table.doubts {
                     context.gaps.note(now, GapKind::Route, service, doubt);
@@ -214,12 +229,13 @@ impl Proxies {
         task: &Arc<Task>,
         is_fresh: bool,
     ) -> Option<Arc<RouteTable>> {
+        let read = |proxy: &Proxy| proxy.read(cluster, &mut Arc::clone(&self.labels));
         match self.tasks.get(&task.id) {
             Some(Proxy {
                 table: Some(table), ..
             }) if !is_fresh => Some(Arc::clone(table)),
-            Some(proxy) => Some(proxy.read(cluster)),
-            None => Some(Proxy::of(task)?.read(cluster)),
+            Some(proxy) => Some(read(proxy)),
+            None => Some(read(&Proxy::of(task)?)),
         }
     }
 

@@ -13,7 +13,8 @@ use super::rule;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::NetworkId;
 use crate::base::time::{SECOND, parse_duration};
-use crate::state::model::{MountType, Service, Task, TaskSpec, TaskState};
+use crate::state::constraint::strip_prefix_fold;
+use crate::state::model::{MountType, Service, ServiceSpec, Task, TaskSpec, TaskState};
 use crate::state::request_stats::Cause;
 use crate::state::store::Store;
 
@@ -70,7 +71,31 @@ pub(super) struct Traefik {
 }
 
 /// A service that Traefik looks at, with its labels below `traefik.`.
-type Exposed<'s> = (&'s Service, TraefikKeys);
+type Exposed<'s> = (&'s Service, &'s TraefikKeys);
+
+/// The labels below `traefik.` of all services, in the order of the store. Proxies read them far more often than
+/// they change.
+#[derive(Debug, Default)]
+pub(super) struct ServiceLabels(Vec<(Arc<ServiceSpec>, TraefikKeys)>);
+
+impl ServiceLabels {
+    /// These, unless a service has changed.
+    pub(super) fn current(self: &Arc<Self>, store: &Store) -> Arc<Self> {
+        let known = self.0.iter().map(|(spec, _)| Arc::as_ptr(spec));
+        if known.eq(store.services().map(|it| Arc::as_ptr(&it.spec))) {
+            return Arc::clone(self);
+        }
+        let all = store.services().map(|service| {
+            let labels = service.spec.annotations.labels.iter();
+            let labels = labels.filter_map(|(key, value)| {
+                let key = strip_prefix_fold(key, "traefik.")?;
+                Some((key.to_ascii_lowercase(), value.clone()))
+            });
+            (Arc::clone(&service.spec), TraefikKeys(labels.collect()))
+        });
+        Arc::new(Self(all.collect()))
+    }
+}
 
 /// Adds the servers that another swarm service gives to the same service of Traefik. False if they do not fit.
 fn merge(known: &mut Handling, other: Handling) -> bool {
@@ -179,8 +204,8 @@ impl Traefik {
         port.trim_end_matches("/tcp").parse().ok()
     }
 
-    /// Its table. Without a store, it has not been able to ask for services.
-    pub(super) fn table(&self, own: &Task, store: Option<&Store>) -> RouteTable {
+    /// Its table. Without an answer, it has not been able to ask for services.
+    pub(super) fn table(&self, own: &Task, answer: Option<(&Store, &ServiceLabels)>) -> RouteTable {
         let options = &self.options;
         let mut table = RouteTable::default();
         let reads_swarm = self.has_file
@@ -234,8 +259,8 @@ impl Traefik {
         table
             .doubts
             .extend(unread.map(|key| format!("its option {key}")));
-        if let Some(store) = store.filter(|_| reads_swarm) {
-            self.add_routers(&mut table, own, store);
+        if let Some((store, labels)) = answer.filter(|_| reads_swarm) {
+            self.add_routers(&mut table, own, store, labels);
         }
         let mut providers = options.names("providers.");
         providers.retain(|it| !reads_swarm || !["swarm", "docker"].contains(it));
@@ -252,23 +277,14 @@ impl Traefik {
         table
     }
 
-    fn exposed<'s>(&self, store: &'s Store) -> Vec<Exposed<'s>> {
+    fn exposed<'s>(&self, store: &'s Store, labels: &'s ServiceLabels) -> Vec<Exposed<'s>> {
         let is_default = self.options.of_provider("providers.", "exposedbydefault");
-        let exposed = store.services().filter_map(|service| {
-            let labels = service.spec.annotations.labels.iter();
-            let labels = labels.filter_map(|(key, value)| {
-                Some((
-                    key.to_ascii_lowercase()
-                        .strip_prefix("traefik.")?
-                        .to_owned(),
-                    value.clone(),
-                ))
-            });
-            let labels = TraefikKeys(labels.collect());
-            let is_exposed = labels.get("enable").or(is_default).is_none_or(is_true);
-            (is_exposed && !labels.0.is_empty()).then_some((&**service, labels))
-        });
-        exposed.collect()
+        let all = store.services().zip(&labels.0);
+        all.map(|(service, (_, labels))| (&**service, labels))
+            .filter(|(_, labels)| {
+                !labels.0.is_empty() && labels.get("enable").or(is_default).is_none_or(is_true)
+            })
+            .collect()
     }
 
     /// Traefik's services by name, each with where its requests go.
@@ -294,8 +310,14 @@ impl Traefik {
         backends
     }
 
-    fn add_routers(&self, table: &mut RouteTable, own: &Task, store: &Store) {
-        let exposed = self.exposed(store);
+    fn add_routers(
+        &self,
+        table: &mut RouteTable,
+        own: &Task,
+        store: &Store,
+        labels: &ServiceLabels,
+    ) {
+        let exposed = self.exposed(store, labels);
         let backends = self.backends(&mut table.doubts, (own, store), &exposed);
         let mut routes = Vec::new();
         for (service, labels) in &exposed {

@@ -2,11 +2,13 @@
 //!
 //! Upstream: see [`crate::node::mesh`].
 
+use std::cell::OnceCell;
+
 use super::Traffic;
 use super::backend::Backend;
 use super::entry_point::EntryPoint;
 use super::setup::TrafficTarget;
-use crate::base::collections::BTreeSet;
+use crate::base::collections::{BTreeSet, FlatMap};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::node::mesh::MeshView;
@@ -78,10 +80,17 @@ impl Traffic {
 
     fn update_entry_points(&mut self, cluster: MeshView<'_>) {
         let store = &cluster.context.store;
+        let names = OnceCell::new();
         let by_name = |name: &str| {
-            let mut nodes = store.nodes();
-            let found = nodes.rfind(|node| node.hostname() == name || node.status.addr == name);
-            found.map(|node| node.id)
+            let names = names.get_or_init(|| {
+                let mut names = FlatMap::new();
+                for node in store.nodes() {
+                    names.insert(node.hostname(), node.id);
+                    names.insert(node.status.addr.as_str(), node.id);
+                }
+                names
+            });
+            names.get(name).copied()
         };
         for client in &mut self.clients {
             let nodes: Vec<NodeId> = match &client.setup.target {

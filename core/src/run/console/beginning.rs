@@ -13,6 +13,8 @@ images:
   redis: {tags: [latest, alpine*, bookworm, trixie, 2*, 3*, 4*, 5*, 6*, 7*, 8*]}
 ";
 
+const WELL_KNOWN: &str = "well_known_images: true\n";
+
 /// The scenario of a console that was started without one: the given numbers of managers and workers, and
 /// common images.
 pub fn beginning(managers: u32, workers: u32) -> String {
@@ -29,4 +31,22 @@ pub fn beginning(managers: u32, workers: u32) -> String {
         let _ = writeln!(text, "  - {{name: swarm-worker{number}}}");
     }
     text + IMAGES
+}
+
+/// The same for a person who types: well-known images behave as the real ones.
+pub fn session_beginning(managers: u32, workers: u32) -> String {
+    beginning(managers, workers) + WELL_KNOWN
+}
+
+/// The scenario of such a session with machines that are not part of a swarm: `node1`, `node2` and so on.
+pub fn machines_beginning(count: u32) -> String {
+    let mut text = "cluster:\n  nodes:\n".to_owned();
+    for number in 1..=count {
+        let role = if number == 1 { "manager" } else { "worker" };
+        let _ = writeln!(
+            text,
+            "  - {{name: node{number}, role: {role}, joined: false}}"
+        );
+    }
+    text + IMAGES + WELL_KNOWN
 }

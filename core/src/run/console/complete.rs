@@ -81,7 +81,7 @@ impl Console {
             }
             [] | ["help"] => words::words().map(|word| word.name).collect(),
             ["docker", rest @ ..] => self.docker_words(node, rest, typed),
-            ["on"] => self.node_names(),
+            ["on" | "ssh"] => self.node_names(),
             ["explain"] => self.task_names(),
             ["run"] => vec!["until".to_owned()],
             ["run", "until"] => owned(&mut ["converged", "quiet"].into_iter()),

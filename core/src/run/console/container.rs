@@ -5,6 +5,7 @@
 
 use std::fmt::Write as _;
 
+use super::machine::LOGIN_COUNT_MAX;
 use super::{Console, words};
 use crate::docker::daemon::container_shell;
 use crate::shell::{Shell, quoted, split};
@@ -23,6 +24,8 @@ pub(super) struct Inside {
     shell: Shell,
     /// Whether `exit` ends the container.
     is_main: bool,
+    /// The container in which `@NODE` has opened this one, as in a second terminal.
+    outer: Option<Box<Inside>>,
 }
 
 impl Inside {
@@ -97,6 +100,8 @@ impl Console {
             .map(|it| it.host.as_str())
             .or_else(of_task)
             .unwrap_or(node);
+        let outer = self.inside.take().map(Box::new);
+        let depth = std::iter::successors(outer.as_ref(), |it| it.outer.as_ref()).count();
         self.inside = Some(Inside {
             node: node.to_owned(),
             container: left.name.clone(),
@@ -104,6 +109,7 @@ impl Console {
             first: container_shell(swarm, left.task),
             shell: left.shell.clone(),
             is_main: left.is_main,
+            outer: outer.filter(|_| depth <= LOGIN_COUNT_MAX),
         });
     }
 
@@ -112,14 +118,21 @@ impl Console {
         let inside = self.inside.as_mut()?;
         let word = line.split_whitespace().next()?;
         if word == "exit" {
-            let inside = self.inside.take()?;
+            let mut inside = self.inside.take()?;
+            self.inside = inside.outer.take().map(|it| *it);
             if !inside.is_main {
                 return Some((String::new(), 0));
             }
             let line = format!("echo {} | docker attach {}", quoted(line), inside.container);
             return Some(self.state.docker(&inside.node, line.as_str().into()));
         }
-        if word.starts_with(['@', '#']) || words::find(word).is_some() {
+        if word == "ssh" {
+            let why = "ssh: this is a container; `@NODE COMMAND` runs a command on a machine, as in a second terminal\n";
+            return Some((why.to_owned(), 127));
+        }
+        if word.starts_with(['@', '#'])
+            || words::find(word).is_some() && !words::is_of_machine(word)
+        {
             return None;
         }
         let line = inside.exec(line).as_str().into();
@@ -127,7 +140,7 @@ impl Console {
         match self.state.simulation.container_shell() {
             Some(left) => inside.shell = left.shell.clone(),
             // The engine could not start it: the container has ended, or its node is down.
-            None => self.inside = None,
+            None => self.inside = inside.outer.take().map(|it| *it),
         }
         Some(answer)
     }

@@ -9,7 +9,9 @@ use std::sync::Arc;
 use super::{Console, commands_of};
 use crate::docker::call::DryRun;
 use crate::run::simulation::follow_lines;
-use crate::shell::{Files, HostShells, Line, WORKING_DIRECTORY, absolute, quoted};
+use crate::shell::{
+    COMMAND_BYTES_MAX, Files, HostShells, Line, WORKING_DIRECTORY, absolute, quoted,
+};
 
 impl Console {
     /// The files that a line reads, named relative to the directory in which the session began. Files that a
@@ -23,7 +25,6 @@ impl Console {
     /// variable or a directory that the scenario has set.
     pub fn is_typed(&self, line: &str, name: &str) -> bool {
         let scenario = follow_lines(&self.state.scenario).client;
-        let plain = HostShells::default();
         let names = self.dry_run(line, |client| {
             let mut empty = Files::default();
             for path in client.files().names() {
@@ -32,6 +33,8 @@ impl Console {
             client.set_files(empty);
             let mut left = scenario.clone();
             left.stand_at(client.hostname());
+            let mut plain = HostShells::default();
+            plain.stand_at(client.hostname());
             if !left.shell().has_same_state(plain.shell()) {
                 client.keep_shell(plain.shell().clone());
             }
@@ -59,6 +62,18 @@ impl Console {
             names.extend(dry_run.line(rest.as_ref().unwrap_or(&command), client));
         }
         names
+    }
+
+    /// Like [`Self::bring`], but says so if the file is too large for the command that writes it.
+    pub fn try_bring(&mut self, line: &str, name: &str, content: &str) -> Result<(), String> {
+        if "printf %s ".len() + content.len() + name.len() > COMMAND_BYTES_MAX {
+            return Err(format!(
+                "{name} is not read: it is over the limit of {} MiB for a file in a session",
+                COMMAND_BYTES_MAX >> 20
+            ));
+        }
+        self.bring(line, name, content);
+        Ok(())
     }
 
     /// Writes a file to where a line will read it, unless it is already there or a command wrote another one.
@@ -95,12 +110,21 @@ impl Console {
             inside.unwrap_or(name).to_owned()
         };
         let files = client.files();
-        // Every machine has this file.
-        let names = files.names().filter(|name| *name != "/etc/hostname");
+        // Every machine has these files.
+        let names = files
+            .names()
+            .filter(|name| !["/etc/hostname", "/etc/hosts"].contains(name));
         names
             .filter_map(|name| Some((short(name), Arc::clone(files.read(name)?))))
             .filter(|(name, _)| !name.ends_with('/'))
             .collect()
+    }
+
+    /// The content of a file at the current node, by its name there.
+    pub fn read_file(&self, name: &str) -> Option<Arc<str>> {
+        let client = self.state.host(&self.state.node);
+        let path = absolute(&self.shell().directory, name);
+        client.files().read(&path).cloned()
     }
 
     /// Writes a file at the current node. This is a command, so it can be saved and undone. False if the name

@@ -17,6 +17,8 @@ mod container;
 mod engine;
 mod files;
 mod invariants;
+mod jq;
+mod machine;
 mod overview;
 mod play;
 mod ports;
@@ -25,10 +27,11 @@ mod script;
 pub(crate) mod state;
 #[cfg(test)]
 mod tests;
+mod tips;
 mod undo;
 mod words;
 
-pub use beginning::beginning;
+pub use beginning::{beginning, machines_beginning, session_beginning};
 pub use complete::Completions;
 pub use engine::{ExecOutput, ExecSession, is_shell, reads_input};
 pub use play::Ahead;
@@ -40,12 +43,13 @@ use std::sync::Arc;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::{SimTime, parse_duration};
-use crate::run::scenario::Scenario;
+use crate::run::scenario::{Scenario, Teaching};
 use crate::run::simulation::{Budget, Simulation};
 use crate::shell::syntax::{ListOperator, Script};
-use crate::shell::{Line, is_script};
+use crate::shell::{Line, is_script, quoted};
 use container::Inside;
 use state::ConsoleState;
+use tips::TipMemory;
 use undo::UndoSteps;
 
 /// The answer to a line.
@@ -93,6 +97,9 @@ pub struct Console {
     /// The exit code of the last command: `$?`.
     exit_code: u8,
     inside: Option<Inside>,
+    tips: TipMemory,
+    /// What its lesson says beside the scenario.
+    pub(crate) teaching: Arc<Teaching>,
 }
 
 /// The result of a console command; an error is a message for the user.
@@ -119,6 +126,8 @@ impl Console {
             steps: UndoSteps::default(),
             exit_code: 0,
             inside: None,
+            tips: TipMemory::default(),
+            teaching: Arc::default(),
         })
     }
 
@@ -156,6 +165,11 @@ impl Console {
         self.state.saved()
     }
 
+    /// The same as a file, which also has the ID and the revision of a lesson.
+    pub fn to_yaml(&self) -> String {
+        self.scenario().to_yaml_taught(&self.teaching)
+    }
+
     fn now(&self) -> SimTime {
         self.state.simulation.moment().time
     }
@@ -167,6 +181,7 @@ impl Console {
         self.steps.excess = None;
         // YAML treats these as line breaks, shells do not, so a saved file would lose them.
         let line = line.replace(['\u{85}', '\u{2028}', '\u{2029}'], " ");
+        self.tips.last = Some((line.as_str().into(), from));
         let (mut text, mut exit_code) = (String::new(), 0);
         let mut commands = commands_of(line.trim().into());
         // A command for the caller has to be the last one.
@@ -203,6 +218,7 @@ impl Console {
             has_failed = code != 0;
             (exit_code, self.exit_code) = (code, code);
         }
+        self.tips.was_silent = text.is_empty() || text.starts_with("(Ctrl-C");
         Answer {
             text,
             exit_code,
@@ -226,8 +242,10 @@ impl Console {
     ) -> Answer {
         let from = self.now();
         let render = |mistakes: Diagnostics| mistakes.render(yaml, name, false);
-        let parsed = Scenario::parse(yaml).map_err(render);
-        let loaded = parsed.and_then(|(mut scenario, _)| {
+        let parsed = Scenario::parse_taught(yaml).map_err(render);
+        let mut teaching = Teaching::default();
+        let loaded = parsed.and_then(|(mut scenario, taught, _)| {
+            teaching = taught;
             bring(&mut scenario).map_err(|why| why + "\n")?;
             ConsoleState::new(scenario, self.interrupter(), self.simulation().budget())
                 .map_err(render)
@@ -239,12 +257,13 @@ impl Console {
         let (text, exit_code) = match loaded {
             Ok(()) => {
                 self.inside = None;
+                self.teaching = Arc::new(teaching);
                 let title = self.state.scenario.title.as_deref().unwrap_or(name);
                 let steps = self.state.scenario.steps.len();
                 let next = if steps == 0 {
                     ""
                 } else {
-                    "; `run until quiet` plays it"
+                    "; `run until quiet` runs it"
                 };
                 (format!("{title}: {steps} steps{next}\n"), 0)
             }
@@ -280,10 +299,16 @@ impl Console {
             // The rest of the pipeline is for the shell of that node, which also expands it.
             Some(node) if !rest.is_empty() && !node.contains(['$', '"', '\'']) => {
                 let node = self.known_node(node)?;
+                let line = Line::new(rest);
+                if rest.starts_with("docker compose")
+                    || script_of(&line).is_ok_and(|it| it.names_program(words::is_of_machine))
+                {
+                    let line = format!("ssh {} {}", quoted(&node), quoted(rest));
+                    return self.run_here(&Line::new(line), request);
+                }
                 if words::is_own(rest.split_whitespace().next().unwrap_or_default()) {
                     return Err("after `@NODE` comes a command of its shell".to_owned());
                 }
-                let line = Line::new(rest);
                 script_of(&line)?;
                 self.state.hand_over_shell(&node);
                 Ok(self.undoable(|console| console.run_at(&node, line)))
@@ -292,8 +317,26 @@ impl Console {
             None if word == "sudo" && !rest.is_empty() && !rest.starts_with("sudo") => {
                 self.answer(&rest.into(), request)
             }
+            // Docker asks for the key. No command looks like one, so the next line need not be awaited.
+            None if line == "docker swarm unlock" && self.is_locked() => {
+                Ok(("Please enter unlock key:\n".to_owned(), 0))
+            }
+            None if word.starts_with("SWMKEY-") && rest.is_empty() => {
+                let line = format!("echo {} | docker swarm unlock", quoted(word));
+                self.run_here(&Line::new(line), request)
+            }
+            // It would ask for a user and a password, and any will do.
+            None if asks_for_credentials(line) => {
+                let line = format!("echo secret | {line} -u user --password-stdin");
+                let (text, exit_code) = self.run_here(&Line::new(line), request)?;
+                Ok((text + "(any user and password work here)\n", exit_code))
+            }
+            None if matches!(word, "exit" | "logout") && self.is_nested() => {
+                Ok((self.log_out().unwrap_or_default(), 0))
+            }
             None if word == "exit" => self.run_program(word, rest, request).map(|text| (text, 0)),
             None if !is_script(line)
+                && typed.script().is_ok()
                 && !words::is_own(word)
                 && !word.starts_with(['#', '"'])
                 && !names_own_program(typed) =>
@@ -302,6 +345,15 @@ impl Console {
             }
             _ => self.run_here(typed, request),
         }
+    }
+
+    /// Whether the manager at the current node waits for its unlock key.
+    fn is_locked(&self) -> bool {
+        let (node, swarm) = (
+            self.simulation().node_of(&self.state.node),
+            self.simulation().swarm(),
+        );
+        node.is_some_and(|node| swarm.is_up(node) && swarm.kernel.raft.awaited_key(node).is_some())
     }
 
     /// Runs a line in the shell of the current node.
@@ -360,9 +412,22 @@ fn script_of(line: &Line) -> Result<&Arc<Script>, String> {
         .map_err(|error| format!("this line cannot be read: {error}"))
 }
 
+/// Whether a line is `docker login`, at most with a registry.
+fn asks_for_credentials(line: &str) -> bool {
+    let rest = line.strip_prefix("docker login");
+    rest.is_some_and(|rest| {
+        let is_name = |it: char| it.is_ascii_alphanumeric() || ".:/-".contains(it);
+        let registry = rest.strip_prefix(' ').filter(|it| !it.starts_with('-'));
+        rest.is_empty() || registry.is_some_and(|it| it.chars().all(is_name))
+    })
+}
+
 fn names_own_program(line: &Line) -> bool {
-    line.script()
-        .is_ok_and(|script| script.names_program(words::is_program))
+    // Only its second word tells Compose from other commands of docker.
+    line.script().is_ok_and(|script| {
+        script.names_program(words::is_program)
+            || line.text().contains("docker compose ") && script.names_program(|it| it == "docker")
+    })
 }
 
 /// The commands of a line, each with the operator before it, so that those for a machine are saved as they

@@ -32,7 +32,7 @@ impl Console {
         services.map(|service| service.name().to_owned()).collect()
     }
 
-    pub(super) fn task_names(&self) -> Vec<String> {
+    pub(crate) fn task_names(&self) -> Vec<String> {
         let tasks = self.store().tasks().filter(|task| is_wanted(task));
         tasks.map(|task| self.store().task_name(task)).collect()
     }

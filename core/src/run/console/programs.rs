@@ -36,14 +36,12 @@ impl Console {
             "timeline" => Ok(self.state.all_events()),
             "explain" => self.explain(rest),
             "raft" => Ok(self.raft()),
-            "save" | "save!" | "load" if rest.is_empty() => {
-                Err(format!("{word} what? {word} FILE"))
-            }
+            "save" | "save!" | "load" if rest.is_empty() => Err(format!("usage: {word} FILE")),
             "save" | "save!" => {
                 let path = rest.strip_prefix("--force ").map(str::trim_start);
                 *request = Some(CallerRequest::Save {
                     path: path.unwrap_or(rest).to_owned(),
-                    text: self.scenario().to_yaml(),
+                    text: self.to_yaml(),
                     overwrites: path.is_some() || word == "save!",
                 });
                 Ok(String::new())
@@ -84,7 +82,7 @@ impl Console {
     }
 
     /// Runs something that counts as a change if the simulation moves.
-    fn moving(&mut self, act: impl FnOnce(&mut ConsoleState) -> Said) -> Said {
+    pub(super) fn moving(&mut self, act: impl FnOnce(&mut ConsoleState) -> Said) -> Said {
         let before = self.state.simulation.position();
         let said = act(&mut self.state);
         self.steps.has_changed |= self.state.simulation.position() != before;
@@ -101,7 +99,7 @@ impl Console {
         let mut past = None;
         if let Some(at) = at {
             if at > self.now() {
-                return Err(format!("{} has not come yet", short(at)));
+                return Err(format!("{} is in the future", short(at)));
             }
             let past = past.insert(self.state.simulation.fork());
             past.seek(at);
@@ -116,14 +114,19 @@ impl Console {
         }
         let seed = rest
             .parse()
-            .map_err(|_| format!("`{rest}` is no seed: a whole number is"))?;
+            .map_err(|_| format!("`{rest}` is not a seed: expected a whole number"))?;
         let mut scenario = Scenario::clone(&self.state.scenario);
         scenario.seed = seed;
-        let state = ConsoleState::new(scenario, self.interrupter(), self.simulation().budget())
-            .map_err(|_| "this cannot be played".to_owned())?;
+        let begins = scenario.lesson.as_ref().map(|lesson| lesson.begins);
+        let mut state = ConsoleState::new(scenario, self.interrupter(), self.simulation().budget())
+            .map_err(|_| "the scenario cannot be simulated".to_owned())?;
+        if let Some(begins) = begins {
+            state.go_to_moment(begins);
+            state.reported_count = state.simulation.record_count();
+        }
         self.replace_state(state);
         self.inside = None;
-        Ok(format!("begun anew with seed {seed}\n"))
+        Ok(format!("started over with seed {seed}\n"))
     }
 
     pub(super) fn known_node(&self, name: &str) -> Result<String, String> {
@@ -146,23 +149,29 @@ impl Console {
 pub(super) fn unknown(word: &str) -> String {
     let root = cli::tree::ROOT.children.iter();
     if root.clone().any(|child| child.name == word) {
-        return format!("unknown word {word:?}; did you mean `docker {word}`?");
+        return format!("unknown command {word:?}; did you mean `docker {word}`?");
     }
-    if word == "docker-compose" {
-        return "a swarm runs stacks: `docker stack deploy -c FILE STACK`".to_owned();
+    if let Some(why) = shell::out_of_scope(word) {
+        return why;
     }
     let words: Vec<String> = words::words().map(|word| word.name).collect();
     let programs = shell::PROGRAMS.iter().map(|program| program.name);
     let near = nearest(word, words.iter().map(String::as_str).chain(programs));
     match near {
-        Some(near) => format!("unknown word {word:?}; did you mean `{near}`?"),
-        None => format!("unknown word {word:?}; `help` lists what can be typed"),
+        Some(near) => format!("unknown command {word:?}; did you mean `{near}`?"),
+        None => format!("unknown command {word:?}; `help` lists all commands"),
     }
 }
 
 fn help(rest: &str) -> Said {
     if rest.is_empty() {
-        return Ok(words::words().map(|word| word.row()).collect());
+        let rows: String = words::words().map(|word| word.row()).collect();
+        let names: Vec<&str> = shell::PROGRAMS.iter().map(|it| it.name).collect();
+        let lines: Vec<String> = names.chunks(14).map(|it| it.join(" ")).collect();
+        return Ok(format!(
+            "{rows}\nPrograms of machines and containers; `help NAME` shows the options of one:\n  {}\n",
+            lines.join("\n  ")
+        ));
     }
     if rest == "docker" || rest.starts_with("docker ") {
         return Ok(format!("`{rest} --help` is docker's own help\n"));

@@ -56,7 +56,9 @@ impl Console {
                         ..output
                     });
                 }
-                ProcessStep::Sleep(None) => drop(process.abort("stopped: this sleeps for ever")),
+                ProcessStep::Sleep(None) => {
+                    drop(process.abort("stopped: this would sleep forever"));
+                }
                 ProcessStep::Watch(ns) if watched_ns.saturating_add(ns) > FOLLOW_NS => {
                     text += &follow_note();
                     process.interrupt(INTERRUPTED);
@@ -144,6 +146,9 @@ impl Console {
         let Some((name, arguments)) = call.words.split_first() else {
             return Default::default();
         };
+        if let Some(called) = self.call_at_machine(call, request) {
+            return called;
+        }
         let said = match name.strip_prefix('@').map(|node| self.known_node(node)) {
             Some(Ok(node)) if arguments.is_empty() => self.run_program("on", &node, request),
             // As with ssh, the other machine gets the words and the input, and no variables.
@@ -168,7 +173,7 @@ impl Console {
     }
 
     /// Types a call at a machine, in a subshell if it needs commands that set it up.
-    fn type_call(
+    pub(super) fn type_call(
         &mut self,
         node: &str,
         call: &Call,

@@ -82,6 +82,8 @@ pub(crate) struct ConsoleState {
     pub(crate) invariants: CallerInvariants,
     pub(super) interrupter: Interrupter,
     pub(super) node: String,
+    /// The nodes from which `ssh` has led there, the last one last.
+    pub(super) logins: Vec<String>,
     /// Whether nothing has happened at the current moment.
     pub(super) is_free: bool,
     /// The number of records that were reported.
@@ -110,6 +112,7 @@ impl ConsoleState {
         let reported_count = simulation.record_count();
         Ok(Self {
             node: scenario.first_manager().to_owned(),
+            logins: Vec::new(),
             scenario: Arc::new(scenario),
             simulation,
             interrupter,
@@ -350,7 +353,7 @@ impl ConsoleState {
                 let mut stalls = stalls::of(&self.simulation);
                 stalls.retain(|stall| stall.kind != StallKind::Line);
                 let stalls = stalls::render(&stalls);
-                format!("(Ctrl-C: nothing more would happen by itself)\n{stalls}")
+                format!("(Ctrl-C: the command would never return)\n{stalls}")
             }
         })
     }
@@ -358,10 +361,13 @@ impl ConsoleState {
     /// Says why a command has not returned within the limits of a line. If it waits for a service whose tasks
     /// keep ending, the clock goes back to when a user would have seen that and pressed Ctrl-C.
     fn give_up(&mut self, began: SimTime) -> String {
-        let mut text = "(Ctrl-C: no end of it is in sight)\n".to_owned();
+        let over_limit = format!(
+            "(Ctrl-C: the command would keep waiting; the limit is an hour or {EVENTS_PER_LINE_MAX} events)\n"
+        );
         if self.simulation.waiting_lines().next().is_none() {
-            return text;
+            return over_limit;
         }
+        let mut text = "(Ctrl-C: the command would keep waiting)\n".to_owned();
         let store = &self.simulation.swarm().kernel.store;
         let mut changed = None;
         for problem in problems::of(&self.simulation, &[]) {
@@ -373,10 +379,11 @@ impl ConsoleState {
                 let _ = writeln!(text, "{problem}");
             }
         }
-        if let Some(changed) = changed {
-            self.simulation
-                .seek(self.now().min(changed + RESTART_LOOP_NS));
-        }
+        let Some(changed) = changed else {
+            return over_limit;
+        };
+        self.simulation
+            .seek(self.now().min(changed + RESTART_LOOP_NS));
         text
     }
 
@@ -406,7 +413,7 @@ impl ConsoleState {
     pub(super) fn tick(&mut self, rest: &str) -> Said {
         if rest.is_empty() {
             if !self.simulation.step() {
-                return Ok("nothing is left to happen\n".to_owned());
+                return Ok("the swarm is idle\n".to_owned());
             }
             self.is_free = false;
             return Ok(self.new_events());
@@ -424,13 +431,11 @@ impl ConsoleState {
                 let mut text = self.new_events();
                 text.push_str(match (is_converged, reason) {
                     (true, _) => "converged\n",
-                    (false, StopReason::Arrived) => {
-                        "not converged, and nothing is left to happen\n"
-                    }
+                    (false, StopReason::Arrived) => "not converged, and no more events are due\n",
                     (false, StopReason::Interrupted) => "^C\n",
                     (false, StopReason::TooLong) if self.simulation.is_over_budget() => "",
                     (false, StopReason::TooLong) => {
-                        "not converged, and it goes on; `run until converged` goes on, too\n"
+                        "not converged yet; repeat `run until converged` to wait longer\n"
                     }
                 });
                 if reason == StopReason::Arrived && !is_converged {
@@ -472,7 +477,7 @@ impl ConsoleState {
 
     /// Runs until the condition holds or nothing is left to do. There is a limit, because a service whose
     /// containers keep ending never settles.
-    fn step_until(&mut self, mut is_so: impl FnMut(&Simulation) -> bool) -> StopReason {
+    pub(super) fn step_until(&mut self, mut is_so: impl FnMut(&Simulation) -> bool) -> StopReason {
         let limit = self.limit(self.now() + RUN_NS_MAX);
         match self.run_while(limit, |run| !is_so(run) && !run.is_quiet()) {
             None => StopReason::Interrupted,

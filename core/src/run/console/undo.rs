@@ -42,6 +42,7 @@ struct Bookmark {
     edit_count: u64,
     scenario: Arc<Scenario>,
     node: String,
+    logins: Vec<String>,
     is_free: bool,
     reported_count: usize,
     answered: FlatSet<u32>,
@@ -143,6 +144,7 @@ impl Console {
             edit_count: self.edit_count(),
             scenario: Arc::clone(&state.scenario),
             node: state.node.clone(),
+            logins: state.logins.clone(),
             is_free: state.is_free,
             reported_count: state.reported_count,
             answered: state.answered.clone(),
@@ -179,6 +181,7 @@ impl Console {
         }
         state.scenario = bookmark.scenario;
         state.node = bookmark.node;
+        state.logins = bookmark.logins;
         state.is_free = bookmark.is_free;
         state.reported_count = bookmark.reported_count;
         state.answered = bookmark.answered;

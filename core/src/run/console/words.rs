@@ -45,6 +45,33 @@ const SHELL: &[HelpRow] = &[
     ),
 ];
 
+/// The programs of real machines that the console stands in for.
+const MACHINE: &[HelpRow] = &[
+    (
+        "ssh NODE [COMMAND]",
+        "log in to a node until `exit`, or run a command there",
+    ),
+    (
+        "systemctl restart docker",
+        "restart the engine of this node; also start, stop and status",
+    ),
+    ("service docker restart", "the same"),
+    ("reboot", "shut this node down and start it again"),
+    ("ip addr", "show the addresses of this node"),
+    (
+        "jq [-r] PATH",
+        "print a part of a JSON text, such as .[0].Spec.Name",
+    ),
+    (
+        "docker-compose COMMAND",
+        "build, push, up -d, ps or down on this node; also `docker compose`",
+    ),
+    (
+        "docker-machine ssh NODE",
+        "the same as `ssh`; also env and ip",
+    ),
+];
+
 /// The commands that it lists after them.
 const SESSION: &[HelpRow] = &[
     (
@@ -79,7 +106,10 @@ pub(super) fn words() -> impl Iterator<Item = ConsoleWord> {
             }
         })
     };
-    rows(SHELL).chain(actions).chain(rows(SESSION))
+    rows(SHELL)
+        .chain(actions)
+        .chain(rows(MACHINE))
+        .chain(rows(SESSION))
 }
 
 /// The command with a name.
@@ -105,6 +135,7 @@ impl ConsoleWord {
 pub(super) fn is_program(name: &str) -> bool {
     let mut names = SHELL
         .iter()
+        .chain(MACHINE)
         .chain(SESSION)
         .filter_map(|(usage, _)| usage.split(' ').next());
     shell::find(name).is_none()
@@ -114,7 +145,13 @@ pub(super) fn is_program(name: &str) -> bool {
             || Verb::find(name).is_some())
 }
 
-/// The same, or `exit`, which leaves the console unless it is inside a compound command.
+/// Whether a name is one of those programs that a real machine has too. A container has its own.
+pub(super) fn is_of_machine(name: &str) -> bool {
+    let mut usages = MACHINE.iter();
+    usages.any(|(usage, _)| usage.split(' ').next() == Some(name))
+}
+
+/// The same as [`is_program`], or `exit`, which leaves the console unless it is inside a compound command.
 pub(super) fn is_own(name: &str) -> bool {
     name == "exit" || is_program(name)
 }

@@ -9,6 +9,7 @@
 //! still reports it as RUNNING. A service that has never run is never short.
 
 use std::fmt::{self, Write as _};
+use std::sync::Arc;
 
 use serde::Serialize;
 
@@ -16,8 +17,9 @@ use crate::base::collections::{BTreeMap, BTreeSet, FlatMap};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{MILLISECOND, SimTime, format_duration};
 use crate::run::simulation::Simulation;
-use crate::state::context::{Record, RecordKind};
+use crate::state::context::{Record, RecordKind, Settings};
 use crate::state::model::{Node, NodeState, Service, ServiceMode, Task, TaskState};
+use crate::state::registry::image_of;
 use crate::state::store::{Change, Delta};
 
 /// The availability of a service.
@@ -73,7 +75,7 @@ pub struct Point {
 }
 
 impl fmt::Display for Availability {
-    /// `web: short of tasks for 1.8s in 3 spells (the longest 600ms); lowest 2 of 3, first at
+    /// `web: short of tasks for 1.8s in 3 periods (the longest 600ms); lowest 2 of 3, first at
     /// 11.500s`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let duration = |ns: u64| format_duration(ns / MILLISECOND * MILLISECOND);
@@ -88,7 +90,11 @@ impl fmt::Display for Availability {
         write!(f, "short of tasks for {}", duration(self.short_ns))?;
         if self.short_count > 1 {
             let longest = duration(self.longest_ns);
-            write!(f, " in {} spells (the longest {longest})", self.short_count)?;
+            write!(
+                f,
+                " in {} periods (the longest {longest})",
+                self.short_count
+            )?;
         }
         if self.is_short {
             f.write_str(", and still short")?;
@@ -169,6 +175,10 @@ pub struct AvailabilityWatch {
     running: BTreeMap<TaskId, (ServiceId, NodeId)>,
     /// Whether [`Availability::series`] is left empty.
     forgets_series: bool,
+    /// The images, if tasks count only after their warm-up.
+    settings: Option<Arc<Settings>>,
+    /// The tasks that run and do not count yet, by the end of their warm-up.
+    warming: BTreeMap<(SimTime, TaskId), (ServiceId, NodeId)>,
 }
 
 /// The current numbers of a service.
@@ -206,12 +216,61 @@ impl AvailabilityWatch {
         }
     }
 
+    /// From now on, a task without a health check counts only after the warm-up of its image: the swarm does not wait
+    /// for it, but its clients do.
+    pub(crate) fn await_warm_ups(&mut self, settings: &Arc<Settings>) {
+        self.settings = Some(Arc::clone(settings));
+    }
+
+    /// When all running tasks are past their warm-up, if that is yet to come.
+    pub(crate) fn warm_at(&self) -> Option<SimTime> {
+        self.warming.keys().map(|(at, _)| *at).max()
+    }
+
+    /// Goes on to a time, by way of the warm-ups that end until then.
+    fn advance(&mut self, to: SimTime) {
+        let first = |watch: &Self| watch.warming.keys().next().copied();
+        while let Some((at, task)) = first(self).filter(|(at, _)| *at <= to) {
+            self.enter(at);
+            if let Some(place) = self.warming.remove(&(at, task)) {
+                self.count(task, place);
+            }
+        }
+        self.enter(to);
+    }
+
+    fn enter(&mut self, at: SimTime) {
+        if at != self.now {
+            self.close_moment();
+            self.now = at;
+        }
+    }
+
+    fn count(&mut self, task: TaskId, (service, node): (ServiceId, NodeId)) {
+        if let Some(counts) = self.services.get_mut(&service)
+            && self.running.insert(task, (service, node)).is_none()
+        {
+            counts.running += 1;
+            self.changed.insert(service);
+        }
+    }
+
+    /// How long after it runs a task begins to count.
+    fn warm_up_ns(&self, task: &Task) -> Option<u64> {
+        let image = image_of(self.settings.as_ref()?, &task.spec)?;
+        let test = task
+            .spec
+            .container
+            .healthcheck
+            .as_ref()
+            .and_then(|it| it.test.first());
+        let is_checked = test.map_or(image.health.is_some(), |word| word != "NONE");
+        image.serving.warm_up.filter(|_| !is_checked).map(|it| it.0)
+    }
+
     /// Adds the next record.
     pub fn see(&mut self, record: &Record) {
-        if record.at != self.now {
-            self.close_moment();
-            self.now = record.at;
-        }
+        self.advance(record.at);
         match &record.what {
             RecordKind::Change(Change::Service(delta)) => self.see_service(delta),
             RecordKind::Change(Change::Task(delta)) => self.see_task(delta),
@@ -230,8 +289,8 @@ impl AvailabilityWatch {
 
     /// Discards the results up to a time, but keeps the baselines and the present numbers.
     pub fn begin_anew(&mut self, at: SimTime) {
+        self.advance(at);
         self.close_moment();
-        self.now = at;
         for counts in self.services.values_mut() {
             counts.short_since = counts.short_since.map(|_| self.now);
             (counts.short_ns, counts.short_count) = (0, 0);
@@ -249,6 +308,7 @@ impl AvailabilityWatch {
     /// services that have never run, but no jobs.
     pub fn services(&self, now: SimTime) -> Vec<Availability> {
         let mut watch = self.clone();
+        watch.advance(now);
         watch.close_moment();
         watch
             .services
@@ -276,17 +336,25 @@ impl AvailabilityWatch {
         let (Some(service), Some(node)) = (task.service_id, task.node_id) else {
             return;
         };
-        let Some(counts) = self.services.get_mut(&service) else {
-            return;
-        };
         let is_running = |task: &Task| task.status.state == TaskState::Running;
         let did_run = delta.before().is_some_and(|old| is_running(old));
         let does_run = delta.present().is_some_and(|new| is_running(new));
         if does_run && !did_run {
-            if self.running.insert(task.id, (service, node)).is_none() {
-                counts.running += 1;
+            match self.warm_up_ns(task) {
+                Some(wait_ns) => {
+                    _ = self
+                        .warming
+                        .insert((self.now + wait_ns, task.id), (service, node));
+                }
+                None => self.count(task.id, (service, node)),
             }
-        } else if !does_run && self.running.remove(&task.id).is_some() {
+        } else if did_run && !does_run && !self.warming.is_empty() {
+            self.warming.retain(|(_, id), _| *id != task.id);
+        }
+        let Some(counts) = self.services.get_mut(&service) else {
+            return;
+        };
+        if !does_run && self.running.remove(&task.id).is_some() {
             counts.running -= 1;
         }
         if counts.mode == ServiceMode::Global {
@@ -311,6 +379,7 @@ impl AvailabilityWatch {
 
     /// Removes the tasks of a lost node from the running ones.
     fn lose(&mut self, node: NodeId) {
+        self.warming.retain(|_, (_, on)| *on != node);
         let (services, changed) = (&mut self.services, &mut self.changed);
         self.running.retain(|_, &mut (service, on)| {
             if on == node {

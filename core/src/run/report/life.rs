@@ -137,7 +137,7 @@ fn read(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<(LifeReader, 
 
 /// A history as text.
 pub fn render(life: &Life) -> String {
-    let mut out = format!("What became of it (task {}):\n", life.id);
+    let mut out = format!("History (task {}):\n", life.id);
     for chapter in &life.chapters {
         let _ = write!(out, "{:>9}  {}", chapter.at_ns.to_string(), chapter.what);
         if let Some(why) = &chapter.why {

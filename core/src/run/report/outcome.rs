@@ -130,7 +130,8 @@ impl Outcome {
         )
     }
 
-    fn watched(
+    /// Runs one of many runs of a scenario, and shows each record to `watch` and `see`.
+    pub(crate) fn watched(
         scenario: &Scenario,
         prepared: &Prepared,
         options: Options,

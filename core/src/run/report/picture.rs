@@ -6,13 +6,14 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use super::view::{self, NodeView};
-use crate::base::collections::FlatSet;
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::escape;
-use crate::base::ids::NodeId;
+use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::{MILLISECOND, SECOND, SimTime, format_duration};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
 use crate::state::model::{Task, TaskState};
+use crate::state::store::Store;
 
 /// For how long an ended task is still drawn.
 const ENDED_SHOWN_NS: u64 = 4 * SECOND;
@@ -37,8 +38,66 @@ const BAD: &str = "#b02318";
 /// Draws the cluster at the current moment of a simulation: each node with its state and tasks, and a
 /// legend. `scenario` gives the title.
 pub fn svg(simulation: &Simulation, scenario: &Scenario) -> String {
+    draw(
+        simulation,
+        scenario,
+        &cards(simulation, simulation.moment().time),
+    )
+}
+
+/// Draws the cluster after a change. Tasks that have come or gone since `before` are marked, and listed first.
+pub(crate) fn svg_of_change(
+    before: &Store,
+    simulation: &Simulation,
+    scenario: &Scenario,
+) -> String {
+    let (store, mut cards) = (
+        &simulation.swarm().kernel.store,
+        cards(simulation, simulation.moment().time),
+    );
+    let is_live = |task: &Task| task.is_wanted() && task.status.state <= TaskState::Running;
+    for card in &mut cards {
+        card.tasks
+            .retain(|it| store.task(it.id).is_some_and(|task| task.is_wanted()));
+        let old = card
+            .node
+            .into_iter()
+            .flat_map(|node| before.tasks_of_node(node));
+        let old =
+            old.filter(|task| is_live(task) && store.task(task.id).is_none_or(|now| !is_live(now)));
+        let mut gone: FlatMap<String, TaskId> =
+            old.map(|task| (before.task_name(task), task.id)).collect();
+        for task in card
+            .tasks
+            .iter_mut()
+            .filter(|it| before.task(it.id).is_none())
+        {
+            let change = if gone.remove(&task.name).is_some() {
+                "replaced"
+            } else {
+                "new"
+            };
+            task.is_changed = true;
+            task.state = match task.look {
+                TaskStyle::Running => change.to_owned(),
+                _ => format!("{change}, {}", task.state),
+            };
+        }
+        card.tasks
+            .extend(gone.into_iter().map(|(name, id)| DrawnTask {
+                id,
+                name,
+                state: "gone".to_owned(),
+                look: TaskStyle::Stopped,
+                is_changed: true,
+            }));
+        card.tasks.order_by_key(|it| !it.is_changed);
+    }
+    draw(simulation, scenario, &cards)
+}
+
+fn draw(simulation: &Simulation, scenario: &Scenario, cards: &[Card]) -> String {
     let now = simulation.moment().time;
-    let cards = cards(simulation, now);
     let columns = (1..COLUMN_COUNT_MAX).find(|count| count * count >= cards.len());
     let columns = columns.unwrap_or(COLUMN_COUNT_MAX);
     let width = 2 * MARGIN + columns * CARD_WIDTH + (columns - 1) * GAP;
@@ -86,6 +145,7 @@ pub fn svg(simulation: &Simulation, scenario: &Scenario) -> String {
 
 /// A node, or the tasks without one.
 struct Card {
+    node: Option<NodeId>,
     name: String,
     /// Its role.
     about: String,
@@ -96,6 +156,8 @@ struct Card {
 }
 
 struct DrawnTask {
+    id: TaskId,
+    is_changed: bool,
     name: String,
     state: String,
     look: TaskStyle,
@@ -108,6 +170,8 @@ fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
         status.state <= TaskState::Running || now.since(status.timestamp) < ENDED_SHOWN_NS
     };
     let drawn = |task: &Arc<Task>, is_up: bool| DrawnTask {
+        id: task.id,
+        is_changed: false,
         name: store.task_name(task),
         state: match task.status.state {
             // The managers have heard nothing else.
@@ -139,6 +203,7 @@ fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
     let waiting: Vec<DrawnTask> = waiting.map(|task| drawn(task, true)).collect();
     if !waiting.is_empty() {
         cards.push(Card {
+            node: None,
             name: "Waiting for a node".to_owned(),
             about: String::new(),
             state: String::new(),
@@ -165,6 +230,7 @@ impl Card {
             (node.state, GOOD)
         };
         Self {
+            node: Some(NodeId(node.id)),
             name: node.name,
             about: match node.manager {
                 Some(status) if status == "leader" => "manager, leader".to_owned(),
@@ -208,6 +274,13 @@ impl Card {
         );
         let mut top = top + HEAD_HEIGHT;
         for task in self.tasks.iter().take(TASK_COUNT_MAX) {
+            if task.is_changed {
+                let (x, y, width, height) = (left - 6, top - 1, CARD_WIDTH - 12, ROW_HEIGHT - 2);
+                let _ = writeln!(
+                    out,
+                    "<rect x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{height}\" rx=\"4\" fill=\"#fff3c4\"/>"
+                );
+            }
             task.look.draw(out, left, top);
             let letters = letters.saturating_sub(task.state.len() + 4);
             text(

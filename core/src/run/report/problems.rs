@@ -271,7 +271,7 @@ impl ShortService {
 }
 
 impl RestartLoop {
-    /// `web: web.1 fails every 5s, without end: task: non-zero exit (1)`
+    /// `web: web.1 fails every 5s, indefinitely: task: non-zero exit (1)`
     fn message(&self) -> Message {
         let what = match self.state {
             TaskState::Rejected => message::tasks_keep_being_rejected,
@@ -320,6 +320,19 @@ pub fn of(simulation: &Simulation, expectations: &[Expectation]) -> Vec<Problem>
         .chain(faults)
         .chain(fails)
         .chain(of_services)
+        .collect()
+}
+
+/// The restart loops of all services.
+pub(crate) fn loops(simulation: &Simulation) -> Vec<RestartLoop> {
+    let swarm = simulation.swarm();
+    let services = swarm
+        .kernel
+        .store
+        .services()
+        .filter(|_| !simulation.is_settled());
+    services
+        .flat_map(|it| ProblemFinder::at(swarm, it, false).restart_loops())
         .collect()
 }
 

@@ -121,7 +121,7 @@ impl RouteResult {
     pub(crate) fn section(routes: &[Self]) -> Vec<DocumentPart> {
         let item = |it: &Self| {
             let end = if it.stays_broken {
-                ", and they go on failing"
+                ", and they keep failing"
             } else {
                 ""
             };

@@ -3,14 +3,17 @@
 use serde::{Deserialize, Serialize};
 
 use super::document::{Document, DocumentPart, ListItem, Rating, TestCase};
+use super::finding::RatedFinding;
 use super::problems::{self, Problem};
 use crate::base::collections::FlatSet;
 use crate::base::credentials::{TextKind, masked};
+use crate::base::time::format_unix;
 use crate::docker::cli::Failure;
 use crate::node::agent::is_well_known;
 use crate::run::simulation::Simulation;
-use crate::state::context::GapKind;
-use crate::state::registry::image_of;
+use crate::state::context::{Context, GapKind};
+use crate::state::observed::INFO;
+use crate::state::registry::{doubts, image_of, uses_well_known};
 
 /// The text of an assumption names this many subjects.
 const SUBJECTS_SHOWN: usize = 4;
@@ -30,9 +33,48 @@ pub struct Verdict {
     pub cut_short: Vec<String>,
     /// What the simulation has taken for granted, one entry for each kind.
     pub assumed: Vec<Assumption>,
+    /// What `plan`, `check`, `maintain` or `size` has found, the worst first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub findings: Vec<RatedFinding>,
+    /// The IDs of accepted findings that were not found.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stale: Vec<String>,
+    /// The date of the cluster, if it is imported.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub snapshot: Option<SnapshotDate>,
     /// The failed commands that were to build the cluster.
     #[serde(skip)]
     setup: Vec<String>,
+    /// Failures that are not findings, and so cannot be accepted.
+    #[serde(skip)]
+    pub(super) errors: Vec<String>,
+    /// Whether a limit has kept the question from being answered.
+    #[serde(skip)]
+    pub(super) is_aborted: bool,
+    /// How the IDs of its findings begin.
+    #[serde(skip)]
+    pub(super) question: String,
+    /// Whether the caller has said which findings fail.
+    #[serde(skip)]
+    pub(super) is_gated: bool,
+}
+
+/// When a snapshot of a real cluster was taken.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct SnapshotDate {
+    /// Seconds since 1970.
+    pub unix_s: u64,
+    /// If not, the import had no `docker info`, and this is the last change that it shows.
+    pub is_exact: bool,
+}
+
+impl std::fmt::Display for SnapshotDate {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let or_later = if self.is_exact { "" } else { " or later" };
+        write!(f, "Snapshot of {}Z{or_later}", format_unix(self.unix_s))
+    }
 }
 
 /// Something that the simulation has taken for granted.
@@ -77,6 +119,12 @@ pub(crate) const IMAGE: AssumptionText = [
     "image",
     "these images start within a second and keep running",
     "`images.NAME` with `size`, `warm_up` or `exits`",
+];
+
+const WELL_KNOWN: AssumptionText = [
+    "well-known-image",
+    "these likely mistakes have no effect",
+    "correct them, or see their effect with `well_known_images: true`",
 ];
 
 fn text_of(kind: GapKind) -> Option<AssumptionText> {
@@ -142,9 +190,17 @@ impl Verdict {
             not_simulated: Vec::new(),
             cut_short: Vec::new(),
             assumed: Vec::new(),
+            findings: Vec::new(),
+            stale: Vec::new(),
+            snapshot: None,
             setup: Vec::new(),
+            errors: Vec::new(),
+            is_aborted: false,
+            question: String::new(),
+            is_gated: false,
         };
         verdict.add_problems(failures);
+        verdict.note_snapshot(&simulation.swarm().kernel);
         if let Some((at, why)) = simulation.over_budget() {
             verdict.abort(format!("what happens after {at}: {why}"));
         }
@@ -157,6 +213,10 @@ impl Verdict {
                 && image_of(&context.settings, spec).is_none()
         });
         verdict.assume(IMAGE, unknown.map(|spec| spec.container.image.clone()));
+        if !uses_well_known(&context.settings) {
+            let doubts = context.store.services().flat_map(|it| doubts(context, it));
+            verdict.assume(WELL_KNOWN, doubts.map(|doubt| doubt.to_string()));
+        }
         for (kind, subject, _, details) in context.gaps.iter() {
             if let Some(text) = text_of(kind) {
                 let details: Vec<String> = details
@@ -167,6 +227,64 @@ impl Verdict {
             }
         }
         verdict
+    }
+
+    /// Adds the date of an imported cluster, and what its snapshot cannot tell.
+    fn note_snapshot(&mut self, context: &Context) {
+        let observed = &context.observed;
+        self.snapshot = observed.taken.map(|it| SnapshotDate {
+            unix_s: it.unix_s,
+            is_exact: it.is_exact,
+        });
+        self.assume(
+            [
+                "left-out",
+                "what the import has left out makes no difference",
+                "see the warnings of `swarmlab import`",
+            ],
+            observed.left_out.iter().cloned(),
+        );
+        self.assume(
+            [
+                "unread",
+                "what the engine did not show exists, with the content of the files",
+                "let the socket proxy pass these routes",
+            ],
+            observed.unread.iter().filter(|it| *it != INFO).cloned(),
+        );
+        self.assume(
+            [
+                "settings",
+                "the swarm has the default settings",
+                "import the output of `docker info` as well",
+            ],
+            observed
+                .unread
+                .iter()
+                .filter(|it| *it == INFO)
+                .map(|_| "no autolock".to_owned()),
+        );
+        self.assume(
+            [
+                "unfinished",
+                "updates and starts that were in progress in the snapshot finish",
+                "import again when they have",
+            ],
+            observed.unfinished.iter().cloned(),
+        );
+        let failing = observed
+            .failures
+            .iter()
+            .filter(|it| !it.error.is_empty())
+            .filter_map(|it| context.store.service(it.service));
+        self.assume(
+            [
+                "failing",
+                "tasks that kept failing keep failing until their spec changes",
+                "remove their `failures` from `cluster.snapshot` if the cause is gone",
+            ],
+            failing.map(|it| it.name().to_owned()),
+        );
     }
 
     /// The verdict on a rehearsal that has led from `cluster` to `end`. Any command that has failed while the
@@ -180,10 +298,10 @@ impl Verdict {
 
     /// The same limits and assumptions, for a question that judges failures in its own way.
     pub(crate) fn without_failures(&self) -> Self {
-        let is_aborted = !self.passes && self.failed.is_empty() && self.not_simulated.is_empty();
         Self {
-            passes: !is_aborted,
+            passes: !self.is_aborted,
             failed: Vec::new(),
+            errors: Vec::new(),
             not_simulated: Vec::new(),
             ..self.clone()
         }
@@ -198,27 +316,30 @@ impl Verdict {
             .cloned()
             .collect();
         for problem in problems {
-            let list = match problem {
+            let text = Some(problem.to_string()).filter(|text| known.insert(text.clone()));
+            match problem {
                 Problem::Line(line) if line.failure == Some(Failure::NotSimulated) => {
-                    &mut self.not_simulated
+                    self.not_simulated.extend(text);
                 }
-                _ => &mut self.failed,
-            };
-            list.extend(Some(problem.to_string()).filter(|text| known.insert(text.clone())));
+                _ => self.fail(text),
+            }
             self.passes = false;
         }
     }
 
     /// Fails it for these reasons.
     pub(crate) fn fail(&mut self, reasons: impl IntoIterator<Item = String>) {
-        self.failed.extend(reasons);
-        self.passes &= self.failed.is_empty();
+        for reason in reasons {
+            self.errors.push(reason.clone());
+            self.failed.push(reason);
+            self.passes = false;
+        }
     }
 
     /// Fails it because a limit has kept the question itself from being answered.
     pub(crate) fn abort(&mut self, why: String) {
         self.cut_short.push(why);
-        self.passes = false;
+        (self.is_aborted, self.passes) = (true, false);
     }
 
     /// Changes all texts that may quote the user's files.
@@ -229,8 +350,14 @@ impl Verdict {
             &mut self.not_simulated,
             &mut self.cut_short,
             &mut self.setup,
+            &mut self.errors,
         ];
         lists.into_iter().chain(subjects).flatten().for_each(edit);
+        for finding in &mut self.findings {
+            let file = finding.place.iter_mut().map(|it| &mut it.file);
+            file.chain([&mut finding.id, &mut finding.text])
+                .for_each(edit);
+        }
     }
 
     /// Adds an assumption about some subjects, if there are any.
@@ -254,6 +381,14 @@ impl Verdict {
 
     /// Puts the verdict into a document that lists the problems of its run.
     pub(crate) fn sign(&self, mut document: Document) -> Document {
+        if self.is_gated {
+            self.show_gate(&mut document);
+        }
+        document.parts.splice(
+            ..0,
+            self.snapshot
+                .map(|it| DocumentPart::Paragraph(format!("{it}."))),
+        );
         let limit = if self.passes {
             Rating::Warning
         } else {

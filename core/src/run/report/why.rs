@@ -68,7 +68,10 @@ pub fn render(why: &Why) -> String {
         out.push_str(&text::render(explanation, &why.name));
     } else {
         let (name, now) = (&why.name, why.asked_at_ns);
-        let _ = writeln!(out, "The scheduler has not decided about {name} at {now}.");
+        let _ = writeln!(
+            out,
+            "At {now}, the scheduler of this run has made no decision about {name}."
+        );
     }
     if let Some(life) = &why.life {
         out.push('\n');

@@ -277,7 +277,7 @@ macro_rules! actions {
                 match self { $($(Self::$fault => FaultTarget::$target,)*)+ }
             }
 
-            /// What happens: `worker1 or worker2 loses its power`.
+            /// What happens: `worker1 or worker2 loses power`.
             pub fn happens_to(self, subjects: AnyOf) -> Message {
                 match self { $($(Self::$fault => message::$happens(subjects),)*)+ }
             }
@@ -385,6 +385,23 @@ impl Action {
         };
         verb.nodes(&words).cloned().collect()
     }
+
+    /// Its row of the table; none for a command.
+    pub(crate) fn verb(&self) -> Option<&'static Verb> {
+        Some(self.written()?.0)
+    }
+
+    /// The same fault for another node. A command stays as it is.
+    pub(crate) fn with_node(&self, node: &str, other: &str) -> Self {
+        let changed = self.written().and_then(|(verb, mut words)| {
+            let nodes = words.iter_mut().take(verb.operand.node_count());
+            for word in nodes.filter(|word| *word == node) {
+                other.clone_into(word);
+            }
+            verb.action(words).ok()
+        });
+        changed.unwrap_or_else(|| self.clone())
+    }
 }
 
 impl Verb {
@@ -403,7 +420,6 @@ impl Verb {
     }
 
     /// Its name as the shell writes it.
-    #[cfg(feature = "schema")]
     pub(crate) fn word(&self) -> String {
         self.key.replace('_', "-")
     }
@@ -496,7 +512,7 @@ impl FaultKind {
         Self::Process,
     ];
 
-    /// The general description for the program's help: `A node loses its power`.
+    /// The general description for the program's help: `A node loses power`.
     pub fn help(self) -> String {
         let subject = match self.target() {
             FaultTarget::Node => "a node",

@@ -1,10 +1,10 @@
 //! Objects that exist in the swarm from the start, in the form of the Docker API, so that the
 //! output of `inspect` can be used unchanged.
 
-use super::NodeSetup;
 use super::check::Checker;
 use super::cluster::ClusterFile;
 use super::running::{self, ExistingTask};
+use super::{ImportedState, NodeSetup, snapshot};
 use crate::base::diagnostic::{Code, Span};
 use crate::base::yaml::NodeRef;
 use crate::state::api;
@@ -22,6 +22,8 @@ pub struct Existing {
     pub services: Vec<Located<api::ServiceSpec>>,
     /// The tasks of the services. Without them, the scheduler places all tasks at the start.
     pub tasks: Option<Vec<ExistingTask>>,
+    /// The rest of the state, if the cluster is imported.
+    pub snapshot: Option<ImportedState>,
 }
 
 impl Existing {
@@ -54,9 +56,15 @@ pub(super) fn lower(
         secrets: placed(&file.secrets, tree, "secrets"),
         services: placed(&file.services, tree, "services"),
         tasks: None,
+        snapshot: file.snapshot.clone(),
     };
     let tasks = tree.and_then(|tree| tree.get("tasks"));
     existing.tasks = running::lower(file.tasks.as_ref(), tasks, &existing, nodes, checker);
+    if let Some((snapshot, tree)) =
+        (file.snapshot.as_ref()).zip(tree.and_then(|it| it.get("snapshot")))
+    {
+        snapshot::check(snapshot, tree, &existing, nodes, checker);
+    }
     let configs = existing.configs.iter();
     let secrets = existing.secrets.iter();
     let data = configs
@@ -94,6 +102,7 @@ pub(super) fn raise(existing: &Existing, file: &mut ClusterFile) {
     file.secrets = bare(&existing.secrets);
     file.services = bare(&existing.services);
     file.tasks = running::raise(existing);
+    file.snapshot.clone_from(&existing.snapshot);
     let data = file.configs.iter_mut().chain(&mut file.secrets);
     data.for_each(api::DataSpec::drop_defaults);
     let services = file.services.iter_mut();

@@ -214,7 +214,7 @@ pub(super) fn lower(
         let known = passes.or(health.fails_after.map(Health::FailsAfter));
         let known = known.or(health.takes.map(|_| Health::PassesAfter(Duration(0))));
         if known.is_none() {
-            let message = "the health check says nothing about when it passes";
+            let message = "the health check does not say when it passes";
             checker.error(Code::MissingKey, tree.span(), message).help = Some(
                 "add `passes_after: 5s`, `fails_after: 5s` or `never_passes: true`".to_owned(),
             );
@@ -231,7 +231,7 @@ pub(super) fn lower(
     }
     let median = file.service_time.unwrap_or(SERVICE_TIME);
     if file.service_time_p99.is_some_and(|p99| p99 < median) {
-        let message = format!("half of the requests take {median}, so one in a hundred takes more");
+        let message = format!("the 99th percentile must not be below the median, {median}");
         let span = tree.value_span("service_time_p99");
         checker.error(Code::InvalidValue, span, message);
     }

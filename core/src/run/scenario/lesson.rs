@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize, Serializer};
 use super::check::{Checker, DefinedNames};
 use super::expect::{self, Expectation};
 use super::step;
+use super::teaching::Teaching;
 use super::time::Time;
 use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::diagnostic::Code;
@@ -25,9 +26,10 @@ pub(super) const ENGLISH: &str = "en";
 pub struct Translated(pub BTreeMap<String, String>);
 
 impl Translated {
-    /// The text in a language, or else in English.
+    /// The text in a language, or else in English, or else in any language that it has.
     pub fn in_language(&self, language: &str) -> &str {
         let text = self.0.get(language).or_else(|| self.0.get(ENGLISH));
+        let text = text.or_else(|| self.0.values().next());
         text.map_or("", String::as_str)
     }
 
@@ -106,6 +108,13 @@ impl schemars::JsonSchema for Translated {
 #[cfg_attr(feature = "schema", schemars(rename = "Lesson"))]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct LessonFile {
+    /// A name that stays when the title changes, such as `first-service`. Progress is kept under it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    id: Option<String>,
+    /// 1 by default. Raise it when you change goals, steps or cluster: work is marked by the revision that it
+    /// was made for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revision: Option<u32>,
     /// The number of its chapter in a course.
     #[serde(skip_serializing_if = "Option::is_none")]
     chapter: Option<u32>,
@@ -118,9 +127,18 @@ pub(super) struct LessonFile {
     /// The title in other languages than that of the scenario's `title`.
     #[serde(skip_serializing_if = "Translated::is_empty")]
     title: Translated,
+    /// What the lesson is about, in Docker's terms; shown first.
+    #[serde(skip_serializing_if = "Translated::is_empty")]
+    concept: Translated,
+    /// Lines that show the concept. They run on the cluster of the lesson, which then starts over.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    demo: String,
     /// What the learner has understood afterwards; shown once the lesson is solved.
     #[serde(skip_serializing_if = "Translated::is_empty")]
     idea: Translated,
+    /// What has happened and why; shown after `idea`.
+    #[serde(skip_serializing_if = "Translated::is_empty")]
+    explanation: Translated,
     /// What has to be achieved.
     #[serde(skip_serializing_if = "Translated::is_empty")]
     task: Translated,
@@ -145,9 +163,31 @@ pub(super) struct LessonFile {
     /// Offers the lesson as a game in the playground: the clock runs while the learner types.
     #[serde(skip_serializing_if = "Option::is_none")]
     countdown: Option<CountdownFile>,
+    /// Nodes of which any may fail. The steps name one of them; the goals are also judged with each of the
+    /// others in its place.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    any_of: Vec<String>,
+    /// Kinds of answers whose verdicts `swarmlab lesson test` accepts, each with the reason: `waiting`,
+    /// `late-mistake`, `fault`, `time-travel`, `other-image`, `missing-line`, `leaving`, `detach`, `looking`.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    exempt: BTreeMap<String, String>,
 }
 
 impl LessonFile {
+    pub(super) fn teaching(&self) -> Teaching {
+        let because = self.ask.as_ref().map(|ask| ask.because.clone());
+        Teaching {
+            id: self.id.clone(),
+            revision: self.revision,
+            concept: self.concept.clone(),
+            demo: self.demo.clone(),
+            explanation: self.explanation.clone(),
+            because: because.unwrap_or_default(),
+            any_of: self.any_of.clone(),
+            exempt: self.exempt.clone(),
+        }
+    }
+
     pub(super) fn begins(&self) -> SimTime {
         SimTime(self.begins.map_or(0, |begins| begins.0))
     }
@@ -175,6 +215,9 @@ struct AskFile {
     question: Translated,
     /// The answers, of which one comes true.
     answers: Vec<AnswerFile>,
+    /// Why it goes that way; shown after the answer, right or wrong.
+    #[serde(skip_serializing_if = "Translated::is_empty")]
+    because: Translated,
     /// Steps that are played for the question alone.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     steps: Vec<action::StepFile>,
@@ -293,8 +336,9 @@ pub(super) fn lower(
     }
 }
 
-pub(super) fn raise(lesson: &Lesson, first_manager: &str) -> LessonFile {
+pub(super) fn raise(lesson: &Lesson, teaching: &Teaching, first_manager: &str) -> LessonFile {
     let ask = lesson.ask.as_ref().map(|ask| AskFile {
+        because: teaching.because.clone(),
         question: ask.question.clone(),
         answers: ask
             .answers
@@ -311,6 +355,13 @@ pub(super) fn raise(lesson: &Lesson, first_manager: &str) -> LessonFile {
             .collect(),
     });
     LessonFile {
+        id: teaching.id.clone(),
+        revision: teaching.revision,
+        concept: teaching.concept.clone(),
+        demo: teaching.demo.clone(),
+        explanation: teaching.explanation.clone(),
+        any_of: teaching.any_of.clone(),
+        exempt: teaching.exempt.clone(),
         chapter: lesson.chapter,
         minutes: lesson.minutes,
         begins: (lesson.begins != SimTime::ZERO).then(|| Duration(lesson.begins.as_nanos())),

@@ -23,7 +23,10 @@ mod running;
 #[cfg(feature = "schema")]
 mod schema;
 mod setting;
+mod snapshot;
+mod spec_patch;
 mod step;
+mod teaching;
 #[cfg(test)]
 mod tests;
 mod time;
@@ -49,7 +52,11 @@ pub use running::ExistingTask;
 #[cfg(feature = "schema")]
 pub use schema::json_schema;
 pub use setting::Setting;
+pub use snapshot::ImportedState;
+pub(crate) use snapshot::{ImportedFailure, ImportedNode, ImportedService, ImportedTask, WallTime};
+pub(crate) use spec_patch::SpecPatch;
 pub use step::Step;
+pub(crate) use teaching::{AnswerKind, FIRST_REVISION, Teaching};
 pub use timing::Timing;
 
 use crate::base::collections::{BTreeMap, CollectTree as _};
@@ -59,7 +66,7 @@ use crate::base::yaml::{NodeRef, YamlDocument};
 use crate::node::traffic::ClientSetup;
 use crate::shell::HostShells;
 use crate::state::context::Ties;
-use crate::state::engine::Image;
+use crate::state::engine::{Image, WELL_KNOWN_IMAGES};
 use crate::state::model::{Availability, GenericResource, Labels, NodeRole, Platform, Plugin};
 
 /// The version of the scenario language.
@@ -90,7 +97,7 @@ pub struct Scenario {
     pub existing: Existing,
     /// The durations of simulated operations.
     pub timing: Timing,
-    /// The images, by name as written.
+    /// The images, by name as written. `well_known_images: true` is the entry `(well-known)`.
     pub images: BTreeMap<String, Image>,
     /// Files that commands can read, by name as written.
     pub files: BTreeMap<String, String>,
@@ -203,6 +210,11 @@ struct ScenarioFile {
     /// not listed. By default, their containers run forever.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     images: BTreeMap<String, image::ImageFile>,
+    /// `true`: popular images behave as the real ones, unless `images` says how their processes do. `postgres`
+    /// exits without a password, servers take their time to start, and `ngnix` cannot be pulled. New sessions of
+    /// the shell have this key. Without it, the verdict names such mistakes among its assumptions.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    well_known_images: bool,
     /// Files that commands can read (`docker stack deploy -c shop.yml shop`): their contents, by
     /// name. They are the same on every node. Files next to the scenario file are found without
     /// being listed.
@@ -264,6 +276,22 @@ impl Scenario {
         settings: &[Setting],
         files: &BTreeMap<String, String>,
     ) -> Result<(Self, OperationFilter, Diagnostics), Diagnostics> {
+        let (scenario, (operations, _), warnings) = Self::parse_all(text, settings, files)?;
+        Ok((scenario, operations, warnings))
+    }
+
+    /// Like [`Self::parse`], with all keys of `lesson`.
+    pub(crate) fn parse_taught(text: &str) -> Result<(Self, Teaching, Diagnostics), Diagnostics> {
+        let (scenario, (_, teaching), warnings) = Self::parse_all(text, &[], &BTreeMap::new())?;
+        Ok((scenario, teaching, warnings))
+    }
+
+    /// The scenario, the keys that it has no fields for, and the warnings.
+    fn parse_all(
+        text: &str,
+        settings: &[Setting],
+        files: &BTreeMap<String, String>,
+    ) -> Result<(Self, (OperationFilter, Teaching), Diagnostics), Diagnostics> {
         let mut document = YamlDocument::parse(text)?;
         for setting in settings {
             setting.put_into(&mut document, files)?;
@@ -281,8 +309,9 @@ impl Scenario {
         let scenario = file.map(|file| lower(&file, document.root(), &mut diagnostics));
         diagnostics.sort();
         match scenario {
-            Some(scenario) if !diagnostics.has_errors() => {
-                Ok((scenario, operations.unwrap_or_default(), diagnostics))
+            Some((scenario, teaching)) if !diagnostics.has_errors() => {
+                let beside = (operations.unwrap_or_default(), teaching);
+                Ok((scenario, beside, diagnostics))
             }
             _ => Err(diagnostics),
         }
@@ -303,9 +332,28 @@ impl Scenario {
         serde_yaml::to_string(&file).expect("plain data always serializes")
     }
 
+    /// The same with all keys of `lesson`. The revision is always written: that tells the file from those of
+    /// releases that had none.
+    pub(crate) fn to_yaml_taught(&self, teaching: &Teaching) -> String {
+        let teaching = Teaching {
+            revision: teaching.revision.or(Some(FIRST_REVISION)),
+            ..teaching.clone()
+        };
+        let lesson = self.lesson.as_ref();
+        let file = ScenarioFile {
+            lesson: lesson.map(|it| lesson::raise(it, &teaching, self.first_manager())),
+            ..raise(self)
+        };
+        serde_yaml::to_string(&file).expect("plain data always serializes")
+    }
+
     /// The files and environment variables that commands start with.
     pub fn client(&self) -> HostShells {
-        let mut client = HostShells::default();
+        let addresses = self
+            .nodes
+            .iter()
+            .map(|it| (it.name.clone(), it.address.clone()));
+        let mut client = HostShells::with_addresses(addresses.collect_tree());
         for (name, content) in &self.files {
             client.give(name, content.as_str());
         }
@@ -337,7 +385,11 @@ fn first_manager(nodes: &[NodeSetup]) -> &str {
 }
 
 /// Resolves names, fills in defaults and checks values.
-fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) -> Scenario {
+fn lower(
+    file: &ScenarioFile,
+    root: NodeRef<'_>,
+    diagnostics: &mut Diagnostics,
+) -> (Scenario, Teaching) {
     let mut checker = check::Checker::new(diagnostics);
     if let Some(version) = file.version
         && version != VERSION
@@ -393,6 +445,9 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
             );
         }
     }
+    if file.well_known_images {
+        images.insert(WELL_KNOWN_IMAGES.to_owned(), Image::default());
+    }
     checker.begins = file.lesson.as_ref().map(lesson::LessonFile::begins);
     let until = checker.time(file.until, root, "until");
     let traffic_tree = root.get("traffic");
@@ -426,8 +481,13 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
         lesson,
         expectations,
     };
+    let teaching = file.lesson.as_ref().map(lesson::LessonFile::teaching);
+    let teaching = teaching.unwrap_or_default();
+    if let Some(tree) = root.get("lesson") {
+        teaching.check(&scenario, tree, &names, &mut checker);
+    }
     warn_about_the_end(&scenario, diagnostics);
-    scenario
+    (scenario, teaching)
 }
 
 /// Warns about steps and expectations after the end of the run.
@@ -471,8 +531,10 @@ fn raise(scenario: &Scenario) -> ScenarioFile {
         images: scenario
             .images
             .iter()
+            .filter(|(name, _)| *name != WELL_KNOWN_IMAGES)
             .map(|(name, image)| (name.clone(), image::raise(image)))
             .collect_tree(),
+        well_known_images: scenario.images.contains_key(WELL_KNOWN_IMAGES),
         files: scenario.files.clone(),
         environment: scenario.environment.clone(),
         // They are among the steps.
@@ -490,7 +552,7 @@ fn raise(scenario: &Scenario) -> ScenarioFile {
         lesson: scenario
             .lesson
             .as_ref()
-            .map(|lesson| lesson::raise(lesson, first_manager)),
+            .map(|lesson| lesson::raise(lesson, &Teaching::default(), first_manager)),
         expect: scenario
             .expectations
             .iter()

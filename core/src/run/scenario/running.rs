@@ -141,7 +141,7 @@ pub(super) fn lower(
                 continue;
             }
             if is_complete && !mode.is_job() {
-                let message = format!("`{service}` is no job, so its tasks are never complete");
+                let message = format!("`{service}` is not a job, so its tasks are never complete");
                 checker.error(Code::InvalidValue, tree.value_span("complete"), message);
             }
             let (slot, place) = if mode.is_of_nodes() {

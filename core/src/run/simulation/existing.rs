@@ -12,7 +12,7 @@ use crate::manager::control::{self, DataObject};
 use crate::run::scenario::Existing;
 use crate::state::api;
 use crate::state::context::Context;
-use crate::state::model::{Annotations, Config, Secret};
+use crate::state::model::{Annotations, Config, Secret, ServiceSpec};
 
 /// Creates them all, or returns why docker refuses some of them.
 pub(crate) fn create(context: &mut Context, existing: &Existing) -> Result<(), Diagnostics> {
@@ -55,7 +55,7 @@ pub(crate) fn create(context: &mut Context, existing: &Existing) -> Result<(), D
         );
     }
     for placed in &existing.services {
-        let result = service(context, &placed.what);
+        let result = service(context, &placed.what, existing.snapshot.is_some());
         done(placed.span, "service", &placed.what.name, result);
     }
     if problems.has_errors() {
@@ -83,31 +83,44 @@ fn network(context: &mut Context, network: &api::Network) -> Result<(), String> 
     created.map(|_| ()).map_err(|error| error.to_string())
 }
 
-fn service(context: &mut Context, service: &api::ServiceSpec) -> Result<(), String> {
+/// An import with a snapshot has kept the digest of the image, if there was one.
+fn service(
+    context: &mut Context,
+    service: &api::ServiceSpec,
+    is_exact: bool,
+) -> Result<(), String> {
     let mut spec = service.to_model();
     network::resolve(context, &mut Arc::make_mut(&mut spec.task).networks)
         .map_err(|refusal| format!("Error response from daemon: {}", refusal.message))?;
     look_up_references(context, &mut spec).map_err(|refusal| refusal.message)?;
-    // Its tag has not moved since it was deployed, and its nodes could pull it.
-    let is_private = crate::state::registry::image_of(&context.settings, &spec.task)
-        .is_some_and(|it| it.private);
-    pin(
-        context,
-        &mut spec,
-        Lookup {
-            resolves: true,
-            login: Some(is_private),
-        },
-    );
+    complete_image(context, &mut spec, !is_exact);
     let created = control::create_service(context, spec);
     created.map(|_| ()).map_err(|error| error.to_string())
+}
+
+/// An earlier spec of a service. The networks, secrets and configs that it names may be gone.
+pub(super) fn earlier_spec(context: &Context, service: &api::ServiceSpec) -> ServiceSpec {
+    let mut spec = service.to_model();
+    for wish in Arc::make_mut(&mut spec.task).networks.chunks_mut(1) {
+        _ = network::resolve(context, wish);
+    }
+    _ = look_up_references(context, &mut spec);
+    complete_image(context, &mut spec, false);
+    spec
+}
+
+/// Its tag has not moved since it was deployed, and its nodes could pull it.
+fn complete_image(context: &Context, spec: &mut ServiceSpec, resolves: bool) {
+    let image = crate::state::registry::image_of(&context.settings, &spec.task);
+    let login = Some(image.is_some_and(|it| it.private));
+    pin(context, spec, Lookup { resolves, login });
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::state::context::Settings;
-    use crate::state::model::{NetworkAttachmentConfig, NetworkSpec, OVERLAY, ServiceSpec};
+    use crate::state::model::{NetworkAttachmentConfig, NetworkSpec, OVERLAY};
     use crate::swarm::Swarm;
 
     fn annotations(name: &str) -> Annotations {

@@ -5,6 +5,7 @@ use super::stage::Account;
 use crate::base::budget::Budget;
 use crate::base::time::SimTime;
 use crate::run::scenario::Scenario;
+use crate::state::message::Message;
 
 /// How far a simulation may run.
 #[derive(Clone, Copy, Debug)]
@@ -51,6 +52,11 @@ impl Simulation {
     pub fn over_budget(&self) -> Option<(SimTime, String)> {
         let (at, message) = self.history.world().excess()?;
         Some((at, format!("{message}{}", self.budget().remedy())))
+    }
+
+    /// The limit that the run has exceeded, as data.
+    pub(crate) fn excess(&self) -> Option<Message> {
+        self.history.world().excess().map(|(_, message)| message)
     }
 
     pub(crate) fn is_over_budget(&self) -> bool {

@@ -12,6 +12,7 @@ use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::run::scenario::NodeSetup;
+use crate::state::engine::Hosts;
 
 /// All machines.
 #[derive(Clone, Debug)]
@@ -116,7 +117,7 @@ impl Machines {
 
     /// The id of a machine in the network: its most recent node, or a number that no node has.
     pub(super) fn host(&self, machine: Machine) -> NodeId {
-        let outside = || NodeId(u32::MAX - u32::try_from(machine.0).unwrap_or(0));
+        let outside = || Hosts::outside_id(machine.0);
         self.last_node(machine).unwrap_or_else(outside)
     }
 

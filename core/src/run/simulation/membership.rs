@@ -12,7 +12,7 @@ use super::machines::{Machine, Machines, SwarmMembership};
 use super::stage::{DeferredResult, JoinEnd, Launch, Stage};
 use super::{setup, unlock};
 use crate::base::ids::NodeId;
-use crate::base::time::{SECOND, SimTime};
+use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::docker::call;
 use crate::docker::call::{EngineHandle, ParsedCall};
 use crate::docker::cli::swarm::{SwarmCommand, SwarmInit, SwarmJoin, SwarmLeave};
@@ -41,6 +41,8 @@ const REFUSED_AFTER_NS: u64 = 10 * SECOND;
 const JOIN_TIMEOUT_NS: u64 = 20 * SECOND;
 /// Five attempts without an answer, with a timeout of five seconds and a delay of two seconds each.
 const NO_ANSWER_AFTER_NS: u64 = 35 * SECOND;
+/// How long a join waits for the leader to reach a manager that has just joined.
+const CONNECT_NS: u64 = MILLISECOND;
 
 /// The smallest allowed subnet has eight addresses.
 const LONGEST_SUBNET_BITS: u8 = 29;
@@ -334,9 +336,13 @@ impl Stage {
             }
             Remote::Silent => return self.no_answer(machine, call),
         };
-        if !self.swarm.can_act() {
+        let pause_ns = if self.swarm.can_act() {
+            0
+        } else if self.has_new_manager() {
+            CONNECT_NS
+        } else {
             return self.refused_later(machine, call, ControlError::no_leader().to_string());
-        }
+        };
         let (seed, cluster) = (
             self.swarm.kernel.settings.seed,
             self.swarm.kernel.store.cluster(),
@@ -358,12 +364,22 @@ impl Stage {
                 let joined = format!("This node joined a swarm as a {role}.\n");
                 let execution = ended(call, Ok(&joined));
                 let then = JoinEnd::Joins(machine, role, command.availability, port, call.clone());
-                match self.swarm.join_ns(self.machines.host(machine), remote) {
+                let way_ns = self.swarm.join_ns(self.machines.host(machine), remote);
+                match way_ns + pause_ns {
                     0 => Launch::Runs(self.end_join(then).unwrap_or(execution)),
                     way_ns => self.end_later(machine, way_ns, execution, then),
                 }
             }
         }
+    }
+
+    /// Whether a manager has joined at this moment. A second one counts towards the quorum before the leader has
+    /// reached it; upstream, its `join` returns only after that.
+    fn has_new_manager(&self) -> bool {
+        let context = &self.swarm.kernel;
+        let mut nodes = context.store.nodes();
+        self.swarm.acting().is_some()
+            && nodes.any(|it| it.role == NodeRole::Manager && it.meta.created_at == context.now)
     }
 
     /// Completes a change of membership. Returns the result if it is not the one known before.

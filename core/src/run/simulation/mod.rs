@@ -6,7 +6,8 @@
 //! A `Stage` is a swarm with a scenario, and a simulation is the history of a stage. `machines` knows
 //! which node each machine is, and `membership` runs the commands that change that. `lines` records
 //! which commands failed and why. `ask` runs a command on a copy, so that expectations see what it
-//! would print. `prepared` holds what forks and seeds share.
+//! would print. `prepared` holds what forks and seeds share. `setup` builds the start, with `existing` objects
+//! and the `imported` state.
 
 mod ask;
 mod client_call;
@@ -15,6 +16,7 @@ mod existing;
 mod expectations;
 mod explain;
 mod files;
+mod imported;
 mod limit;
 mod lines;
 mod machines;
@@ -50,7 +52,7 @@ pub(crate) use files::{bring_files_of, follow_lines};
 pub(crate) use limit::{Halt, RunLimit};
 pub use lines::{FailedLine, IdleFault};
 pub(crate) use prepared::Prepared;
-pub(crate) use setup::{BUILT_IN, STORAGE};
+pub(crate) use setup::{BUILT_IN, ENGINE_VERSION, STORAGE};
 pub use stage::{ContainerShell, Stage};
 
 /// A run without `until` ends at the latest this long after its last step.
@@ -112,8 +114,7 @@ impl Simulation {
         options: Options,
         budget: Budget,
     ) -> Result<Self, Diagnostics> {
-        let stage = setup::stage(scenario, &Prepared::new(scenario), options, None, budget)?;
-        Ok(Self::of(stage, scenario, options))
+        Self::prepared(scenario, &Prepared::within(scenario, budget), options, None)
     }
 
     /// Like [`Self::new`], with choices taken from a recording.
@@ -132,7 +133,7 @@ impl Simulation {
         options: Options,
         choices: Option<Arc<Choices>>,
     ) -> Result<Self, Diagnostics> {
-        let stage = setup::stage(scenario, prepared, options, choices, Budget::RUN)?;
+        let stage = setup::stage(scenario, prepared, options, choices, prepared.budget)?;
         Ok(Self::of(stage, scenario, options))
     }
 
@@ -387,8 +388,13 @@ impl Simulation {
 
     /// Whether a machine runs the commands that are typed at it.
     pub(crate) fn is_up(&self, machine: &str) -> bool {
-        let node = self.history.world().machines.node_by_name(machine);
+        let node = self.node_of(machine);
         node.is_none_or(|node| self.swarm().has_power(node))
+    }
+
+    /// The node of a machine, if it is part of a swarm.
+    pub(crate) fn node_of(&self, machine: &str) -> Option<NodeId> {
+        self.history.world().machines.node_by_name(machine)
     }
 
     /// The programs that the last typed command has called on its machine, and that do not exist there.

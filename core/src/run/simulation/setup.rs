@@ -5,13 +5,13 @@ use std::sync::Arc;
 use super::machines::Machines;
 use super::prepared::{Prepared, StagedStep};
 use super::stage::Account;
-use super::{Options, Stage, existing};
+use super::{Options, Stage, existing, imported};
 use crate::base::budget::{Budget, Meter};
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, StableSort as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics};
 use crate::base::ids::NodeId;
 use crate::base::units::Duration;
-use crate::run::scenario::{ExistingTask, NodeSetup, Scenario};
+use crate::run::scenario::{NodeSetup, Scenario};
 use crate::shell::Line;
 use crate::state::context::{Choices, Components, Settings};
 use crate::state::engine::EngineTiming;
@@ -20,11 +20,11 @@ use crate::state::model::{
     NodeSpec, NodeState, NodeStatus, OVERLAY, PREDEFINED_LABEL, Plugin, Resources,
 };
 use crate::state::registry::image_key;
-use crate::state::store::{Store, Transaction};
-use crate::swarm::{OldTask, Swarm};
+use crate::state::store::Transaction;
+use crate::swarm::Swarm;
 
 /// The simulated engine version.
-const ENGINE_VERSION: &str = "28.2.2";
+pub(crate) const ENGINE_VERSION: &str = "28.2.2";
 
 /// The plugin kind of cluster volume drivers.
 pub(crate) const STORAGE: &str = "CSI";
@@ -92,9 +92,19 @@ pub(super) fn stage(
             swarm.kernel.ports.take(&setup.name, port);
         }
     }
+    let snapshot = scenario.existing.snapshot.as_ref();
+    if let Some(snapshot) = snapshot {
+        swarm
+            .kernel
+            .ids
+            .name_nodes(imported::identities(scenario, snapshot));
+    }
     let now = swarm.kernel.now;
     let Ok(nodes) = swarm.kernel.store.update(now, |tx| {
         tx.update_cluster(|cluster| {
+            if let Some(snapshot) = snapshot {
+                imported::configure(cluster, snapshot);
+            }
             if let Some(limit) = scenario.task_history_limit {
                 cluster.spec.orchestration.task_history_retention_limit = limit;
             }
@@ -106,10 +116,12 @@ pub(super) fn stage(
         if !prepared.nodes.is_empty() {
             create_networks(tx);
         }
-        let nodes = prepared
-            .nodes
-            .iter()
-            .map(|node| tx.create_node(node.clone()));
+        let nodes = prepared.nodes.iter().cloned().map(|mut node| {
+            if let Some(state) = imported::state_of(scenario, node.hostname()) {
+                node.status.state = state;
+            }
+            tx.create_node(node)
+        });
         Ok::<Vec<NodeId>, std::convert::Infallible>(nodes.collect())
     });
     swarm.settle();
@@ -120,39 +132,20 @@ pub(super) fn stage(
     let managers: Vec<NodeId> = nodes.iter().filter(is_manager).copied().collect();
     swarm.found_managers(&managers);
     existing::create(&mut swarm.kernel, &scenario.existing)?;
-    match &scenario.existing.tasks {
-        Some(tasks) if !tasks.is_empty() => {
-            let tasks = old_tasks(&swarm.kernel.store, tasks, scenario, &nodes);
-            swarm.adopt(&tasks);
-        }
-        _ => swarm.settle(),
+    let tasks = imported::restore(&mut swarm.kernel, scenario, &nodes);
+    if tasks.is_empty() && snapshot.is_none() {
+        swarm.settle();
+    } else {
+        swarm.adopt(&tasks);
     }
+    let addresses = scenario.nodes.iter();
+    let addresses = addresses.map(|it| (it.name.clone(), it.address.clone()));
+    swarm.kernel.hosts.machines = addresses.collect();
     let machines = Machines::new(&scenario.nodes, nodes);
     let mut stage = Stage::new(swarm, machines, scenario, steps);
     stage.account = Account::new(&scenario.traffic, !options.forget_past);
     stage.supervise();
     Ok(stage)
-}
-
-/// The tasks that the swarm starts with. `nodes` are the joined ones, in the order of the scenario.
-fn old_tasks(
-    store: &Store,
-    tasks: &[ExistingTask],
-    scenario: &Scenario,
-    nodes: &[NodeId],
-) -> Vec<OldTask> {
-    let joined = scenario.nodes.iter().filter(|one| one.joined);
-    let joined = joined.map(|setup| setup.name.as_str());
-    let hosts: BTreeMap<&str, NodeId> = joined.zip(nodes.iter().copied()).collect_tree();
-    let old = tasks.iter().filter_map(|task| {
-        Some(OldTask {
-            service: store.service_by_name(&task.service)?.id,
-            slot: task.slot,
-            node: *hosts.get(task.node.as_str())?,
-            is_complete: task.is_complete,
-        })
-    });
-    old.collect()
 }
 
 /// Creates the networks that every new swarm has.

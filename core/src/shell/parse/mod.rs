@@ -610,8 +610,8 @@ mod tests {
             let _ = writeln!(shown, "{text:?} {}: {error}{more}", error.at);
         }
         expect![[r#"
-            "a 'b" 2: unterminated quote: the ' has no second one (incomplete)
-            "a \"b" 2: unterminated quote: the " has no second one (incomplete)
+            "a 'b" 2: unterminated quote: the ' is not closed (incomplete)
+            "a \"b" 2: unterminated quote: the " is not closed (incomplete)
             "a &&" 4: syntax error: unexpected end of file (incomplete)
             "a |" 3: syntax error: unexpected end of file (incomplete)
             "for i in 1 2" 12: syntax error: unexpected end of file (incomplete)
@@ -619,7 +619,7 @@ mod tests {
             "cat <<E\nx" 6: here-document without its end: a line `E` (incomplete)
             "echo $(a" 8: syntax error: unexpected end of file (incomplete)
             "echo ${a" 7: `${` without its `}` (incomplete)
-            "echo `a" 5: unterminated quote: the ` has no second one (incomplete)
+            "echo `a" 5: unterminated quote: the ` is not closed (incomplete)
             "a; ; b" 3: syntax error near unexpected token `;'
             "done" 0: syntax error near unexpected token `done'
             "a >" 3: syntax error near unexpected token `newline'

@@ -98,7 +98,7 @@ impl<'t> Parser<'t> {
                 match end {
                     WordEnd::Blank | WordEnd::Text => break,
                     WordEnd::Quote => {
-                        let message = "unterminated quote: the \" has no second one";
+                        let message = "unterminated quote: the \" is not closed";
                         return incomplete(message, start - 1);
                     }
                     WordEnd::Brace => return incomplete("`${` without its `}`", start),
@@ -126,7 +126,7 @@ impl<'t> Parser<'t> {
                 b'\'' if !is_quoted => {
                     let inside = &self.rest()[1..];
                     let Some(length) = inside.find('\'') else {
-                        let message = "unterminated quote: the ' has no second one";
+                        let message = "unterminated quote: the ' is not closed";
                         return incomplete(message, self.at);
                     };
                     word.push_text(&inside[..length], true);
@@ -264,7 +264,7 @@ impl<'t> Parser<'t> {
         loop {
             match self.next_char() {
                 None => {
-                    return incomplete("unterminated quote: the ` has no second one", start);
+                    return incomplete("unterminated quote: the ` is not closed", start);
                 }
                 Some('`') => break,
                 Some('\\') if self.rest().starts_with(['`', '\\', '$']) => {

@@ -156,9 +156,9 @@ impl Process {
 
     fn exceeded_limit(&self) -> Option<&'static str> {
         if self.steps > STEPS_MAX {
-            Some("stopped: this goes on without end at one moment; a loop that waits has a `sleep`")
+            Some("stopped: the limit is 50000 steps without a pause; add a `sleep` to the loop")
         } else if self.printed_bytes > OUTPUT_BYTES_MAX {
-            Some("stopped: this prints more than 8 MiB at one moment")
+            Some("stopped: the limit is 8 MiB of output without a pause")
         } else {
             (self.frames.len() > FRAMES_MAX).then_some("stopped: scripts call scripts too deeply")
         }

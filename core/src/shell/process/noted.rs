@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::Process;
+use crate::shell::{WORKING_DIRECTORY, below};
 
 /// The maximum number of files that are noted between two calls.
 const NOTED_FILES_MAX: usize = 100;
@@ -54,6 +55,13 @@ pub(in crate::shell) fn note_sought(
     directory: &Arc<str>,
     name: &str,
 ) {
+    // The machine's own directories are not on the disk, but `~` is the one in which shells begin.
+    if noted.is_some()
+        && let Some(rest) = below(name, WORKING_DIRECTORY).map(|it| it.trim_start_matches('/'))
+        && !rest.is_empty()
+    {
+        return note_sought(noted, &WORKING_DIRECTORY.into(), rest);
+    }
     if let Some(NotedFiles { sought, .. }) = noted
         && !name.starts_with('/')
         && sought.len() < NOTED_FILES_MAX

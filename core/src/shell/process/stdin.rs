@@ -32,6 +32,12 @@ impl Process {
         }
     }
 
+    /// How much of its standard input it has not read yet.
+    pub(crate) fn unread_bytes(&self) -> usize {
+        let first = self.inputs.first();
+        first.map_or(0, |(input, from)| input.len() - from)
+    }
+
     /// Whether it is a shell that reads commands as they arrive.
     pub(crate) fn is_interactive(&self) -> bool {
         self.frames

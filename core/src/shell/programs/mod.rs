@@ -3,6 +3,7 @@
 //! Upstream: the POSIX.1 utilities as implemented by GNU coreutils, grep, sed and busybox. An unsupported
 //! option is an error that names it.
 
+mod absent;
 mod directories;
 mod fields;
 mod io;
@@ -17,6 +18,7 @@ use std::fmt::Write as _;
 
 use super::state::ShellOptions;
 
+pub(crate) use absent::out_of_scope;
 use io::ParsedOptions;
 pub(super) use io::{InputUse, Io};
 
@@ -160,7 +162,7 @@ pub static PROGRAMS: &[Program] = &[
     inside(
         "continue",
         "[N]",
-        "go on with the next round of a loop",
+        "start the next iteration of a loop",
         shell::leave,
     ),
     inside("cp", "[-r] SOURCE... TARGET", "copy files", directories::cp),
@@ -225,7 +227,12 @@ pub static PROGRAMS: &[Program] = &[
         "the first lines of files",
         text::head,
     ),
-    inside("hostname", "", "the name of this machine", shell::hostname),
+    inside(
+        "hostname",
+        "[-i]",
+        "the name or the address of this machine",
+        shell::hostname,
+    ),
     inside("ls", "[-1aAdp] [FILE...]", "list files", directories::ls),
     inside(
         "mkdir",
@@ -249,7 +256,7 @@ pub static PROGRAMS: &[Program] = &[
     outside(
         "ping",
         "[-c N] [-W SEC] [-q] HOST",
-        "ask a host for signs of life",
+        "check that a host is reachable",
         Outside::Ping,
     ),
     inside(
@@ -316,7 +323,7 @@ pub static PROGRAMS: &[Program] = &[
     inside(
         "tee",
         "[-a] [FILE...]",
-        "copy input to files and on",
+        "copy input to files and to the output",
         text::tee,
     ),
     inside(
@@ -330,7 +337,12 @@ pub static PROGRAMS: &[Program] = &[
     inside("tr", "[-ds] SET [SET]", "replace letters", fields::tr),
     inside("trap", "COMMANDS SIGNAL...", "handle signals", shell::trap),
     inside("true", "", "succeed", shell::succeed),
-    inside("type", "NAME...", "what a name is", shell::which),
+    inside(
+        "type",
+        "NAME...",
+        "show what a name refers to",
+        shell::which,
+    ),
     inside("uniq", "[-cdu] [FILE]", "drop repeated lines", text::uniq),
     inside("unset", "NAME...", "remove variables", shell::unset),
     inside("wait", "[$!]", "wait for `sleep N &`", shell::wait),
@@ -374,7 +386,8 @@ pub fn find(word: &str) -> Option<&'static Program> {
 
 /// The error for an unknown program.
 pub fn not_found(word: &str) -> String {
-    format!("{word}: command not found (`help` lists what is simulated)\n")
+    let unknown = || format!("{word}: command not found (`help` lists what is simulated)");
+    out_of_scope(word).unwrap_or_else(unknown) + "\n"
 }
 
 /// `PROGRAM --help`

@@ -34,14 +34,24 @@ pub(super) fn whoami(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn hostname(io: &mut Io<'_>) -> u8 {
-    if !io.arguments.is_empty() {
-        return io.refuse("options and other names are not simulated");
-    }
-    let name = io
-        .files
-        .read("/etc/hostname")
-        .map_or("localhost", |name| name);
-    let _ = writeln!(io.out, "{}", name.trim_end());
+    let name = io.files.read("/etc/hostname");
+    let name = name.map_or("localhost", |name| name.trim_end());
+    let said = match io.arguments {
+        [] => Some(name),
+        [option] if matches!(option.as_str(), "-i" | "-I" | "--ip-address") => {
+            let hosts = io.files.read("/etc/hosts").map_or("", |hosts| hosts);
+            hosts.lines().find_map(|line| {
+                let mut words = line.split_whitespace();
+                words.next().filter(|_| words.any(|it| it == name))
+            })
+        }
+        _ => return io.refuse("only -i is simulated, and no other names"),
+    };
+    let Some(said) = said.map(str::to_owned) else {
+        return io
+            .refuse("the address of a container outside of overlay networks is not simulated");
+    };
+    let _ = writeln!(io.out, "{said}");
     0
 }
 

@@ -295,6 +295,17 @@ impl From<&PortConfig> for Port {
     }
 }
 
+impl Port {
+    pub(crate) const fn to_model(&self) -> PortConfig {
+        PortConfig {
+            protocol: self.protocol,
+            target_port: self.target_port,
+            published_port: self.published_port,
+            publish_mode: self.publish_mode,
+        }
+    }
+}
+
 impl ServiceSpec {
     /// The spec as the engine shows it. `insert_defaults` adds the defaults of fields that the spec omits.
     pub fn of(spec: &model::ServiceSpec, ids: &IdTexts, insert_defaults: bool) -> Self {
@@ -325,15 +336,9 @@ impl ServiceSpec {
         // A missing endpoint spec means the default: a virtual IP and no ports.
         let endpoint = self.endpoint_spec.clone().unwrap_or_default();
         let endpoint = {
-            let ports = endpoint.ports.iter().map(|port| PortConfig {
-                protocol: port.protocol,
-                target_port: port.target_port,
-                published_port: port.published_port,
-                publish_mode: port.publish_mode,
-            });
             model::EndpointSpec {
                 mode: endpoint.mode,
-                ports: ports.collect(),
+                ports: endpoint.ports.iter().map(Port::to_model).collect(),
             }
         };
         let mut task = self.task_template.clone();

@@ -30,6 +30,10 @@ pub struct Choices {
     elections: Vec<(SimTime, String)>,
     /// When the constraint enforcer rejected tasks, by their places and times of creation.
     rejections: FlatMap<(RecordedSlot, SimTime), SimTime>,
+    /// When the scheduler confirmed tasks that were created for a node, likewise.
+    confirmations: FlatMap<(RecordedSlot, SimTime), SimTime>,
+    /// The tasks that were still NEW when the constraint enforcer rejected one on their node, likewise.
+    seen_new: FlatSet<(RecordedSlot, SimTime)>,
     /// Nodes that were promoted but never became managers, and went silent.
     stuck: FlatSet<String>,
 }
@@ -97,6 +101,16 @@ impl Choices {
     /// Adds when the constraint enforcer rejected the task of a place that was created at a time.
     pub fn push_rejection(&mut self, place: RecordedSlot, created_at: SimTime, at: SimTime) {
         self.rejections.insert((place, created_at), at);
+    }
+
+    /// Adds when the scheduler confirmed the node of the task of a place that was created at a time.
+    pub fn push_confirmation(&mut self, place: RecordedSlot, created_at: SimTime, at: SimTime) {
+        self.confirmations.insert((place, created_at), at);
+    }
+
+    /// Notes that the constraint enforcer saw the task of a place before the allocator did.
+    pub fn push_seen_new(&mut self, place: RecordedSlot, created_at: SimTime) {
+        self.seen_new.insert((place, created_at));
     }
 
     /// Notes a node that was promoted but never became a manager. That is a fault, not a choice: only the action
@@ -173,8 +187,26 @@ impl Replay {
 
     /// When the constraint enforcer rejected a task.
     pub(crate) fn rejected_at(&self, store: &Store, task: &Task) -> Option<SimTime> {
-        let key = (place_of(store, task)?, self.of(task.id)?.created_at);
+        let key = self.key_of(store, task)?;
         self.choices.rejections.get(&key).copied()
+    }
+
+    /// When the scheduler confirmed the node that a task was created for.
+    pub(crate) fn confirmed_at(&self, store: &Store, task: &Task) -> Option<SimTime> {
+        let key = self.key_of(store, task)?;
+        self.choices.confirmations.get(&key).copied()
+    }
+
+    /// Whether the constraint enforcer saw a task before the allocator did.
+    pub(crate) fn was_seen_new(&self, store: &Store, task: &Task) -> bool {
+        let key = self.key_of(store, task);
+        key.is_some_and(|key| self.choices.seen_new.contains(&key))
+    }
+
+    fn key_of(&self, store: &Store, task: &Task) -> Option<(RecordedSlot, SimTime)> {
+        // A task whose creation has not been handed out yet is the next of its place.
+        let choice = self.of(task.id).or_else(|| self.next(store, task))?;
+        Some((place_of(store, task)?, choice.created_at))
     }
 
     /// When a node next became READY.

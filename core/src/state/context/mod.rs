@@ -31,8 +31,9 @@ use crate::base::time::{SECOND, SimTime};
 use crate::shell::HostShells;
 use crate::state::endpoints::{Endpoints, ServiceEndpoints};
 use crate::state::engine::{HostPorts, Hosts, Images, LocalVolumes};
-use crate::state::model::NodeDescription;
+use crate::state::model::{Node, NodeDescription};
 use crate::state::network::{Absences, HostNetwork};
+use crate::state::observed::Observed;
 use crate::state::raft::{Elections, Group, Snapshots, Surroundings};
 use crate::state::store::{Commit, Store};
 
@@ -87,6 +88,8 @@ pub struct Context {
     pub(crate) edit_count: u64,
     /// What the run has assumed or could not simulate.
     pub(crate) gaps: Gaps,
+    /// What the snapshot of a real cluster has shown.
+    pub(crate) observed: Arc<Observed>,
     /// What the run has used of its budget.
     pub(crate) meter: Meter,
     /// What the runner of containers has not seen yet.
@@ -139,6 +142,7 @@ impl Context {
             discards_output: false,
             edit_count: 0,
             gaps: Gaps::default(),
+            observed: Arc::default(),
             meter: Meter::default(),
             container_news: ContainerNews::default(),
             followed: settings.choices.clone().map(Replay::new),
@@ -153,6 +157,12 @@ impl Context {
             .node(at)
             .and_then(|node| node.description.as_ref());
         known.unwrap_or(&self.hosts.current)
+    }
+
+    /// The hostname that docker shows for a node. In an imported cluster, several can have the same.
+    pub(crate) fn hostname<'c>(&'c self, node: &'c Node) -> &'c str {
+        let real = self.ids.real_hostname(node.id);
+        real.unwrap_or_else(|| node.hostname())
     }
 
     /// The endpoints of the services that this swarm has or had, oldest first.

@@ -23,10 +23,31 @@ pub struct Hosts {
     /// The node of each machine when it got its first standalone container, which fixes the ids of its
     /// predefined networks.
     pub first_nodes: BTreeMap<String, NodeId>,
+    /// The hostname and the address of each machine, in the order of the scenario.
+    pub(crate) machines: Arc<[(String, String)]>,
     serial: u32,
 }
 
+/// The id of the first machine in the network while it is no node. The others count down from here.
+const FIRST_OUTSIDE: u32 = u32::MAX - 1;
+
 impl Hosts {
+    /// The id of a machine in the network while it is no node, by its index.
+    pub(crate) fn outside_id(index: usize) -> NodeId {
+        NodeId(FIRST_OUTSIDE - u32::try_from(index).unwrap_or(0))
+    }
+
+    /// The hostname of the machine with such an id.
+    pub(crate) fn outside_name(&self, id: NodeId) -> Option<&String> {
+        let index = usize::try_from(FIRST_OUTSIDE.checked_sub(id.0)?).ok()?;
+        self.machines.get(index).map(|(name, _)| name)
+    }
+
+    /// Whether an id is one of those, or stands for the current machine outside of a swarm.
+    pub(crate) fn is_outside(&self, id: NodeId) -> bool {
+        id.0 > FIRST_OUTSIDE || self.outside_name(id).is_some()
+    }
+
     /// A number that was not returned before, to derive an id from.
     pub fn next_serial(&mut self) -> u32 {
         self.serial += 1;

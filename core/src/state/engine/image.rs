@@ -50,6 +50,18 @@ pub struct Image {
 }
 
 impl Image {
+    /// Whether it says more than how the image is pulled.
+    pub(crate) fn describes_process(&self) -> bool {
+        self.start.is_some()
+            || self.stop.is_some()
+            || self.behaviour != Behaviour::Forever
+            || self.ignores_sigterm
+            || self.health.is_some()
+            || self.command.is_some()
+            || !self.output.is_empty()
+            || self.serving != Serving::default()
+    }
+
     /// Whether every machine has it from the start. That is the default for an image without a size.
     pub(super) fn is_everywhere(&self) -> bool {
         let is_restricted = self.missing || self.private || !self.preloaded_on.is_empty();

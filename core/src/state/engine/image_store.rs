@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::Image;
+use super::{Image, WELL_KNOWN_IMAGES};
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 use crate::base::ids::engine_id;
 use crate::base::time::SimTime;
@@ -141,6 +141,8 @@ pub struct Images {
     /// The machines that differ from that, by hostname.
     machines: Arc<BTreeMap<Arc<str>, Arc<ImageStore>>>,
     pushed: Arc<BTreeMap<String, Content>>,
+    /// The digests of the images that machines have built, and those of their names that no registry has by itself.
+    built: Arc<BTreeSet<String>>,
 }
 
 impl Images {
@@ -148,9 +150,10 @@ impl Images {
     pub fn new(declared: &BTreeMap<String, Image>) -> Self {
         let mut all = Self::default();
         let single = || {
-            declared
-                .iter()
-                .filter(|(name, it)| *name != ALL_OTHER_IMAGES && it.tags.is_empty())
+            declared.iter().filter(|(name, it)| {
+                ![ALL_OTHER_IMAGES, WELL_KNOWN_IMAGES].contains(&name.as_str())
+                    && it.tags.is_empty()
+            })
         };
         let local = |name: &str, image: &Image| {
             let mut local =
@@ -206,6 +209,39 @@ impl Images {
             content.clone(),
         );
         pushed.insert(name.to_owned(), content);
+    }
+
+    /// A new image that a machine builds. Its containers behave as those of `origin`.
+    pub(crate) fn build(&mut self, origin: &str, now: SimTime) -> Content {
+        let digest = image_id(&format!("{origin} built {}", self.built.len()));
+        Arc::make_mut(&mut self.built).insert(digest.clone());
+        Content {
+            digest: digest.into(),
+            origin: origin.into(),
+            created_at: now,
+        }
+    }
+
+    /// Notes a new name of an image. If a machine has built that, the name can only be pulled after a push.
+    pub(crate) fn note_name(&mut self, name: &str, content: &Content) {
+        if self.built.contains(&*content.digest) {
+            Arc::make_mut(&mut self.built).insert(name.to_owned());
+        }
+    }
+
+    /// Whether a name is that of a build which was not pushed.
+    pub(crate) fn is_unpushed(&self, name: &str) -> bool {
+        self.built.contains(name) && !self.pushed.contains_key(name)
+    }
+
+    /// Whether an image was built or pushed under a name during the run.
+    pub(crate) fn has_name(&self, name: &str) -> bool {
+        self.built.contains(name) || self.pushed.contains_key(name)
+    }
+
+    /// The names that were pushed during the run, in order.
+    pub(crate) fn pushed_names(&self) -> impl Iterator<Item = &String> {
+        self.pushed.keys()
     }
 
     /// Pushes a new build of a tag.

@@ -4,7 +4,7 @@
 //! [`crate::node::agent`] implements the behaviour.
 //!
 //! `checks` is what an engine refuses, as pure functions. `ports`, `image_store` and `host` keep the
-//! ports, images and bridge networks of each machine.
+//! ports, images and bridge networks of each machine. `well_known` describes popular images.
 
 mod checks;
 mod host;
@@ -14,6 +14,7 @@ mod ports;
 mod session;
 pub(crate) mod signal;
 mod timing;
+mod well_known;
 
 pub use checks::{check_create, check_networks, check_start, check_task};
 pub use host::{Hosts, LocalEndpoint, LocalNetwork, is_predefined_network};
@@ -24,6 +25,7 @@ pub use image_store::{
 pub use ports::{BoundPort, HostPorts, endpoint_error};
 pub use session::{Assignments, StatusReport};
 pub use timing::{EngineTiming, STORAGE_PLUGIN_NS};
+pub(crate) use well_known::{WELL_KNOWN_IMAGES, WellKnownImage};
 
 use crate::base::collections::BTreeMap;
 use crate::state::model::LocalVolume;

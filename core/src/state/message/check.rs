@@ -20,18 +20,23 @@ messages! {
     answered(client: &str) = "no request of {client} fails because of it";
 
     /// What helps against `served`.
-    spread_replicas() = "replicas on several nodes would go on serving";
+    spread_replicas() = "replicas on several nodes would keep serving";
+    /// The same for a service whose data is on its node.
+    share_data() =
+        "its data is on one node: another can serve only with storage that both reach, or if the program replicates it";
+    /// The same for a service that has several tasks on one node.
+    allow_more_nodes() = "its tasks share a node: allow more nodes, and set `max_replicas_per_node`";
     /// What helps against `alone`.
     refuse_second() =
-        "swarm does not stop what it cannot reach: whatever keeps the data has to refuse the second \
+        "swarm cannot stop a task on an unreachable node, so the storage has to lock out the second \
          one";
     /// What helps against `updated`.
     continue_update() =
-        "`docker service update` goes on with it; --update-failure-action and \
-         --update-max-failure-ratio let it go on by itself";
+        "`docker service update` resumes it; --update-failure-action and \
+         --update-max-failure-ratio keep it from pausing";
     /// What helps against `answered`.
     retry_requests() =
-        "clients that try again, or a load balancer that asks its nodes for life";
+        "clients that retry, or a load balancer with health checks for its nodes";
 
     /// What helps if an expectation about `running` fails.
     running_and_serving() =
@@ -50,9 +55,9 @@ messages! {
     /// Nothing fails.
     nothing() = "nothing";
     /// A node has no power.
-    power(subjects: AnyOf) = "{subjects} loses its power";
+    power(subjects: AnyOf) = "{subjects} loses power";
     /// All nodes with a label have no power.
-    zone(subjects: AnyOf) = "every node with {subjects} loses its power";
+    zone(subjects: AnyOf) = "every node with {subjects} loses power";
     /// A node reaches no other.
     network(subjects: AnyOf) = "{subjects} is cut off";
     /// An engine is killed, and its containers run on.

@@ -15,7 +15,7 @@ messages! {
          but if one more fails, nothing can be changed";
     /// So many managers are unreachable that the others cannot decide anything.
     quorum_lost(managers: &[String], left: u64, total: u64) =
-        "{managers} {managers?is|are} unreachable: {left} of {total} managers are no majority. \
+        "{managers} {managers?is|are} unreachable: {left} of {total} managers are not a majority. \
          Running tasks keep running, but nothing can be changed and tasks that end are not replaced";
     /// The only manager is unreachable.
     only_manager_unreachable(manager: &str) =
@@ -38,7 +38,7 @@ messages! {
     /// A worker is paused.
     node_paused(node: &str) = "{node} is paused: it keeps its tasks and gets no new ones";
 
-    /// What starts a node that has lost its power.
+    /// What starts a node that has lost power.
     start_node(line: CommandLine) = "{line} starts it again";
     /// What lets a frozen engine go on.
     thaw_node(line: CommandLine) = "{line} lets its engine continue";

@@ -15,7 +15,7 @@ messages! {
     /// A new task that starts at once.
     created() = "created";
     /// A new task that waits for the one before it.
-    created_to_wait() = "created, to be prepared and wait";
+    created_to_wait() = "created; will wait in the state ready";
     /// A task is gone from the store.
     deleted() = "deleted";
     /// A task that was prepared is wanted to run.
@@ -73,7 +73,7 @@ messages! {
     /// A manager was elected.
     manager_leads(manager: &str, term: u64) = "manager {manager} leads in term {term}";
     /// A leader found that it is none any more.
-    manager_steps_down(manager: &str) = "manager {manager} leads no longer";
+    manager_steps_down(manager: &str) = "manager {manager} is no longer the leader";
 
     /// How many tasks a service has.
     replicas(count: u64) = "{count} {count?replica|replicas}";
@@ -86,7 +86,7 @@ messages! {
     /// A service was changed.
     service_updated(service: &str) = "service {service} updated";
     /// A job was changed.
-    job_updated(service: &str) = "service {service} updated: the job begins anew";
+    job_updated(service: &str) = "service {service} updated: the job starts again";
     /// A service was removed.
     service_removed(service: &str) = "service {service} removed";
     /// An update replaces the first tasks.

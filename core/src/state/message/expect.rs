@@ -61,6 +61,10 @@ messages! {
     exists() = "exists";
     /// A service does not exist.
     is_gone() = "does not exist";
+    /// A leader reaches a majority of the managers.
+    quorum() = "the managers have a quorum";
+    /// None does.
+    no_quorum() = "the managers have no quorum";
     /// A request for a page is answered.
     answers() = "answers";
     /// No request of a client may fail.

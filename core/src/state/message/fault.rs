@@ -7,11 +7,11 @@ messages! {
     in "fault";
 
     /// A node crashes.
-    power_lost(node: &str) = "{node} loses its power";
+    power_lost(node: &str) = "{node} loses power";
     /// A node cannot crash, because it has crashed already.
-    no_power(node: &str) = "{node} has no power that it could lose";
+    no_power(node: &str) = "{node} is already off";
     /// A node cannot crash, because the swarm does not know it.
-    unknown_node(node: &str) = "{node} is no node of the swarm: it cannot crash";
+    unknown_node(node: &str) = "{node} is not a node of the swarm, so it cannot crash";
     /// A crashed node boots.
     power_restored(node: &str) = "{node} has power again and boots";
     /// There is nothing to recover.

@@ -23,6 +23,7 @@ mod read;
 pub mod risk;
 pub mod service;
 pub mod task;
+pub mod tip;
 pub mod traffic;
 mod wording;
 
@@ -177,6 +178,7 @@ pub fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
         task::CATALOG,
         traffic::CATALOG,
         risk::CATALOG,
+        tip::CATALOG,
     ];
     parts.into_iter().flatten()
 }

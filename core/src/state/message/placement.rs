@@ -26,7 +26,7 @@ messages! {
 
     /// The node is down, paused or drained.
     not_available(state: &str, availability: &str) =
-        "the node is {state} and {availability}; it has to be ready and active";
+        "the node's state is {state} and its availability is {availability}; it has to be ready and active";
     /// Too little CPU is free.
     short_of_cpu(needs: &str, free: &str) = "needs {needs} CPU, {free} free";
     /// Too little memory is free.
@@ -107,7 +107,7 @@ messages! {
     /// The node gets another task.
     still_best() = "the node that got the task before is still no worse than the next";
     /// All nodes have as many tasks as they should have, and tasks are left.
-    in_turn() = "every candidate has had its share, and now they take turns";
+    in_turn() = "the candidates are balanced, so they take turns";
     /// The better nodes are full.
     others_are_full() = "the nodes before it have no room left";
     /// A task of a global service, or one with a cluster volume.
@@ -124,7 +124,7 @@ messages! {
     /// The node of the other run does not pass in this one.
     cannot_take(node: &str, reason: Message) = "{node} cannot take it: {reason}";
     /// The spread preferences decide.
-    other_branch(node: &str) = "{node} stands in another branch, which has its share";
+    other_branch(node: &str) = "{node} is in another group of the spread preference, which has enough tasks";
     /// Recent failures decide.
     fewer_failures(count: u64, node: &str, other_count: u64) =
         "it has fewer recent failures of the service ({count}) than {node} ({other_count})";
@@ -135,7 +135,7 @@ messages! {
     fewer_tasks(count: u64, node: &str, other_count: u64) =
         "it has fewer tasks ({count}) than {node} ({other_count})";
     /// Equal nodes, and ties that are decided by name.
-    tie_by_name(node: &str) = "it is as good as {node}, and the names decide";
+    tie_by_name(node: &str) = "it is as good as {node}, and the tie is broken by name";
     /// Equal nodes, and ties that are decided by the seed.
-    tie_by_chance(node: &str) = "it is as good as {node}, and chance decides";
+    tie_by_chance(node: &str) = "it is as good as {node}, and the tie is broken at random";
 }

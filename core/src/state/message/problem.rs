@@ -30,13 +30,13 @@ messages! {
 
     /// Tasks fail, and so do those that replace them.
     tasks_keep_failing(service: &str, tasks: &[String], every_ns: Duration) =
-        "{service}: {tasks} {tasks?fails|fail} every {every_ns}, without end";
+        "{service}: {tasks} {tasks?fails|fail} every {every_ns}, indefinitely";
     /// Nodes reject tasks, and those that replace them.
     tasks_keep_being_rejected(service: &str, tasks: &[String], every_ns: Duration) =
-        "{service}: {tasks} {tasks?is|are} rejected every {every_ns}, without end";
+        "{service}: {tasks} {tasks?is|are} rejected every {every_ns}, indefinitely";
     /// Tasks exit without an error, and so do those that replace them.
     tasks_keep_exiting(service: &str, tasks: &[String], every_ns: Duration) =
-        "{service}: {tasks} {tasks?exits|exit} every {every_ns}, without end";
+        "{service}: {tasks} {tasks?exits|exit} every {every_ns}, indefinitely";
     /// The same, with the error of the last task.
     with_error(what: Message, error: &str) = "{what}: {error}";
 

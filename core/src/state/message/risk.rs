@@ -8,6 +8,23 @@ messages! {
 
     /// A task has moved, and its volume has not.
     data_left_behind(what: &str) = "{what}";
+    /// A service mounts another volume at the same place, or none.
+    volume_replaced(volume: &str, target: &str) =
+        "starts without its data: the volume {volume} is no longer mounted at {target}";
+    /// A task returns to a node that it has left.
+    volume_outdated(volume: &str, new: &str, old: &str) = "finds an older volume {volume} on {new}: what it had last is on {old}";
+    /// A volume without a name, which no other task gets.
+    anonymous_volume(target: &str) =
+        "starts without its data: each task gets a new volume at {target}, as it has no name";
+    /// A service is removed, and nothing takes over its volume.
+    data_pruned(volume: &str, node: &str) = "is removed, and no task uses its volume {volume} on {node} any more";
+    /// A volume that docker does not update.
+    volume_kept(volume: &str, nodes: &[&str]) =
+        "the volume {volume} exists on {nodes} with another driver or other driver_opts, and keeps them. Give it \
+         another name";
+    /// A name that two services answer to.
+    name_taken(name: &str, network: &str, other: &str) =
+        "answers to {name} on {network}, as {other} does: callers of that name reach either";
     /// A network that docker does not update.
     network_kept(keys: &[&str]) =
         "exists already, and the file describes it differently ({keys}): docker does not change it. \
@@ -49,7 +66,7 @@ messages! {
          both run at once, with the same volumes";
     /// A restart policy whose attempts never add up.
     attempts_never_reached(attempts: u64, window_ns: Duration, delay_ns: Duration) =
-        "a task that fails is restarted without end: with a restart delay of {delay_ns}, the limit of \
+        "a task that fails is restarted indefinitely: with a restart delay of {delay_ns}, the limit of \
          {attempts} {attempts?attempt|attempts} in {window_ns} is never reached";
     /// More tasks than nodes with the port.
     host_port_taken(port: u64, replicas: u64, nodes: u64) =

@@ -21,6 +21,8 @@ messages! {
         "its {update} is paused, and {left} of {total} tasks {left?is|are} not replaced yet";
     /// A deployment that its `failure_action` takes back.
     deployment_rolled_back() = "the new version fails, so the update is rolled back";
+    /// A restart loop.
+    keeps_restarting() = "its tasks keep exiting and restarting";
     /// An update is paused, though every task is replaced.
     update_paused_at_end(update: UpdateKind) = "its {update} is paused, and every task is replaced";
     /// The status of an update without tasks to replace.
@@ -90,7 +92,7 @@ messages! {
          task after a minute at the latest";
     /// A restart policy whose attempts never add up.
     attempts_never_reached(tasks: &[String], attempts: u64, window_ns: Duration, delay_ns: Duration) =
-        "{tasks} {tasks?is|are} restarted without end: with a restart delay of {delay_ns}, the limit of \
+        "{tasks} {tasks?is|are} restarted indefinitely: with a restart delay of {delay_ns}, the limit of \
          {attempts} {attempts?attempt|attempts} in {window_ns} is never reached";
     /// A failing version that is its own predecessor, because a paused update was resumed.
     rollback_changes_nothing(image: &str) =
@@ -164,5 +166,5 @@ messages! {
         "a {kind} cannot be changed once it exists: give the new one another name (`name: ...-v2` in \
          the stack file), so that services are updated to it";
     /// How to leave a line that waits.
-    interrupt() = "Ctrl-C stops waiting; what the line has started goes on";
+    interrupt() = "Ctrl-C stops waiting; what the command has started continues";
 }

@@ -35,7 +35,7 @@ messages! {
     /// A service that Traefik skips.
     no_port_label(service: &str) = "{service} had no label with its port";
     /// A request that comes back.
-    cycle(service: &str) = "the calls went round in a cycle through {service}";
+    cycle(service: &str) = "the calls formed a cycle through {service}";
     /// Any other cause at the end of a chain.
     calls_failed(service: &str, cause: Message) = "of the calls to {service}, {cause}";
 
@@ -44,7 +44,7 @@ messages! {
     /// The load balancer has no node to send to.
     no_node(requests: u64) = "{requests} found no node that answers the load balancer";
     /// A service without a task that accepts connections.
-    no_task(requests: u64) = "{requests} came while no task accepted connections";
+    no_task(requests: u64) = "{requests} arrived while no task accepted connections";
     /// A port on which the process does not listen.
     wrong_port(requests: u64) = "{requests} came to a port on which the process does not listen";
     /// A task that has started and does not listen yet.

@@ -179,3 +179,13 @@ pub struct Ulimit {
     /// The hard limit.
     pub hard: i64,
 }
+
+impl RuntimeOptions {
+    /// What a swarm stores for `isolation`: all words but those of Windows mean the default (`isolationToGRPC`).
+    pub(crate) fn stored_isolation(word: &str) -> String {
+        let known = ["hyperv", "process"]
+            .into_iter()
+            .find(|it| it.eq_ignore_ascii_case(word));
+        known.unwrap_or_default().to_owned()
+    }
+}

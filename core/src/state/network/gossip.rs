@@ -78,7 +78,7 @@ impl Absences {
         self.begin(node, now);
     }
 
-    /// The machine loses its power.
+    /// The machine loses power.
     pub(crate) fn power_off(&mut self, node: NodeId, now: SimTime) {
         let absence = self.begin(node, now);
         absence.is_announced &= absence.wiped_at <= now;

@@ -1,7 +1,7 @@
 //! What Raft needs from the simulation.
 
 use super::elections::Elections;
-use super::{ELECTION_TICKS, RaftEvent, Snapshots};
+use super::{RaftEvent, Snapshots};
 use crate::base::kernel::{EventQueue, Timer};
 use crate::base::rng::Stream;
 use crate::base::time::SimTime;
@@ -26,15 +26,6 @@ pub struct Surroundings<'k, E> {
 impl<E: From<RaftEvent>> Surroundings<'_, E> {
     pub(super) fn push(&mut self, at: SimTime, event: RaftEvent) -> Timer {
         self.queue.push(at.max(self.now), event.into())
-    }
-
-    /// How long members ignore other candidates after hearing from their leader. In a recording the
-    /// tick phases are unknown, so its winner needs some tolerance.
-    pub(super) const fn lease_ticks(&self) -> u64 {
-        match self.elections {
-            Some(_) => ELECTION_TICKS - 3,
-            None => ELECTION_TICKS,
-        }
     }
 
     pub(super) fn cancel(&mut self, timer: &mut Option<Timer>) {

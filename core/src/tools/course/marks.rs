@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-use super::{Goal, GoalState, judge};
-use crate::base::collections::StableSort as _;
+use super::judge::{Judge, LearnerWork, Rules, is_of};
+use super::{Exercise, Goal, GoalState};
 use crate::run::scenario::{Action, Expectation, Scenario, Step};
 use crate::run::simulation::Budget;
 
@@ -21,6 +21,10 @@ pub struct Mark {
     pub goals: Vec<Goal>,
     /// Why the session cannot be marked.
     pub error: Option<String>,
+    /// The ID of the lesson, if it has one.
+    pub id: Option<String>,
+    /// The revision of the lesson that the session was made for, and by which it is marked.
+    pub revision: Option<u32>,
 }
 
 impl Mark {
@@ -32,6 +36,8 @@ impl Mark {
             lines: 0,
             goals: Vec::new(),
             error: Some(error),
+            id: None,
+            revision: None,
         }
     }
 
@@ -51,7 +57,7 @@ impl Mark {
     }
 }
 
-/// Marks a session. The goals come from the lesson of the teacher with the same title, never from the
+/// Marks a session. The goals come from the teacher's lesson for which it was made, never from the
 /// session.
 pub fn mark(name: &str, session: &str, lessons: &[Scenario], language: &str) -> Mark {
     mark_within(name, session, lessons, language, Budget::LESSON)
@@ -65,57 +71,83 @@ pub fn mark_within(
     language: &str,
     budget: Budget,
 ) -> Mark {
+    let lessons: Vec<Exercise> = lessons.iter().cloned().map(Exercise::from).collect();
+    mark_by_revision(name, session, &lessons, language, budget)
+}
+
+/// The same for lessons with IDs and revisions. There can be several revisions of one lesson.
+pub fn mark_by_revision(
+    name: &str,
+    session: &str,
+    lessons: &[Exercise],
+    language: &str,
+    budget: Budget,
+) -> Mark {
     if session.len() as u64 > session_bytes_max(budget) {
         return Mark::too_large(name, budget);
     }
-    let mut session = match Scenario::parse(session) {
+    let session = match Exercise::parse(session) {
         Ok((session, _)) => session,
         Err(mistakes) => return Mark::unmarked(name, format!("not a session: {mistakes}")),
     };
-    let mut same = lessons
-        .iter()
-        .filter(|lesson| lesson.title == session.title);
-    let Some(lesson) = same.next() else {
-        let title = session.title.as_deref().unwrap_or("without a title");
-        let error = format!("belongs to no lesson of this course: {title}");
-        return Mark::unmarked(name, error);
+    let lesson = match lesson_of(&session, lessons) {
+        Ok(lesson) => lesson,
+        Err(why) => return Mark::unmarked(name, why),
     };
-    let begins = lesson.lesson.as_ref().map(|lesson| lesson.begins);
-    // Only what was typed counts; cluster, images, steps and goals are the teacher's.
-    let is_own = |step: &Step| {
-        let mut own = lesson.steps.iter();
-        own.any(|known| (known.at, &known.action) == (step.at, &step.action))
+    // Every session has a revision, unless an earlier release has saved it.
+    let rules = match session.teaching.revision.or(lesson.teaching.revision) {
+        Some(_) => Rules::Current,
+        None => Rules::First,
     };
-    let steps = std::mem::take(&mut session.steps).into_iter();
-    let (typed, own): (Vec<Step>, Vec<Step>) =
-        steps.partition(|step| Some(step.at) >= begins && !is_own(step));
-    session.steps = own;
-    if let Some(part) = altered_part(&session, lesson) {
-        return Mark::unmarked(
-            name,
-            format!("altered: its {part} are not as in the lesson"),
-        );
-    }
-    let lines = typed
-        .iter()
-        .filter(|step| matches!(step.action, Action::Run { .. }));
-    let count = lines.count();
-    let mut replayed = lesson.clone();
-    replayed.steps.extend(typed);
-    replayed.steps.order_by_key(|step| step.at);
-    (replayed.seed, replayed.ties) = (session.seed, session.ties);
     // A session ends after the last line.
-    let now = session.until.unwrap_or_default();
-    match judge(&replayed, now, lesson.until, language, budget) {
+    let now = session.scenario.until.unwrap_or_default();
+    let work = LearnerWork::of(&session.scenario, &lesson.scenario, now);
+    let is_line = |step: &&Step| matches!(step.action, Action::Run { .. });
+    match Judge::new(lesson, rules, budget).goals(&work, language) {
         Ok(goals) => Mark {
             name: name.to_owned(),
-            lesson: Some(super::title(lesson, language)),
-            lines: count,
+            lesson: Some(super::title(&lesson.scenario, language)),
+            lines: work.typed.iter().filter(is_line).count(),
             goals,
             error: None,
+            id: lesson.id().map(str::to_owned),
+            revision: Some(lesson.revision()),
         },
         Err(mistakes) => Mark::unmarked(name, format!("cannot be played: {mistakes}")),
     }
+}
+
+/// The lesson that a session was made for: one with its cluster, steps and goals, whatever it is called now.
+fn lesson_of<'l>(session: &Exercise, lessons: &'l [Exercise]) -> Result<&'l Exercise, String> {
+    let has_id = |lesson: &Exercise| Some(session.id()? == lesson.id()?);
+    let is_named = |lesson: &Exercise| {
+        has_id(lesson).unwrap_or_else(|| lesson.scenario.title == session.scenario.title)
+    };
+    let is_revision = |lesson: &Exercise| lesson.revision() == session.revision();
+    let altered = |lesson: &Exercise| altered_part(&session.scenario, &lesson.scenario);
+    let same = lessons
+        .iter()
+        .filter(|it| has_id(it) != Some(false) && altered(it).is_none());
+    if let Some(lesson) = same.min_by_key(|it| (!is_named(it), !is_revision(it))) {
+        return Ok(lesson);
+    }
+    let named = lessons.iter().filter(|it| is_named(it));
+    let title = session.scenario.title.as_deref();
+    Err(match named.min_by_key(|it| !is_revision(it)) {
+        Some(lesson) if is_revision(lesson) => {
+            let part = altered(lesson).unwrap_or_default();
+            format!("altered: its {part} are not as in the lesson")
+        }
+        Some(lesson) => format!(
+            "made for revision {} of its lesson, and this is revision {}: mark it with the file of its own",
+            session.revision(),
+            lesson.revision()
+        ),
+        None => format!(
+            "belongs to no lesson of this course: {}",
+            title.unwrap_or("without a title")
+        ),
+    })
 }
 
 /// The maximum size of a session that is marked within a budget. Parsed, it takes many times as much.
@@ -135,6 +167,7 @@ fn altered_part(session: &Scenario, lesson: &Scenario) -> Option<&'static str> {
     // As a file, because the positions of values differ.
     let setup = |scenario: &Scenario| {
         let bare = Scenario {
+            title: None,
             description: None,
             seed: lesson.seed,
             ties: lesson.ties,
@@ -147,7 +180,8 @@ fn altered_part(session: &Scenario, lesson: &Scenario) -> Option<&'static str> {
         bare.to_yaml()
     };
     let goals = session.expectations.iter().map(goal);
-    let steps = session.steps.iter().map(step);
+    let steps = session.steps.iter().filter(|it| is_of(lesson, it));
+    let steps = steps.map(step);
     if goals.ne(lesson.expectations.iter().map(goal)) {
         Some("goals")
     } else if steps.ne(lesson.steps.iter().map(step)) {

@@ -1,14 +1,28 @@
 //! Proves that a lesson can be solved, and only by solving it.
 
-use super::{Error, LessonVerdict, begin, type_lines, verdict};
+use super::judge::{Judge, Rules};
+use super::{Error, Exercise, LessonVerdict, commands, law, type_lines};
 use crate::base::collections::StableSort as _;
+use crate::run::console::Console;
 use crate::run::report::outcome::Outcome;
 use crate::run::scenario::{Lesson, Question, Scenario, Translated};
-use crate::run::simulation::{ExpectationOutcome, Options};
+use crate::run::simulation::{Budget, ExpectationOutcome, Options};
 use crate::state::context::Ties;
 
-/// The languages in which every lesson has its texts.
+/// The languages in which every built-in lesson has its texts.
 pub const LANGUAGES: [&str; 2] = ["en", "ko"];
+
+/// What the test of a lesson has found.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct LessonReport {
+    /// Where the lesson does not do what it says: a solution fails, the typical mistake succeeds.
+    pub faults: Vec<String>,
+    /// Wrong answers that solve it and right ones that do not, among those that the test has made up.
+    pub wrong_verdicts: Vec<String>,
+    /// Texts that lack in a language.
+    pub missing_texts: Vec<String>,
+}
 
 /// Checks a lesson with several seeds and returns what is wrong with it:
 ///
@@ -17,59 +31,122 @@ pub const LANGUAGES: [&str; 2] = ["en", "ko"];
 /// - `wrong` must not;
 /// - exactly one answer of `ask` must come true, with every seed;
 /// - texts: none may lack in a language of [`LANGUAGES`].
+///
+/// [`Exercise::test`] also tries answers of its own.
 pub fn prove(scenario: &Scenario, seed_count: u64) -> Result<Vec<String>, Error> {
-    let Some(lesson) = &scenario.lesson else {
-        return Err(Error::NoLesson);
-    };
-    let mut faults = missing_texts(scenario, lesson);
-    if lesson.solution.is_empty() {
-        faults.push("`solution` is missing".to_owned());
-    }
-    for seed in 1..=seed_count.max(1) {
-        let mut scenario = scenario.clone();
-        if seed > 1 {
-            (scenario.seed, scenario.ties) = (seed, Ties::Seeded);
+    let exercise = Exercise::from(scenario.clone());
+    let mut faults = missing_texts(&texts(&exercise, exercise.lesson()?), &LANGUAGES);
+    faults.extend(exercise.faults(seed_count)?);
+    Ok(faults)
+}
+
+impl Exercise {
+    /// Tests the lesson as [`prove`] does, and its verdicts on answers that are made up. Every text has to be there
+    /// in each of `languages`. Without any, the texts that it has are needed in the languages of its task.
+    pub fn test(&self, seed_count: u64, languages: &[&str]) -> Result<LessonReport, Error> {
+        let (lesson, teaching) = (self.lesson()?, &self.teaching);
+        let mut texts = texts(self, lesson);
+        texts.push(("concept".to_owned(), teaching.concept.clone()));
+        texts.push(("explanation".to_owned(), teaching.explanation.clone()));
+        if lesson.ask.is_some() {
+            texts.push(("`because`".to_owned(), teaching.because.clone()));
         }
-        let of_seed = |fault: String| match seed {
-            1 => fault,
-            seed => format!("{fault} (with seed {seed})"),
+        let own: Vec<&str> = lesson.task.0.keys().map(String::as_str).collect();
+        let missing_texts = match (languages, own.as_slice()) {
+            ([], []) => vec!["`task` is missing".to_owned()],
+            ([], [_]) => Vec::new(),
+            ([], own) => {
+                texts.retain(|(_, text)| !text.is_empty());
+                missing_texts(&texts, own)
+            }
+            _ => missing_texts(&texts, languages),
         };
-        let start = begin(scenario.clone())?;
+        let faults = self.faults(seed_count)?;
+        // The answers that are made from a faulty solution would only repeat its fault.
+        let wrong_verdicts = if faults.is_empty() {
+            self.wrong_verdicts(Rules::Current)?
+        } else {
+            Vec::new()
+        };
+        Ok(LessonReport {
+            faults,
+            wrong_verdicts,
+            missing_texts,
+        })
+    }
+
+    pub(super) fn wrong_verdicts(&self, rules: Rules) -> Result<Vec<String>, Error> {
+        let (start, judge) = (
+            self.begin(Budget::RUN)?,
+            Judge::new(self, rules, Budget::LESSON),
+        );
+        Ok(law::wrong_verdicts(self, self.lesson()?, &start, judge))
+    }
+
+    fn faults(&self, seed_count: u64) -> Result<Vec<String>, Error> {
+        let lesson = self.lesson()?;
+        let mut faults = Vec::new();
+        if lesson.solution.is_empty() {
+            faults.push("`solution` is missing".to_owned());
+        }
+        for seed in 1..=seed_count.max(1) {
+            let mut exercise = self.clone();
+            if seed > 1 {
+                (exercise.scenario.seed, exercise.scenario.ties) = (seed, Ties::Seeded);
+            }
+            let found = exercise.faults_of_seed(lesson, seed == 1)?.into_iter();
+            faults.extend(found.map(|fault| match seed {
+                1 => fault,
+                seed => format!("{fault} (with seed {seed})"),
+            }));
+        }
+        Ok(faults)
+    }
+
+    /// A learner can be lucky with another placement, so only with the lesson's own seed does anything have to fail.
+    fn faults_of_seed(&self, lesson: &Lesson, is_own: bool) -> Result<Vec<String>, Error> {
+        let (start, mut faults) = (self.begin(Budget::RUN)?, Vec::new());
         let play = |lines: &str| {
             let mut console = start.clone();
             type_lines(&mut console, lines);
-            verdict(&console, "en")
+            LessonVerdict::of(&self.goals(&console, "en"))
         };
-        // A learner can be lucky with another placement, so these hold for the lesson's own seed.
-        let is_own = seed == 1;
         if is_own && play("").is_solved() {
-            faults.push(of_seed("the start alone reaches the goal".to_owned()));
+            faults.push("the goal is reached without any command".to_owned());
         }
         let also = lesson.also.iter().enumerate();
         let also = also.map(|(index, lines)| (format!("`also` {}", index + 1), lines));
         let solutions = [("`solution`".to_owned(), &lesson.solution)];
         for (name, lines) in solutions.into_iter().chain(also) {
             if let LessonVerdict::Open(goal) | LessonVerdict::Lost(goal) = play(lines) {
-                let fault = format!(
-                    "{name} does not reach goal {}: {}",
-                    goal.index + 1,
-                    goal.why
-                );
-                faults.push(of_seed(fault));
+                let number = goal.index + 1;
+                faults.push(format!("{name} does not reach goal {number}: {}", goal.why));
             }
         }
         if is_own && !lesson.wrong.is_empty() && play(&lesson.wrong).is_solved() {
-            faults.push(of_seed("`wrong` reaches the goal".to_owned()));
+            faults.push("`wrong` reaches the goal".to_owned());
+        }
+        if is_own {
+            faults.extend(self.failure_of_demo(start));
         }
         if let Some(ask) = &lesson.ask {
-            let right = right_answers(&scenario, ask).map_err(Error::Scenario)?;
+            let right = right_answers(&self.scenario, ask).map_err(Error::Scenario)?;
             if right.len() != 1 {
-                let fault = format!("{} answers to the question come true", right.len());
-                faults.push(of_seed(fault));
+                faults.push(format!("{} answers to the question come true", right.len()));
             }
         }
+        Ok(faults)
     }
-    Ok(faults)
+
+    fn failure_of_demo(&self, mut console: Console) -> Option<String> {
+        commands(&self.teaching.demo).into_iter().find_map(|line| {
+            let answer = console.type_line(&line);
+            let said = answer.text.lines().next().unwrap_or_default();
+            (answer.exit_code != 0).then(|| {
+                format!("`demo` fails at `{line}`: {said} (add `|| true` if that is what it shows)")
+            })
+        })
+    }
 }
 
 /// The positions of the answers that come true.
@@ -93,8 +170,8 @@ pub fn prediction(scenario: &Scenario, ask: &Question) -> Scenario {
     run
 }
 
-/// Texts that lack in a language.
-fn missing_texts(scenario: &Scenario, lesson: &Lesson) -> Vec<String> {
+/// The texts of a lesson, each with its name.
+fn texts(Exercise { scenario, .. }: &Exercise, lesson: &Lesson) -> Vec<(String, Translated)> {
     let mut texts: Vec<(String, Translated)> = Vec::new();
     let mut title = lesson.title.clone();
     if let Some(english) = &scenario.title {
@@ -126,8 +203,13 @@ fn missing_texts(scenario: &Scenario, lesson: &Lesson) -> Vec<String> {
             add(&format!("answer {}", index + 1), text);
         }
     }
+    texts
+}
+
+/// Texts that lack in a language.
+fn missing_texts(texts: &[(String, Translated)], languages: &[&str]) -> Vec<String> {
     let lacking = texts.iter().flat_map(|(name, text)| {
-        let languages = LANGUAGES.iter().filter(|language| !text.has(language));
+        let languages = languages.iter().filter(|language| !text.has(language));
         languages.map(move |language| format!("{name} has no text in `{language}`"))
     });
     lacking.collect()

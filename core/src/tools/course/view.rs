@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{Error, prediction, title};
+use super::{Error, Exercise, commands, prediction, title};
 use crate::base::time::SimTime;
 use crate::run::scenario::{Expectation, Scenario, Translated, When};
 use crate::state::message::Message;
@@ -43,6 +43,16 @@ pub struct LessonView {
     pub countdown_ns: Option<u64>,
     /// What happens then.
     pub countdown: String,
+    /// Its revision.
+    pub revision: u32,
+    /// What it is about, in Docker's terms; read before the task.
+    pub concept: String,
+    /// Commands that show the concept on the cluster of the lesson.
+    pub demo: Vec<String>,
+    /// What has happened and why; read once it is solved.
+    pub explanation: String,
+    /// Why the right answer to the question is right.
+    pub because: String,
 }
 
 /// The name of a goal.
@@ -85,14 +95,25 @@ pub struct Prediction {
 impl LessonView {
     /// A lesson in a language. Texts that lack there are English.
     pub fn of(scenario: &Scenario, language: &str) -> Result<Self, Error> {
-        let lesson = scenario.lesson.as_ref().ok_or(Error::NoLesson)?;
+        Exercise::from(scenario.clone()).view(language)
+    }
+}
+
+impl Exercise {
+    /// The lesson in a language. Texts that lack there are English.
+    pub fn view(&self, language: &str) -> Result<LessonView, Error> {
+        let (scenario, lesson, teaching) = (&self.scenario, self.lesson()?, &self.teaching);
         let text = |text: &Translated| text.in_language(language).trim().to_owned();
-        let lines = |text: &str| text.lines().map(str::to_owned).collect();
         let ask = lesson.ask.as_ref();
         let answers = ask.into_iter().flat_map(|ask| &ask.answers);
         let countdown = lesson.countdown.as_ref();
         let goals = scenario.expectations.iter();
-        Ok(Self {
+        Ok(LessonView {
+            revision: self.revision(),
+            concept: text(&teaching.concept),
+            demo: commands(&teaching.demo),
+            explanation: text(&teaching.explanation),
+            because: text(&teaching.because),
             chapter: lesson.chapter,
             minutes: lesson.minutes,
             begins_ns: lesson.begins.as_nanos(),
@@ -101,8 +122,8 @@ impl LessonView {
             idea: text(&lesson.idea),
             task: text(&lesson.task),
             hints: lesson.hints.iter().map(text).collect(),
-            solution: lines(&lesson.solution),
-            wrong: lines(&lesson.wrong),
+            solution: commands(&lesson.solution),
+            wrong: commands(&lesson.wrong),
             mistake: text(&lesson.mistake),
             question: ask.map(|ask| text(&ask.question)).unwrap_or_default(),
             answers: answers.map(|(answer, _)| text(answer)).collect(),

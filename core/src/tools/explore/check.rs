@@ -17,7 +17,7 @@ use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::problems::{Problem, ProblemSeverity};
 use crate::run::report::verdict::{Assumption, Verdict};
 use crate::run::scenario::{Scenario, Step};
-use crate::run::simulation::{Options, Simulation};
+use crate::run::simulation::{Budget, Options, Simulation};
 use crate::state::context::Ties;
 
 /// How long a scenario with a fixed end goes on after the last fault has been reverted.
@@ -73,6 +73,7 @@ pub struct Check {
     /// The scenario, with the requirements as its expectations.
     scenario: Scenario,
     options: Options,
+    budget: Budget,
     pub(super) promises: Vec<Judged>,
     /// The problems of the scenario without any fault.
     pub(super) problems: Vec<Problem>,
@@ -96,7 +97,17 @@ pub fn check(
     options: Options,
     search: &Search,
 ) -> Result<Findings, Diagnostics> {
-    let check = Check::new(scenario, options, search)?;
+    check_within(scenario, options, search, Budget::RUN)
+}
+
+/// Like [`check`], with another budget for each run.
+pub(crate) fn check_within(
+    scenario: &Scenario,
+    options: Options,
+    search: &Search,
+    budget: Budget,
+) -> Result<Findings, Diagnostics> {
+    let check = Check::with_cases(scenario, options, search, CaseList::Current, budget)?;
     let mut player = CheckPlayer::default();
     let mut verdicts = vec![Violations::new(); check.cases.len()];
     for number in check.play_order() {
@@ -112,7 +123,7 @@ impl Check {
         options: Options,
         search: &Search,
     ) -> Result<Self, Diagnostics> {
-        Self::with_cases(scenario, options, search, CaseList::Current)
+        Self::with_cases(scenario, options, search, CaseList::Current, Budget::RUN)
     }
 
     pub(super) fn with_cases(
@@ -120,17 +131,24 @@ impl Check {
         options: Options,
         search: &Search,
         list: CaseList,
+        budget: Budget,
     ) -> Result<Self, Diagnostics> {
         let is_current = list == CaseList::Current;
-        let (with_clients, mut periods) = if is_current {
-            super::clients::add(scenario, options, search)?
-        } else {
-            (scenario.clone(), Vec::new())
-        };
+        let (mut with_clients, mut left_out) = (scenario.clone(), None);
+        let mut periods = Vec::new();
+        if is_current {
+            (periods, left_out) = super::clients::add(&mut with_clients, options, search, budget)?;
+        }
         let scenario = &with_clients;
         periods.extend(scenario.expectations.iter().filter(|_| is_current).cloned());
-        let run =
-            undisturbed::Undisturbed::play(scenario, options, search.moment_count_max, &periods)?;
+        let mut run = undisturbed::Undisturbed::play(
+            scenario,
+            options,
+            search.moment_count_max,
+            &periods,
+            budget,
+        )?;
+        run.outcome.verdict.cut_short.extend(left_out);
         let rounds = search.fault_count_max.clamp(1, 2) as u64;
         let longest = run.settled_at.map(|last| {
             last + search
@@ -138,7 +156,14 @@ impl Check {
                 .saturating_add(RECOVERY_NS)
                 .saturating_mul(rounds)
         });
-        let promises = requirements(scenario, &run, longest, options, search.only_expected)?;
+        let promises = requirements(
+            scenario,
+            &run,
+            longest,
+            options,
+            search.only_expected,
+            budget,
+        )?;
         let problems = problems(&run, search.only_expected);
         let mut scenario = scenario.clone();
         let expectations = promises.iter().map(|judged| judged.expectation.clone());
@@ -162,6 +187,7 @@ impl Check {
             has_faults: search.fault_count_max > 0,
             scenario,
             options,
+            budget,
             promises,
             problems,
             single_count,
@@ -173,6 +199,23 @@ impl Check {
     /// The title of the scenario.
     pub(super) fn title(&self) -> Option<&str> {
         self.scenario.title.as_deref()
+    }
+
+    /// The line of the scenario that states a requirement, or that defines its imported service.
+    pub(super) fn line_of(&self, requirement: &Requirement) -> Option<u32> {
+        match requirement {
+            Requirement::Expected { line, .. } => Some(*line),
+            Requirement::Served { service }
+            | Requirement::Alone { service }
+            | Requirement::Recovers { service }
+            | Requirement::Updated { service } => {
+                let mut services = self.scenario.existing.services.iter();
+                services
+                    .find(|it| it.what.name == *service)
+                    .map(|it| it.span.line)
+            }
+            Requirement::Answered { .. } => None,
+        }
     }
 
     /// What the run without faults has assumed.
@@ -313,7 +356,8 @@ impl Check {
             untraced: true,
             ..self.options
         };
-        Simulation::new(&self.scenario(&calm), options).expect("the scenario has been played")
+        Simulation::within(&self.scenario(&calm), options, self.budget)
+            .expect("the scenario has been played")
     }
 }
 
@@ -393,8 +437,12 @@ impl CheckPlayer {
         run.run_to_end();
         let promises = check.promises.iter().enumerate();
         let promises = promises.filter(|(_, judged)| judged.is_about(case));
+        // A run that was stopped has not shown that anything holds.
+        let stopped = || run.excess().map(|limit| Cost::new(0, limit, None));
         promises
-            .filter_map(|(number, judged)| Some((number, judged.cost(number, &run)?)))
+            .filter_map(|(number, judged)| {
+                Some((number, stopped().or_else(|| judged.cost(number, &run))?))
+            })
             .collect()
     }
 }

@@ -10,6 +10,7 @@ use super::findings::Findings;
 use super::requirement::{Cost, Requirement};
 use crate::base::diagnostic::Diagnostics;
 use crate::run::scenario::Scenario;
+use crate::run::simulation::Budget;
 use crate::state::message::Message;
 
 /// The runs of a check, by seed and then by the time of their first fault.
@@ -69,13 +70,24 @@ impl CheckBatch {
         search: &Search,
         first_record: &str,
     ) -> Result<Self, Diagnostics> {
+        Self::within(input, scenario, search, first_record, Budget::RUN)
+    }
+
+    /// Like [`Self::continuing`], with another budget for each run.
+    pub fn within(
+        input: &BatchInput,
+        scenario: &Scenario,
+        search: &Search,
+        first_record: &str,
+        budget: Budget,
+    ) -> Result<Self, Diagnostics> {
         let is_old = from_line::<Value>(first_record).is_ok_and(|it| it.get("job").is_none());
         let list = if is_old {
             CaseList::FirstVersion
         } else {
             CaseList::Current
         };
-        let check = Check::with_cases(scenario, input.options, search, list)?;
+        let check = Check::with_cases(scenario, input.options, search, list, budget)?;
         Ok(Self {
             ids: input.ids(&json!({ "check": search })),
             order: check.play_order(),

@@ -9,7 +9,7 @@ use crate::base::units::{Duration, Rate};
 use crate::base::yaml::ScalarPlace;
 use crate::node::traffic::ClientSetup;
 use crate::run::scenario::{Claim, Expectation, Scenario, TrafficClaim, Translated, When};
-use crate::run::simulation::{Options, Simulation};
+use crate::run::simulation::{Budget, Options, Simulation};
 use crate::swarm::{Entrance, ServiceStatus, Swarm};
 
 /// Requests per second, in thousandths.
@@ -22,26 +22,29 @@ const LOOK_COUNT_MAX: u64 = 1_000;
 /// Maximum number of clients, as in a scenario file.
 const CLIENT_COUNT_MAX: usize = 64;
 
-/// The scenario with these clients, and for each a period in which a fault has to be tried.
+/// Adds these clients. Returns a period in which a fault has to be tried, and what is left out.
 pub(super) fn add(
-    scenario: &Scenario,
+    scenario: &mut Scenario,
     options: Options,
     search: &Search,
-) -> Result<(Scenario, Vec<Expectation>), Diagnostics> {
-    let mut scenario = scenario.clone();
+    budget: Budget,
+) -> Result<(Vec<Expectation>, Option<String>), Diagnostics> {
     if !scenario.traffic.is_empty() || search.only_expected {
-        return Ok((scenario, Vec::new()));
+        return Ok((Vec::new(), None));
     }
     let options = Options {
         forget_past: true,
         untraced: true,
         ..options
     };
-    let mut run = Simulation::new(&scenario, options)?;
+    let mut run = Simulation::within(scenario, options, budget)?;
     let mut ended = run.fork();
     ended.run_to_end();
     let mut wanted = working(ended.swarm(), true);
-    wanted.truncate(CLIENT_COUNT_MAX);
+    let left_out = wanted.split_off(wanted.len().min(CLIENT_COUNT_MAX));
+    let left_out = left_out.first().map(|first| {
+        format!("what becomes of {} routes, from {} on: only {CLIENT_COUNT_MAX} get a client; choose others under `traffic`", left_out.len(), first.name)
+    });
     let last = ended.moment().time + ended.swarm().proxies.refresh_ns().min(10 * MINUTE) + SECOND;
     let rounds = search.fault_count_max.clamp(1, 2) as u64;
     let until = last
@@ -79,7 +82,7 @@ pub(super) fn add(
         span: Span::default(),
         place: ScalarPlace::default(),
     });
-    Ok((scenario, period.into_iter().collect()))
+    Ok((period.into_iter().collect(), left_out))
 }
 
 /// The routes and the ports in host mode whose services have their tasks.

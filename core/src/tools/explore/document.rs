@@ -123,7 +123,7 @@ fn heading(promise: &Requirement) -> String {
         Requirement::Served { .. } => "no task serves".to_owned(),
         Requirement::Alone { .. } => "runs twice".to_owned(),
         Requirement::Recovers { .. } => "does not recover".to_owned(),
-        Requirement::Updated { .. } => "the update does not end".to_owned(),
+        Requirement::Updated { .. } => "the update does not complete".to_owned(),
         Requirement::Answered { .. } => "requests fail".to_owned(),
         promise @ Requirement::Expected { .. } => promise.to_string(),
     }
@@ -278,7 +278,7 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
             ),
             (0, true) => format!("Nothing breaks: {all} of {all} requirements hold in every run"),
             (0, false) if untested > 0 => {
-                format!("{untested} of {all} requirements were not put to the test")
+                format!("{untested} of {all} requirements were not tested")
             }
             (0, false) => "The scenario has problems even without a failure".to_owned(),
             _ => format!("{bad} of {all} requirements do not hold in every run"),
@@ -288,7 +288,7 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
         cases: findings
             .promises
             .iter()
-            .map(|one| case(one, file))
+            .map(|one| case(one, file, findings.line_of(&one.promise)))
             .chain((findings.missing > 0).then(|| interrupted(findings.missing)))
             .collect(),
     })
@@ -312,30 +312,27 @@ fn remedies<'f>(broken: impl Iterator<Item = &'f Finding>) -> Vec<ListItem> {
 }
 
 /// A requirement as a case of a test report.
-fn case(finding: &Finding, file: &str) -> TestCase {
+fn case(finding: &Finding, file: &str, line: Option<u32>) -> TestCase {
     let rows = finding.rows();
     let rows = rows.iter().map(|row| {
         let (what, cost, when) = (&row.what, &row.cost, &row.when);
         format!("{what}: {cost} ({when})")
     });
     TestCase {
-        name: finding.promise.to_string(),
+        name: finding.promise.case_name(),
         verdict: if finding.ways.is_empty() && finding.is_tested {
             Rating::Good
         } else {
             Rating::Bad
         },
         text: rows
-            .chain((!finding.is_tested).then(|| "not put to the test".to_owned()))
+            .chain((!finding.is_tested).then(|| "not tested".to_owned()))
             .collect::<Vec<_>>()
             .join("\n"),
-        place: match finding.promise {
-            Requirement::Expected { line, .. } => Some(FileLocation {
-                file: file.to_owned(),
-                line: Some(line),
-            }),
-            _ => None,
-        },
+        place: line.map(|line| FileLocation {
+            file: file.to_owned(),
+            line: Some(line),
+        }),
     }
 }
 

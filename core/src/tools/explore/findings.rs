@@ -11,6 +11,7 @@ use super::requirement::{Cost, Requirement};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::units::Duration;
 use crate::run::report::document::text;
+use crate::run::report::finding::{FindingSeverity, RatedFinding};
 use crate::run::report::problems::Problem;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Scenario;
@@ -126,12 +127,28 @@ impl Findings {
         });
         let promises: Vec<Finding> = findings.collect();
         let mut verdict = check.calm.without_failures();
-        verdict.add_problems(check.failing_problems());
-        verdict.fail(
-            promises
+        verdict.add_problems(
+            check
+                .failing_problems()
+                .filter(|it| of_problem(it).is_none()),
+        );
+        let violated = promises.iter().filter_map(|it| {
+            let worst = it
+                .ways
                 .iter()
-                .filter(|it| !it.ways.is_empty())
-                .map(|it| it.promise.to_string()),
+                .map(|way| &way.cost)
+                .max_by_key(|cost| cost.size)?;
+            Some(
+                it.promise
+                    .finding(worst.size, format!("{}: {}", it.promise, worst.text)),
+            )
+        });
+        verdict.find(
+            "check",
+            check
+                .failing_problems()
+                .filter_map(of_problem)
+                .chain(violated),
         );
         for finding in promises.iter().filter(|it| !it.is_tested) {
             verdict.abort(format!(
@@ -176,6 +193,11 @@ impl Findings {
         Some(self.check.kept(&way.worst, promise))
     }
 
+    /// The line of the scenario that a requirement is about, if there is one.
+    pub(super) fn line_of(&self, requirement: &Requirement) -> Option<u32> {
+        self.check.line_of(requirement)
+    }
+
     /// The title of the scenario.
     pub(super) fn title(&self) -> Option<&str> {
         self.check.title()
@@ -201,6 +223,25 @@ impl Findings {
     }
 }
 
+/// A problem of a service as a finding. Those of the scenario cannot be accepted.
+pub(super) fn of_problem(problem: &Problem) -> Option<RatedFinding> {
+    let (kind, service, severity) = match problem {
+        Problem::Short(short) => (
+            "short",
+            &short.service,
+            FindingSeverity::of_shortfall(short.running),
+        ),
+        Problem::Loop(endless) => ("loop", &endless.service, FindingSeverity::High),
+        Problem::Line(_) | Problem::Fault(_) | Problem::Expectation(_) => return None,
+    };
+    Some(RatedFinding::new(
+        kind,
+        service,
+        severity,
+        problem.to_string(),
+    ))
+}
+
 /// How often some failures violated a requirement, and the worst case.
 struct Broken<'c> {
     count: usize,
@@ -224,7 +265,7 @@ impl fmt::Display for Findings {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Row"))]
 pub struct FindingRow {
-    /// What fails: `worker1 or worker2 loses its power`.
+    /// What fails: `worker1 or worker2 loses power`.
     pub what: String,
     /// The number of runs that violated the requirement.
     pub broken: usize,
@@ -256,7 +297,11 @@ impl Finding {
     /// What helps, if known.
     pub fn remedy(&self) -> Option<Message> {
         let mut of_ways = self.ways.iter().filter_map(|way| way.cost.remedy.clone());
-        self.promise.remedy().or_else(|| of_ways.next())
+        match self.promise {
+            // What helps here depends on what the service or the client has already.
+            Requirement::Served { .. } | Requirement::Answered { .. } => of_ways.next(),
+            _ => self.promise.remedy().or_else(|| of_ways.next()),
+        }
     }
 
     /// The faults that violate the requirement, the worst first.

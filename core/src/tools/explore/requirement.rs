@@ -16,14 +16,16 @@ use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
 use crate::base::yaml::ScalarPlace;
 use crate::run::report::availability::{Availability, Point};
+use crate::run::report::finding::{FindingSeverity, RatedFinding};
 use crate::run::report::outcome::Update;
 use crate::run::report::traffic;
 use crate::run::scenario::{
     Claim, Count, Expectation, Scenario, ServiceClaim, TrafficClaim, Translated, When,
 };
-use crate::run::simulation::{ExpectationOutcome, Options, Simulation};
+use crate::run::simulation::{Budget, ExpectationOutcome, Options, Simulation};
 use crate::state::message::{Message, check as message};
 use crate::state::model::{NodeState, TaskState};
+use crate::tools::local_data::has_local_data;
 
 /// Something that must hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -111,6 +113,7 @@ pub(super) fn requirements(
     longest: Option<SimTime>,
     options: Options,
     only_expected: bool,
+    budget: Budget,
 ) -> Result<Vec<Judged>, Diagnostics> {
     let own = own(scenario);
     let mut promises = Vec::new();
@@ -126,7 +129,7 @@ pub(super) fn requirements(
             untraced: true,
             ..options
         };
-        let mut run = Simulation::new(&prolonged, options)?;
+        let mut run = Simulation::within(&prolonged, options, budget)?;
         run.run_to_end();
         let both = implied.into_iter().enumerate();
 
@@ -294,10 +297,39 @@ impl Judged {
                 None => (0, seen),
             },
         };
-        let remedy = self
-            .counts_lost_tasks(run)
-            .then(message::running_and_serving);
-        Some(Cost::new(size, message, remedy))
+        Some(Cost::new(size, message, self.remedy(run)))
+    }
+
+    /// What would have helped in a run, and is not so already.
+    fn remedy(&self, run: &Simulation) -> Option<Message> {
+        let swarm = run.swarm();
+        match &self.promise {
+            Requirement::Served { service } => {
+                let service = swarm.kernel.store.service_by_name(service)?;
+                let tasks = swarm
+                    .kernel
+                    .store
+                    .tasks_of_service(service.id)
+                    .filter(|it| it.is_wanted());
+                let nodes: Vec<_> = tasks.map(|it| it.node_id).collect();
+                if nodes.windows(2).any(|pair| pair[0] != pair[1]) {
+                    None
+                } else if has_local_data(&service.spec.task) {
+                    Some(message::share_data())
+                } else if nodes.len() > 1 {
+                    Some(message::allow_more_nodes())
+                } else {
+                    Some(message::spread_replicas())
+                }
+            }
+            Requirement::Answered { client } => {
+                let setup = swarm.traffic.setups().find(|it| it.name == *client)?;
+                (setup.retries == 0).then(message::retry_requests)
+            }
+            _ => self
+                .counts_lost_tasks(run)
+                .then(message::running_and_serving),
+        }
     }
 
     /// Whether it expects a number of running tasks, and some of those are on nodes that are down.
@@ -344,6 +376,27 @@ impl Requirement {
             Self::Recovers { service } => message::recovers(service),
             Self::Updated { service } => message::updated(service),
             Self::Answered { client } => message::answered(client),
+        }
+    }
+
+    /// Its violation as a finding. `size` is that of the worst [`Cost`].
+    pub(super) fn finding(&self, size: u64, text: String) -> RatedFinding {
+        let (kind, subject, severity) = match self {
+            Self::Expected { claim, .. } => ("expected", claim, FindingSeverity::High),
+            Self::Served { service } => ("served", service, FindingSeverity::of_outage(size)),
+            Self::Alone { service } => ("alone", service, FindingSeverity::Medium),
+            Self::Recovers { service } => ("recovers", service, FindingSeverity::Critical),
+            Self::Updated { service } => ("updated", service, FindingSeverity::Medium),
+            Self::Answered { client } => ("answered", client, FindingSeverity::Medium),
+        };
+        RatedFinding::new(kind, subject, severity, text)
+    }
+
+    /// Its name in a test report, which must not change when lines move.
+    pub(super) fn case_name(&self) -> String {
+        match self {
+            Self::Expected { claim, .. } => claim.clone(),
+            _ => self.to_string(),
         }
     }
 

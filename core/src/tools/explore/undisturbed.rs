@@ -4,10 +4,10 @@
 use crate::base::collections::FlatSet;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
-use crate::run::report::availability::Availability;
+use crate::run::report::availability::{Availability, AvailabilityWatch};
 use crate::run::report::outcome::Outcome;
 use crate::run::scenario::{Expectation, Scenario, When};
-use crate::run::simulation::{Options, Simulation};
+use crate::run::simulation::{Budget, Options, Prepared, Simulation};
 use crate::state::context::RecordKind;
 use crate::state::model::TaskState;
 use crate::state::store::Change;
@@ -41,6 +41,7 @@ impl Undisturbed {
         options: Options,
         count_max: usize,
         expectations: &[Expectation],
+        budget: Budget,
     ) -> Result<Self, Diagnostics> {
         // Expectations must not excuse a service that lacks tasks, or change what else is required.
         let scenario = &Scenario {
@@ -48,25 +49,32 @@ impl Undisturbed {
             ..scenario.clone()
         };
         let mut changes: Vec<SimTime> = Vec::new();
-        let outcome = Outcome::play_and_see(scenario, options, |record| {
-            if let RecordKind::Change(Change::Task(_)) = record.what {
-                let at = SimTime(record.at.as_nanos().next_multiple_of(GRID_NS));
-                if changes.last() != Some(&at) {
-                    changes.push(at);
+        let outcome = Outcome::watched(
+            scenario,
+            &Prepared::within(scenario, budget),
+            options,
+            AvailabilityWatch::default(),
+            |record| {
+                if let RecordKind::Change(Change::Task(_)) = record.what {
+                    let at = SimTime(record.at.as_nanos().next_multiple_of(GRID_NS));
+                    if changes.last() != Some(&at) {
+                        changes.push(at);
+                    }
                 }
-            }
-        })?;
+            },
+        )?;
         // Before the first service is available, a fault affects no client.
         let served_at = first_served(&outcome);
         changes.retain(|&at| at >= served_at);
         changes.extend(changes.last().map(|&last| last + REST_NS));
-        let mut simulation = Simulation::new(
+        let mut simulation = Simulation::within(
             scenario,
             Options {
                 forget_past: true,
                 untraced: true,
                 ..options
             },
+            budget,
         )?;
         let chosen: Vec<SimTime> = spread(&changes, count_max).collect();
         let added = expectations.iter().filter_map(|it| match it.when {

@@ -1,99 +1,78 @@
 //! Builds the scenario from the objects of the inputs.
 
-use crate::base::collections::{BTreeSet, CollectTree as _, StableSort as _};
-
-use serde::Deserialize;
-
 use super::node::{Inspected, InspectedInfo};
 use super::read::{InputPart, InspectReader, InspectedKind, InspectedObject};
-use super::service::{self, Ids};
-use super::task;
+use super::service::{self, Ids, ServiceRead};
+use super::tags::TagHistory;
+use super::task::{self, TaskHead};
+use super::{failure, network};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::diagnostic::Span;
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
-use crate::run::scenario::{Action, Existing, Located, NodeSetup, Scenario, Step};
+use crate::run::scenario::{
+    Action, Existing, ImportedNode, ImportedService, ImportedState, Located, NodeSetup, Scenario,
+    Step, WallTime,
+};
 use crate::state::api;
-use crate::state::model::OVERLAY;
+use crate::state::model::{Founding, LABEL_NAMESPACE, OVERLAY};
 
 /// Docker's default.
 const TASK_HISTORY_LIMIT: i64 = 5;
 const HEARTBEAT_PERIOD_NS: u64 = 5_000_000_000;
-/// The option that the overlay driver adds to networks.
-const VXLAN_IDS: &str = "com.docker.network.driver.overlay.vxlanid_list";
-/// The default subnet of the ingress network.
-const INGRESS_SUBNET: &str = "10.0.0.0/24";
-/// Keys of a network that are ignored without a message, such as its current state.
-const NETWORK_PASSED: &[&str] = &[
-    "Id",
-    "Created",
-    "Scope",
-    "EnableIPv4",
-    "ConfigFrom",
-    "ConfigOnly",
-    "Containers",
-    "Peers",
-    "Services",
-    "Status",
-];
+const ADDRESS_POOL: &str = "10.0.0.0/8";
+
+/// A scenario in the making.
+struct Assembly<'r, 'a> {
+    reader: &'r mut InspectReader<'a>,
+    scenario: Scenario,
+    snapshot: ImportedState,
+    ids: Ids,
+}
 
 /// Builds the scenario. `None` if there is no node.
 pub(super) fn assemble(
     found: &[InspectedObject],
     reader: &mut InspectReader<'_>,
 ) -> Option<Scenario> {
-    let mut scenario = Scenario {
-        title: Some("An imported cluster".to_owned()),
-        seed: 1,
-        ..Scenario::default()
+    let of = |kind: InspectedKind| {
+        let all = found.iter().filter(move |one| one.kind == kind);
+        all.map(|one| &one.part)
     };
-    let of = |kind: InspectedKind| -> Vec<InputPart> {
-        let all = found.iter().filter(|one| one.kind == kind);
-        all.map(|one| one.part.clone()).collect()
+    let mut whole = Assembly {
+        reader,
+        scenario: Scenario {
+            title: Some("An imported cluster".to_owned()),
+            seed: 1,
+            ..Scenario::default()
+        },
+        snapshot: ImportedState::default(),
+        ids: Ids::default(),
     };
-    let mut ids = Ids::default();
-    nodes(&mut scenario, reader, &of(InspectedKind::Node), &mut ids);
-    info(&mut scenario, reader, &of(InspectedKind::Info));
-    let existing = &mut scenario.existing;
-    for part in of(InspectedKind::Network) {
-        network(existing, reader, &part, &mut ids);
-    }
-    for part in of(InspectedKind::Config) {
-        let spec = reader.member(&part, "Spec");
-        let spec = spec.and_then(|spec| reader.decode(&spec, Some(&[])));
-        existing.configs.extend(spec.map(placed));
-    }
-    for part in of(InspectedKind::Secret) {
-        let spec = reader.member(&part, "Spec");
-        let spec = spec.and_then(|spec| reader.decode(&spec, Some(&[])));
-        existing.secrets.extend(spec.map(placed));
-    }
-    let known: BTreeSet<String> = ids.networks.values().cloned().collect_tree();
-    for part in of(InspectedKind::Service) {
-        let spec = service::read(reader, &part, &mut ids);
-        existing.services.extend(spec.map(placed));
-    }
-    let strangers: Vec<String> = std::mem::take(&mut ids.networks).into_values().collect();
-    for name in strangers.into_iter().filter(|name| !known.contains(name)) {
-        existing.networks.push(placed(api::Network {
-            name,
-            driver: OVERLAY.to_owned(),
-            attachable: true,
-            ..api::Network::default()
-        }));
-    }
-    references(existing);
+    whole.nodes(of(InspectedKind::Node));
+    of(InspectedKind::Info).for_each(|part| whole.info(part));
+    let tasks =
+        of(InspectedKind::Task).filter_map(|part| Some((part.clone(), whole.reader.pick(part)?)));
+    let tasks: Vec<(InputPart, TaskHead)> = tasks.collect();
+    whole.networks(of(InspectedKind::Network), &tasks);
+    whole.scenario.existing.configs = whole.data(of(InspectedKind::Config));
+    whole.scenario.existing.secrets = whole.data(of(InspectedKind::Secret));
+    let services = whole.read_services(of(InspectedKind::Service));
+    whole.services(services, &tasks);
+    let Assembly {
+        mut scenario,
+        mut snapshot,
+        ..
+    } = whole;
+    references(&mut scenario.existing);
     for part in of(InspectedKind::Volume) {
-        reader.leave_out(
-            &part,
-            "volumes are left out: those that services mount are made when a task needs them",
-        );
+        reader.leave_out(part, "volumes that no task uses are left out");
     }
-    task::read(existing, reader, &of(InspectedKind::Task), &ids);
-    if existing.has_guessed_placement() {
-        task::order_by_need(existing);
-        if let Some(service) = of(InspectedKind::Service).first() {
-            reader.warn_of_guess(service);
-        }
+    if scenario.existing.has_guessed_placement() {
+        task::order_by_need(&mut scenario.existing);
+        of(InspectedKind::Service)
+            .take(1)
+            .for_each(|service| reader.warn_of_guess(service));
     }
     if scenario.nodes.is_empty() {
         if let Some(one) = found.first() {
@@ -101,6 +80,13 @@ pub(super) fn assemble(
         }
         return None;
     }
+    if of(InspectedKind::Info).next().is_none() {
+        snapshot
+            .unread
+            .push(crate::state::observed::INFO.to_owned());
+    }
+    snapshot.left_out = reader.left_out();
+    scenario.existing.snapshot = Some(snapshot);
     Some(scenario)
 }
 
@@ -111,63 +97,81 @@ fn placed<T>(what: T) -> Located<T> {
     }
 }
 
-fn nodes(
-    scenario: &mut Scenario,
-    reader: &mut InspectReader<'_>,
-    parts: &[InputPart],
-    ids: &mut Ids,
-) {
-    let mut read: Vec<(&InputPart, Inspected)> = Vec::new();
-    for part in parts {
-        if let Some(node) = reader.pick::<Inspected>(part)
-            && read.iter().all(|(_, other)| other.id != node.id)
-        {
-            read.push((part, node));
+impl Assembly<'_, '_> {
+    fn nodes<'p>(&mut self, parts: impl Iterator<Item = &'p InputPart>) {
+        let mut read: Vec<(&InputPart, Inspected, NodeSetup)> = Vec::new();
+        for part in parts {
+            if let Some(node) = self.reader.pick::<Inspected>(part)
+                && read.iter().all(|(_, other, _)| other.id != node.id)
+            {
+                let setup = node.setup();
+                read.push((part, node, setup));
+            }
+        }
+        // Commands run on the first manager by default. Make that the leader.
+        read.order_by_key(|(_, node, _)| !node.leads());
+        // Of the nodes with the same hostname or address, one that is up keeps it.
+        let mut claimants: Vec<_> = read.iter_mut().collect();
+        claimants.order_by_key(|(_, node, _)| node.is_away());
+        let plain = |name: &str| name.replace(char::is_whitespace, "-");
+        let hostnames: FlatSet<String> = claimants.iter().map(|it| plain(&it.2.name)).collect();
+        let (mut names, mut addresses) = (FlatSet::new(), FlatSet::new());
+        for (part, node, setup) in claimants {
+            let hostname = std::mem::take(&mut setup.name);
+            let numbered = (2..).map(|number| format!("{}-{number}", plain(&hostname)));
+            let mut free = [plain(&hostname)]
+                .into_iter()
+                .chain(numbered.filter(|it| !hostnames.contains(it)));
+            setup.name = free
+                .find(|name| names.insert(name.clone()))
+                .unwrap_or_default();
+            if setup.name != hostname {
+                let message = format!(
+                    "a second node is called `{hostname}`: steps and reports call this one `{}`",
+                    setup.name
+                );
+                self.reader.warn(part, message);
+            }
+            if !setup.address.is_empty() && !addresses.insert(setup.address.clone()) {
+                let message = format!("the address {} is that of another node", setup.address);
+                self.reader.leave_out(part, message);
+                setup.address.clear();
+            }
+            let more = ImportedNode {
+                id: node.id.clone(),
+                hostname: (setup.name != hostname).then_some(hostname),
+                state: node.state_if_away(),
+            };
+            self.snapshot.nodes.insert(setup.name.clone(), more);
+        }
+        for (_, node, setup) in read {
+            if node.is_away() {
+                self.scenario.steps.push(Step {
+                    note: Some("It was away when the snapshot was taken.".to_owned()),
+                    ..Step::new(
+                        SimTime(0),
+                        Action::Crash {
+                            node: setup.name.clone(),
+                        },
+                    )
+                });
+            }
+            self.note_change(WallTime::parse(&node.updated_at));
+            self.ids.nodes.insert(node.id, setup.name.clone());
+            self.scenario.nodes.push(setup);
         }
     }
-    // Commands run on the first manager by default. Make that the leader.
-    read.order_by_key(|(_, node)| !node.leads());
-    let (mut names, mut addresses) = (BTreeSet::new(), BTreeSet::new());
-    for (part, node) in read {
-        let mut setup = node.setup();
-        // Docker allows several nodes with the same hostname; scenarios do not.
-        let hostname = setup.name.replace(char::is_whitespace, "-");
-        setup.name.clone_from(&hostname);
-        let mut number = 2;
-        while !names.insert(setup.name.clone()) {
-            setup.name = format!("{hostname}-{number}");
-            number += 1;
-        }
-        if setup.name != hostname {
-            let message = format!(
-                "a second node is called `{hostname}`: this one becomes `{}`",
-                setup.name
-            );
-            reader.leave_out(part, message);
-        }
-        if !setup.address.is_empty() && !addresses.insert(setup.address.clone()) {
-            let message = format!("the address {} is that of another node", setup.address);
-            reader.leave_out(part, message);
-            setup.address.clear();
-        }
-        if node.is_down() {
-            let node = setup.name.clone();
-            ids.down_nodes.insert(node.clone());
-            scenario.steps.push(Step {
-                note: Some("It was down when the cluster was looked at.".to_owned()),
-                ..Step::new(SimTime(0), Action::Crash { node })
-            });
-        }
-        ids.nodes.insert(node.id.clone(), setup.name.clone());
-        scenario.nodes.push(setup);
-    }
-}
 
-fn info(scenario: &mut Scenario, reader: &mut InspectReader<'_>, parts: &[InputPart]) {
-    for part in parts {
-        let Some(info) = reader.pick::<InspectedInfo>(part) else {
-            continue;
+    fn note_change(&mut self, at: Option<WallTime>) {
+        self.snapshot.changed_at = self.snapshot.changed_at.max(at);
+    }
+
+    fn info(&mut self, part: &InputPart) {
+        let Some(info) = self.reader.pick::<InspectedInfo>(part) else {
+            return;
         };
+        let (scenario, snapshot) = (&mut self.scenario, &mut self.snapshot);
+        snapshot.taken_at = snapshot.taken_at.max(WallTime::parse(&info.system_time));
         if let Some(cluster) = &info.swarm.cluster {
             let limit = cluster.spec.orchestration.task_history_retention_limit;
             scenario.task_history_limit = limit
@@ -177,6 +181,30 @@ fn info(scenario: &mut Scenario, reader: &mut InspectReader<'_>, parts: &[InputP
             let period = period.filter(|&period| period != HEARTBEAT_PERIOD_NS && period > 0);
             scenario.timing.heartbeat_period =
                 period.map(Duration).or(scenario.timing.heartbeat_period);
+            snapshot.autolock = cluster.spec.encryption_config.auto_lock_managers;
+            let (default, pools) = (
+                Founding::default(),
+                cluster.default_addr_pool.as_deref().unwrap_or_default(),
+            );
+            if pools != [ADDRESS_POOL] {
+                snapshot.address_pools = pools.iter().filter_map(|it| it.parse().ok()).collect();
+                if snapshot.address_pools.len() < pools.len() {
+                    self.reader
+                        .leave_out(part, "address pools that are not IPv4 are left out");
+                }
+            }
+            snapshot.subnet_size =
+                Some(cluster.subnet_size).filter(|it| ![0, default.subnet_bits].contains(it));
+            snapshot.data_path_port =
+                Some(cluster.data_path_port).filter(|it| ![0, default.data_path_port].contains(it));
+            if cluster.spec.task_defaults.log_driver.is_some() {
+                self.reader
+                    .leave_out(part, "the swarm's default log driver is left out");
+            }
+            if cluster.root_rotation_in_progress {
+                self.reader
+                    .leave_out(part, "the rotation of the root certificate is left out");
+            }
         }
         let setup = info.setup();
         let is_known = |node: &NodeSetup| node.name == setup.name || node.address == setup.address;
@@ -184,101 +212,150 @@ fn info(scenario: &mut Scenario, reader: &mut InspectReader<'_>, parts: &[InputP
             scenario.nodes.push(setup);
         }
     }
-}
 
-/// The fields that show whether a network belongs to the swarm.
-#[derive(Clone, Debug, Default, Deserialize)]
-#[serde(rename_all = "PascalCase", default)]
-struct NetworkHead {
-    id: String,
-    scope: String,
-    ingress: bool,
-    name: String,
-}
+    fn networks<'p>(
+        &mut self,
+        parts: impl Iterator<Item = &'p InputPart>,
+        tasks: &[(InputPart, TaskHead)],
+    ) {
+        let has_own_pools =
+            !self.snapshot.address_pools.is_empty() || self.snapshot.subnet_size.is_some();
+        let networks = &mut self.scenario.existing.networks;
+        for part in parts {
+            networks
+                .extend(network::read(self.reader, part, &mut self.ids, has_own_pools).map(placed));
+        }
+        for (part, task) in tasks {
+            for attached in task.networks() {
+                networks.extend(
+                    network::of_task(self.reader, part, attached, &mut self.ids).map(placed),
+                );
+            }
+        }
+    }
 
-fn network(
-    existing: &mut Existing,
-    reader: &mut InspectReader<'_>,
-    part: &InputPart,
-    ids: &mut Ids,
-) {
-    let Some(head) = reader.pick::<NetworkHead>(part) else {
-        return;
-    };
-    let is_predefined = ["bridge", "host", "none", "docker_gwbridge"].contains(&head.name.as_str());
-    if is_predefined {
-        ids.networks.insert(head.id, head.name);
-        return;
+    fn data<'p>(
+        &mut self,
+        parts: impl Iterator<Item = &'p InputPart>,
+    ) -> Vec<Located<api::DataSpec>> {
+        let specs = parts.filter_map(|part| {
+            let spec = self.reader.member(part, "Spec")?;
+            self.reader.decode(&spec, Some(&[]))
+        });
+        specs.map(placed).collect()
     }
-    if head.scope != "swarm" {
-        let message = format!("`{}` is a network of one node and left out", head.name);
-        reader.leave_out(part, message);
-        return;
-    }
-    let Some(mut network) = reader.decode::<api::Network>(part, Some(NETWORK_PASSED)) else {
-        return;
-    };
-    if ids.networks.insert(head.id, head.name.clone()).is_some()
-        || existing
+
+    /// Reads the services, and adds a network for each that they use and no input has.
+    fn read_services<'p>(
+        &mut self,
+        parts: impl Iterator<Item = &'p InputPart>,
+    ) -> Vec<ServiceRead> {
+        let known: FlatSet<String> = self.ids.networks.values().cloned().collect();
+        let services = parts.filter_map(|part| service::read(self.reader, part, &mut self.ids));
+        let services = services.collect();
+        let strangers = self
+            .ids
             .networks
-            .iter()
-            .any(|other| other.what.name == head.name)
-    {
-        return;
+            .values()
+            .filter(|name| !known.contains(*name));
+        self.scenario
+            .existing
+            .networks
+            .extend(strangers.map(|name| {
+                placed(api::Network {
+                    name: name.clone(),
+                    driver: OVERLAY.to_owned(),
+                    attachable: true,
+                    ..api::Network::default()
+                })
+            }));
+        services
     }
-    let mut ranges = network.ipam.config.iter();
-    if head.ingress && ranges.all(|range| range.subnet == INGRESS_SUBNET) {
-        return;
-    }
-    network.options.remove(VXLAN_IDS);
-    network.ipam.driver.clear();
-    let ranges = network.ipam.config.len();
-    network
-        .ipam
-        .config
-        .retain(|range| !range.subnet.contains(':'));
-    if network.ipam.config.len() < ranges {
-        let message = format!("the IPv6 addresses of `{}` are left out", head.name);
-        reader.leave_out(part, message);
-    }
-    if network.driver != OVERLAY {
-        let message = format!(
-            "the driver {} of the network `{}` is not known: an overlay network stands for it",
-            network.driver, head.name
+
+    fn services(&mut self, services: Vec<ServiceRead>, tasks: &[(InputPart, TaskHead)]) {
+        let changes = tasks.iter().map(|it| it.1.changed_at());
+        self.note_change(
+            changes
+                .chain(services.iter().map(|it| it.updated_at))
+                .max()
+                .flatten(),
         );
-        reader.leave_out(part, message);
-        OVERLAY.clone_into(&mut network.driver);
-        network.ipam = api::Ipam::default();
-        network.options.clear();
+        let snapshot = &mut self.snapshot;
+        let now = snapshot
+            .taken_at
+            .max(snapshot.changed_at)
+            .unwrap_or_default();
+        snapshot.taken_at = snapshot.taken_at.map(WallTime::in_whole_seconds);
+        snapshot.changed_at = snapshot
+            .changed_at
+            .filter(|_| snapshot.taken_at.is_none())
+            .map(WallTime::in_whole_seconds);
+        let lists = services.iter().filter(|it| !it.may_show_defaults());
+        let lists: FlatSet<usize> = lists.map(|it| it.part.input).collect();
+        let by_service = task::by_service(self.reader, tasks, &services, &self.ids);
+        let (mut tags, mut plain) = (TagHistory::default(), Vec::new());
+        for mut service in services {
+            let heads = by_service
+                .get(service.id.as_str())
+                .map_or(&[][..], Vec::as_slice);
+            let shows_defaults = !lists.contains(&service.part.input);
+            let mut own = task::read(self.reader, &mut service, heads, &self.ids, shows_defaults);
+            task::mark_expired(&service, &mut own, now);
+            service.past.failures = failure::find(&service, &own, now);
+            tags.note(&service, &own);
+            plain.extend(task::sort_out(&mut service, own));
+            if service.past != ImportedService::default() {
+                snapshot
+                    .services
+                    .insert(service.spec.name.clone(), service.past);
+            }
+            self.scenario.existing.services.push(placed(service.spec));
+        }
+        tags.put_into(snapshot);
+        plain.order_by(|a, b| a.service.cmp(&b.service));
+        self.scenario.existing.tasks = (!tasks.is_empty()).then_some(plain);
     }
-    existing.networks.push(placed(network));
 }
 
-/// Adds configs and secrets that services refer to but that are not in the inputs. Their content is unknown.
+/// Adds configs and secrets that services refer to but that are not in the inputs. Their content is unknown, and
+/// their name tells whether a stack has created them.
 fn references(existing: &mut Existing) {
-    let mut configs: BTreeSet<String> = BTreeSet::new();
-    let mut secrets: BTreeSet<String> = BTreeSet::new();
-    for service in &existing.services {
-        let container = &service.what.task_template.container_spec;
-        configs.extend(container.configs.iter().map(|one| one.config_name.clone()));
-        secrets.extend(container.secrets.iter().map(|one| one.secret_name.clone()));
+    let (mut configs, mut secrets) = (FlatMap::new(), FlatMap::new());
+    for service in existing.services.iter().map(|it| &it.what) {
+        let stack = service
+            .labels
+            .as_ref()
+            .and_then(|it| it.get(LABEL_NAMESPACE));
+        let container = &service.task_template.container_spec;
+        let own_configs = container.configs.iter().map(|it| &it.config_name);
+        let own_secrets = container.secrets.iter().map(|it| &it.secret_name);
+        for (all, names) in [
+            (&mut configs, own_configs.collect::<Vec<_>>()),
+            (&mut secrets, own_secrets.collect()),
+        ] {
+            for name in names {
+                let owner = stack.filter(|stack| {
+                    name.strip_prefix(*stack)
+                        .is_some_and(|it| it.starts_with('_'))
+                });
+                let known: &mut Option<&String> = all.entry(name).or_default();
+                *known = known.or(owner);
+            }
+        }
     }
-    for known in &existing.configs {
-        configs.remove(&known.what.name);
+    for (mut used, present) in [
+        (configs, &mut existing.configs),
+        (secrets, &mut existing.secrets),
+    ] {
+        for known in present.iter() {
+            used.remove(&&known.what.name);
+        }
+        let missing = used.into_iter().map(|(name, stack)| api::DataSpec {
+            name: name.clone(),
+            labels: stack.map(|it| [(LABEL_NAMESPACE.to_owned(), it.clone())].into()),
+            ..api::DataSpec::default()
+        });
+        let missing: Vec<_> = missing.map(placed).collect();
+        present.extend(missing);
     }
-    for known in &existing.secrets {
-        secrets.remove(&known.what.name);
-    }
-    existing.configs.extend(configs.into_iter().map(|name| {
-        placed(api::ConfigSpec {
-            name,
-            ..api::ConfigSpec::default()
-        })
-    }));
-    existing.secrets.extend(secrets.into_iter().map(|name| {
-        placed(api::SecretSpec {
-            name,
-            ..api::SecretSpec::default()
-        })
-    }));
 }

@@ -1,19 +1,22 @@
 //! Imports a real cluster: converts the output of `docker node inspect` and similar commands to a scenario,
 //! so that a change can be rehearsed.
 //!
-//! Networks, configs, secrets and services become part of `cluster`, so they exist from the start. Defaults
-//! and image digests that docker added to a spec are removed, so that deploying the same stack file changes
-//! nothing. What the simulator does not support is left out, with a diagnostic.
+//! Networks, configs, secrets and services become part of `cluster`, so they exist from the start, with their
+//! specs as they are. The rest of their state goes into `cluster.snapshot`. What the simulator does not support is
+//! left out, with a diagnostic.
 //!
-//! Left out: the content of secrets (docker never shows it) and of volumes, the previous spec of a service (a
-//! rollback finds none), an update in progress, and automatically assigned ports.
+//! Left out without one: the content of secrets and volumes, which docker does not show, the IDs of everything
+//! but nodes, the addresses of containers, and the earlier runs of jobs.
 
 mod cluster;
+mod failure;
+mod network;
 mod node;
 mod read;
 mod redact;
 mod service;
 mod summary;
+mod tags;
 mod task;
 #[cfg(test)]
 mod tests;
@@ -56,4 +59,16 @@ pub fn import(inputs: &[InspectOutput<'_>], redact: bool) -> Imported {
         scenario,
         diagnostics,
     }
+}
+
+/// The IDs of the networks that services use and that no input names. `GET /networks` leaves out those that stand
+/// for `host` and `bridge`, and only running tasks show them.
+pub fn unnamed_networks(inputs: &[InspectOutput<'_>]) -> Vec<String> {
+    let existing = import(inputs, false).scenario.unwrap_or_default().existing;
+    let strangers = existing
+        .networks
+        .iter()
+        .filter(|it| it.what.ipam.config.is_empty());
+    let ids = strangers.filter_map(|it| it.what.name.strip_prefix(service::STRANGER));
+    ids.map(str::to_owned).collect()
 }

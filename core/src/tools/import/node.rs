@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::base::collections::{CollectTree as _, StableSort as _};
 use crate::run::scenario::NodeSetup;
-use crate::run::simulation::{BUILT_IN, STORAGE};
+use crate::run::simulation::{BUILT_IN, ENGINE_VERSION, STORAGE};
 use crate::state::model::{
     Availability, GenericResource, Labels, NodeRole, NodeState, Platform, Plugin,
 };
@@ -15,6 +15,7 @@ use crate::state::model::{
 pub(super) struct Inspected {
     #[serde(rename = "ID")]
     pub(super) id: String,
+    pub(super) updated_at: String,
     spec: Spec,
     description: Description,
     status: InspectedNodeStatus,
@@ -113,6 +114,7 @@ struct InspectedNodeStatus {
 #[serde(rename_all = "PascalCase", default)]
 struct InspectedManagerStatus {
     leader: bool,
+    reachability: String,
     addr: String,
 }
 
@@ -124,9 +126,22 @@ impl Inspected {
             .is_some_and(|status| status.leader)
     }
 
-    /// Whether it is down or disconnected.
-    pub(super) fn is_down(&self) -> bool {
-        matches!(self.status.state, NodeState::Down | NodeState::Disconnected)
+    /// Whether the leader does not hear from it, as a node or as a manager.
+    pub(super) fn is_away(&self) -> bool {
+        let manager = self.manager_status.as_ref();
+        !self.leads()
+            && (self.status.state != NodeState::Ready
+                || manager.is_some_and(|it| it.reachability == "unreachable"))
+    }
+
+    /// Its state, if that shows that it is away.
+    pub(super) fn state_if_away(&self) -> Option<NodeState> {
+        let state = match self.status.state {
+            NodeState::Ready => None,
+            NodeState::Unknown => Some(NodeState::Unknown),
+            NodeState::Down | NodeState::Disconnected => Some(NodeState::Down),
+        };
+        state.filter(|_| self.is_away())
     }
 
     /// The node in a scenario.
@@ -143,13 +158,9 @@ impl Inspected {
         let address = address.or(among_managers.filter(is_known));
         let or =
             |text: &str, default: &str| if text.is_empty() { default } else { text }.to_owned();
-        // The simulated engine stands for all earlier ones.
-        let version = description.engine.engine_version.as_str();
-        let major = version
-            .split('.')
-            .next()
-            .and_then(|it| it.parse::<u32>().ok());
-        let newer = major.is_some_and(|it| it >= 29).then_some(version);
+        let version = Some(description.engine.engine_version.as_str());
+        let version = version
+            .filter(|it| it.starts_with(|c: char| c.is_ascii_digit()) && *it != ENGINE_VERSION);
         NodeSetup {
             name: or(&description.hostname, &self.id),
             role: self.spec.role,
@@ -168,7 +179,7 @@ impl Inspected {
             joined: true,
             ..NodeSetup::default()
         }
-        .with_engine_version(newer)
+        .with_engine_version(version)
     }
 
     fn generic(&self) -> Vec<GenericResource> {
@@ -226,6 +237,7 @@ pub(super) struct InspectedInfo {
     #[serde(rename = "OSType")]
     os: String,
     labels: Vec<String>,
+    pub(super) system_time: String,
     pub(super) swarm: InspectedSwarm,
 }
 
@@ -241,6 +253,10 @@ pub(super) struct InspectedSwarm {
 #[serde(rename_all = "PascalCase", default)]
 pub(super) struct ClusterRead {
     pub(super) spec: InspectedClusterSpec,
+    pub(super) default_addr_pool: Option<Vec<String>>,
+    pub(super) subnet_size: u8,
+    pub(super) data_path_port: u16,
+    pub(super) root_rotation_in_progress: bool,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -248,6 +264,20 @@ pub(super) struct ClusterRead {
 pub(super) struct InspectedClusterSpec {
     pub(super) orchestration: InspectedOrchestration,
     pub(super) dispatcher: InspectedDispatcher,
+    pub(super) encryption_config: InspectedEncryption,
+    pub(super) task_defaults: InspectedTaskDefaults,
+}
+
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(super) struct InspectedEncryption {
+    pub(super) auto_lock_managers: bool,
+}
+
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(super) struct InspectedTaskDefaults {
+    pub(super) log_driver: Option<serde::de::IgnoredAny>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]

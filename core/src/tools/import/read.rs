@@ -11,7 +11,7 @@ use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::Value;
 
 use super::InspectOutput;
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{BTreeMap, FlatSet};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, SourceText};
 use crate::base::yaml::{UnknownKey, YamlDocument};
 
@@ -48,8 +48,10 @@ pub(super) struct InspectedObject {
 pub(super) struct InspectReader<'a> {
     sources: Vec<SourceText<'a>>,
     diagnostics: Vec<Diagnostics>,
-    /// What was left out, by input and message: the first place, and the number of further places.
-    left_out: BTreeMap<(usize, String), (Range<usize>, u32)>,
+    /// The warnings, by input and message: the first place, and the number of further places.
+    warnings: BTreeMap<(usize, String), (Range<usize>, u32)>,
+    /// Those of the messages that say what the scenario lacks.
+    left_out: FlatSet<String>,
 }
 
 const EXPECTED: &str = "give the JSON of docker node, service, network, config or secret inspect, \
@@ -63,7 +65,8 @@ impl<'a> InspectReader<'a> {
                 .map(|input| SourceText::new(input.text))
                 .collect(),
             diagnostics: vec![Diagnostics::new(); inputs.len()],
-            left_out: BTreeMap::new(),
+            warnings: BTreeMap::new(),
+            left_out: FlatSet::new(),
         }
     }
 
@@ -81,7 +84,10 @@ impl<'a> InspectReader<'a> {
                     let part = within(&part, &range);
                     match kind(self.text(&part)) {
                         Some(kind) => found.push(InspectedObject { kind, part }),
-                        None => self.refuse(&part, "this is nothing that can be imported"),
+                        None => self.refuse(
+                            &part,
+                            "this is not a node, service, task, network, config or secret",
+                        ),
                     }
                 }
             }
@@ -143,7 +149,7 @@ impl<'a> InspectReader<'a> {
         }
         match skipped {
             Some(range) if values.is_empty() => self.refuse(&part(range), "this is not JSON"),
-            Some(range) => self.leave_out(&part(range), "this is not JSON and is skipped"),
+            Some(range) => self.warn(&part(range), "this is not JSON and is skipped"),
             None => {}
         }
         values
@@ -173,13 +179,25 @@ impl<'a> InspectReader<'a> {
             .push(Diagnostic::new(Code::NotInspected, span, message).help(EXPECTED));
     }
 
-    /// Reports that something is left out. Equal messages are reported once, with their number.
+    /// Reports that something is left out.
     pub(super) fn leave_out(&mut self, part: &InputPart, message: impl Into<String>) {
+        let message = message.into();
+        self.left_out.insert(message.clone());
+        self.warn(part, message);
+    }
+
+    /// The messages about what is left out.
+    pub(super) fn left_out(&self) -> Vec<String> {
+        self.left_out.iter().cloned().collect()
+    }
+
+    /// Adds a warning. Equal ones are reported once, with their number.
+    pub(super) fn warn(&mut self, part: &InputPart, message: impl Into<String>) {
         let key = (part.input, message.into());
-        match self.left_out.get_mut(&key) {
+        match self.warnings.get_mut(&key) {
             Some((_, more)) => *more += 1,
             None => {
-                self.left_out.insert(key, (head(part), 0));
+                self.warnings.insert(key, (head(part), 0));
             }
         }
     }
@@ -200,6 +218,21 @@ impl<'a> InspectReader<'a> {
         serde_json::from_str(self.text(part))
             .ok()
             .or_else(|| self.decode(part, None))
+    }
+
+    /// Decodes a part that the import can do without, and reports it as left out if it has errors.
+    pub(super) fn try_decode<T: DeserializeOwned>(
+        &mut self,
+        part: &InputPart,
+        what: &str,
+    ) -> Option<T> {
+        let before = std::mem::take(&mut self.diagnostics[part.input]);
+        let value = self.decode(part, None);
+        let has_errors = std::mem::replace(&mut self.diagnostics[part.input], before).has_errors();
+        if has_errors {
+            self.leave_out(part, format!("{what} cannot be read and is left out"));
+        }
+        value.filter(|_| !has_errors)
     }
 
     /// Decodes a part. Unknown keys are left out. Those with a value are reported, except the top-level keys
@@ -242,7 +275,7 @@ impl<'a> InspectReader<'a> {
 
     /// The diagnostics of each input.
     pub(super) fn finish(mut self) -> Vec<Diagnostics> {
-        for ((input, message), (range, more)) in self.left_out {
+        for ((input, message), (range, more)) in self.warnings {
             let span = self.sources[input].span(range);
             let mut diagnostic = Diagnostic::new(Code::LeftOut, span, message);
             if more > 0 {
@@ -442,7 +475,7 @@ fn kind(text: &str) -> Option<InspectedKind> {
     };
     if has("DesiredState") && has("NodeID") || has("ServiceID") {
         Some(InspectedKind::Task)
-    } else if has("Description") && spec.is_some() {
+    } else if spec.is_some() && (has("Description") || spec_has("Availability")) {
         Some(InspectedKind::Node)
     } else if spec_has("TaskTemplate") {
         Some(InspectedKind::Service)

@@ -1,36 +1,91 @@
-//! Services: removes what the engine and the registry added to the spec, and replaces ids with names.
+//! Services: their specs with names in place of IDs, their previous specs and their updates.
 
-use crate::base::collections::{FlatMap, FlatSet};
+use serde::Deserialize;
 
 use super::read::{InputPart, InspectReader};
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::time::SECOND;
-use crate::state::api::{RestartPolicy, ServiceSpec, UpdateConfig};
-use crate::state::constraint::{Constraint, Operator};
+use crate::run::scenario::{ImportedService, SpecPatch, WallTime};
+use crate::state::api::{Dns, Port, RestartPolicy, ServiceSpec, TaskSpec, UpdateConfig};
+use crate::state::constraint::Constraint;
+use crate::state::model::{PublishMode, UpdateState};
+use crate::state::observed::DefaultedField;
 
 /// The names of objects by id.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ids {
     pub(super) networks: FlatMap<String, String>,
     pub(super) nodes: FlatMap<String, String>,
-    /// The names of the nodes that are down.
-    pub(super) down_nodes: FlatSet<String>,
-    /// The names of services. Those that are left out have none.
-    pub(super) services: FlatMap<String, Option<String>>,
+    /// The services that are left out.
+    pub(super) foreign: FlatSet<String>,
 }
 
+/// How the name of a network begins of which only the ID is known.
+pub(super) const STRANGER: &str = "network-";
 /// The default that `inspect` shows for services that set no grace period.
 const STOP_GRACE_PERIOD_NS: u64 = 10 * SECOND;
+
+/// The fields of a service beside its specs.
+#[derive(Debug, Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+struct ServiceHead {
+    #[serde(rename = "ID")]
+    id: String,
+    updated_at: String,
+    update_status: Option<InspectedUpdate>,
+    endpoint: InspectedEndpoint,
+    job_status: Option<InspectedJob>,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+struct InspectedUpdate {
+    state: String,
+    started_at: String,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+struct InspectedEndpoint {
+    ports: Vec<Port>,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+struct InspectedJob {
+    job_iteration: Iteration,
+}
+
+/// Which run of a job something belongs to.
+#[derive(Clone, Copy, Debug, Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(super) struct Iteration {
+    pub(super) index: u64,
+}
+
+/// A service of the inputs.
+pub(super) struct ServiceRead {
+    pub(super) id: String,
+    pub(super) part: InputPart,
+    pub(super) spec: ServiceSpec,
+    pub(super) previous: Option<ServiceSpec>,
+    /// When it was last written, and when its spec was, as far as that is known.
+    pub(super) updated_at: Option<WallTime>,
+    pub(super) spec_changed_at: Option<WallTime>,
+    pub(super) iteration: Option<u64>,
+    /// The specs that `past.specs` stands for.
+    earlier: Vec<ServiceSpec>,
+    pub(super) past: ImportedService,
+}
 
 /// Reads a service. Services that do not run containers are left out.
 pub(super) fn read(
     reader: &mut InspectReader<'_>,
     part: &InputPart,
     ids: &mut Ids,
-) -> Option<ServiceSpec> {
-    let id = reader.member(part, "ID");
-    let id = id.and_then(|id| serde_json::from_str(reader.text(&id)).ok());
-    let id: String = id.unwrap_or_default();
-    ids.services.insert(id.clone(), None);
+) -> Option<ServiceRead> {
+    let head: ServiceHead = reader.pick(part)?;
+    ids.foreign.insert(head.id.clone());
     let spec_part = reader.member(part, "Spec")?;
     let mut spec: ServiceSpec = reader.decode(&spec_part, Some(&[]))?;
     if !matches!(spec.task_template.runtime.as_str(), "" | "container") {
@@ -41,105 +96,251 @@ pub(super) fn read(
         reader.leave_out(&spec_part, message);
         return None;
     }
-    if reader.member(part, "UpdateStatus").is_some_and(|status| {
-        let text = reader.text(&status);
-        text.contains("\"updating\"") || text.contains("\"rollback_started\"")
-    }) {
-        let message = format!(
-            "the update of `{}` that is on its way is left out: all its tasks are new",
-            spec.name
-        );
-        reader.leave_out(&spec_part, message);
-    }
-    ids.services.insert(id, Some(spec.name.clone()));
-    take_defaults_away(&mut spec);
-    take_digest_away(&mut spec);
-    let task = &mut spec.task_template;
-    for network in &mut task.networks {
-        match ids.networks.get(&network.target) {
-            Some(name) => network.target.clone_from(name),
-            None if ids.networks.values().any(|name| *name == network.target) => {}
-            None => {
-                let name = format!("network-{}", &network.target);
-                let message = format!(
-                    "the network {} is in none of the files: another stands for it",
-                    network.target
-                );
-                reader.leave_out(&spec_part, message);
-                ids.networks.insert(network.target.clone(), name.clone());
-                network.target = name;
-            }
-        }
-    }
-    let placement = task.placement.get_or_insert_default();
-    for expression in &mut placement.constraints {
-        let Ok(constraint) = Constraint::parse(expression) else {
-            continue;
-        };
-        if !constraint.key().eq_ignore_ascii_case("node.id") {
-            continue;
-        }
-        if let Some(name) = ids.nodes.get(constraint.value()) {
-            let operator = match constraint.operator() {
-                Operator::Equal => "==",
-                Operator::NotEqual => "!=",
-            };
-            *expression = format!("node.hostname {operator} {name}");
-        } else {
-            let message = format!("no node here has the id of the constraint `{expression}`");
+    ids.foreign.remove(&head.id);
+    let own = spec.task_template.networks.iter().chain(&spec.networks);
+    for target in own.map(|network| &network.target) {
+        if !ids.networks.contains_key(target) && ids.networks.values().all(|it| it != target) {
+            let message = format!(
+                "the network {target} is in none of the files: a default overlay network replaces it"
+            );
             reader.leave_out(&spec_part, message);
+            ids.networks
+                .insert(target.clone(), format!("{STRANGER}{target}"));
         }
     }
-    for reference in &mut task.container_spec.secrets {
-        reference.id.clear();
+    let placements = spec.task_template.placement.iter();
+    for expression in placements.flat_map(|it| &it.constraints) {
+        let constraint = Constraint::parse(expression)
+            .ok()
+            .filter(Constraint::needs_id);
+        if constraint.is_some_and(|it| !ids.nodes.contains_key(it.value())) {
+            let message = format!("no node here has the id of the constraint `{expression}`");
+            reader.warn(&spec_part, message);
+        }
     }
-    for reference in &mut task.container_spec.configs {
-        reference.id.clear();
+    if let Some(name) = before_short_digest(&spec.task_template.container_spec.image) {
+        reader.leave_out(
+            &spec_part,
+            format!("the digest of {name} is too short and left out"),
+        );
     }
-    Some(spec)
+    normalize(&mut spec, ids);
+    let previous = reader.member(part, "PreviousSpec");
+    let previous = previous.filter(|it| reader.text(it) != "null");
+    let mut previous: Option<ServiceSpec> =
+        previous.and_then(|it| reader.try_decode(&it, "the previous spec"));
+    if let Some(previous) = &mut previous {
+        normalize(previous, ids);
+    }
+    let status = head.update_status.unwrap_or_default();
+    let mut wanted = spec.endpoint_spec.iter().flat_map(|it| &it.ports);
+    let is_chosen =
+        wanted.any(|it| it.published_port == 0 && it.publish_mode == PublishMode::Ingress);
+    let ports = head.endpoint.ports.into_iter().filter(|_| is_chosen);
+    let updated_at = WallTime::parse(&head.updated_at);
+    Some(ServiceRead {
+        id: head.id,
+        part: spec_part,
+        updated_at,
+        spec_changed_at: previous
+            .as_ref()
+            .and(WallTime::parse(&status.started_at).or(updated_at)),
+        iteration: head.job_status.map(|it| it.job_iteration.index),
+        earlier: Vec::new(),
+        past: ImportedService {
+            update: UpdateState::parse(&status.state),
+            ports: ports
+                .map(|it| Port {
+                    name: String::new(),
+                    ..it
+                })
+                .collect(),
+            ..ImportedService::default()
+        },
+        spec,
+        previous,
+    })
 }
 
-/// Removes default values. `inspect` shows them whether or not the spec had them, and most specs do not.
-fn take_defaults_away(spec: &mut ServiceSpec) {
-    let is_default = |config: &Option<UpdateConfig>| *config == Some(UpdateConfig::default());
-    if is_default(&spec.update_config) {
-        spec.update_config = None;
+/// Removes what only the engine's way of printing has put into a spec.
+fn normalize(spec: &mut ServiceSpec, ids: &Ids) {
+    let legacy = std::mem::take(&mut spec.networks);
+    if spec.task_template.networks.is_empty() {
+        spec.task_template.networks = legacy;
     }
-    if is_default(&spec.rollback_config) {
-        spec.rollback_config = None;
-    }
-    let task = &mut spec.task_template;
-    if task.restart_policy == Some(RestartPolicy::default()) {
-        task.restart_policy = None;
-    }
-    task.runtime.clear();
-    let container = &mut task.container_spec;
-    if container.stop_grace_period == Some(STOP_GRACE_PERIOD_NS) {
-        container.stop_grace_period = None;
-    }
-    if container.isolation == "default" {
-        container.isolation.clear();
-    }
+    normalize_task(&mut spec.task_template, ids);
     for port in spec.endpoint_spec.iter_mut().flat_map(|all| &mut all.ports) {
         port.name.clear();
     }
 }
 
-/// Removes the digest of an image that has a tag. Tags never move in a simulation, so the digest would only
-/// look like a change.
-fn take_digest_away(spec: &mut ServiceSpec) {
+/// The name of an image with a truncated digest. Managers refuse such a reference.
+fn before_short_digest(image: &str) -> Option<&str> {
+    let (name, hex) = image.split_once("@sha256:")?;
+    (hex.len() < 64).then_some(name)
+}
+
+pub(super) fn normalize_task(task: &mut TaskSpec, ids: &Ids) {
+    task.runtime.clear();
+    for network in &mut task.networks {
+        if let Some(name) = ids.networks.get(&network.target) {
+            network.target.clone_from(name);
+        }
+    }
+    let container = &mut task.container_spec;
+    if let Some(name) = before_short_digest(&container.image) {
+        container.image.truncate(name.len());
+    }
+    if container.isolation == "default" {
+        container.isolation.clear();
+    }
+    container.secrets.iter_mut().for_each(|it| it.id.clear());
+    container.configs.iter_mut().for_each(|it| it.id.clear());
+}
+
+/// Whether a task spec has every field that `docker service inspect` fills in.
+fn is_filled(task: &TaskSpec) -> bool {
+    let container = &task.container_spec;
+    task.restart_policy.is_some()
+        && container.stop_grace_period.is_some()
+        && container.dns_config.is_some()
+}
+
+/// Whether two task specs are the same to the orchestrator.
+pub(super) fn is_same(a: &TaskSpec, b: &TaskSpec) -> bool {
+    a == b || a.to_model() == b.to_model()
+}
+
+/// Unsets a field that has its default. Returns whether it had.
+fn unset(field: DefaultedField, spec: &mut ServiceSpec) -> bool {
     let task = &mut spec.task_template;
-    let image = &mut task.container_spec.image;
-    let Some((name, _)) = image.split_once('@') else {
-        return;
-    };
-    if name
-        .rsplit('/')
-        .next()
-        .is_some_and(|last| last.contains(':'))
-    {
-        *image = name.to_owned();
-        // The client got the platforms from the registry, with the digest.
-        task.placement.get_or_insert_default().platforms.clear();
+    match field {
+        DefaultedField::UpdateConfig => spec
+            .update_config
+            .take_if(|it| *it == UpdateConfig::default())
+            .is_some(),
+        DefaultedField::RollbackConfig => spec
+            .rollback_config
+            .take_if(|it| *it == UpdateConfig::default())
+            .is_some(),
+        DefaultedField::RestartPolicy => task
+            .restart_policy
+            .take_if(|it| *it == RestartPolicy::default())
+            .is_some(),
+        DefaultedField::StopGracePeriod => {
+            let grace_ns = &mut task.container_spec.stop_grace_period;
+            grace_ns.take_if(|it| *it == STOP_GRACE_PERIOD_NS).is_some()
+        }
+    }
+}
+
+impl ServiceRead {
+    /// Whether its spec can be the output of `docker service inspect`. `GET /services` adds no defaults.
+    pub(super) fn may_show_defaults(&self) -> bool {
+        let spec = &self.spec;
+        spec.update_config.is_some()
+            && spec.rollback_config.is_some()
+            && is_filled(&spec.task_template)
+    }
+
+    /// Removes the defaults that `docker service inspect` has added. Tasks show their specs as they are, so one
+    /// of `tasks`, the newest first, tells which were written.
+    pub(super) fn remove_defaults<'t>(&mut self, mut tasks: impl Iterator<Item = &'t TaskSpec>) {
+        let filled = |task: &TaskSpec| {
+            let mut task = task.clone();
+            task.restart_policy.get_or_insert_default();
+            let container = &mut task.container_spec;
+            container
+                .stop_grace_period
+                .get_or_insert(STOP_GRACE_PERIOD_NS);
+            task
+        };
+        let own = &self.spec.task_template;
+        let witness = tasks
+            .find(|task| is_same(&filled(task), own))
+            .filter(|it| !is_filled(it));
+        if let Some(task) = witness {
+            self.spec.task_template = task.clone();
+        }
+        self.spec
+            .task_template
+            .container_spec
+            .dns_config
+            .take_if(|it| *it == Dns::default());
+        for field in DefaultedField::ALL {
+            if !(field.is_of_task() && witness.is_some()) && unset(field, &mut self.spec) {
+                self.past.unsure.push(field);
+            }
+        }
+    }
+
+    /// The whole spec that a task was made from; `None` for the present one. A task does not show its ports.
+    pub(super) fn spec_of(
+        &mut self,
+        task: &TaskSpec,
+        created_at: Option<WallTime>,
+    ) -> Option<usize> {
+        let mut spec = ServiceSpec {
+            task_template: task.clone(),
+            ..self.spec.clone()
+        };
+        if spec.task_template.networks.is_empty()
+            && self.spec.task_template.container_spec == task.container_spec
+        {
+            // Engines up to 28 keep the networks of old clients in the service alone.
+            spec.task_template
+                .networks
+                .clone_from(&self.spec.task_template.networks);
+        }
+        self.settle_unsure(&mut spec);
+        let is_present = is_same(&spec.task_template, &self.spec.task_template);
+        let is_unfinished = self.past.update.is_some_and(|it| {
+            !matches!(it, UpdateState::Completed | UpdateState::RollbackCompleted)
+        });
+        let mut previous = self.previous.clone();
+        if let Some(previous) = &mut previous {
+            self.settle_unsure(previous);
+        }
+        let previous = previous.filter(|previous| {
+            let awaits_ports = is_unfinished
+                && self.past.update != Some(UpdateState::RollbackStarted)
+                && created_at < self.spec_changed_at
+                && previous.endpoint_spec != self.spec.endpoint_spec;
+            is_same(&spec.task_template, &previous.task_template) && (!is_present || awaits_ports)
+        });
+        let earlier = previous.or((!is_present).then_some(spec))?;
+        Some(self.index_of(earlier))
+    }
+
+    /// Moves the previous spec to the earlier ones.
+    pub(super) fn keep_previous(&mut self) {
+        if let Some(mut previous) = self.previous.clone() {
+            self.settle_unsure(&mut previous);
+            self.past.previous_spec = Some(self.index_of(previous));
+        }
+    }
+
+    /// The task spec of an earlier spec, or of the present one.
+    pub(super) fn task_spec(&self, index: Option<usize>) -> &TaskSpec {
+        &index
+            .map_or(&self.spec, |index| &self.earlier[index])
+            .task_template
+    }
+
+    fn settle_unsure(&self, spec: &mut ServiceSpec) {
+        for &field in &self.past.unsure {
+            unset(field, spec);
+        }
+    }
+
+    fn index_of(&mut self, spec: ServiceSpec) -> usize {
+        self.earlier
+            .iter()
+            .position(|it| *it == spec)
+            .unwrap_or_else(|| {
+                self.past.specs.push(SpecPatch::between(&self.spec, &spec));
+                self.earlier.push(spec);
+                self.earlier.len() - 1
+            })
     }
 }

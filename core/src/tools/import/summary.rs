@@ -4,9 +4,9 @@ use std::fmt;
 
 use crate::base::credentials::{TextKind, found_in, is_password, masked};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
-use crate::run::scenario::{Action, Scenario};
+use crate::run::scenario::{Action, Scenario, SpecPatch};
 use crate::state::api::ServiceSpec;
-use crate::state::model::NodeRole;
+use crate::state::model::{NodeRole, TaskState};
 
 /// What an imported cluster consists of.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -39,11 +39,23 @@ impl ImportSummary {
         let managers = managers
             .filter(|node| node.role == NodeRole::Manager)
             .count();
+        let pasts = scenario
+            .existing
+            .snapshot
+            .iter()
+            .flat_map(|it| it.services.values());
+        let others = pasts
+            .flat_map(|it| &it.tasks)
+            .filter(|it| it.state <= TaskState::Running && it.node.is_some());
         Self {
             managers,
             workers: scenario.nodes.len() - managers,
             services: services().count(),
-            tasks: scenario.existing.tasks.as_ref().map(Vec::len),
+            tasks: scenario
+                .existing
+                .tasks
+                .as_ref()
+                .map(|it| it.len() + others.count()),
             stack: stack.cloned(),
             passwords: services().flat_map(passwords).collect(),
         }
@@ -97,7 +109,9 @@ pub fn holds_secrets(scenario: &Scenario) -> bool {
         _ => None,
     });
     let mut texts = lines.chain(scenario.files.values());
+    let mut pasts = existing.snapshot.iter().flat_map(|it| it.services.values());
     !scenario.environment.is_empty()
+        || pasts.any(|it| it.specs.iter().any(SpecPatch::has_variables))
         || specs.any(|spec| !spec.container_spec.env.is_empty())
         || objects.any(|object| !object.what.data.is_empty())
         || texts.any(|text| SIGNS.iter().any(|sign| text.contains(sign)))

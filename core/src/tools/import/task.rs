@@ -1,17 +1,18 @@
-//! Tasks: where the services run.
+//! Tasks: where the services run, and what has become of earlier attempts.
 
 use serde::Deserialize;
 
 use super::read::{InputPart, InspectReader};
-use super::service::Ids;
-use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
-use crate::run::scenario::{Existing, ExistingTask};
-use crate::state::model::{ServiceMode, TaskState};
+use super::service::{self, Ids, Iteration, ServiceRead};
+use crate::base::collections::{BTreeMap, FlatMap, FlatSet, StableSort as _};
+use crate::run::scenario::{Existing, ExistingTask, ImportedTask, WallTime};
+use crate::state::api::TaskSpec;
+use crate::state::model::TaskState;
 
-/// The fields of a task that the import uses.
+/// The fields of a task that the import uses, without its spec.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-struct TaskRead {
+pub(super) struct TaskHead {
     #[serde(rename = "ID")]
     id: String,
     created_at: String,
@@ -23,119 +24,249 @@ struct TaskRead {
     status: InspectedTaskStatus,
     desired_state: Option<TaskState>,
     job_iteration: Iteration,
+    networks_attachments: Option<Vec<InspectedAttachment>>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
 struct InspectedTaskStatus {
+    timestamp: String,
     state: TaskState,
+    message: String,
+    err: String,
+    container_status: Option<InspectedContainerStatus>,
 }
 
 #[derive(Clone, Copy, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-struct Iteration {
-    index: u64,
+struct InspectedContainerStatus {
+    exit_code: i32,
+}
+
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+struct InspectedAttachment {
+    network: AttachedNetwork,
+}
+
+/// A network as a task shows it.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(super) struct AttachedNetwork {
+    #[serde(rename = "ID")]
+    pub(super) id: String,
+    pub(super) spec: AttachedSpec,
+}
+
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(super) struct AttachedSpec {
+    pub(super) name: String,
+    pub(super) labels: Option<crate::state::model::Labels>,
+    pub(super) ingress: bool,
+    pub(super) internal: bool,
+    pub(super) attachable: bool,
+}
+
+impl TaskHead {
+    /// Its networks, if it has not ended: those of an old task may be gone.
+    pub(super) fn networks(&self) -> impl Iterator<Item = &AttachedNetwork> {
+        let all = self.networks_attachments.iter().flatten();
+        all.map(|it| &it.network)
+            .filter(|_| self.status.state <= TaskState::Running)
+    }
+
+    pub(super) fn changed_at(&self) -> Option<WallTime> {
+        WallTime::parse(&self.status.timestamp).max(WallTime::parse(&self.created_at))
+    }
+}
+
+/// A task of a known service.
+pub(super) struct TaskRead {
+    pub(super) task: ImportedTask,
+    pub(super) created_at: WallTime,
+    /// When it reached its state.
+    pub(super) changed_at: WallTime,
+    /// Whether its container was still starting then.
+    pub(super) was_starting: bool,
 }
 
 impl TaskRead {
-    /// Whether it runs, or is on its way there. Tasks without a node wait for the scheduler.
-    fn is_live(&self) -> bool {
-        let wanted = self.desired_state.unwrap_or(TaskState::Running);
-        wanted <= TaskState::Complete
-            && (TaskState::Assigned..=TaskState::Running).contains(&self.status.state)
+    /// Its slot, or its node if the service has one task on each.
+    pub(super) fn place(&self, is_of_nodes: bool) -> (u64, Option<&String>) {
+        (
+            self.task.slot,
+            self.task.node.as_ref().filter(|_| is_of_nodes),
+        )
     }
 }
 
-/// Reads the tasks that run, and those of jobs that are complete. Of several tasks in a slot, as
-/// during a start-first update, the running and then the newest one counts.
-pub(super) fn read(
-    existing: &mut Existing,
+/// The tasks by the ID of their service. Warns of those whose service is unknown.
+pub(super) fn by_service<'t>(
     reader: &mut InspectReader<'_>,
-    parts: &[InputPart],
+    tasks: &'t [(InputPart, TaskHead)],
+    services: &[ServiceRead],
     ids: &Ids,
-) {
-    if parts.is_empty() {
-        return;
-    }
-    let services = existing.services.iter();
-    let modes: FlatMap<&str, ServiceMode> = services
-        .map(|placed| (placed.what.name.as_str(), placed.what.mode.to_model()))
-        .collect();
-    let mut latest: FlatMap<String, u64> = FlatMap::new();
-    let mut read = Vec::new();
-    for part in parts {
-        let Some(task) = reader.pick::<TaskRead>(part) else {
-            continue;
-        };
-        let iteration = latest.entry(task.service.clone()).or_default();
-        *iteration = task.job_iteration.index.max(*iteration);
-        read.push((part, task));
-    }
-    let mut kept: FlatMap<(&str, u64, &str), (&InputPart, &TaskRead)> = FlatMap::new();
-    for (part, task) in &read {
-        let Some(known) = ids.services.get(&task.service) else {
-            if task.is_live() {
-                reader.leave_out(part, "the service of this task is in none of the files");
-            }
-            continue;
-        };
-        let known = known
-            .as_ref()
-            .and_then(|name| modes.get_key_value(name.as_str()));
-        let Some((&service, &mode)) = known else {
-            continue;
-        };
-        let is_complete = mode.is_job() && task.status.state == TaskState::Complete;
-        let is_latest = latest.get(&task.service) == Some(&task.job_iteration.index);
-        if !(task.is_live() || is_complete) || !is_latest {
-            continue;
+) -> FlatMap<&'t str, Vec<&'t (InputPart, TaskHead)>> {
+    let known: FlatSet<&str> = services.iter().map(|it| it.id.as_str()).collect();
+    let mut groups: FlatMap<&str, Vec<_>> = FlatMap::new();
+    for one @ (part, task) in tasks {
+        let is_live = task.status.state <= TaskState::Running
+            && task.desired_state < Some(TaskState::Shutdown);
+        if known.contains(task.service.as_str()) {
+            groups.entry(&task.service).or_default().push(one);
+        } else if is_live && task.service.is_empty() {
+            reader.leave_out(part, "containers of `docker run` are left out");
+        } else if is_live && !ids.foreign.contains(&task.service) {
+            reader.leave_out(part, "the service of this task is in none of the files");
         }
-        let Some(node) = ids.nodes.get(&task.node) else {
+    }
+    groups
+}
+
+/// Reads the tasks of a service, the oldest first. Of a job, only the last run counts. With `shows_defaults`, they
+/// first tell which defaults its spec has.
+pub(super) fn read(
+    reader: &mut InspectReader<'_>,
+    service: &mut ServiceRead,
+    heads: &[&(InputPart, TaskHead)],
+    ids: &Ids,
+    shows_defaults: bool,
+) -> Vec<TaskRead> {
+    let mode = service.spec.mode.to_model();
+    let latest = heads
+        .iter()
+        .map(|it| it.1.job_iteration.index)
+        .max()
+        .max(service.iteration);
+    let mut heads: Vec<_> = heads
+        .iter()
+        .map(|it| (WallTime::parse(&it.1.created_at), *it))
+        .collect();
+    heads.retain(|(_, it)| !mode.is_job() || Some(it.1.job_iteration.index) == latest);
+    heads.order_by(|a, b| (a.0, &a.1.1.id).cmp(&(b.0, &b.1.1.id)));
+    // Two files can have the same task.
+    heads.dedup_by(|(_, a), (_, b)| {
+        !a.1.id.is_empty() && (&a.1.id, a.1.slot, &a.1.node) == (&b.1.id, b.1.slot, &b.1.node)
+    });
+    // Most tasks share their spec, and decoding one is slow.
+    let mut specs: BTreeMap<&str, Option<TaskSpec>> = BTreeMap::new();
+    let mut texts = Vec::new();
+    for (_, (part, _)) in &heads {
+        let part = reader.member(part, "Spec");
+        let text = part.as_ref().map_or("", |it| reader.text(it));
+        specs.entry(text).or_insert_with(|| {
+            let mut spec = reader.try_decode(&part?, "the spec of a task")?;
+            service::normalize_task(&mut spec, ids);
+            Some(spec)
+        });
+        texts.push(text);
+    }
+    let spec_of = |text: &str| specs.get(text)?.as_ref();
+    if shows_defaults {
+        service.remove_defaults(texts.iter().rev().filter_map(|text| spec_of(text)));
+    }
+    service.keep_previous();
+    let mut tasks = Vec::new();
+    for ((created_at, (part, head)), text) in heads.into_iter().zip(texts) {
+        let (status, node) = (&head.status, ids.nodes.get(&head.node));
+        let has_ended = status.state > TaskState::Running;
+        if node.is_none() && !head.node.is_empty() && !has_ended {
             reader.leave_out(part, "the node of this task is in none of the files");
             continue;
-        };
-        // The swarm replaces the tasks of nodes that are down. What is complete stays so.
-        if ids.down_nodes.contains(node) && !is_complete {
+        }
+        if node.is_none() && mode.is_of_nodes() {
             continue;
         }
-        let key = if mode.is_of_nodes() {
-            (service, 0, node.as_str())
-        } else {
-            (service, task.slot, "")
+        let mut task = ImportedTask {
+            slot: head.slot,
+            node: node.cloned(),
+            state: status.state,
+            desired: None,
+            spec: spec_of(text).and_then(|spec| service.spec_of(spec, created_at)),
+            error: if has_ended {
+                status.err.clone()
+            } else {
+                String::new()
+            },
+            exit_code: status
+                .container_status
+                .filter(|_| has_ended)
+                .map_or(0, |it| it.exit_code),
+            expired: false,
         };
-        let rank = |task: &TaskRead| {
-            let state = task.status.state;
-            (
-                state >= TaskState::Running,
-                task.created_at.clone(),
-                task.id.clone(),
-            )
-        };
-        match kept.get(&key) {
-            Some((_, other)) if rank(other) >= rank(task) => {}
-            _ => {
-                kept.insert(key, (part, task));
-            }
-        }
-    }
-    let mut unready: FlatSet<&str> = FlatSet::new();
-    let mut tasks = Vec::new();
-    for ((service, slot, _), (part, task)) in kept {
-        if task.status.state < TaskState::Running && unready.insert(service) {
-            let message = format!(
-                "a task of `{service}` is {}, not running: here it runs from the start",
-                task.status.state
-            );
-            reader.leave_out(part, message);
-        }
-        tasks.push(ExistingTask {
-            service: service.to_owned(),
-            slot,
-            node: ids.nodes.get(&task.node).cloned().unwrap_or_default(),
-            is_complete: task.status.state == TaskState::Complete,
+        let desired = head.desired_state.unwrap_or(TaskState::Running);
+        task.desired = Some(desired).filter(|it| *it != task.desired_state());
+        tasks.push(TaskRead {
+            task,
+            created_at: created_at.unwrap_or_default(),
+            changed_at: head.changed_at().unwrap_or_default(),
+            was_starting: status.message == "starting",
         });
     }
-    existing.tasks = Some(tasks);
+    tasks
+}
+
+/// Marks the tasks whose end the leader no longer counts as an attempt: it was before the window of the restart
+/// policy, or before the count began anew with a change of the service.
+pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: WallTime) {
+    let policy = service.spec.task_template.restart_policy.as_ref();
+    let Some(policy) = policy.filter(|it| it.max_attempts > 0) else {
+        return;
+    };
+    let is_of_nodes = service.spec.mode.to_model().is_of_nodes();
+    let mut newest: FlatMap<(u64, Option<String>), (bool, WallTime, WallTime)> = FlatMap::new();
+    for one in tasks.iter_mut().rev() {
+        let (slot, node) = one.place(is_of_nodes);
+        let is_wanted = one.task.desired_state() <= TaskState::Complete;
+        let Some(&(goes_on, created_at, changed_at)) = newest.get(&(slot, node.cloned())) else {
+            newest.insert(
+                (slot, node.cloned()),
+                (is_wanted, one.created_at, one.changed_at),
+            );
+            continue;
+        };
+        let looks_back_from = if goes_on { now } else { changed_at };
+        let is_old =
+            policy.window > 0 && one.changed_at.0.saturating_add(policy.window) < looks_back_from.0;
+        let is_reset = service
+            .spec_changed_at
+            .is_some_and(|at| goes_on && one.changed_at < at && at < created_at);
+        one.task.expired = !is_wanted && one.task.spec.is_none() && (is_old || is_reset);
+    }
+}
+
+/// Puts each task into one of two lists: the one that is returned if it simply runs, or has completed its part of
+/// a job, else that of the snapshot.
+pub(super) fn sort_out(service: &mut ServiceRead, tasks: Vec<TaskRead>) -> Vec<ExistingTask> {
+    let mode = service.spec.mode.to_model();
+    let mut plain: FlatMap<(u64, Option<String>), ExistingTask> = FlatMap::new();
+    for one in tasks.into_iter().rev() {
+        let (slot, node) = one.place(mode.is_of_nodes());
+        let (key, task) = ((slot, node.cloned()), one.task);
+        let is_complete = mode.is_job() && task.state == TaskState::Complete;
+        let is_plain = (task.state == TaskState::Running || is_complete)
+            && task.desired_state() <= TaskState::Complete
+            && task.spec.is_none()
+            && !plain.contains_key(&key);
+        match task.node.clone().filter(|_| is_plain) {
+            Some(node) => {
+                let service = service.spec.name.clone();
+                plain.insert(
+                    key,
+                    ExistingTask {
+                        service,
+                        slot,
+                        node,
+                        is_complete,
+                    },
+                );
+            }
+            None => service.past.tasks.push(task),
+        }
+    }
+    service.past.tasks.reverse();
+    plain.into_values().collect()
 }
 
 /// Orders services so that the scheduler places those first that fit on few nodes: it has to guess where

@@ -56,7 +56,7 @@ impl Session {
         operations::check(self.simulation().swarm(), self.script(), operation)
             .map_err(|why| Error::Unknown(format!("{operation}: {why}")))?;
         if operation.kind == OperationKind::Run {
-            self.bring_files(&operation.subject);
+            self.bring_files(&operation.subject)?;
         }
         let failed_count = self.simulation().failed_lines().len();
         if !perform(self, operation, MINUTE, PATIENCE_NS) {

@@ -26,6 +26,8 @@ pub enum Error {
     Unknown(String),
     /// Operations have broken an invariant or an expectation.
     Violated(Box<Counterexample>),
+    /// A file is over a limit. The text names both.
+    Limit(String),
 }
 
 impl Error {
@@ -55,7 +57,7 @@ impl From<Diagnostics> for Error {
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Scenario(mistakes) => write!(f, "the scenario has mistakes:\n{mistakes}"),
+            Self::Scenario(mistakes) => write!(f, "the scenario has errors:\n{mistakes}"),
             Self::Failed(report) => {
                 f.write_str("the run has failed:")?;
                 write_problems(f, &report.outcome.problems)
@@ -78,7 +80,7 @@ impl fmt::Display for Error {
                 "a property is broken:\n  {}",
                 story.to_string().replace('\n', "\n  ")
             ),
-            Self::Fault(text) | Self::Unknown(text) => f.write_str(text),
+            Self::Fault(text) | Self::Unknown(text) | Self::Limit(text) => f.write_str(text),
         }
     }
 }

@@ -49,6 +49,7 @@ pub use crate::state::model::TaskState;
 pub use crate::tools::explore::check::Search;
 pub use crate::tools::explore::findings::Findings;
 pub use crate::tools::explore::sequences::{Counterexample, SequenceFindings, SequenceSearch};
+use crate::tools::plan::PlanOptions;
 pub use crate::tools::sizing::Lose;
 
 use crate::base::collections::BTreeMap;
@@ -57,9 +58,9 @@ use crate::run::report::outcome_document::{self, Story};
 use crate::run::report::{availability, traffic};
 use crate::run::scenario::{Action, OperationFilter, Step, When};
 use crate::run::simulation;
-use crate::run::simulation::Options;
+use crate::run::simulation::{Budget, Options};
 use crate::tools::explore::batch::BatchInput;
-use crate::tools::explore::check::check;
+use crate::tools::explore::check::check_within;
 use crate::tools::explore::sequences::perform::next_second;
 
 /// Returns the content of a file by its name.
@@ -73,6 +74,7 @@ pub struct Lab {
     filter: OperationFilter,
     /// What has to hold from the moment at which the scenario has settled.
     always: Vec<Property>,
+    budget: Budget,
 }
 
 /// The result of a run.
@@ -169,6 +171,7 @@ impl Lab {
             scenario,
             filter,
             always: Vec::new(),
+            budget: Budget::RUN,
             files: Arc::new(|_| None),
         }
     }
@@ -206,7 +209,7 @@ impl Lab {
         self.edited(|it| {
             let action = Action::Run {
                 on: it.first_manager().to_owned(),
-                line: questions::deployment(file).line(it),
+                line: questions::deployment(file).line(it, &PlanOptions::default()),
             };
             it.steps.push(Step::new(
                 it.steps.last().map(|last| last.at).unwrap_or_default(),
@@ -232,6 +235,14 @@ impl Lab {
     #[must_use]
     pub fn only(mut self, operations: impl IntoIterator<Item = Operation>) -> Self {
         self.filter = OperationFilter::only(operations);
+        self
+    }
+
+    /// Gives each run and each session this budget for work and memory, such as `Budget::RUN.times(10)`.
+    /// [`search`](Self::search) has [`SequenceSearch::budget`] instead.
+    #[must_use]
+    pub const fn within(mut self, budget: Budget) -> Self {
+        self.budget = budget;
         self
     }
 
@@ -284,29 +295,34 @@ impl Lab {
 
     /// Starts a session at the beginning of the scenario.
     pub fn start(&self) -> Result<Session, Error> {
-        Session::new(self.scenario()?, Arc::clone(&self.files))
+        Session::new(self.scenario()?, Arc::clone(&self.files), self.budget)
     }
 
     /// Runs the scenario many times, with one or more faults at each moment that matters, and returns the
     /// requirements that they violate. Tests assert [`Findings::hold`].
     pub fn check(&self, search: &Search) -> Result<Findings, Error> {
         let scenario = self.scenario()?;
-        Ok(check(&scenario, Options::default(), search)?)
+        Ok(check_within(
+            &scenario,
+            Options::default(),
+            search,
+            self.budget,
+        )?)
     }
 
-    /// The scenario with the files that its commands read.
     /// The lab as a scenario file, with its files, properties and operations.
     pub fn to_yaml(&self) -> Result<String, Error> {
         Ok(self.scenario()?.to_yaml_with(&self.filter))
     }
 
+    /// The scenario with the files that its commands read.
     fn scenario(&self) -> Result<Scenario, Error> {
         let mut scenario = self.scenario.clone()?;
         simulation::bring_files(&mut scenario, |name| (self.files)(name));
         let commands: Vec<_> = self.filter.commands().map(Into::into).collect();
         simulation::bring_files_of(&mut scenario, &commands, |name| (self.files)(name));
         if !self.always.is_empty() {
-            let mut setup = Session::new(scenario.clone(), Arc::clone(&self.files))?;
+            let mut setup = Session::new(scenario.clone(), Arc::clone(&self.files), self.budget)?;
             setup.finish_setup()?;
             let when = When::Always {
                 from: next_second(setup.simulation()),

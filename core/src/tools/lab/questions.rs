@@ -56,7 +56,7 @@ impl Lab {
             ..deployment(file)
         };
         let scenario = self.cluster_for(std::slice::from_ref(&question))?;
-        let mut simulation = Simulation::new(&scenario, Options::default())?;
+        let mut simulation = Simulation::within(&scenario, Options::default(), self.budget)?;
         simulation.run_to_end();
         Ok(plan::plan(&simulation, &scenario, &question))
     }
@@ -67,8 +67,9 @@ impl Lab {
             reboot_ns: nanoseconds(reboot),
             order: Order::Best,
         };
-        let rehearsal = Rehearsal::new(&self.scenario()?, Options::default(), &options)
-            .map_err(|it| Error::Scenario(it.to_string()))?;
+        let rehearsal =
+            Rehearsal::within(&self.scenario()?, Options::default(), &options, self.budget)
+                .map_err(|it| Error::Scenario(it.to_string()))?;
         let orders = rehearsal.orders().iter();
         let played = orders.map(|(by, nodes)| rehearsal.play(*by, nodes));
         let (best, _others) = maintenance::best(played.collect());
@@ -79,7 +80,7 @@ impl Lab {
     pub fn size(&self, files: &[&str], lose: &Lose) -> Result<Sizing, Error> {
         let stacks: Vec<Deployment> = files.iter().map(|file| deployment(file)).collect();
         sizing::size(
-            &ResizableCluster::existing(self.cluster_for(&stacks)?),
+            &ResizableCluster::existing(self.cluster_for(&stacks)?).within(self.budget),
             &stacks,
             lose,
         )
@@ -95,7 +96,11 @@ impl Lab {
         };
         let lines: Vec<_> = stacks
             .iter()
-            .map(|it| it.line(&scenario).as_str().into())
+            .map(|it| {
+                it.line(&scenario, &plan::PlanOptions::default())
+                    .as_str()
+                    .into()
+            })
             .collect();
         bring_files_of(&mut scenario, &lines, |name| (self.files)(name));
         Ok(scenario)

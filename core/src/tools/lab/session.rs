@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use super::view::{ClusterSnapshot, NodeSnapshot, find_service};
 use super::{Error, Fault, Problem, ReadFile};
+use crate::base::budget::Budget;
 use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::base::diagnostic::nearest;
 use crate::base::ids::TaskId;
@@ -58,8 +59,8 @@ pub struct Task {
 }
 
 impl Session {
-    pub(super) fn new(scenario: Scenario, files: ReadFile) -> Result<Self, Error> {
-        let console = Console::new(scenario)?;
+    pub(super) fn new(scenario: Scenario, files: ReadFile, budget: Budget) -> Result<Self, Error> {
+        let console = Console::within(scenario, budget)?;
         Ok(Self {
             console,
             files,
@@ -78,7 +79,7 @@ impl Session {
     /// Runs a command on a node and waits until it returns.
     pub fn docker_at(&mut self, node: &str, line: &str) -> Result<Output, Error> {
         self.check_node(node)?;
-        self.bring_files(line);
+        self.bring_files(line)?;
         let typed_at_ns = self.now_ns();
         let failed_count = self.simulation().failed_lines().len();
         let typed = self.console.state_mut().enter(node, line.into());
@@ -259,7 +260,7 @@ impl Session {
     }
 
     /// Gives the machines the files that a command reads.
-    pub(super) fn bring_files(&mut self, line: &str) {
+    pub(super) fn bring_files(&mut self, line: &str) -> Result<(), Error> {
         let mut asked = BTreeSet::new();
         // The files that a stack file refers to are known only after it has been read.
         while let Some(name) = self
@@ -269,9 +270,12 @@ impl Session {
             .find(|name| asked.insert(name.clone()))
         {
             if let Some(text) = (self.files)(&name) {
-                self.console.bring(line, &name, &text);
+                self.console
+                    .try_bring(line, &name, &text)
+                    .map_err(Error::Limit)?;
             }
         }
+        Ok(())
     }
 
     fn check_node(&self, name: &str) -> Result<(), Error> {

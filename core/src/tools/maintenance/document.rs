@@ -1,20 +1,29 @@
 //! A maintenance as a document.
 
-use super::play::command;
-use super::{Maintenance, NodeMaintenance};
-use crate::base::collections::{FlatMap, StableSort as _};
+use super::{Maintenance, NodeMaintenance, judge};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::time::{SECOND, SimTime, format_duration};
 use crate::run::report::document::{
     Chart, Document, DocumentPart, ListItem, Rating, Table, TestCase,
 };
+use crate::run::report::finding::OUTAGE_MIN_NS;
 use crate::run::report::routes::RouteResult;
-use crate::shell::quoted;
 use crate::state::message::listed;
-use crate::state::model::Availability;
+use crate::state::model::TaskName;
 use crate::tools::plan::Shortfall;
 
 /// The document of a maintenance. `others` are the orders that were tried as well.
 pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
+    let mut document = document_without_script(maintenance, others);
+    document.parts.extend([
+        DocumentPart::Heading("Commands".to_owned()),
+        DocumentPart::Commands(maintenance.script.lines().map(str::to_owned).collect()),
+    ]);
+    document
+}
+
+/// Like [`document`], for a caller that passes the script on in another way.
+pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     let count = maintenance.nodes.len();
     let plural = if count == 1 { "" } else { "s" };
     let mut parts = vec![DocumentPart::Table(turns(maintenance))];
@@ -40,8 +49,6 @@ pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
         parts.push(DocumentPart::Heading("Orders compared".to_owned()));
         parts.push(DocumentPart::Table(orders(maintenance, others)));
     }
-    parts.push(DocumentPart::Heading("Commands".to_owned()));
-    parts.push(DocumentPart::Commands(commands(maintenance)));
     maintenance.verdict.sign_rehearsal(Document {
         title: format!("Maintenance of {count} node{plural}, one after the other"),
         headline: headline(maintenance),
@@ -51,7 +58,7 @@ pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     })
 }
 
-fn rounded(duration_ns: u64) -> String {
+pub(super) fn rounded(duration_ns: u64) -> String {
     format_duration(duration_ns.next_multiple_of(SECOND))
 }
 
@@ -99,6 +106,14 @@ fn trouble(maintenance: &Maintenance) -> Vec<ListItem> {
         for refusal in &turn.refusals {
             items.push(ListItem::judged(Rating::Bad, refusal.clone()));
         }
+        if turn.is_locked {
+            let text = format!(
+                "{node} stays locked after its reboot, and counts for no quorum until it is unlocked"
+            );
+            items.push(ListItem::judged(Rating::Bad, text).with([
+                "→ set UNLOCK for the script, or run `docker swarm unlock` there".to_owned(),
+            ]));
+        }
         if !turn.is_back {
             let text = format!("{node} does not become ready again");
             items.push(ListItem::judged(Rating::Bad, text));
@@ -130,7 +145,7 @@ fn unserved(maintenance: &Maintenance) -> Vec<ListItem> {
             services
                 .entry(&one.service)
                 .or_default()
-                .push((turn, one.short_ns));
+                .push((turn, one.down_ns));
         }
     }
     let longest_ns = |turns: &[(&NodeMaintenance, u64)]| {
@@ -153,7 +168,12 @@ fn unserved(maintenance: &Maintenance) -> Vec<ListItem> {
         let waits = turns.iter().flat_map(|(turn, _)| &turn.unplaced);
         let mut waits = waits.filter(|one| one.service() == service);
         let why = waits.next().map(|one| one.why.clone());
-        ListItem::judged(Rating::Bad, text).with(why)
+        let rating = if longest_ns(&turns) < OUTAGE_MIN_NS {
+            Rating::Warning
+        } else {
+            Rating::Bad
+        };
+        ListItem::judged(rating, text).with(why)
     };
     services.into_iter().map(item).collect()
 }
@@ -174,7 +194,7 @@ fn short(maintenance: &Maintenance) -> Vec<ListItem> {
     }
     let item = |(service, (running, of, short_ns)): (&str, (u64, u64, u64))| {
         ListItem::new(format!(
-            "{service}: {running} of {of} at the fewest, {} in all",
+            "{service}: as few as {running} of {of}, for {} in total",
             rounded(short_ns)
         ))
     };
@@ -202,24 +222,6 @@ fn orders(chosen: &Maintenance, others: &[Maintenance]) -> Table {
     table
 }
 
-/// A loop over the nodes. Those that were paused or drained get their availability back after it.
-fn commands(maintenance: &Maintenance) -> Vec<String> {
-    let names = maintenance.nodes.iter().map(|turn| quoted(&turn.node));
-    let names: Vec<String> = names.collect();
-    let lines = [
-        &format!("for node in {}; do", names.join(" ")),
-        "  docker node update --availability drain \"$node\"",
-        "  # 1. Wait until `docker node ps $node` lists no running task.",
-        "  # 2. Reboot the node, and wait until `docker node ls` lists it as Ready.",
-        "  docker node update --availability active \"$node\"",
-        "done",
-    ];
-    let others = maintenance.nodes.iter();
-    let others = others.filter(|turn| turn.availability != Availability::Active);
-    let others = others.map(|turn| command(&turn.node, turn.availability));
-    lines.into_iter().map(str::to_owned).chain(others).collect()
-}
-
 fn headline(maintenance: &Maintenance) -> String {
     let takes = rounded(maintenance.duration_ns);
     let turns = || maintenance.nodes.iter();
@@ -229,27 +231,50 @@ fn headline(maintenance: &Maintenance) -> String {
         1 => Some(format!("1 {one}")),
         count => Some(format!("{count} {many}")),
     };
+    let left = turns()
+        .flat_map(|turn| &turn.left_behind)
+        .filter_map(|it| it.arg("task"));
+    let left: FlatSet<String> = left
+        .map(|task| TaskName::parse(&task.to_string()).service.to_owned())
+        .collect();
+    let down = turns()
+        .flat_map(|turn| &turn.interruptions)
+        .filter(|it| it.running == 0);
+    let longest = down.max_by_key(|it| it.down_ns).map(|it| {
+        let others = counted(
+            unserved(maintenance).len() - 1,
+            "other service for a shorter time",
+            "other services for a shorter time",
+        );
+        format!(
+            "{} is down for {}{}",
+            it.service,
+            rounded(it.down_ns),
+            others.map(|it| format!(" and {it}")).unwrap_or_default()
+        )
+    });
     let troubles = [
         counted(
-            turns().filter(|turn| turn.loses_quorum()).count(),
-            "node takes the quorum with it",
-            "nodes take the quorum with them",
-        ),
-        counted(
-            turns().map(|turn| turn.left_behind.len()).sum(),
-            "task loses its data",
-            "tasks lose their data",
-        ),
-        counted(
-            unserved(maintenance).len(),
-            "service is interrupted",
-            "services are interrupted",
+            left.len(),
+            "service starts without its data",
+            "services start without their data",
         ),
         counted(
             maintenance.short.len(),
             "service does not recover",
             "services do not recover",
         ),
+        counted(
+            turns().filter(|turn| turn.loses_quorum()).count(),
+            "node costs the quorum while it is away",
+            "nodes cost the quorum while they are away",
+        ),
+        counted(
+            turns().filter(|turn| turn.is_locked).count(),
+            "manager stays locked without its key",
+            "managers stay locked without their key",
+        ),
+        longest,
         (failed > 0).then(|| format!("{failed} of {sent} requests fail")),
         counted(
             turns().map(|turn| turn.refusals.len()).sum(),
@@ -271,25 +296,14 @@ fn headline(maintenance: &Maintenance) -> String {
         };
         format!("It takes {takes}. Every service keeps a running task{requests}.")
     } else {
-        format!("It takes {takes}, and {}.", troubles.join(", "))
+        format!("{}. It takes {takes}.", troubles.join("; "))
     }
 }
 
 /// What goes wrong while a node is maintained.
-pub(super) fn failures(turn: &NodeMaintenance) -> Vec<String> {
-    let mut lines = Vec::new();
-    if turn.loses_quorum() {
-        lines.push("the managers lose their quorum".to_owned());
-    }
-    for one in turn.interruptions.iter().filter(|one| one.running == 0) {
-        let (service, short) = (&one.service, rounded(one.short_ns));
-        lines.push(format!("{service} has no running task for {short}"));
-    }
-    lines.extend(turn.left_behind.iter().map(ToString::to_string));
+fn failures(turn: &NodeMaintenance) -> Vec<String> {
+    let mut lines: Vec<String> = judge::of_turn(turn).into_iter().map(|it| it.text).collect();
     lines.extend(turn.refusals.iter().cloned());
-    if !turn.is_back {
-        lines.push("the node does not become ready again".to_owned());
-    }
     if turn.failed_requests > 0 {
         lines.push(format!("{} requests fail", turn.failed_requests));
     }

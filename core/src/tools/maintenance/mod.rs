@@ -3,39 +3,41 @@
 //! A [`Rehearsal`] prepares the cluster and proposes orders; [`Rehearsal::play`] plays one of them on a
 //! fork, so callers can compare several in parallel ([`best`]). Clients send requests to every published
 //! port and every route of a proxy meanwhile, through a load balancer that checks the nodes each second.
+//! [`Maintenance::script`] does the same to a real swarm.
 //!
 //! Left out: nodes that are maintained at the same time, and upgrades of the engine.
 
+mod clients;
 mod document;
+mod judge;
 mod order;
 mod play;
+mod script;
 
 use std::fmt;
 
 use serde::Serialize;
 
-pub use document::document;
+pub use document::{document, document_without_script};
 pub use order::{Order, OrderBy, best};
 
+use crate::base::collections::FlatSet;
 use crate::base::diagnostic::Diagnostics;
-use crate::base::time::{MINUTE, SECOND, SimTime};
-use crate::base::units::Rate;
+use crate::base::ids::ServiceId;
+use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::availability::{self, AvailabilityWatch};
 use crate::run::report::routes::RouteResult;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Scenario;
-use crate::run::simulation::{End, Options, Simulation};
+use crate::run::simulation::{Budget, End, Options, Simulation};
 use crate::state::context::RecordKind;
 use crate::state::message::Message;
 use crate::state::model::{Availability, NodeRole};
 use crate::tools::plan::{Interruption, Shortfall, Unplaced};
+use crate::tools::rehearse;
 
 /// The version of this format.
 pub const SCHEMA_VERSION: u32 = 1;
-/// Requests per second to each published port, in thousandths.
-const RATE_MILLI: u64 = 10_000;
-/// Clients of a large cluster send fewer requests, so that there are about this many in all.
-const REQUEST_COUNT: u64 = 1_000_000;
 
 /// The maintenance to rehearse.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -63,7 +65,7 @@ impl fmt::Display for Error {
             Self::Scenario(diagnostics) => write!(f, "{diagnostics}"),
             Self::UnknownNode(name) => write!(
                 f,
-                "no node that is ready has the name `{name}`, and none has it as a label such as `zone=a`"
+                "`{name}` is neither the name nor a label (KEY=VALUE) of a node that is ready"
             ),
             Self::NoNode => write!(f, "no node of the cluster is ready"),
         }
@@ -99,6 +101,8 @@ pub struct Maintenance {
     pub verdict: Verdict,
     #[serde(skip)]
     began_at: SimTime,
+    #[serde(skip)]
+    script: String,
 }
 
 /// The maintenance of one node.
@@ -134,6 +138,9 @@ pub struct NodeMaintenance {
     pub refusals: Vec<String>,
     /// Whether the node is ready again at the end of its turn.
     pub is_back: bool,
+    /// Whether it is a manager that needs the unlock key after its reboot. The rehearsal enters it at once.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_locked: bool,
     /// Whether the rehearsal went on before the cluster had settled, because that took too long.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_cut_short: bool,
@@ -159,6 +166,7 @@ impl NodeMaintenance {
     /// Whether everything runs on in the meantime.
     pub fn succeeds(&self) -> bool {
         self.is_back
+            && !self.is_locked
             && !self.loses_quorum()
             && self.failed_requests == 0
             && self.refusals.is_empty()
@@ -174,24 +182,9 @@ impl Maintenance {
         self.verdict.passes
     }
 
-    /// Adds its findings to the verdict on the rehearsal.
-    fn judged(mut self) -> Self {
-        let failed = self.nodes.iter().filter(|turn| !turn.succeeds());
-        self.verdict.fail(
-            failed
-                .map(|turn| format!("{}: {}", turn.node, document::failures(turn).join("; ")))
-                .chain(self.short.iter().map(Shortfall::summary)),
-        );
-        let nodes: Vec<&str> = self
-            .nodes
-            .iter()
-            .filter(|turn| turn.is_cut_short)
-            .map(|turn| turn.node.as_str())
-            .collect();
-        if !nodes.is_empty() {
-            self.verdict.cut_short.push(format!("how long the turns of {} take: the cluster was still busy when the rehearsal went on", nodes.join(", ")));
-        }
-        self
+    /// A POSIX shell script that does the maintenance on the real swarm, and stops at the first problem.
+    pub fn script(&self) -> &str {
+        &self.script
     }
 }
 
@@ -203,10 +196,13 @@ pub struct Rehearsal {
     watch: AvailabilityWatch,
     reboot_ns: u64,
     orders: Vec<(OrderBy, Vec<String>)>,
-    /// Whether something in the cluster never comes to rest, such as a service that crashes.
+    /// The services whose tasks come and go by themselves, such as one that crashes.
+    restless: FlatSet<ServiceId>,
+    /// Whether anything in the cluster never comes to rest.
     is_restless: bool,
     /// The routes that do not work even before.
-    broken_routes: Vec<String>,
+    /// What the clients do not find out.
+    unasked: Vec<String>,
 }
 
 impl Rehearsal {
@@ -216,6 +212,16 @@ impl Rehearsal {
         options: Options,
         question: &MaintenanceOptions,
     ) -> Result<Self, Error> {
+        Self::within(scenario, options, question, Budget::RUN)
+    }
+
+    /// Like [`Self::new`], with another budget for each order.
+    pub fn within(
+        scenario: &Scenario,
+        options: Options,
+        question: &MaintenanceOptions,
+        budget: Budget,
+    ) -> Result<Self, Error> {
         let mut scenario = scenario.clone();
         scenario.expectations.clear();
         scenario.until = None;
@@ -224,14 +230,15 @@ impl Rehearsal {
             forget_past: true,
             ..options
         };
-        let mut settled = Simulation::new(&scenario, options).map_err(Error::Scenario)?;
+        let mut settled =
+            Simulation::within(&scenario, options, budget).map_err(Error::Scenario)?;
         let is_restless = settled.run_to_end() != End::Quiet;
         // Proxies first get the time to learn what the cluster has now.
         let began_at =
             settled.moment().time + settled.swarm().proxies.refresh_ns().min(10 * MINUTE);
         let orders = question.order.candidates(settled.swarm())?;
         let node_count = orders.first().map_or(0, |(_, nodes)| nodes.len()) as u64;
-        let broken_routes = send_requests(
+        let unasked = clients::send_requests(
             &mut scenario,
             &settled,
             began_at,
@@ -241,20 +248,23 @@ impl Rehearsal {
             hand_over_records: true,
             ..options
         };
-        let mut simulation = Simulation::new(&scenario, options).map_err(Error::Scenario)?;
+        let mut simulation =
+            Simulation::within(&scenario, options, budget).map_err(Error::Scenario)?;
         simulation.run_until(began_at);
         let mut watch = AvailabilityWatch::default();
         for record in simulation.take_records() {
             watch.see(&record);
         }
         watch.begin_anew(began_at);
+        watch.await_warm_ups(&simulation.swarm().kernel.settings);
         Ok(Self {
             simulation,
             watch,
             reboot_ns: question.reboot_ns,
             orders,
+            restless: rehearse::restless(&settled),
             is_restless,
-            broken_routes,
+            unasked,
         })
     }
 
@@ -262,30 +272,4 @@ impl Rehearsal {
     pub fn orders(&self) -> &[(OrderBy, Vec<String>)] {
         &self.orders
     }
-}
-
-/// Adds a client for each published port and each route, or lets the scenario's own clients go on. Returns the
-/// routes that get none, because they do not work.
-fn send_requests(
-    scenario: &mut Scenario,
-    settled: &Simulation,
-    from: SimTime,
-    duration_ns: u64,
-) -> Vec<String> {
-    let until = SimTime(
-        from.as_nanos()
-            .saturating_add(duration_ns.saturating_mul(10)),
-    );
-    if !scenario.traffic.is_empty() {
-        for client in &mut scenario.traffic {
-            client.until = until;
-        }
-        return Vec::new();
-    }
-    let entrances = settled.swarm().entrances(true).into_iter();
-    let (broken, open): (Vec<_>, Vec<_>) = entrances.partition(|it| it.is_broken);
-    let count = open.len() as u64 * (duration_ns / SECOND).max(1);
-    let rate = Rate((REQUEST_COUNT * 1_000 / count.max(1)).clamp(100, RATE_MILLI));
-    scenario.traffic = open.iter().map(|it| it.client(rate, from, until)).collect();
-    broken.into_iter().map(|it| it.name).collect()
 }

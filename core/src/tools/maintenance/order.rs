@@ -141,7 +141,7 @@ fn harm(maintenance: &Maintenance) -> [u64; 7] {
     [
         turns().filter(|turn| turn.loses_quorum()).count() as u64,
         turns().map(|turn| turn.left_behind.len() as u64).sum(),
-        unserved.map(|one| one.short_ns).sum(),
+        unserved.map(|one| one.down_ns).sum(),
         maintenance.failed_requests,
         missing().map(|one| one.short_ns).sum(),
         turns().map(|turn| turn.moved_tasks).sum(),

@@ -6,13 +6,14 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::belongs;
-use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
+use crate::base::collections::{BTreeMap, CollectTree as _, FlatSet, StableSort as _};
+use crate::base::ids::ServiceId;
 use crate::manager::control::DataObject;
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::state::api::ServiceSpec;
-use crate::state::context::Context;
-use crate::state::model::{Config, Secret, Service, TaskState};
-use crate::state::store::Store;
+use crate::state::context::{Context, Record, RecordKind};
+use crate::state::model::{Config, Secret, Service, SlotKey, TaskState};
+use crate::state::store::{Change, Delta, Store};
 
 /// What a deployment does to an object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -63,8 +64,13 @@ pub struct Field {
     pub replaces_tasks: bool,
 }
 
-/// Compares the state before the deployment with the present one.
-pub(super) fn between(before: &Store, context: &Context, stack: &str) -> Vec<ObjectChange> {
+/// Compares the state before a deployment with the one right after its command. `records` are all that follow.
+pub(super) fn between(
+    before: &Store,
+    context: &Context,
+    stack: &str,
+    records: &[Record],
+) -> Vec<ObjectChange> {
     let after = &context.store;
     let mut changes = Vec::new();
     let names = |store: &Store| -> BTreeMap<String, bool> {
@@ -78,7 +84,13 @@ pub(super) fn between(before: &Store, context: &Context, stack: &str) -> Vec<Obj
     sets(&mut changes, "secret", &secrets(before), &secrets(after));
     let configs = |store| labels::<Config>(store, stack);
     sets(&mut changes, "config", &configs(before), &configs(after));
-    services(&mut changes, before, context, stack);
+    let created = records.iter().filter_map(|record| match &record.what {
+        RecordKind::Change(Change::Task(Delta::Created(task))) => {
+            Some((task.service_id?, task.slot_key()))
+        }
+        _ => None,
+    });
+    services(&mut changes, before, context, stack, &created.collect());
     changes
 }
 
@@ -125,7 +137,16 @@ fn sets<T: PartialEq>(
     }
 }
 
-fn services(changes: &mut Vec<ObjectChange>, before: &Store, context: &Context, stack: &str) {
+/// The slots, or the nodes of global services, that get a new task.
+type RenewedSlots = FlatSet<(ServiceId, SlotKey)>;
+
+fn services(
+    changes: &mut Vec<ObjectChange>,
+    before: &Store,
+    context: &Context,
+    stack: &str,
+    renewed: &RenewedSlots,
+) {
     let of = |store: &Store| -> BTreeMap<String, Arc<Service>> {
         let own = store.services();
         let own = own.filter(|service| belongs(&service.spec.annotations.labels, stack));
@@ -143,7 +164,7 @@ fn services(changes: &mut Vec<ObjectChange>, before: &Store, context: &Context, 
                 present_tasks: wanted_tasks(before, old),
                 ..simple(ChangeKind::Remove, "service", name)
             },
-            (Some(old), Some(new)) => compare(before, context, old, new),
+            (Some(old), Some(new)) => compare(before, context, old, new, renewed),
         });
     }
 }
@@ -155,7 +176,13 @@ fn wanted_tasks(store: &Store, service: &Service) -> u64 {
         .count() as u64
 }
 
-fn compare(before: &Store, context: &Context, old: &Service, new: &Service) -> ObjectChange {
+fn compare(
+    before: &Store,
+    context: &Context,
+    old: &Service,
+    new: &Service,
+    renewed: &RenewedSlots,
+) -> ObjectChange {
     let json = |service: &Service| {
         let mut object = ServiceSpec::of(&service.spec, &context.ids, false);
         // Digests are of interest only where a tag has moved.
@@ -173,13 +200,16 @@ fn compare(before: &Store, context: &Context, old: &Service, new: &Service) -> O
     let mut fields = Vec::new();
     differences(&mut fields, "", Some(&json(old)), Some(&json(new)));
     let replaced = before.tasks_of_service(old.id).filter(|task| {
-        task.desired_state <= TaskState::Running && is_task_dirty(before, &context.ids, new, task)
+        task.desired_state <= TaskState::Running
+            && renewed.contains(&(old.id, task.slot_key()))
+            && is_task_dirty(before, &context.ids, new, task)
     });
     let replaced_tasks = replaced.count() as u64;
     for field in &mut fields {
         field.replaces_tasks = replaced_tasks > 0 && replaces_tasks(&field.path);
     }
-    let action = if fields.is_empty() {
+    // Any deployment resumes an update that was paused.
+    let action = if fields.is_empty() && replaced_tasks == 0 {
         ChangeKind::Keep
     } else {
         ChangeKind::Change
@@ -216,7 +246,12 @@ fn replaces_tasks(path: &str) -> bool {
 }
 
 /// Collects the leaves in which two values differ.
-fn differences(fields: &mut Vec<Field>, path: &str, old: Option<&Value>, new: Option<&Value>) {
+pub(super) fn differences(
+    fields: &mut Vec<Field>,
+    path: &str,
+    old: Option<&Value>,
+    new: Option<&Value>,
+) {
     if old == new {
         return;
     }

@@ -1,6 +1,7 @@
 //! A plan as a document: changes, timeline, problems, risks.
 
-use super::{ChangeKind, DeploymentPlan, ObjectChange, Risk, RiskKind, Unplaced, WATCH_NS, values};
+use super::headline::{headline, rating, unseen};
+use super::{ChangeKind, DeploymentPlan, ObjectChange, Risk, RiskKind, Unplaced, values};
 use crate::base::time::{MILLISECOND, format_duration};
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
@@ -8,8 +9,8 @@ use crate::docker::compose::LABEL_IMAGE;
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, Table, TestCase, text,
 };
+use crate::run::report::finding::{FindingSeverity, OUTAGE_MIN_NS};
 use crate::run::report::routes::RouteResult;
-use crate::state::message::listed as enumerated;
 use crate::state::model::TaskName;
 
 /// The maximum number of rows of the timeline.
@@ -51,11 +52,14 @@ pub fn document(plan: &DeploymentPlan) -> Document {
         section(heading, lines.map(ListItem::new).collect());
     } else {
         section("Cannot be placed", unplaced(plan));
-        section("Lack tasks", short(plan));
+        let (lacking, whole): (Vec<_>, Vec<_>) =
+            plan.short.iter().partition(|it| it.running < it.wanted);
+        section("Lack tasks", short(&lacking));
+        section("Not updated", short(&whole));
         let cut = plan
             .cut_routes
             .iter()
-            .map(|it| ListItem::judged(Rating::Bad, it));
+            .map(|it| ListItem::judged(Rating::Bad, &it.text));
         section("Cut off from its proxy or caller", cut.collect());
         section("Fewer tasks than before for a while", interruptions(plan));
         let (new, known): (Vec<&Risk>, Vec<&Risk>) =
@@ -77,25 +81,10 @@ pub fn document(plan: &DeploymentPlan) -> Document {
     plan.verdict.sign_rehearsal(Document {
         title: title(plan),
         headline: headline(plan),
-        verdict: verdict(plan),
+        verdict: rating(plan),
         parts,
         cases: cases(plan),
     })
-}
-
-fn verdict(plan: &DeploymentPlan) -> Rating {
-    let is_interrupted = plan.interruptions.iter().any(|one| one.running == 0);
-    let loses_data = plan
-        .risks
-        .iter()
-        .any(|risk| risk.kind == RiskKind::DataLeftBehind);
-    if !plan.succeeds() {
-        Rating::Bad
-    } else if is_interrupted || loses_data || plan.routes.iter().any(|it| it.stays_broken) {
-        Rating::Warning
-    } else {
-        Rating::Good
-    }
 }
 
 /// A list of names. If there are many, the last ones are only counted.
@@ -107,7 +96,7 @@ pub(super) fn listed(names: &[&str]) -> String {
     }
 }
 
-fn duration(duration_ns: u64) -> String {
+pub(super) fn duration(duration_ns: u64) -> String {
     format_duration(duration_ns / MILLISECOND * MILLISECOND)
 }
 
@@ -130,6 +119,7 @@ fn title(plan: &DeploymentPlan) -> String {
     };
     let kept = match count(ChangeKind::Keep) {
         0 => String::new(),
+        kept if !unseen(plan).is_empty() => format!("; {kept} as in the snapshot"),
         1 => "; 1 stays as it is".to_owned(),
         kept => format!("; {kept} stay as they are"),
     };
@@ -148,6 +138,9 @@ fn change(change: &ObjectChange) -> Option<ListItem> {
     let tasks = match change.action {
         ChangeKind::Change if kind == "service" && replaced == 0 => {
             " (no task is replaced)".to_owned()
+        }
+        ChangeKind::Change if kind == "service" && change.fields.is_empty() => {
+            format!(" (its unfinished update goes on: {replaced} of {present} tasks are replaced)")
         }
         ChangeKind::Change if kind == "service" => {
             format!(" ({replaced} of {present} tasks are replaced)")
@@ -189,10 +182,14 @@ fn interruptions(plan: &DeploymentPlan) -> Vec<ListItem> {
     let item = |one: &super::Interruption| {
         let (service, running, of) = (&one.service, one.running, one.of);
         let short = duration(one.short_ns);
-        let text = format!("{service}: {running} of {of} at the fewest, {short} in all");
-        match running {
-            0 => ListItem::judged(Rating::Warning, text),
-            _ => ListItem::new(text),
+        let text = format!("{service}: as few as {running} of {of}, for {short} in total");
+        match one.down_ns {
+            ..OUTAGE_MIN_NS => ListItem::new(text),
+            _ if one.down_ns == one.short_ns => ListItem::judged(Rating::Warning, text),
+            down_ns => ListItem::judged(
+                Rating::Warning,
+                format!("{text}, {} of it without any", duration(down_ns)),
+            ),
         }
     };
     plan.interruptions.iter().map(item).collect()
@@ -225,27 +222,22 @@ fn unplaced(plan: &DeploymentPlan) -> Vec<ListItem> {
     plan.unplaced.chunk_by(is_alike).map(item).collect()
 }
 
-fn short(plan: &DeploymentPlan) -> Vec<ListItem> {
-    let item = |one: &super::Shortfall| {
-        let why = match one.why.as_str() {
-            "" => String::new(),
-            why => format!(": {why}"),
-        };
-        let (service, running, wanted) = (&one.service, one.running, one.wanted);
+fn short(services: &[&super::Shortfall]) -> Vec<ListItem> {
+    let item = |one: &&super::Shortfall| {
         let way_out = Some(&one.way_out).filter(|way_out| !way_out.is_empty());
-        ListItem::judged(
-            Rating::Bad,
-            format!("{service}: {running} of {wanted} run{why}"),
-        )
-        .with(way_out.map(|way_out| format!("→ {way_out}")))
+        ListItem::judged(Rating::Bad, one.summary())
+            .with(way_out.map(|way_out| format!("→ {way_out}")))
     };
-    plan.short.iter().map(item).collect()
+    services.iter().map(item).collect()
 }
 
 /// The heading for all risks of a kind.
 const fn heading(kind: RiskKind) -> &'static str {
     match kind {
-        RiskKind::DataLeftBehind => "Data stays on the old node",
+        RiskKind::DataLeftBehind => "Data is left behind",
+        RiskKind::DataPruned => "Data loses its service",
+        RiskKind::NameTaken => "Two services answer to one name",
+        RiskKind::VolumeKept => "Docker does not change existing volumes",
         RiskKind::UpdateStuck => "An update never finishes",
         RiskKind::TwoWriters => "Old and new task write to the same volume during an update",
         RiskKind::NetworkKept => "Docker does not change existing networks",
@@ -309,71 +301,8 @@ fn worst_loss(plan: &DeploymentPlan) -> Option<String> {
     let memory = binary_size(loss.memory_left_bytes.max(0).unsigned_abs());
     let (node, plural) = (&loss.node, if cores == "1" { "" } else { "s" });
     Some(format!(
-        "If {node} fails, {cores} CPU{plural} and {memory} on the other nodes are not reserved."
+        "If {node} fails, the other nodes have {cores} CPU{plural} and {memory} free."
     ))
-}
-
-/// Whether the deployment succeeds, and what it does that the files do not say.
-fn headline(plan: &DeploymentPlan) -> String {
-    if let Some(refusal) = &plan.refusal {
-        let first = refusal.lines().next().unwrap_or_default();
-        return format!("Docker refuses the stack: {}", first.trim());
-    }
-    let is_whole = plan.short.is_empty() && plan.unplaced.iter().all(|one| one.may_fit);
-    let result = if !plan.succeeds() && (!is_whole || plan.cut_routes.is_empty()) {
-        let unplaced = plan.unplaced.iter().filter(|one| !one.may_fit);
-        let unplaced = unplaced.map(Unplaced::service);
-        let mut lacking: Vec<&str> = unplaced
-            .chain(plan.short.iter().map(|one| one.service.as_str()))
-            .collect();
-        lacking.dedup();
-        let verb = if lacking.len() == 1 { "lacks" } else { "lack" };
-        format!(
-            "Not everything would run: {} {verb} tasks",
-            listed(&lacking)
-        )
-    } else if !plan.unplaced.is_empty() {
-        let mut uncertain: Vec<&str> = plan.unplaced.iter().map(Unplaced::service).collect();
-        uncertain.dedup();
-        let uncertain = listed(&uncertain);
-        format!("Everything would run, if there is room for {uncertain}")
-    } else if plan.timeline.is_empty() {
-        "Everything runs and stays as it is".to_owned()
-    } else {
-        match plan.settled_after_ns {
-            Some(after_ns) => format!("Everything would run, after {}", duration(after_ns)),
-            None => format!(
-                "Everything would run, but the cluster is still busy after {}",
-                duration(WATCH_NS)
-            ),
-        }
-    };
-    let interrupted = plan.interruptions.iter().filter(|one| one.running == 0);
-    let interrupted: Vec<&str> = interrupted.map(|one| one.service.as_str()).collect();
-    let broken = plan.routes.iter().filter(|it| it.stays_broken && is_whole);
-    let broken: Vec<&str> = broken.map(|it| it.route.as_str()).collect();
-    let clause = |names: &[&str], one: &str, many: &str| match names {
-        [] => None,
-        [name] => Some(format!("{name} {one}")),
-        names => Some(format!("{} {many}", enumerated(names))),
-    };
-    let clauses = [
-        Some(result),
-        clause(&interrupted, "is interrupted", "are interrupted"),
-        clause(
-            &broken,
-            "goes on failing requests",
-            "go on failing requests",
-        ),
-        clause(&borrowed(&plan.reruns), "runs again", "run again"),
-        clause(
-            &borrowed(&plan.unlisted),
-            "is not in the files and stays (--prune removes it)",
-            "are not in the files and stay (--prune removes them)",
-        ),
-    ];
-    let clauses: Vec<String> = clauses.into_iter().flatten().collect();
-    format!("{}.", clauses.join("; "))
 }
 
 /// A case for each service of the stack, and one for the stack if docker refuses it.
@@ -408,7 +337,14 @@ fn cases(plan: &DeploymentPlan) -> Vec<TestCase> {
             let of_service = TaskName::parse(&risk.subject).service == name;
             risk.is_new && of_service && risk.kind <= RiskKind::NodeLoss
         });
-        let urgent: Vec<String> = urgent.map(|risk| risk.text.clone()).collect();
+        let outages = plan.interruptions.iter().filter(|it| {
+            it.service == *name && FindingSeverity::of_outage(it.down_ns) > FindingSeverity::Low
+        });
+        let outages = outages.map(|it| format!("has no task for {}", duration(it.down_ns)));
+        let urgent: Vec<String> = urgent
+            .map(|risk| risk.text.clone())
+            .chain(outages)
+            .collect();
         let (verdict, lines) = match (failures.is_empty(), urgent.is_empty()) {
             (false, _) => (Rating::Bad, failures),
             (true, false) => (Rating::Warning, urgent),
@@ -418,12 +354,8 @@ fn cases(plan: &DeploymentPlan) -> Vec<TestCase> {
             name: name.clone(),
             verdict,
             text: lines.join("\n"),
-            place: place(None),
+            place: plan.places.get(name).cloned().or_else(|| place(None)),
         }
     };
     services.map(case).collect()
-}
-
-fn borrowed(names: &[String]) -> Vec<&str> {
-    names.iter().map(String::as_str).collect()
 }

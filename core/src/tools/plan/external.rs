@@ -15,6 +15,33 @@ pub fn assume_external(
     files: &[String],
     created: &[String],
 ) -> Vec<String> {
+    assume(scenario, client, files, created, |_| true)
+}
+
+/// The same for an imported cluster, and only for the kinds of objects that its engine did not show.
+pub fn assume_unread(
+    scenario: &mut Scenario,
+    client: &HostShells,
+    files: &[String],
+) -> Vec<String> {
+    let unread = scenario
+        .existing
+        .snapshot
+        .as_ref()
+        .map(|it| it.unread.clone())
+        .unwrap_or_default();
+    assume(scenario, client, files, &[], |kind| {
+        unread.iter().any(|it| it == kind)
+    })
+}
+
+fn assume(
+    scenario: &mut Scenario,
+    client: &HostShells,
+    files: &[String],
+    created: &[String],
+    is_meant: impl Fn(&str) -> bool,
+) -> Vec<String> {
     let Ok(config) = compose::load(client, files, Purpose::Deploy) else {
         return Vec::new();
     };
@@ -23,7 +50,11 @@ pub fn assume_external(
     let existing = &mut scenario.existing;
     for name in compose::networks("", &config).external {
         let is_there = existing.networks.iter().any(|one| one.what.name == name);
-        if is_there || created.contains(&name) || predefined.contains(&name.as_str()) {
+        if is_there
+            || !is_meant("networks")
+            || created.contains(&name)
+            || predefined.contains(&name.as_str())
+        {
             continue;
         }
         assumed.push(format!("network {name}"));
@@ -34,7 +65,7 @@ pub fn assume_external(
             ..api::Network::default()
         }));
     }
-    for name in config.external_secrets() {
+    for name in config.external_secrets().filter(|_| is_meant("secrets")) {
         if existing.secrets.iter().any(|one| one.what.name == name) {
             continue;
         }
@@ -44,7 +75,7 @@ pub fn assume_external(
             ..api::SecretSpec::default()
         }));
     }
-    for name in config.external_configs() {
+    for name in config.external_configs().filter(|_| is_meant("configs")) {
         if existing.configs.iter().any(|one| one.what.name == name) {
             continue;
         }

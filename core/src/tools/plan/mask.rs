@@ -6,14 +6,12 @@
 
 use serde_json::Value;
 
-use super::{Deployment, DeploymentPlan, Field, plan_with_values};
+use super::{Deployment, DeploymentPlan, Field};
 use crate::base::collections::StableSort as _;
 use crate::base::credentials::{self, MASK, TextKind};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose::{self, LABEL_IMAGE, Purpose, VariableUse};
 use crate::docker::daemon::runner::{credentials_of, without_credentials};
-use crate::run::scenario::Scenario;
-use crate::run::simulation::Simulation;
 use crate::state::context::Context;
 
 /// The keys of a service in a stack file whose values a plan is about. The labels below `deploy` are not.
@@ -36,17 +34,15 @@ const DISTINCT_BYTES_MIN: usize = 8;
 /// A shorter value is only found as a word of its own.
 const PART_BYTES_MIN: usize = 3;
 
-/// Plans a deployment from the present state of a simulation. Passwords and the values of variables are hidden.
-pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Deployment) -> DeploymentPlan {
-    let mut plan = plan_with_values(simulation, scenario, question);
-    let mut hidden = HiddenValues::of(&simulation.swarm().kernel, question);
+/// Hides passwords and the values of variables. `context` is the cluster before the deployment.
+pub(super) fn hide_values(plan: &mut DeploymentPlan, context: &Context, question: &Deployment) {
+    let mut hidden = HiddenValues::of(context, question);
     for change in &mut plan.changes {
         for field in &mut change.fields {
             hidden.mask_field(&change.name, field);
         }
     }
-    hidden.mask_messages(&mut plan);
-    plan
+    hidden.mask_messages(plan);
 }
 
 /// What a plan must not show.
@@ -134,7 +130,7 @@ impl HiddenValues {
                 .chain(&mut plan.assumed),
         );
         texts.extend(plan.timeline.iter_mut().map(|event| &mut event.text));
-        texts.extend(&mut plan.cut_routes);
+        texts.extend(plan.cut_routes.iter_mut().map(|it| &mut it.text));
         for route in &mut plan.routes {
             texts.extend(route.causes.iter_mut().chain([&mut route.route]));
         }

@@ -1,20 +1,25 @@
 //! The dry run: what would `docker stack deploy` do to this cluster?
 //!
-//! Docker has no such command. The plan deploys to a fork of the simulation and compares it with the
+//! Docker has no such command. The plan deploys to a fork of the simulation (`play`) and compares it with the
 //! state before: created, changed and removed objects ([`changes`](ObjectChange)), the timeline until the
 //! swarm settles, services that are short of tasks meanwhile, tasks that fit on no node and why, and
-//! risks (`risks`, with the loss of each node, `losses`). The simulation itself does not change.
+//! risks (`risks`, `data`, `networks`, and the loss of each node, `losses`). `judge` makes the verdict of these.
+//! The simulation itself does not change.
 //!
 //! Left out: the loss of several nodes at once.
 
 mod assume_nodes;
 mod changes;
+mod data;
 mod document;
 mod external;
 mod failures;
+mod headline;
+mod judge;
 mod losses;
 mod mask;
 mod networks;
+mod play;
 mod rehearsal;
 mod requests;
 mod risks;
@@ -26,33 +31,27 @@ use serde::Serialize;
 pub use super::rehearse::Unplaced;
 pub use assume_nodes::assume_nodes;
 pub use changes::{ChangeKind, Field, ObjectChange};
+pub(crate) use data::is_left_behind;
 pub use document::{document, render};
-pub use external::assume_external;
+pub use external::{assume_external, assume_unread};
+pub(crate) use failures::short;
 pub use losses::Loss;
-pub use mask::plan;
-pub use rehearsal::rehearsal;
+pub use rehearsal::{rehearsal, rehearsal_with};
 pub(crate) use risks::possible_nodes;
 pub use risks::{Risk, RiskKind};
+pub use variables::override_variables;
 
-use crate::base::collections::StableSort as _;
-use crate::base::time::{MINUTE, SimTime, format_duration};
+use crate::base::collections::FlatMap;
+use crate::base::time::MINUTE;
 use crate::docker::compose::{self, Purpose};
-use crate::manager::scheduler::explain::remedy::Remedy;
-use crate::run::report::availability::{Availability, AvailabilityWatch};
+use crate::run::report::availability::Availability;
 use crate::run::report::document::FileLocation;
 use crate::run::report::routes::RouteResult;
-use crate::run::report::stalls::{self, StallKind};
-use crate::run::report::verdict::{AssumptionText, IMAGE, Verdict};
-use crate::run::report::{picture, timeline};
+use crate::run::report::verdict::{AssumptionText, Verdict};
 use crate::run::scenario::Scenario;
-use crate::run::simulation::{RunLimit, Simulation};
+use crate::run::simulation::Simulation;
 use crate::shell::{HostShells, quoted};
-use crate::state::context::{Context, Record, RecordKind};
-use crate::state::message::{Message, joined, placement, risk as message};
-use crate::state::model::Service;
-use crate::state::registry::image_of;
-use crate::state::store::Store;
-use crate::swarm::{ServiceStatus, Swarm};
+use crate::state::message::Message;
 use crate::tools::rehearse::{belongs, unplaced};
 
 /// How long the cluster is simulated after the deployment.
@@ -74,17 +73,37 @@ pub struct Deployment {
     pub assumed: Vec<String>,
 }
 
+/// The flags of `docker stack deploy` that [`Deployment`] lacks, and how the plan is shown.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct PlanOptions {
+    /// `--resolve-image`: `always`, `changed` or `never`.
+    pub resolve_image: Option<String>,
+    /// `--with-registry-auth`
+    pub with_registry_auth: bool,
+    /// Whether passwords and the values of variables are shown.
+    pub shows_values: bool,
+}
+
 impl Deployment {
-    /// The networks that the stack creates.
-    pub(crate) fn networks(&self, client: &HostShells) -> Vec<String> {
-        let config = compose::load(client, &self.files, Purpose::Deploy).ok();
-        let own = config.map(|config| compose::networks(&self.stack, &config).own);
-        let own = own.into_iter().flatten();
-        own.map(|network| network.annotations.name).collect()
+    /// The networks that the stack creates, and those that it needs.
+    pub(crate) fn networks(&self, client: &HostShells) -> (Vec<String>, Vec<String>) {
+        let Ok(config) = compose::load(client, &self.files, Purpose::Deploy) else {
+            return Default::default();
+        };
+        let networks = compose::networks(&self.stack, &config);
+        (
+            networks
+                .own
+                .into_iter()
+                .map(|it| it.annotations.name)
+                .collect(),
+            networks.external.into_iter().collect(),
+        )
     }
 
     /// The command that deploys the stack.
-    pub(crate) fn line(&self, cluster: &Scenario) -> String {
+    pub(crate) fn line(&self, cluster: &Scenario, options: &PlanOptions) -> String {
         // The user's environment is there for the stack files, and may name a real engine.
         let names_engine = ["DOCKER_HOST", "DOCKER_CONTEXT"]
             .iter()
@@ -96,6 +115,17 @@ impl Deployment {
         if self.prune {
             words.push("--prune".to_owned());
         }
+        words.extend(
+            options
+                .with_registry_auth
+                .then(|| "--with-registry-auth".to_owned()),
+        );
+        words.extend(
+            options
+                .resolve_image
+                .iter()
+                .map(|it| format!("--resolve-image {}", quoted(it))),
+        );
         for file in &self.files {
             words.push(format!("-c {}", quoted(file)));
         }
@@ -122,6 +152,9 @@ pub struct DeploymentPlan {
     /// The place in a stack file that docker refuses.
     #[serde(skip)]
     refused_at: Option<FileLocation>,
+    /// Where the files define each service.
+    #[serde(skip)]
+    places: FlatMap<String, FileLocation>,
     /// The warnings of docker.
     pub warnings: Vec<String>,
     /// Objects that are created, changed and removed, in docker's order.
@@ -143,9 +176,8 @@ pub struct DeploymentPlan {
     /// The requests to the published ports and the routes of proxies that have to do with the stack.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub routes: Vec<RouteResult>,
-    /// Routes whose service is no longer on the network of its caller, one line each.
     #[serde(skip)]
-    cut_routes: Vec<String>,
+    cut_routes: Vec<requests::CutRoute>,
     /// Tasks that fit on no node.
     pub unplaced: Vec<Unplaced>,
     /// Services that are short of tasks at the end, though their tasks have nodes.
@@ -193,6 +225,8 @@ pub struct Interruption {
     pub of: u64,
     /// How long there were fewer tasks, in nanoseconds.
     pub short_ns: u64,
+    /// How long there was none, in nanoseconds.
+    pub down_ns: u64,
 }
 
 /// A service that is short of tasks at the end.
@@ -224,9 +258,11 @@ pub(crate) const EXISTING: AssumptionText = [
 ];
 
 impl Shortfall {
+    /// `web: 1 of 3 run: why`
     pub(crate) fn summary(&self) -> String {
+        let colon = if self.why.is_empty() { "" } else { ": " };
         format!(
-            "{}: {} of {} run: {}",
+            "{}: {} of {} run{colon}{}",
             self.service, self.running, self.wanted, self.why
         )
     }
@@ -241,6 +277,11 @@ impl Interruption {
             running: lowest.running,
             of: lowest.of,
             short_ns: service.short_ns,
+            down_ns: if lowest.running == 0 {
+                lowest.for_ns
+            } else {
+                0
+            },
         })
     }
 }
@@ -249,15 +290,17 @@ impl DeploymentPlan {
     /// Removes a folder from the paths of the stack files, which are then relative to it.
     pub fn relative_to(&mut self, folder: &str) {
         let folder = format!("{folder}/");
-        let place = self.refused_at.iter_mut().map(|place| &mut place.file);
-        let texts = self.refusal.iter_mut().chain(&mut self.warnings);
-        for text in texts
-            .chain(&mut self.verdict.failed)
-            .chain(&mut self.files)
-            .chain(place)
-        {
-            *text = text.replace(&folder, "");
-        }
+        let shorten = |text: &mut String| *text = text.replace(&folder, "");
+        let places = self.refused_at.iter_mut().chain(self.places.values_mut());
+        let texts = self
+            .refusal
+            .iter_mut()
+            .chain(&mut self.warnings)
+            .chain(&mut self.files);
+        texts
+            .chain(places.map(|place| &mut place.file))
+            .for_each(shorten);
+        self.verdict.edit_texts(&shorten);
     }
 
     /// Whether the deployment creates, changes or removes anything.
@@ -271,47 +314,6 @@ impl DeploymentPlan {
     pub fn succeeds(&self) -> bool {
         self.verdict.passes
     }
-
-    /// Adds its findings to the verdict on the rehearsal.
-    fn judged(mut self) -> Self {
-        let verdict = &mut self.verdict;
-        let unplaced = self
-            .unplaced
-            .iter()
-            .filter(|one| !one.may_fit)
-            .map(|one| format!("{}: {}", one.task, one.why));
-        verdict.fail(
-            self.refusal
-                .iter()
-                .cloned()
-                .chain(unplaced)
-                .chain(self.short.iter().map(Shortfall::summary))
-                .chain(self.cut_routes.iter().cloned()),
-        );
-        verdict.cut_short.extend_from_slice(&self.unknown);
-        verdict.assumed.retain(|it| it.kind != IMAGE[0]);
-        if !self.timeline.is_empty() {
-            verdict.assume(
-                [
-                    IMAGE[0],
-                    "these images are on every node and start within a second",
-                    "`--image-size`, `--start-time`",
-                ],
-                self.undescribed_images.clone(),
-            );
-        }
-        verdict.assume(EXISTING, self.assumed.clone());
-        verdict.assume(
-            [
-                "placement",
-                "tasks run where the scheduler would put them",
-                "import the tasks as well",
-            ],
-            self.guessed_placement
-                .then(|| "all services of the cluster".to_owned()),
-        );
-        self
-    }
 }
 
 /// The JSON Schema (draft 2020-12) of a plan as data.
@@ -320,355 +322,21 @@ pub fn json_schema() -> serde_json::Value {
     crate::run::report::schema::of::<DeploymentPlan>("swarmlab plan")
 }
 
-/// Like [`plan`], with passwords and the values of variables.
-pub fn plan_with_values(
+/// Plans a deployment from the present state of a simulation. Passwords and the values of variables are hidden.
+pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Deployment) -> DeploymentPlan {
+    plan_with(simulation, scenario, question, &PlanOptions::default())
+}
+
+/// Like [`plan`], with further options.
+pub fn plan_with(
     simulation: &Simulation,
     scenario: &Scenario,
     question: &Deployment,
+    options: &PlanOptions,
 ) -> DeploymentPlan {
-    let stack = &question.stack;
-    let mut fork = simulation.fork();
-    let begun_at = fork.moment().time;
-    let first = fork.records().len();
-    let before = fork.swarm().kernel.store.clone();
-    let config = compose::load(
-        &fork.swarm().kernel.client,
-        &question.files,
-        Purpose::Deploy,
-    );
-    let (on, line) = (scenario.first_manager(), question.line(scenario));
-    let deploy = |run: &mut Simulation| _ = run.type_line(on, &line);
-    deploy(&mut fork);
-    let told = config.as_ref().map_or_else(
-        |_| String::new(),
-        |config| format!("{}{}", config.notices, config.warnings),
-    );
-    let (refusal, warnings) = said(&fork.records()[first..], &told);
-    // The effects of the command itself; the tasks follow later.
-    let changes = changes::between(&before, &fork.swarm().kernel, stack);
-    let settled_at = run(&mut fork);
-    let context = &fork.swarm().kernel;
-
-    let (losses, mut unknown) = losses::losses(&fork);
-    unknown.extend(unfinished_jobs(fork.swarm(), stack));
-    unknown.extend(settled_at.is_none().then(|| {
-        format!(
-            "what happens after {}: the cluster is still busy",
-            format_duration(WATCH_NS)
-        )
-    }));
-    let mut risks = compared_risks(simulation, context, &losses, stack);
-    risks.extend(left_behind(&fork.records()[first..]));
-    risks.extend(requests::port_changes(&before, context));
-    let (routes, cut_routes) = requests::send(simulation, &fork, stack, deploy);
-    if let Ok(config) = &config {
-        risks.extend(networks::kept(&before, stack, config));
-        risks.extend(risks::depends_on(stack, config));
+    let mut plan = play::play(simulation, scenario, question, options);
+    if !options.shows_values {
+        mask::hide_values(&mut plan, &simulation.swarm().kernel, question);
     }
-    risks::sort(&mut risks);
-    let store = &context.store;
-    let guessed_placement = scenario.existing.has_guessed_placement();
-    let own = || {
-        let own = store.services();
-        own.filter(|service| belongs(&service.spec.annotations.labels, stack))
-    };
-    let is_listed = |service: &Service| {
-        config.as_ref().is_ok_and(|config| {
-            let mut names = config.services.iter();
-            names.any(|one| compose::scoped(stack, &one.name) == service.name())
-        })
-    };
-    let runs_again = |service: &Service| {
-        let iteration = |service: &Service| service.job_status.as_ref().map(|job| job.iteration);
-        let old = before.service(service.id);
-        old.is_some_and(|old| iteration(old) != iteration(service))
-    };
-    let names = |is_meant: &dyn Fn(&Service) -> bool| -> Vec<String> {
-        let meant = own().filter(|service| is_meant(service));
-        meant.map(|service| service.name().to_owned()).collect()
-    };
-    let waiting = waiting(simulation, &fork, stack);
-    DeploymentPlan {
-        schema_version: SCHEMA_VERSION,
-        stack: stack.clone(),
-        files: question.files.clone(),
-        assumed: question.assumed.clone(),
-        undescribed_images: undescribed_images(context, stack),
-        unlisted: if refusal.is_none() {
-            names(&|service| !is_listed(service))
-        } else {
-            Vec::new()
-        },
-        reruns: names(&runs_again),
-        refused_at: config.as_ref().err().map(|error| FileLocation {
-            file: error.file.clone(),
-            line: error.span.map(|span| span.line),
-        }),
-        refusal,
-        warnings,
-        changes,
-        settled_after_ns: settled_at.map(|at| at.since(begun_at)),
-        timeline: events(&fork, scenario, first, begun_at),
-        interruptions: interruptions(&fork, first),
-        routes,
-        cut_routes,
-        unplaced: with_remedies(&fork, waiting, guessed_placement),
-        guessed_placement,
-        short: failures::with_rollbacks(
-            short(fork.swarm(), Some(stack)),
-            fork.swarm(),
-            stack,
-            begun_at,
-        ),
-        risks,
-        picture: picture::svg(&fork, scenario),
-        reserves: reserves(store),
-        losses,
-        unknown,
-        verdict: Verdict::of_rehearsal(simulation, &fork),
-    }
-    .judged()
-}
-
-/// The tasks of a stack without a node, each with whether it had none before.
-fn waiting(before: &Simulation, after: &Simulation, stack: &str) -> Vec<Unplaced> {
-    let waited = unplaced(before.swarm(), Some(stack));
-    let mut waiting = unplaced(after.swarm(), Some(stack));
-    for one in &mut waiting {
-        one.waits_already = waited.iter().any(|other| other.task == one.task);
-    }
-    waiting
-}
-
-/// The risks after a deployment, each with whether it is new.
-fn compared_risks(before: &Simulation, after: &Context, losses: &[Loss], stack: &str) -> Vec<Risk> {
-    let (known_losses, _) = losses::losses(before);
-    let find = |context: &Context, losses| {
-        risks::find(
-            context,
-            &losses::of_interest(&context.store, losses, &known_losses, stack),
-            stack,
-        )
-    };
-    let (mut risks, known) = (
-        find(after, losses),
-        find(&before.swarm().kernel, &known_losses),
-    );
-    for risk in &mut risks {
-        risk.is_new = !known.iter().any(|other| other.is_same(risk));
-    }
-    risks
-}
-
-fn reserves(store: &Store) -> bool {
-    store.services().any(|service| {
-        let reserved = &service.spec.task.resources.reservations;
-        reserved.cpu_nano > 0 || reserved.memory_bytes > 0
-    })
-}
-
-/// Images of a stack that the scenario does not describe.
-fn undescribed_images(context: &Context, stack: &str) -> Vec<String> {
-    let services = context.store.services();
-    let own = services.filter(|service| belongs(&service.spec.annotations.labels, stack));
-    let unknown = own.filter(|service| image_of(&context.settings, &service.spec.task).is_none());
-    let mut images: Vec<String> = unknown
-        .map(|service| service.spec.task.container.image.clone())
-        .collect();
-    images.order();
-    images.dedup();
-    images
-}
-
-/// Volumes that a moved task finds empty, because the data is on the previous node.
-fn left_behind(records: &[Record]) -> Vec<Risk> {
-    let faults = records.iter().filter_map(|record| match &record.what {
-        RecordKind::Fault { what, .. } if is_left_behind(what) => Some(what),
-        _ => None,
-    });
-    let risk = |what: &Message| {
-        let task = what.arg("task").map(ToString::to_string);
-        let (task, text) = (task.unwrap_or_default(), what.to_string());
-        // The task is the subject of the risk already.
-        let text = text.strip_prefix(&task).unwrap_or(&text).trim_start();
-        let message = message::data_left_behind(text);
-        Risk::new(RiskKind::DataLeftBehind, &task, text, message)
-    };
-    faults.map(risk).collect()
-}
-
-/// Whether a fault is that a task has moved and its volume has not.
-pub(crate) fn is_left_behind(fault: &Message) -> bool {
-    fault.code() == "fault.volume_left_behind"
-}
-
-/// The services that are short of tasks after a record.
-fn interruptions(simulation: &Simulation, first: usize) -> Vec<Interruption> {
-    let (past, present) = simulation.records().split_at(first);
-    let mut watch = AvailabilityWatch::without_series();
-    for record in past {
-        watch.see(record);
-    }
-    let end = simulation.moment().time;
-    watch.begin_anew(present.first().map_or(end, |record| record.at));
-    for record in present {
-        watch.see(record);
-    }
-    let services = watch.services(simulation.moment().time).into_iter();
-    services.filter_map(Interruption::of).collect()
-}
-
-/// Adds the changes that would place waiting tasks. Tasks of one service wait for the same reason.
-fn with_remedies(
-    simulation: &Simulation,
-    mut waiting: Vec<Unplaced>,
-    is_guess: bool,
-) -> Vec<Unplaced> {
-    let mut last: Option<(String, Vec<Message>, bool)> = None;
-    for one in &mut waiting {
-        let service = one.service();
-        if last.as_ref().is_none_or(|(known, ..)| known != service) {
-            let subject = simulation.find_task(&one.task);
-            let asked = subject.and_then(|subject| simulation.explain(subject.task));
-            let asked = asked.map(|(_, explanation)| explanation);
-            let may_fit = asked.as_ref().is_some_and(|it| it.fits_without_others);
-            let remedies = asked.map(|explanation| explanation.remedies);
-            let remedies = remedies.unwrap_or_default();
-            let remedies = remedies.iter().map(Remedy::message).collect();
-            last = Some((service.to_owned(), remedies, is_guess && may_fit));
-        }
-        if let Some((_, remedies, may_fit)) = &last {
-            one.may_fit = *may_fit;
-            one.remedies = remedies.iter().map(ToString::to_string).collect();
-            one.messages.clone_from(remedies);
-        }
-    }
-    waiting
-}
-
-/// The error of the command, if it failed, and its warnings. `told` are the warnings about the files
-/// alone.
-fn said(records: &[Record], told: &str) -> (Option<String>, Vec<String>) {
-    let (mut errors, mut code) = (String::new(), 0);
-    for record in records {
-        match &record.what {
-            RecordKind::Output {
-                is_error: true,
-                text,
-                ..
-            } => errors += text,
-            RecordKind::Exit { code: ended, .. } => code = *ended,
-            _ => {}
-        }
-    }
-    let (warnings, refusal) = match errors.strip_prefix(told) {
-        Some(rest) if code != 0 => (told, Some(rest.trim_end().to_owned())),
-        None if code != 0 => ("", Some(errors.trim_end().to_owned())),
-        _ => (errors.as_str(), None),
-    };
-    let lines = warnings.lines().map(str::trim);
-    let lines = lines.filter(|line| !line.is_empty());
-    (refusal, lines.map(str::to_owned).collect())
-}
-
-/// Runs until the swarm settles, and returns when that was.
-fn run(simulation: &mut Simulation) -> Option<SimTime> {
-    let limit = RunLimit::until(simulation.moment().time + WATCH_NS);
-    let halt = simulation.run_while(limit, |run| !run.is_quiet());
-    (!halt.is_cut_short()).then(|| simulation.moment().time)
-}
-
-/// A line for each job of a stack that has started and not ended. The image decides whether it ever does.
-fn unfinished_jobs(swarm: &Swarm, stack: &str) -> Vec<String> {
-    let own = swarm
-        .kernel
-        .store
-        .services()
-        .filter(|service| belongs(&service.spec.annotations.labels, stack));
-    let unfinished = own.filter(|service| {
-        let status = ServiceStatus::of(swarm, service);
-        status.is_job && status.running > 0
-    });
-    unfinished
-        .map(|job| {
-            format!(
-                "whether the job {} completes: it still runs when the simulation ends",
-                job.name()
-            )
-        })
-        .collect()
-}
-
-/// The events from a record on, without the command and its output.
-fn events(
-    fork: &Simulation,
-    scenario: &Scenario,
-    first: usize,
-    begun_at: SimTime,
-) -> Vec<PlanEvent> {
-    let store = &fork.swarm().kernel.store;
-    let is_told = |record: &Record| {
-        !matches!(
-            record.what,
-            RecordKind::Command { .. } | RecordKind::Output { .. } | RecordKind::Exit { .. }
-        )
-    };
-    let lines = timeline::lines_since(fork.records(), first, is_told, store, scenario);
-    lines
-        .iter()
-        .map(|line| PlanEvent {
-            after_ns: line.at.since(begun_at),
-            text: line.text.clone(),
-        })
-        .collect()
-}
-
-/// Services with fewer tasks than they want, each with what it waits for. If it waits for nothing, its
-/// tasks fail repeatedly or are slow to start.
-pub(crate) fn short(swarm: &Swarm, stack: Option<&str>) -> Vec<Shortfall> {
-    let mut found = Vec::new();
-    for service in swarm.kernel.store.services() {
-        if stack.is_some_and(|stack| !belongs(&service.spec.annotations.labels, stack)) {
-            continue;
-        }
-        let status = ServiceStatus::of(swarm, service);
-        let (running, wanted) = (status.started(), status.wanted);
-        let short = |message: Option<Message>, remedy: Option<Message>| {
-            let text = |message: &Option<Message>| {
-                let text = message.as_ref().map(ToString::to_string);
-                text.unwrap_or_default()
-            };
-            Shortfall {
-                service: service.name().to_owned(),
-                running,
-                wanted,
-                why: text(&message),
-                way_out: text(&remedy),
-                message,
-                remedy,
-            }
-        };
-        // Tasks without a node are reported separately, with their remedies.
-        let unplaced = stalls::unplaced(swarm, service).len() as u64;
-        let is_paused = service
-            .update_status
-            .as_ref()
-            .is_some_and(|it| it.state == crate::state::model::UpdateState::Paused);
-        let lacks_tasks = running + unplaced < wanted;
-        let error =
-            failures::last_error(&swarm.kernel.store, service).filter(|_| lacks_tasks || is_paused);
-        let mut stalls = stalls::of_service(swarm, service);
-        stalls.retain(|stall| !matches!(stall.kind, StallKind::Unplaced | StallKind::Status));
-        if stalls.is_empty() && running + unplaced < wanted {
-            found.push(short(error.clone(), None));
-        }
-        for stall in stalls {
-            let reasons = error.iter().cloned().chain([stall.message]);
-            found.push(short(
-                joined(reasons, placement::reasons),
-                Some(stall.remedy),
-            ));
-        }
-    }
-    found
+    plan
 }

@@ -1,10 +1,11 @@
-//! Existing networks that a stack file describes differently: docker keeps them unchanged without a
-//! warning.
+//! What docker does to networks without a warning: it keeps existing ones unchanged, and lets services share a name.
 
+use super::belongs;
 use super::risks::{Risk, RiskKind};
 use crate::docker::compose::{self, StackConfig, StackNetwork};
+use crate::state::context::Context;
 use crate::state::message::risk as message;
-use crate::state::model::Network;
+use crate::state::model::{Network, OVERLAY, Service};
 use crate::state::store::Store;
 
 /// The networks of a stack whose changes docker ignores.
@@ -46,4 +47,38 @@ fn differences(present: &Network, wanted: &StackNetwork) -> Vec<&'static str> {
     ];
     let other = all.into_iter().filter(|(_, is_other)| *is_other);
     other.map(|(key, _)| key).collect()
+}
+
+/// The services of a stack that answer to a name that a service of another has on the same network (libnetwork,
+/// `ResolveName`).
+pub(super) fn shared_names(context: &Context, stack: &str) -> Vec<Risk> {
+    let services = context.store.services().map(|it| &**it);
+    let (own, others): (Vec<&Service>, Vec<&Service>) =
+        services.partition(|it| belongs(&it.spec.annotations.labels, stack));
+    let mut risks = Vec::new();
+    for service in own {
+        for attached in &service.spec.task.networks {
+            let Some(network) = context.store.networks().find(|it| {
+                context.ids.text(it.id) == attached.target && it.spec.driver_name == OVERLAY
+            }) else {
+                continue;
+            };
+            let has = |other: &Service, name: &String| {
+                let mut shared = other
+                    .spec
+                    .task
+                    .networks
+                    .iter()
+                    .filter(|it| it.target == attached.target);
+                shared.any(|it| other.name() == name || it.aliases.contains(name))
+            };
+            for name in &attached.aliases {
+                let taken = others.iter().filter(|it| has(it, name));
+                let told =
+                    taken.map(|other| message::name_taken(name, network.name(), other.name()));
+                risks.extend(told.map(|it| Risk::told(RiskKind::NameTaken, service.name(), it)));
+            }
+        }
+    }
+    risks
 }

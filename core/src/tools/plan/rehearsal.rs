@@ -1,6 +1,6 @@
 //! The deployment as a scenario, for `check`, `sweep` and `compare`.
 
-use super::Deployment;
+use super::{Deployment, PlanOptions};
 use crate::base::collections::CollectTree as _;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::scenario::{Action, Scenario, Step};
@@ -13,6 +13,23 @@ const ASIDE: &str = "new/";
 pub fn rehearsal(
     cluster: &Scenario,
     question: &Deployment,
+    rested_at: SimTime,
+    directory: &str,
+) -> Scenario {
+    rehearsal_with(
+        cluster,
+        question,
+        &PlanOptions::default(),
+        rested_at,
+        directory,
+    )
+}
+
+/// Like [`rehearsal`], with further flags of `docker stack deploy`.
+pub fn rehearsal_with(
+    cluster: &Scenario,
+    question: &Deployment,
+    options: &PlanOptions,
     rested_at: SimTime,
     directory: &str,
 ) -> Scenario {
@@ -44,7 +61,7 @@ pub fn rehearsal(
     let at = SimTime(rested_at.as_nanos().next_multiple_of(SECOND));
     let action = Action::Run {
         on: scenario.first_manager().to_owned(),
-        line: question.line(cluster),
+        line: question.line(cluster, options),
     };
     scenario.steps.push(Step::new(at, action));
     scenario.environment.retain(|name, _| used.contains(name));

@@ -23,14 +23,22 @@ const CATCH_UP_NS: u64 = 3 * SECOND;
 /// How long the entrances are tried after that.
 const PROBE_NS: u64 = 3 * SECOND;
 
-/// The results of the requests, and the routes that the deployment breaks for good, one line each.
-pub(super) type RouteFindings = (Vec<RouteResult>, Vec<String>);
+/// A route whose service is no longer on the network of its caller.
+#[derive(Clone, Debug)]
+pub(super) struct CutRoute {
+    pub(super) route: String,
+    pub(super) text: String,
+}
+
+/// The results of the requests, and the routes that the deployment breaks for good.
+pub(super) type RouteFindings = (Vec<RouteResult>, Vec<CutRoute>);
 
 /// Deploys once more, while clients use the entrances that have to do with the stack. `deploy` types the command,
 /// which leads to `after`.
 pub(super) fn send(
     before: &Simulation,
     after: &Simulation,
+    settled_at: Option<SimTime>,
     stack: &str,
     deploy: impl FnOnce(&mut Simulation),
 ) -> RouteFindings {
@@ -59,7 +67,15 @@ pub(super) fn send(
     // Proxies first get the time to learn what the cluster has now.
     let wait_ns = |run: &Simulation| run.swarm().proxies.refresh_ns().min(WATCH_NS) + CATCH_UP_NS;
     let begins_at = before.moment().time + wait_ns(before);
-    let probes_at = begins_at + after.moment().time.since(before.moment().time) + wait_ns(after);
+    let warm_ups = swarm
+        .kernel
+        .settings
+        .images
+        .values()
+        .filter_map(|it| it.serving.warm_up);
+    let warm_at = settled_at.unwrap_or(after.moment().time)
+        + warm_ups.map(|it| it.0.min(WATCH_NS)).max().unwrap_or(0);
+    let probes_at = begins_at + warm_at.since(before.moment().time) + wait_ns(after);
     let ends_at = probes_at + PROBE_NS;
     let clients = entrances.iter().flat_map(|it| {
         let from = if worked(it) { begins_at } else { probes_at };
@@ -91,7 +107,10 @@ pub(super) fn send(
             .find(|it| it.cause == Cause::NoNetwork);
         if let Some(cut) = cut.filter(|_| !was_broken) {
             let why = crate::state::message::traffic::off_network(&cut.service);
-            broken.push(format!("{} is out: {why}", entrance.name));
+            broken.push(CutRoute {
+                route: views[0].client.clone(),
+                text: format!("{} is out: {why}", entrance.name),
+            });
         }
     }
     (routes, broken)
@@ -126,12 +145,10 @@ pub(super) fn port_changes(before: &Store, after: &Context) -> Vec<Risk> {
         .filter(|node| loses_changed_ports(after, node.id));
     let count = nodes.count() as u64;
     let risk = |service: &Service| {
-        let message = message::port_change(count);
-        Risk::new(
+        Risk::told(
             RiskKind::PortChange,
             service.name(),
-            message.to_string(),
-            message,
+            message::port_change(count),
         )
     };
     changed.filter(|_| count > 0).map(|it| risk(it)).collect()

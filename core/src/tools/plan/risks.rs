@@ -8,15 +8,17 @@ use crate::base::collections::StableSort as _;
 use crate::base::time::format_duration;
 use crate::base::units::Duration;
 use crate::docker::compose::{self, ServiceConfig, StackConfig};
+use crate::run::report::finding::FindingSeverity;
 use crate::run::report::pitfalls;
 use crate::run::report::rooms::NodeCapacity;
 use crate::state::constraint::{self, NodeProperties};
 use crate::state::context::Context;
 use crate::state::message::{Message, risk as message};
 use crate::state::model::{
-    Availability, Mount, MountType, Node, NodeRole, NodeState, PublishMode, RestartCondition,
-    Service, ServiceMode, TaskName, TaskState, UpdateOrder,
+    Availability, MountType, Node, NodeRole, NodeState, PublishMode, RestartCondition, Service,
+    ServiceMode, TaskName, TaskState, UpdateOrder,
 };
+use crate::tools::local_data::{host_path, is_local_volume};
 use crate::tools::rehearse::Majority;
 
 /// A kind of risk, the worst first.
@@ -24,14 +26,20 @@ use crate::tools::rehearse::Majority;
 #[serde(rename_all = "kebab-case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum RiskKind {
-    /// A task moves during the deployment, and its volume stays on the old node.
+    /// A task starts without its data: it moves and its volume does not, or it mounts another volume.
     DataLeftBehind,
+    /// A service is removed, and no task uses its volume any more.
+    DataPruned,
+    /// A service takes a name that another one has on the same network.
+    NameTaken,
     /// An update can never finish, because the new task waits for the old one.
     UpdateStuck,
     /// During an update, the old and the new task write to the same volume.
     TwoWriters,
     /// A network exists already, and the stack file describes it differently: docker leaves it as it is.
     NetworkKept,
+    /// A volume exists already, and the stack file describes it differently: docker leaves it as it is.
+    VolumeKept,
     /// Published ports change while old tasks run, and engines before 29.7 lose the new tasks.
     PortChange,
     /// The tasks of a node do not fit on the others if it fails.
@@ -66,6 +74,39 @@ pub enum RiskKind {
     NoHealthCheck,
     /// Managers that run tasks.
     BusyManagers,
+}
+
+impl RiskKind {
+    /// Its name in the ID of a finding, and its severity.
+    pub(super) const fn rated(self) -> (&'static str, FindingSeverity) {
+        use FindingSeverity::{Critical, High, Low, Medium};
+        match self {
+            Self::DataLeftBehind => ("data-left-behind", Critical),
+            Self::DataPruned => ("data-pruned", Critical),
+            Self::NameTaken => ("name-taken", High),
+            Self::UpdateStuck => ("update-stuck", High),
+            Self::TwoWriters => ("two-writers", High),
+            Self::PortChange => ("port-change", High),
+            Self::NetworkKept => ("network-kept", Medium),
+            Self::VolumeKept => ("volume-kept", Medium),
+            Self::NodeLoss => ("node-loss", Medium),
+            Self::OneNode => ("one-node", Medium),
+            Self::NeverRestarts => ("never-restarts", Medium),
+            Self::SameNode => ("same-node", Medium),
+            Self::LocalVolume => ("local-volume", Medium),
+            Self::Update => ("update", Medium),
+            Self::TwoInSlot => ("two-in-slot", Medium),
+            Self::HostPort => ("host-port", Medium),
+            Self::Quorum => ("quorum", Medium),
+            Self::RestartWindow => ("restart-window", Low),
+            Self::BindMount => ("bind-mount", Low),
+            Self::DependsOn => ("depends-on", Low),
+            Self::SingleManager => ("single-manager", Low),
+            Self::OneTask => ("one-task", Low),
+            Self::NoHealthCheck => ("no-health-check", Low),
+            Self::BusyManagers => ("busy-managers", Low),
+        }
+    }
 }
 
 /// A risk.
@@ -104,6 +145,11 @@ impl Risk {
         }
     }
 
+    /// A risk whose heading does not say it all.
+    pub(super) fn told(kind: RiskKind, subject: &str, message: Message) -> Self {
+        Self::new(kind, subject, message.to_string(), message)
+    }
+
     /// Whether both are the same risk, even if their numbers differ.
     pub(super) fn is_same(&self, other: &Self) -> bool {
         let only_counts = matches!(self.kind, RiskKind::Quorum | RiskKind::BusyManagers);
@@ -128,6 +174,7 @@ pub(super) fn find(context: &Context, losses: &[Loss], stack: &str) -> Vec<Risk>
     }
     node_losses(&mut risks, losses);
     managers(&mut risks, context);
+    risks.extend(super::networks::shared_names(context, stack));
     sort(&mut risks);
     risks
 }
@@ -163,7 +210,8 @@ pub(crate) fn possible_nodes(context: &Context, service: &Service) -> Vec<String
     let constraints = constraint::parse_all(constraints).unwrap_or_default();
     let fits = |node: &Node| {
         let mut buffer = String::new();
-        let properties = NodeProperties::of(node, &context.ids, &mut buffer);
+        let node = constraint::with_real_hostname(node, &context.ids);
+        let properties = NodeProperties::of(&node, &context.ids, &mut buffer);
         constraint::node_matches(&constraints, properties)
     };
     let nodes = context.store.nodes();
@@ -276,7 +324,7 @@ fn storage(risks: &mut Vec<Risk>, service: &Service, possible: u64) {
                 format!("{source} at {target}"),
                 say(source, target, possible),
             ));
-        } else if let Some(source) = host_path(mount).filter(|path| !is_everywhere(path)) {
+        } else if let Some(source) = host_path(mount) {
             risks.push(Risk::new(
                 RiskKind::BindMount,
                 name,
@@ -285,46 +333,6 @@ fn storage(risks: &mut Vec<Risk>, service: &Service, possible: u64) {
             ));
         }
     }
-}
-
-/// Whether a mount is a local volume. One with a template in its name does not count: each node is meant
-/// to have its own.
-fn is_local_volume(mount: &Mount) -> bool {
-    mount.kind == MountType::Volume
-        && matches!(mount.volume_driver.as_str(), "" | "local")
-        && mount.options.volume_driver_opts.is_empty()
-        && !mount.source.is_empty()
-        && !mount.source.contains("{{")
-}
-
-/// The path on the host that a mount needs: that of a bind mount, or of a volume with `o: bind`.
-fn host_path(mount: &Mount) -> Option<&String> {
-    if mount.kind == MountType::Bind {
-        return Some(&mount.source);
-    }
-    let options = &mount.options.volume_driver_opts;
-    let binds = options
-        .get("o")?
-        .split(',')
-        .any(|flag| matches!(flag, "bind" | "rbind"));
-    options.get("device").filter(|_| binds)
-}
-
-/// Whether a path exists on every Linux host with Docker.
-fn is_everywhere(path: &str) -> bool {
-    const TREES: &str = "/proc/ /sys/ /usr/share/zoneinfo/";
-    /// These exist, and so do the directories above them.
-    const PATHS: &str = "/bin /boot /dev/disk /dev/fuse /dev/kmsg /dev/log /dev/net/tun /dev/null \
-        /dev/random /dev/shm /dev/urandom /dev/zero /etc/group /etc/hostname /etc/hosts \
-        /etc/localtime /etc/machine-id /etc/os-release /etc/passwd /etc/resolv.conf /etc/ssl/certs \
-        /etc/timezone /home /lib/modules /media /mnt /opt /root /run/docker/netns /run/docker.sock \
-        /sbin /srv /tmp /usr/bin/docker /usr/lib /usr/share /var/lib/docker/containers \
-        /var/lib/docker/volumes /var/log /var/run/docker/netns /var/run/docker.sock /var/tmp";
-    let path = format!("{}/", path.trim_end_matches('/'));
-    TREES.split(' ').any(|tree| path.starts_with(tree))
-        || PATHS
-            .split(' ')
-            .any(|known| format!("{known}/").starts_with(&path))
 }
 
 /// A service with one task has a risk of its own.

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use super::Field;
+use super::changes::differences;
 use crate::base::time::format_duration;
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
@@ -27,12 +28,33 @@ pub(super) fn change(field: &Field) -> String {
         field.after.as_ref().map_or(Some(&[][..]), as_list),
     );
     if let (Some(before), Some(after)) = lists {
-        let without = |all: &[Value], others: &[Value], sign: char| -> Vec<String> {
-            let own = all.iter().filter(|one| !others.contains(one));
-            own.map(|one| format!("{sign} {}", item(one))).collect()
-        };
-        let mut parts = without(before, after, '-');
-        parts.extend(without(after, before, '+'));
+        let mut added: Vec<&Value> = after.iter().filter(|one| !before.contains(one)).collect();
+        let mut parts = Vec::new();
+        for old in before.iter().filter(|one| !after.contains(one)) {
+            // Items that read the same differ in a detail, such as an option of a mount.
+            let Some(index) = added
+                .iter()
+                .position(|new| old.is_object() && item(new) == item(old))
+            else {
+                parts.push(format!("- {}", item(old)));
+                continue;
+            };
+            let mut details = Vec::new();
+            differences(&mut details, "", Some(old), Some(added.remove(index)));
+            let details = details.iter().map(|it| {
+                format!(
+                    "{}: {}",
+                    it.path.rsplit('.').next().unwrap_or_default(),
+                    change(it)
+                )
+            });
+            parts.push(format!(
+                "~ {} ({})",
+                item(old),
+                details.collect::<Vec<_>>().join("; ")
+            ));
+        }
+        parts.extend(added.iter().map(|new| format!("+ {}", item(new))));
         if !parts.is_empty() {
             return parts.join(", ");
         }

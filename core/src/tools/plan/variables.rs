@@ -1,10 +1,45 @@
-//! The environment variables that a saved rehearsal needs. It must not hold any other.
+//! The environment variables of a deployment. A saved rehearsal must not hold any other.
 
 use super::Deployment;
-use crate::base::collections::BTreeSet;
+use crate::base::collections::{BTreeSet, FlatSet};
 use crate::docker::compose::{referred_files, variable_uses};
-use crate::run::scenario::{Action, Scenario};
-use crate::run::simulation::follow_lines;
+use crate::run::scenario::{Action, Scenario, Step};
+use crate::run::simulation::{Simulation, follow_lines};
+use crate::shell::{HostShells, quoted};
+
+/// Gives the variables of the stack files the values that `caller` has, where the cluster has others. Its steps
+/// keep theirs: it gets a step that exports the new ones.
+pub fn override_variables(
+    simulation: &mut Simulation,
+    cluster: &mut Scenario,
+    question: &Deployment,
+    caller: &HostShells,
+) {
+    let mut client = simulation.swarm().kernel.client.clone();
+    client.stand_at(cluster.first_manager());
+    let uses = variable_uses(caller, &question.files).unwrap_or_default();
+    let changed = uses.iter().filter_map(|it| {
+        let value = caller
+            .variable(&it.name)
+            .filter(|value| client.variable(&it.name) != Some(value))?;
+        Some(format!("{}={}", it.name, quoted(value)))
+    });
+    let changed: FlatSet<String> = changed.collect();
+    if !changed.is_empty() {
+        let line = format!(
+            "export {}",
+            changed.into_iter().collect::<Vec<_>>().join(" ")
+        );
+        let action = Action::Run {
+            on: cluster.first_manager().to_owned(),
+            line,
+        };
+        cluster
+            .steps
+            .push(Step::new(simulation.moment().time, action.clone()));
+        simulation.act(action);
+    }
+}
 
 /// The variables that a deployment uses, and the steps of its cluster.
 pub(super) fn used(cluster: &Scenario, question: &Deployment) -> BTreeSet<String> {

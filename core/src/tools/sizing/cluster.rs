@@ -2,6 +2,7 @@
 
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::run::scenario::{NodeSetup, Scenario, default_address};
+use crate::run::simulation::Budget;
 use crate::shell::HostShells;
 use crate::state::model::{Labels, NodeRole};
 use crate::tools::plan::{Deployment, assume_external, assume_nodes};
@@ -14,6 +15,7 @@ pub struct ResizableCluster {
     assumes: Option<HostShells>,
     /// The label of the zones, which a new cluster has three of.
     zone: Option<String>,
+    pub(super) budget: Budget,
 }
 
 /// The zones of a new cluster.
@@ -27,6 +29,7 @@ impl ResizableCluster {
             scenario,
             assumes: None,
             zone: None,
+            budget: Budget::RUN,
         }
     }
 
@@ -37,7 +40,21 @@ impl ResizableCluster {
             scenario,
             assumes: Some(client),
             zone,
+            budget: Budget::RUN,
         }
+    }
+
+    /// The same, with another budget for each size that is tried.
+    #[must_use]
+    pub fn within(self, budget: Budget) -> Self {
+        Self { budget, ..self }
+    }
+
+    /// The files and the environment of the client that deploys.
+    pub(super) fn client(&self) -> HostShells {
+        self.assumes
+            .clone()
+            .unwrap_or_else(|| self.scenario.client())
     }
 
     /// Sorts the workers, so that those that are removed first are last: nodes that no service is bound to
@@ -114,7 +131,7 @@ impl ResizableCluster {
                     &created,
                 ));
                 assumed.extend(assume_nodes(&mut scenario, client, &stack.files));
-                created.extend(stack.networks(client));
+                created.extend(stack.networks(client).0);
             }
             if let Some(label) = &self.zone {
                 assumed.push(format!("zones {} with the label {label}", ZONES.join(", ")));

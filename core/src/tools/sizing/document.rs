@@ -1,7 +1,7 @@
 //! A size as a document.
 
 use super::trial::QUORUM;
-use super::{Obstacle, Sizing};
+use super::{ADDED_MAX, Obstacle, Sizing};
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
 use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, Table, TestCase};
@@ -83,7 +83,7 @@ pub(super) fn headline(sizing: &Sizing) -> String {
     let plural = if sizing.managers == 1 { "" } else { "s" };
     let managers = format!("{} manager{plural}", sizing.managers);
     let answer = match (sizing.workers, sizing.present_workers) {
-        (None, _) => "No number of workers is enough.".to_owned(),
+        (None, _) => format!("No number of workers is enough, with up to {ADDED_MAX} added."),
         (Some(0), None) => format!("{managers} without workers are enough."),
         (Some(count), None) => format!("{managers} and {} are enough.", workers(count)),
         (Some(count), Some(present)) if count < present => format!(
@@ -115,23 +115,23 @@ pub(super) fn headline(sizing: &Sizing) -> String {
 }
 
 fn item(verdict: Rating, obstacle: &Obstacle) -> ListItem {
+    let remedy = obstacle.remedy.as_ref().map(|remedy| format!("→ {remedy}"));
+    ListItem::judged(verdict, sentence(obstacle)).with(remedy)
+}
+
+pub(super) fn sentence(obstacle: &Obstacle) -> String {
     let Obstacle {
-        lost,
-        subject,
-        why,
-        remedy,
+        lost, subject, why, ..
     } = obstacle;
     let when = lost
         .as_ref()
         .map(|lost| format!("if {lost} fails, "))
         .unwrap_or_default();
-    let text = if subject == QUORUM {
+    if subject == QUORUM {
         format!("{when}the managers lose their quorum: {why}")
     } else {
         format!("{when}{subject} finds no place: {why}")
-    };
-    let remedy = remedy.as_ref().map(|remedy| format!("→ {remedy}"));
-    ListItem::judged(verdict, text).with(remedy)
+    }
 }
 
 fn rooms(nodes: &[NodeCapacity]) -> Table {

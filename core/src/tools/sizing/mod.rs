@@ -8,6 +8,7 @@
 
 mod cluster;
 mod document;
+mod search;
 mod trial;
 
 use serde::Serialize;
@@ -15,13 +16,17 @@ use serde::Serialize;
 pub use cluster::ResizableCluster;
 pub use document::document;
 
+use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::Diagnostics;
+use crate::run::report::finding::{FindingSeverity, RatedFinding};
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Scenario;
-use crate::run::simulation::{Options, Simulation};
+use crate::run::simulation::{Budget, Options, Simulation};
+use crate::state::model::TaskName;
 use crate::tools::plan;
-use trial::{Bound, SizeTrial};
+use search::SizeSearch;
+use trial::Bound;
 
 /// The version of this format.
 pub const SCHEMA_VERSION: u32 = 1;
@@ -148,10 +153,28 @@ impl Sizing {
             self.present_workers
                 .is_none_or(|present| workers <= present)
         });
-        if !is_enough || self.unavoidable.iter().any(|one| one.lost.is_none()) {
-            let why = document::headline(&self);
-            self.verdict.fail([why]);
-        }
+        let small = (!is_enough).then(|| {
+            RatedFinding::new(
+                "too-small",
+                "cluster",
+                FindingSeverity::High,
+                document::headline(&self),
+            )
+        });
+        let unavoidable = self.unavoidable.iter().map(|one| {
+            let (service, text) = (
+                TaskName::parse(&one.subject).service,
+                document::sentence(one),
+            );
+            match one.lost {
+                None => RatedFinding::new("unplaced", service, FindingSeverity::High, text),
+                Some(_) => {
+                    RatedFinding::new("loss", service, FindingSeverity::Medium, text).advisory()
+                }
+            }
+        });
+        self.verdict
+            .find("size", small.into_iter().chain(unavoidable));
         self.verdict.assume(plan::EXISTING, self.assumed.clone());
         self
     }
@@ -163,37 +186,21 @@ pub fn size(
     stacks: &[plan::Deployment],
     lose: &Lose,
 ) -> Result<Sizing, Error> {
-    let present = cluster.present_workers();
+    let (present, stacks) = (cluster.present_workers(), &in_order(cluster, stacks));
     let bound = Bound::find(cluster, stacks)?;
     let given = cluster.with_workers(present.unwrap_or(1), stacks).scenario;
     let mut cluster = cluster.clone();
     cluster.sort_workers(&bound.nodes);
-    let attempt = |workers| SizeTrial::play(&cluster, workers, stacks, lose, &bound);
-    // Grow until it is enough, then halve the gap between too few and enough.
-    let mut most = present.unwrap_or(1).max(1);
-    let mut enough = attempt(most)?;
-    let mut too_few: Option<(usize, SizeTrial)> = None;
-    let most_allowed = present.unwrap_or(0) + ADDED_MAX;
-    while !enough.holds() && most < most_allowed {
-        let next = (most * 2).min(most_allowed);
-        let larger = attempt(next)?;
-        too_few = Some((most, std::mem::replace(&mut enough, larger)));
-        most = next;
-    }
-    let is_found = enough.holds();
-    if is_found {
-        let mut least = too_few.as_ref().map_or(0, |(workers, _)| workers + 1);
-        while least < most {
-            let middle = usize::midpoint(least, most);
-            let trial = attempt(middle)?;
-            if trial.holds() {
-                (most, enough) = (middle, trial);
-            } else {
-                least = middle + 1;
-                too_few = Some((middle, trial));
-            }
-        }
-    }
+    let mut search = SizeSearch {
+        cluster: &cluster,
+        stacks,
+        lose,
+        bound: &bound,
+        suspects: Vec::new(),
+        too_few: None,
+    };
+    let (most, enough) = search.smallest()?;
+    let (is_found, too_few) = (enough.holds(), search.too_few);
     let limit = if is_found {
         let trial = too_few.map(|(_, trial)| trial.obstacles);
         trial.unwrap_or_default()
@@ -214,25 +221,43 @@ pub fn size(
         limit,
         unavoidable: enough.unavoidable,
         nodes: enough.nodes,
-        verdict: size_verdict(&given, &enough.simulation)?,
+        verdict: size_verdict(&given, &enough.simulation, cluster.budget)?,
     }
     .judged())
 }
 
+/// The stacks by name, each after those whose networks it uses. What fits depends on the order of deployment, and the
+/// answer must not depend on the order of arguments.
+fn in_order(cluster: &ResizableCluster, stacks: &[plan::Deployment]) -> Vec<plan::Deployment> {
+    let client = cluster.client();
+    let mut left: Vec<_> = stacks.iter().map(|it| (it, it.networks(&client))).collect();
+    left.order_by(|(a, _), (b, _)| (&a.stack, &a.files).cmp(&(&b.stack, &b.files)));
+    let mut ordered = Vec::new();
+    while !left.is_empty() {
+        let is_to_come = |name: &String| left.iter().any(|(_, (own, _))| own.contains(name));
+        let next = left
+            .iter()
+            .position(|(_, (_, external))| !external.iter().any(is_to_come));
+        ordered.push(left.remove(next.unwrap_or(0)).0.clone());
+    }
+    ordered
+}
+
 /// The set-up counts as it was given: a smaller cluster may lack the nodes that its steps name.
-fn size_verdict(given: &Scenario, found: &Simulation) -> Result<Verdict, Error> {
+fn size_verdict(given: &Scenario, found: &Simulation, budget: Budget) -> Result<Verdict, Error> {
     let scenario = Scenario {
         expectations: Vec::new(),
         traffic: Vec::new(),
         ..given.clone()
     };
-    let mut cluster = Simulation::new(
+    let mut cluster = Simulation::within(
         &scenario,
         Options {
             forget_past: true,
             untraced: true,
             ..Options::default()
         },
+        budget,
     )
     .map_err(Error::Scenario)?;
     cluster.run_to_end();

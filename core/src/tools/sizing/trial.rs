@@ -5,9 +5,10 @@ use super::{Error, Lose, Obstacle};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::time::{SECOND, SimTime};
 use crate::run::report::rooms::NodeCapacity;
+use crate::run::report::stalls::{self, StallKind};
 use crate::run::scenario::{Action, Step};
 use crate::run::simulation::{Options, Simulation};
-use crate::state::model::{Node, NodeState};
+use crate::state::model::{Node, NodeRole, NodeState};
 use crate::tools::plan::{self, Deployment};
 use crate::tools::rehearse::{self, Aftermath, Majority, Unplaced};
 use std::sync::Arc;
@@ -15,7 +16,11 @@ use std::sync::Arc;
 /// At most this many tasks are explained.
 const OBSTACLE_COUNT_MAX: usize = 5;
 
+/// How many nodes or zones fail at every size that is tried.
+const FIRST_LOSS_COUNT: usize = 4;
+
 /// The result for one size.
+#[derive(Clone)]
 pub(super) struct SizeTrial {
     pub(super) assumed: Vec<String>,
     pub(super) obstacles: Vec<Obstacle>,
@@ -23,6 +28,8 @@ pub(super) struct SizeTrial {
     pub(super) unavoidable: Vec<Obstacle>,
     pub(super) nodes: Vec<NodeCapacity>,
     pub(super) simulation: Arc<Simulation>,
+    /// The nodes or zones that have not failed yet.
+    untried: Vec<(String, Vec<String>)>,
 }
 
 impl SizeTrial {
@@ -30,13 +37,14 @@ impl SizeTrial {
         self.obstacles.is_empty()
     }
 
-    /// Deploys the stacks to a cluster with this many workers, and lets each node or zone fail.
+    /// Deploys the stacks to a cluster with this many workers, and lets the suspects and a few other nodes or zones fail.
     pub(super) fn play(
         cluster: &ResizableCluster,
         workers: usize,
         stacks: &[Deployment],
         lose: &Lose,
         bound: &Bound,
+        suspects: &[String],
     ) -> Result<Self, Error> {
         let (simulation, grown) = deployed(cluster, workers, stacks)?;
         let simulation = Arc::new(simulation);
@@ -47,19 +55,33 @@ impl SizeTrial {
         let mut trial = Self {
             assumed: grown.assumed,
             obstacles: Vec::new(),
-            unavoidable: Vec::new(),
+            unavoidable: without_address(&simulation),
             nodes: rooms(&simulation),
             simulation: Arc::clone(&simulation),
+            untried: groups(&simulation, lose)?,
         };
         trial.look(&simulation, None, |service| is_whole && bound.has(service));
-        for (name, nodes) in groups(&simulation, lose)? {
-            // One failure is enough to know that the cluster is too small.
-            if !trial.holds() {
-                break;
-            }
-            trial.lose(&simulation, &name, &nodes, bound)?;
-        }
+        trial
+            .untried
+            .order_by_key(|(name, _)| !suspects.contains(name));
+        let later = trial
+            .untried
+            .split_off(trial.untried.len().min(suspects.len() + FIRST_LOSS_COUNT));
+        trial.finish(bound)?;
+        trial.untried = later;
         Ok(trial)
+    }
+
+    /// Lets the other nodes or zones fail.
+    pub(super) fn finish(&mut self, bound: &Bound) -> Result<(), Error> {
+        let simulation = Arc::clone(&self.simulation);
+        for (name, nodes) in std::mem::take(&mut self.untried) {
+            // One failure is enough to know that the cluster is too small.
+            if self.holds() {
+                self.lose(&simulation, &name, &nodes, bound)?;
+            }
+        }
+        Ok(())
     }
 
     fn lose(
@@ -80,8 +102,7 @@ impl SizeTrial {
                     lost: Some(name.to_owned()),
                     subject: QUORUM.to_owned(),
                     why,
-                    remedy: (nodes.len() > 1)
-                        .then(|| "spread the managers over three zones".to_owned()),
+                    remedy: quorum_remedy(simulation, &nodes, all),
                 });
             }
             Aftermath::Unknown(why) => {
@@ -106,15 +127,12 @@ impl SizeTrial {
             .into_iter()
             .partition(|one| is_unavoidable(one.service()));
         let obstacle = |one: Unplaced| {
-            let subject = simulation.find_task(&one.task);
-            let explained = subject.and_then(|subject| simulation.explain(subject.task));
-            let remedies = explained.map(|(_, explanation)| explanation.remedies);
-            let remedy = remedies.iter().flatten().next();
+            let (remedies, _) = rehearse::remedies(simulation, &one.task, lost.is_some());
             Obstacle {
                 lost: lost.map(str::to_owned),
                 subject: one.task,
                 why: one.why,
-                remedy: remedy.map(|remedy| remedy.message().to_string()),
+                remedy: remedies.first().map(ToString::to_string),
             }
         };
         // The tasks of a service wait for the same reason.
@@ -133,6 +151,40 @@ impl SizeTrial {
             }
         }
     }
+}
+
+/// The services whose network is full. Their tasks never reach the scheduler, and each further node takes an address.
+fn without_address(simulation: &Simulation) -> Vec<Obstacle> {
+    let swarm = simulation.swarm();
+    let services = swarm.kernel.store.services();
+    let all = services.flat_map(|service| stalls::of_service(swarm, service));
+    let full = all.filter(|it| it.kind == StallKind::NoAddress);
+    let obstacles = full.map(|it| Obstacle {
+        lost: None,
+        subject: it.subject,
+        why: it.what,
+        remedy: Some(it.way_out),
+    });
+    obstacles.collect()
+}
+
+/// What keeps the quorum of `all` managers when these nodes are lost.
+fn quorum_remedy(simulation: &Simulation, lost: &[&str], all: usize) -> Option<String> {
+    let context = &simulation.swarm().kernel;
+    let managers = context
+        .store
+        .nodes()
+        .filter(|it| it.role == NodeRole::Manager);
+    let remedy = if all < 3 {
+        "three managers survive the loss of one"
+    } else if managers.filter(|it| lost.contains(&it.hostname())).count() * 2 >= all {
+        "spread the managers over three zones"
+    } else if Majority::of(context).alive < all {
+        "bring back the managers that are down, or demote them"
+    } else {
+        return None;
+    };
+    Some(remedy.to_owned())
 }
 
 /// Services that constraints bind to nodes of which there is only one. More nodes do not help them.
@@ -188,12 +240,17 @@ fn deployed(
     for stack in stacks {
         let action = Action::Run {
             on: scenario.first_manager().to_owned(),
-            line: stack.line(&scenario),
+            line: stack.line(&scenario, &plan::PlanOptions::default()),
         };
         scenario.steps.push(Step::new(at, action));
         at = at + SECOND;
     }
-    let mut simulation = Simulation::new(&scenario, Options::default()).map_err(Error::Scenario)?;
+    let options = Options {
+        untraced: true,
+        ..Options::default()
+    };
+    let mut simulation =
+        Simulation::within(&scenario, options, cluster.budget).map_err(Error::Scenario)?;
     simulation.run_to_end();
     let is_own = |at: SimTime| at >= from;
     if let Some(line) = simulation

@@ -15,7 +15,7 @@ use swarmlab_core::units::Duration;
 
 use super::assignments::Assignments;
 use super::programs::Programs;
-use super::recording::{NewLeader, RecordedTask, Recording, TaskChange};
+use super::recording::{NewLeader, NodeChange, RecordedTask, Recording, TaskChange};
 use super::{by_hand, losses, stories};
 
 /// Reports are collected for this long before they are written (`FOLLOWED_REPORT_NS`).
@@ -35,6 +35,9 @@ const UNHEALTHY_START_S: f64 = 0.1;
 /// The assumed running time of a container whose start was never written, because its exit followed
 /// at once.
 const UNSEEN_RUN_S: f64 = 0.005;
+
+const CONFIRMED: &str = "scheduler confirmed task can run on preassigned node";
+const ENFORCED: &str = "task rejected by constraint enforcer";
 
 /// What is needed to derive the choices for a task.
 struct Context {
@@ -64,9 +67,14 @@ pub fn of(recording: &Recording) -> Choices {
         choice.create_ns = choice
             .create_ns
             .map(|ns| ns + writes_ns(recording, task).unwrap_or(0));
-        let is_enforced = |it: &&TaskChange| it.message == "task rejected by constraint enforcer";
-        if let Some(change) = task.changes.iter().find(is_enforced) {
+        if let Some(change) = rejection(task) {
             choices.push_rejection(place.clone(), choice.created_at, moment(change.t));
+        }
+        if let Some(change) = task.changes.iter().find(|it| it.message == CONFIRMED) {
+            choices.push_confirmation(place.clone(), choice.created_at, moment(change.t));
+        }
+        if is_seen_new(recording, task) {
+            choices.push_seen_new(place.clone(), choice.created_at);
         }
         choices.push(place, choice);
     }
@@ -84,7 +92,9 @@ pub fn of(recording: &Recording) -> Choices {
             "down" if before != "down" => {
                 choices.push_down(change.node.clone(), moment(change.t));
             }
-            "ready" if before != "ready" || is_back() => {
+            "ready"
+                if before != "ready" || is_back() || is_first_of_a_leader(recording, change) =>
+            {
                 choices.push_session(change.node.clone(), moment(change.t));
             }
             _ => {}
@@ -94,6 +104,20 @@ pub fn of(recording: &Recording) -> Choices {
         choices.push_election(moment(led_from(recording, leader)), leader.node.clone());
     }
     choices
+}
+
+/// The write with which the constraint enforcer rejected a task.
+fn rejection(task: &RecordedTask) -> Option<&TaskChange> {
+    task.changes.iter().find(|it| it.message == ENFORCED)
+}
+
+/// Whether the constraint enforcer rejected a task, or another on its node, while it was NEW.
+fn is_seen_new(recording: &Recording, task: &RecordedTask) -> bool {
+    let left = task.changes.iter().find(|it| it.state > TaskState::New);
+    task.changes.first().zip(left).is_some_and(|(new, left)| {
+        let mut rejections = recording.tasks.iter().filter_map(rejection);
+        rejections.any(|it| it.node == new.node && new.v < it.v && it.v <= left.v)
+    })
 }
 
 /// How long the managers spent on writes from the end of a task until its successor was assigned. Writes
@@ -115,6 +139,16 @@ fn writes_ns(recording: &Recording, task: &RecordedTask) -> Option<u64> {
     });
     let cause = ends.find(|end| (created.t - WRITES_MAX_S..=created.t).contains(&end.t))?;
     nanoseconds((assigned.t - cause.t - SCHEDULING_S).min(WRITES_MAX_S))
+}
+
+/// Whether a change is the first of its node under a new leader. That leader had set the node to UNKNOWN, even if
+/// the recorder could not watch it then.
+fn is_first_of_a_leader(recording: &Recording, change: &NodeChange) -> bool {
+    let mut leaders = recording.leaders.iter().map(|it| led_from(recording, it));
+    leaders.rfind(|t| *t <= change.t).is_some_and(|led_from| {
+        let mut changes = recording.node_changes.iter();
+        !changes.any(|it| it.node == change.node && (led_from..change.t).contains(&it.t))
+    })
 }
 
 /// When a leader took over. The recording only notes when it was seen to lead, but the first thing

@@ -11,8 +11,8 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use super::recording::{
-    NewLeader, NodeAtStart, NodeChange, RecordedTask, Recording, ServiceChange, Step, TaskChange,
-    UpdateStatus,
+    NewLeader, NodeAtStart, NodeChange, RecordedTask, Recording, ServiceChange, Silence, Step,
+    TaskChange, UpdateStatus,
 };
 
 /// Files in a folder that do not belong to the scenario.
@@ -49,7 +49,7 @@ struct Summary {
     stable_across_runs: BTreeMap<String, Value>,
 }
 
-/// A line of `timeline.jsonl`. Other kinds are not about the store, and are ignored.
+/// A line of `timeline.jsonl`. Other kinds are ignored.
 #[derive(Deserialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 enum Line {
@@ -71,6 +71,12 @@ enum Line {
         update_status: Option<StatusWrite>,
     },
     Node(NodeWrite),
+    Api {
+        t: f64,
+        node: String,
+        #[serde(default)]
+        error: String,
+    },
     #[serde(other)]
     Other,
 }
@@ -178,6 +184,7 @@ fn read(
         services: Vec::new(),
         node_changes: Vec::new(),
         leaders: steps.choices.leaders,
+        silences: Vec::new(),
         stable_slots: stable_slots(folder)?,
     };
     let timeline = fs::read_to_string(directory.join("timeline.jsonl"))?;
@@ -268,9 +275,24 @@ fn take(
             message: write.message,
             labels: write.labels,
         }),
+        Line::Api { t, node, error } => take_answer(&mut recording.silences, t, node, &error),
         Line::Other => {}
     }
     Ok(())
+}
+
+/// Notes that the result of the recorder's queries at a manager has changed.
+fn take_answer(silences: &mut Vec<Silence>, t: f64, node: String, error: &str) {
+    let is_open = |it: &&mut Silence| it.node == node && it.answered.is_none();
+    if error.ends_with("TimeoutError") {
+        silences.push(Silence {
+            node,
+            noticed: t,
+            answered: None,
+        });
+    } else if let Some(silence) = silences.iter_mut().find(is_open) {
+        silence.answered = Some(t);
+    }
 }
 
 fn take_task(

@@ -20,14 +20,15 @@ pub mod picture;
 pub mod play;
 mod probes;
 pub mod programs;
+mod queries;
 mod recording;
 pub mod stories;
 pub mod texts;
 mod wording;
 
 pub use recording::{
-    NewLeader, NodeAtStart, NodeChange, RecordedTask, Recording, ServiceChange, Step, TaskChange,
-    UpdateStatus,
+    NewLeader, NodeAtStart, NodeChange, RecordedTask, Recording, ServiceChange, Silence, Step,
+    TaskChange, UpdateStatus,
 };
 
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -99,6 +100,12 @@ pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
     let figures = &mut report.figures;
     [figures.free, figures.free_agreeing, figures.free_identical] =
         counts.map(AtomicUsize::into_inner);
+    for step in recordings.iter().flat_map(|(_, it)| &it.steps) {
+        if let Step::Command { unsettled, .. } = step {
+            figures.commands += 1;
+            figures.commands_unsettled += usize::from(*unsettled);
+        }
+    }
     Ok(())
 }
 

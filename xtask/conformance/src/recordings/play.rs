@@ -18,6 +18,7 @@ use swarmlab_core::time::SimTime;
 use super::choices::moment;
 use super::picture::{Picture, Pictures};
 use super::programs::images;
+use super::queries::Queries;
 use super::recording::{
     NodeChange, RecordedTask, Recording, ServiceChange, Step, TaskChange, UpdateStatus,
 };
@@ -106,9 +107,11 @@ pub fn follow(recording: &Recording, choices: Choices) -> anyhow::Result<Played>
     let mut simulation = simulation(recording, Some(choices))?;
     let mut stalls = losses::stuck(recording).peekable();
     let mut processes = Vec::new();
+    let mut queries = Queries::of(recording);
     let mut last_at = 0.0_f64;
     for step in &recording.steps {
         last_at = last_at.max(effect_at(recording, step));
+        queries.type_before(&mut simulation, last_at, 0.0);
         while let Some((node, at)) = stalls.next_if(|(_, at)| at + STALL_S <= last_at) {
             simulation.run_until(moment(at + STALL_S));
             simulation.act(Action::Stall {
@@ -129,10 +132,12 @@ pub fn follow(recording: &Recording, choices: Choices) -> anyhow::Result<Played>
 pub fn play_freely(recording: &Recording) -> anyhow::Result<(Played, Vec<Option<Pictures>>)> {
     let mut simulation = simulation(recording, None)?;
     let (mut processes, mut pictures) = (Vec::new(), Vec::new());
+    let mut queries = Queries::of(recording);
     let mut late = 0.0_f64;
     for step in &recording.steps {
         let t = step.t();
         let expected = Picture::recorded(recording, t);
+        queries.type_before(&mut simulation, t, late);
         let at = moment(t + late);
         simulation.run_until(at);
         let mut seen = Picture::seen(simulation.swarm());

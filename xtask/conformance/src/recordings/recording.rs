@@ -25,6 +25,9 @@ pub struct Recording {
     pub services: Vec<ServiceChange>,
     pub node_changes: Vec<NodeChange>,
     pub leaders: Vec<NewLeader>,
+    /// When the recorder's own queries got no answer.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub silences: Vec<Silence>,
     /// By command: the slots of each service that were the same in all runs after it.
     #[serde(default)]
     pub stable_slots: BTreeMap<String, BTreeMap<String, Vec<u64>>>,
@@ -141,6 +144,17 @@ pub struct NodeChange {
 pub struct NewLeader {
     pub t: f64,
     pub node: String,
+}
+
+/// A time in which a manager did not answer the recorder.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Silence {
+    pub node: String,
+    /// When the recorder first gave up on a query.
+    pub noticed: f64,
+    /// When it next got an answer, which may be an error.
+    pub answered: Option<f64>,
 }
 
 impl Step {

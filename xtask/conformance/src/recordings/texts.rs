@@ -34,9 +34,22 @@ pub fn mask(text: &str) -> String {
                 None
             }
         });
-        narrow(&mask_times(&mask_uptime(&line)))
+        narrow(&mask_times(&mask_uptime(&mask_cut_id(&line))))
     });
     lines.collect::<Vec<_>>().join("\n")
+}
+
+/// Masks the beginning of a task's id, where the client cut an error off in the name of its container.
+fn mask_cut_id(line: &str) -> String {
+    let masked = line
+        .split_once("No such container: ")
+        .and_then(|(before, rest)| {
+            let (name, after) = rest.split_once('…')?;
+            let (slot, id) = name.rsplit_once('.')?;
+            (slot.contains('.') && is_base36(id))
+                .then(|| format!("{before}No such container: {slot}.<id>…{after}"))
+        });
+    masked.unwrap_or_else(|| line.to_owned())
 }
 
 /// Compares two texts. Known differences are removed from both first.
@@ -484,5 +497,13 @@ mod tests {
         );
         assert_eq!(mask("id p7q6prva0y4qxuypd9cq1j0iz."), "id <id>.");
         assert_eq!(mask("10.99.0.11"), "10.99.0.11");
+        assert_eq!(
+            mask("No such container: web.3.4kh6…"),
+            "No such container: web.3.<id>…"
+        );
+        assert_eq!(
+            mask("No such container: web.3…"),
+            "No such container: web.3…"
+        );
     }
 }

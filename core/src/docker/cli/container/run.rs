@@ -10,7 +10,7 @@ use crate::state::api::{
     HostConfig, INERT_SETTINGS, LogConfig, Nothing, PortBinding, port_key,
 };
 
-/// Flags that are refused. `docs/ignored.md` lists those that are accepted without effect.
+/// Flags that are refused. `docs/reference/ignored.md` lists those that are accepted without effect.
 const NOT_SIMULATED: &[&str] = &["label-file", "use-api-socket"];
 
 /// When the image is pulled.

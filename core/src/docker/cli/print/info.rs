@@ -9,7 +9,7 @@ use super::binary_size;
 use crate::base::collections::StableSort as _;
 use crate::base::time::human_age;
 use crate::docker::cli::{CLIENT_VERSION, CommandOutput};
-use crate::state::model::Founding;
+use crate::state::model::{Founding, NodeDescription};
 
 /// The data of `docker info`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -116,6 +116,14 @@ pub struct SwarmManagerInfo {
 
 /// Prints `docker info`; warnings go to standard error.
 pub fn info(engine: &EngineInfo) -> CommandOutput {
+    info_with_plugins(engine, None)
+}
+
+/// The same with the plugins of the engine that has this description.
+pub(crate) fn info_with_plugins(
+    engine: &EngineInfo,
+    description: Option<&NodeDescription>,
+) -> CommandOutput {
     let mut text = format!(
         "Client:\n\
          \x20Version:    {CLIENT_VERSION}\n\
@@ -136,6 +144,16 @@ pub fn info(engine: &EngineInfo) -> CommandOutput {
         engine.images,
         engine.server_version
     );
+    if let Some(described) = description.and_then(|it| it.engine.as_ref()) {
+        text += " Plugins:\n";
+        for kind in ["Volume", "Network", "Log"] {
+            let _ = write!(text, "  {kind}:");
+            for plugin in described.plugins.iter().filter(|it| it.kind == kind) {
+                let _ = write!(text, " {}", plugin.name);
+            }
+            text.push('\n');
+        }
+    }
     match &engine.swarm {
         None => text += " Swarm: inactive\n",
         Some(swarm) => swarm_lines(&mut text, swarm),

@@ -35,6 +35,7 @@ pub use event::{CONTAINER, EngineEvent, EventFormat, event_line};
 pub use fields::{binary_size, familiar_image, short_id};
 pub use format::{BAD_TEMPLATE, Format, InspectFormat, Row, list};
 pub use image::{ImageListOptions, decimal_size, image_ls};
+pub(crate) use info::info_with_plugins;
 pub use info::{EngineInfo, LocalState, SwarmInfo, SwarmManagerInfo, info};
 pub use inspect::{inspect, inspect_as, json};
 pub use logs::{LogSource, container_log_line, service_log_line};

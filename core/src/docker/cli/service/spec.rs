@@ -13,8 +13,8 @@ use crate::docker::cli::values::{FlagValue, MountValue};
 use crate::state::api::Signed;
 use crate::state::model::{
     ContainerSpec, DriverConfig, EndpointMode, FailureAction, HealthConfig, Labels, Mount,
-    ResourceRequirements, RestartCondition, RestartPolicy, ServiceSpec, TaskSpec, UpdateConfig,
-    UpdateOrder,
+    ResourceRequirements, RestartCondition, RestartPolicy, RuntimeOptions, ServiceSpec, TaskSpec,
+    UpdateConfig, UpdateOrder,
 };
 
 /// Writes every flag with one value into the spec.
@@ -73,6 +73,7 @@ fn container(matches: &Matches, container: &mut ContainerSpec) -> Result<(), Com
     set("workdir", &mut runtime.dir);
     set("user", &mut runtime.user);
     set("isolation", &mut runtime.isolation);
+    runtime.isolation = RuntimeOptions::stored_isolation(&runtime.isolation);
     set("credential-spec", &mut runtime.credential_spec);
     if let Some(tty) = matches.bool("tty") {
         runtime.tty = tty;

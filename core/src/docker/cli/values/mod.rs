@@ -23,6 +23,7 @@ mod ulimit;
 
 pub use generic::generic_resources;
 pub use image::with_default_tag;
+pub(crate) use moment::parse_date;
 pub use moment::parse_moment;
 pub use mount::MountValue;
 pub use number::parse_uint;

@@ -21,7 +21,7 @@ pub fn parse_moment(text: &str, now: SimTime) -> Result<SimTime, String> {
         // The client sends whole seconds.
         return Ok(SimTime(moment.0 / SECOND * SECOND));
     }
-    match date(text) {
+    match parse_date(text) {
         Ok(unix_ns) => Ok(from_unix(unix_ns)),
         Err(error) if text.contains('-') => Err(error),
         Err(_) => {
@@ -57,7 +57,7 @@ fn fraction_ns(digits: &str) -> Option<i128> {
 }
 
 /// Parses a date with an optional time and time zone. Returns nanoseconds since 1970.
-fn date(text: &str) -> Result<i128, String> {
+pub(crate) fn parse_date(text: &str) -> Result<i128, String> {
     let has_zone = text.contains(['z', 'Z', '+']) || text.matches('-').count() == 3;
     let colons = text.matches(':').count();
     let own_colons = if has_zone && !text.contains(['z', 'Z']) {

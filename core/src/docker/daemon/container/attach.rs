@@ -194,7 +194,8 @@ pub(in crate::docker) fn send_input(
         return Ok(());
     }
     let it = super::create::find_standalone(swarm, at, name, "writing to")?;
-    if it.input.len() + input.stdin.len() > INPUT_BYTES_MAX {
+    let unread_bytes: usize = it.input.iter().map(|it| it.len()).sum();
+    if unread_bytes + input.stdin.len() > INPUT_BYTES_MAX {
         return Err(Refusal::not_simulated(
             "more than 8 MiB of unread standard input is not simulated",
         ));
@@ -205,7 +206,8 @@ pub(in crate::docker) fn send_input(
             .stdin
             .strip_suffix('\x04')
             .filter(|_| it.settings.config.tty);
-        it.input.push_str(text.unwrap_or(&input.stdin));
+        let piece = text.unwrap_or(&input.stdin);
+        it.input.extend((!piece.is_empty()).then(|| piece.into()));
         it.is_input_closed |= text.is_some() || input.close && it.settings.config.stdin_once;
     });
     Ok(())

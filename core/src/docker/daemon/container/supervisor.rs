@@ -297,7 +297,7 @@ impl SupervisedContainer {
         let (phase, is_removed) = swarm.with_standalone(id, |context, it| {
             release(context, it);
             it.exits = (it.exits.0 + 1, code);
-            (it.input, it.is_input_closed) = (String::new(), false);
+            (it.input, it.is_input_closed) = (Vec::new(), false);
             let phase = std::mem::replace(&mut it.phase, Phase::Idle);
             if has_engine && it.should_restart() {
                 it.back_off(context.now);

@@ -23,8 +23,8 @@ use crate::node::agent::{ContainerArgv, ContainerOf};
 use crate::shell::matches_pattern;
 use crate::state::api;
 use crate::state::context::Context;
-use crate::state::engine::{LocalImage, image_id, split_name};
-use crate::state::registry::local_name;
+use crate::state::engine::{LocalImage, WellKnownImage, image_id, split_name};
+use crate::state::registry::{is_listed, local_name};
 use crate::swarm::Swarm;
 
 /// The hostname of the machine at which a command or request runs.
@@ -102,6 +102,7 @@ pub(super) fn run(
                 registry::default_tag(image) + &registry::text(&progress)
             })
         }
+        ImageCommand::Build { tags, quiet } => build(context, host, tags, *quiet)?,
         ImageCommand::Tag { source, target } => {
             tag(context, host, source, target)?;
             CommandOutput::default()
@@ -322,7 +323,55 @@ pub(in crate::docker) fn tag(
         ));
     }
     let mut image = find(context, host, source)?;
-    image.names.insert(name);
+    give_name(context, &mut image, name);
     context.images.of_mut(host, context.now).add(image);
     Ok(())
+}
+
+fn give_name(context: &mut Context, image: &mut LocalImage, name: String) {
+    // A registry has an image of its own under such a name.
+    if !is_listed(&context.settings, &name) && WellKnownImage::of(&name).is_none() {
+        context.images.note_name(&name, &image.content);
+    }
+    image.names.insert(name);
+}
+
+/// `docker build`: a new image on this machine alone. No Dockerfile is read, so its containers do what the scenario
+/// says about its first name.
+fn build(
+    context: &mut Context,
+    host: &str,
+    tags: &[String],
+    quiet: bool,
+) -> Result<CommandOutput, Refusal> {
+    let name_of = |tag: &String| {
+        let why = match parse_name(tag) {
+            Ok(name) if !name.contains('@') => return Ok(name),
+            Ok(_) => "a build cannot be tagged with a digest".to_owned(),
+            Err(refusal) => refusal.message,
+        };
+        Err(Refusal::by_client(format!(
+            "invalid argument {tag:?} for \"-t, --tag\" flag: {why}"
+        )))
+    };
+    let names: Vec<String> = tags.iter().map(name_of).collect::<Result<_, _>>()?;
+    let origin = names.first().map_or("<none>", String::as_str);
+    let mut image = LocalImage {
+        content: context.images.build(origin, context.now),
+        names: <_>::default(),
+        size_bytes: 0,
+    };
+    let id = image.id();
+    let mut text = format!("Successfully built {}\n", short(&id));
+    for name in names {
+        text.extend(["Successfully tagged ", &name, "\n"]);
+        give_name(context, &mut image, name);
+    }
+    context.images.of_mut(host, context.now).add(image);
+    Ok(CommandOutput {
+        stderr: format!(
+            "(the Dockerfile is not run; only {host} has this image until it is pushed)\n"
+        ),
+        ..CommandOutput::printed(if quiet { id + "\n" } else { text })
+    })
 }

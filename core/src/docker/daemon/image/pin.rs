@@ -9,6 +9,7 @@ use super::registry::has_login;
 use crate::docker::cli::print;
 use crate::node::agent::{origin_of, resolve};
 use crate::state::context::Context;
+use crate::state::engine::split_name;
 use crate::state::model::ServiceSpec;
 use crate::state::registry::local_name;
 
@@ -40,16 +41,29 @@ impl Lookup {
 
 /// Completes the image of a spec. Returns the client's warning, which is empty if all is well.
 pub(crate) fn pin(context: &Context, spec: &mut ServiceSpec, lookup: Lookup) -> String {
-    let container = &mut Arc::make_mut(&mut spec.task).container;
+    let task = Arc::make_mut(&mut spec.task);
+    let container = &mut task.container;
     let reference = container.reference();
     container.set_reference(&reference);
     container.pull.has_login = lookup.login.unwrap_or(container.pull.has_login);
     let mut warning = String::new();
     if lookup.resolves && crate::manager::control::is_image_reference(&reference) {
+        let (observed, name) = (&context.observed, local_name(&reference));
+        let is_unresolved =
+            observed.unresolved.contains(&name) && context.images.pushed(&name).is_none();
         match resolve(context, &reference, lookup.login == Some(true)) {
-            Ok(_) if reference.contains('@') => {}
-            Ok(content) => container.pull.digest = Some(content.digest),
-            Err(_) => warning = print::unresolved_image(&reference),
+            Ok(content) if !is_unresolved => {
+                if !reference.contains('@') {
+                    container.pull.digest = Some(content.digest);
+                }
+                // Another tag is taken to be built for the same platforms.
+                let name = local_name(&container.reference());
+                let known = observed.platforms.get(&name);
+                if let Some(known) = known.or_else(|| observed.platforms.get(split_name(&name).0)) {
+                    task.placement.platforms.clone_from(known);
+                }
+            }
+            _ => warning = print::unresolved_image(&reference),
         }
     }
     let name = local_name(&container.reference());

@@ -12,6 +12,8 @@ use crate::swarm::Swarm;
 
 /// After this many pauses in `while true`, a run no longer waits for the script to leave the loop.
 const PAUSES_MAX: u32 = 300;
+/// A process with so much unread input gets no more until the input ends: each addition copies all of it.
+const PIPE_BYTES: usize = 1 << 20;
 /// The engine splits longer lines of a log.
 const LINE_BYTES_MAX: usize = 16 << 10;
 
@@ -174,13 +176,14 @@ impl ContainerScript {
             self.exit(swarm, site, code);
             return None;
         }
+        let has_room = self.runner.process.unread_bytes() < PIPE_BYTES;
         let it = of
             .standalone
-            .filter(|it| !it.input.is_empty() || it.is_input_closed)?;
+            .filter(|it| has_room && !it.input.is_empty() || it.is_input_closed)?;
         let is_tty = it.settings.config.tty;
         let (mut text, closes) = swarm.with_standalone(site.id, |_, it| {
             (
-                std::mem::take(&mut it.input),
+                std::mem::take(&mut it.input).concat(),
                 std::mem::take(&mut it.is_input_closed),
             )
         })?;

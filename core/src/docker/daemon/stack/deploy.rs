@@ -304,6 +304,17 @@ impl StackDeployer<'_> {
             }
             new.pull.has_login = old.pull.has_login;
             task.force_update = service.spec.task.force_update;
+            // Most likely the file is as it was, so a default that it spells out is no change.
+            for field in self
+                .context
+                .observed
+                .unsure
+                .get(&service.id)
+                .into_iter()
+                .flatten()
+            {
+                field.unset(&mut spec);
+            }
         }
         let lookup = Lookup::of_client(self.context, &spec, resolves, self.with_registry_auth);
         let notice = pin(self.context, &mut spec, lookup);

@@ -10,6 +10,7 @@
 pub(in crate::docker) mod curl;
 pub(in crate::docker) mod nc;
 mod relay;
+mod trail;
 pub(in crate::docker) mod wget;
 
 use std::net::Ipv4Addr;
@@ -20,7 +21,7 @@ use crate::base::ids::TaskId;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::docker::container_fs;
 use crate::docker::wait_step::WaitStep;
-use crate::node::mesh::{Asker, ConnectResult, Owner};
+use crate::node::mesh::{Asker, ConnectResult, Hops, Owner};
 use crate::shell::absolute;
 use crate::state::network::{SYN_RETRIES, SYN_TIMEOUT_NS, syn_pause_ns};
 use crate::state::registry::image_of;
@@ -68,6 +69,8 @@ struct Fetch {
     host: Option<String>,
     /// The calls that the server makes for it.
     calls: relay::FetchCalls,
+    /// How far its last attempt to connect has come.
+    hops: Hops,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -145,6 +148,7 @@ impl Fetch {
             source: None,
             host: None,
             calls: relay::FetchCalls::default(),
+            hops: Hops::default(),
         }
     }
 
@@ -153,6 +157,7 @@ impl Fetch {
         let plane = swarm.plane();
         let result = self.advance(swarm);
         swarm.enter(plane);
+        self.leave_trail(swarm, result.as_ref().ok());
         swarm.mesh.contacts.is_page_unknown |=
             matches!(&result, Ok(Fetched::Page(page)) if !page.note.is_empty());
         result
@@ -205,6 +210,7 @@ impl Fetch {
             let answer = swarm
                 .data_plane()
                 .knock(self.asker, owner, self.url.port, &mut silent);
+            self.hops = std::mem::take(&mut swarm.mesh.contacts.hops);
             let answer = match answer {
                 ConnectResult::Served(task) if !self.ask_handling(swarm, task) => {
                     ConnectResult::Refused

@@ -20,6 +20,7 @@ mod worker;
 use std::sync::Arc;
 
 pub use order::SlotOrder;
+pub(crate) use updater::UpdaterWork;
 
 use self::updater::Updater;
 use super::restart::RestartSupervisor;
@@ -78,6 +79,11 @@ impl UpdateSupervisor {
     pub fn awaited(&self, service: ServiceId) -> Option<Vec<TaskId>> {
         let updater = self.updaters.get(&service)?;
         Some(updater.awaited().collect())
+    }
+
+    /// What the update of a service is busy with. None if the service is not being updated.
+    pub(crate) fn work(&self, service: ServiceId) -> Option<UpdaterWork> {
+        self.updaters.get(&service).map(Updater::work)
     }
 
     /// Cancels the update of a service.

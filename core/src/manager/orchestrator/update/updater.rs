@@ -58,6 +58,19 @@ struct CreatedTask {
     is_counted: bool,
 }
 
+/// What an update is busy with, for reports.
+#[derive(Clone, Debug)]
+pub(crate) struct UpdaterWork {
+    /// The settings in use: those of the update or of the rollback.
+    pub(crate) config: UpdateConfig,
+    /// The tasks that workers wait for.
+    pub(crate) tasks: Vec<TaskId>,
+    /// When the first of the resting workers goes on.
+    pub(crate) rests_until: Option<SimTime>,
+    /// The end of the monitoring period, once all workers are done.
+    pub(crate) monitors_until: Option<SimTime>,
+}
+
 impl Updater {
     /// Starts an update of the slots that do not match the service. None if all match, or if the
     /// update is paused.
@@ -78,8 +91,11 @@ impl Updater {
             [task] => is_task_dirty(&context.store, &context.ids, service, task),
             tasks => !tasks.is_empty(),
         };
-        let mut dirty: Vec<Slot> = slots.into_iter().filter(is_dirty).collect();
-        if dirty.is_empty() {
+        let mut dirty = slots;
+        let resumed = worker::resume(context, service, &mut dirty);
+        dirty.retain(is_dirty);
+        let dirty_count = dirty.len() + resumed.len();
+        if dirty_count == 0 {
             if matches!(
                 state,
                 Some(UpdateState::Updating | UpdateState::RollbackStarted)
@@ -105,19 +121,26 @@ impl Updater {
         }
         // More workers than slots would stay idle.
         let worker_count = match usize::try_from(config.parallelism) {
-            Ok(0) | Err(_) => dirty.len(),
-            Ok(parallelism) => parallelism.min(dirty.len()),
+            Ok(0) | Err(_) => dirty_count,
+            Ok(parallelism) => parallelism.min(dirty_count).max(resumed.len()),
         };
+        let created = resumed
+            .iter()
+            .filter_map(Worker::task)
+            .map(|it| (it, CreatedTask::default()))
+            .collect_tree();
+        let (busy_count, mut workers) = (resumed.len(), resumed);
+        workers.resize(worker_count, Worker::Idle);
         Some(Self {
             service: Arc::clone(service),
             config,
-            dirty_count: u32::try_from(dirty.len()).unwrap_or(u32::MAX),
+            dirty_count: u32::try_from(dirty_count).unwrap_or(u32::MAX),
             queue: dirty.into(),
-            workers: vec![Worker::Idle; worker_count],
-            busy_count: 0,
+            workers,
+            busy_count,
             due: (0..worker_count).collect_tree(),
             waiting: BTreeMap::new(),
-            created: BTreeMap::new(),
+            created,
             failure_count: 0,
             uncounted: Vec::new(),
             monitor_timer: None,
@@ -135,6 +158,19 @@ impl Updater {
             Worker::Replacing { task, .. } => Some(*task),
             _ => None,
         })
+    }
+
+    pub(super) fn work(&self) -> UpdaterWork {
+        let rests = self.workers.iter().filter_map(|worker| match worker {
+            Worker::Resting { timer } => Some(timer.at()),
+            _ => None,
+        });
+        UpdaterWork {
+            config: self.config,
+            tasks: self.workers.iter().filter_map(Worker::task).collect(),
+            rests_until: rests.min(),
+            monitors_until: self.monitor_timer.map(Timer::at),
+        }
     }
 
     /// Whether this update is for the given spec.

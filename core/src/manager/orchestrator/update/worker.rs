@@ -8,12 +8,13 @@ use std::sync::Arc;
 
 use crate::base::ids::TaskId;
 use crate::base::kernel::Timer;
+use crate::base::time::SimTime;
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::manager::orchestrator::restart::RestartSupervisor;
 use crate::manager::orchestrator::slot::Slot;
 use crate::manager::orchestrator::task::new_task;
 use crate::state::context::Context;
-use crate::state::model::{Service, ServiceMode, Task, TaskState, UpdateOrder};
+use crate::state::model::{Service, ServiceMode, Task, TaskState, UpdateOrder, UpdateState};
 use crate::state::store::Transaction;
 
 /// The state of a worker.
@@ -70,6 +71,35 @@ fn task_to_keep<'s>(context: &Context, service: &Service, slot: &'s Slot) -> Opt
         }
     }
     kept
+}
+
+/// Takes the slots whose new task an imported update was waiting for, each with its worker. A new leader would not
+/// wait for them, but the real leader has not changed.
+pub(super) fn resume(context: &Context, service: &Service, slots: &mut Vec<Slot>) -> Vec<Worker> {
+    let state = service.update_status.as_ref().map(|it| it.state);
+    let mut workers = Vec::new();
+    if context.now == SimTime::ZERO
+        && matches!(
+            state,
+            Some(UpdateState::Updating | UpdateState::RollbackStarted)
+        )
+    {
+        slots.retain_mut(|slot| {
+            let Some(task) = task_to_keep(context, service, slot)
+                .filter(|it| it.status.state < TaskState::Running)
+                .map(|it| it.id)
+            else {
+                return true;
+            };
+            slot.tasks.retain(|it| it.id != task);
+            workers.push(Worker::Replacing {
+                task,
+                slot: slot.clone(),
+            });
+            false
+        });
+    }
+    workers
 }
 
 /// Starts the update of a slot. Returns an idle worker if there is nothing to wait for.

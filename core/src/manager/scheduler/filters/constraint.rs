@@ -77,7 +77,11 @@ impl Filter for ConstraintFilter {
         } else {
             String::new()
         };
-        let properties = NodeProperties { node, id: &id };
+        let node = constraint::with_real_hostname(node, context.ids);
+        let properties = NodeProperties {
+            node: &node,
+            id: &id,
+        };
         let mut holds = true;
         for constraint in &self.constraints {
             if !constraint.matches(properties) {

@@ -201,7 +201,7 @@ fn a_task_that_waits() {
               - add 95 CPU to worker1
               - add 95 CPU to worker2
 
-            What became of it (task 7tqckjuyw3060n3jq58ciicha):
+            History (task 7tqckjuyw3060n3jq58ciicha):
                0.000s  created
                0.000s  pending
                0.050s  pending: no suitable node (insufficient resources on 3 nodes)
@@ -221,11 +221,11 @@ fn a_task_that_waits() {
               - add 95 CPU to worker1
               - add 95 CPU to worker2
 
-            What became of it (task 7tqckjuyw3060n3jq58ciicha):
+            History (task 7tqckjuyw3060n3jq58ciicha):
                0.000s  created
                0.000s  pending
             [1s] manager1$ explain big.1 at 9s
-            9s has not come yet
+            9s is in the future
             [1]
             [1s] manager1$ explain
             usage: explain web.3 [at 30s]
@@ -240,18 +240,18 @@ fn words_that_nobody_knows() {
         "tock 5s\nservice ls\nxyzzy\nhelp tick\nhelp foo\n# a comment\n\ntick 5\nsave\nload",
         &expect![[r#"
             [0s] manager1$ tock 5s
-            unknown word "tock"; did you mean `tick`?
+            unknown command "tock"; did you mean `tick`?
             [1]
             [0s] manager1$ service ls
-            unknown word "service"; did you mean `docker service`?
+            unknown command "service"; did you mean `docker service`?
             [1]
             [0s] manager1$ xyzzy
-            unknown word "xyzzy"; `help` lists what can be typed
+            unknown command "xyzzy"; `help` lists all commands
             [1]
             [0s] manager1$ help tick
               tick [5s]                       advance time, or process the next event
             [0s] manager1$ help foo
-            unknown word "foo"; `help` lists what can be typed
+            unknown command "foo"; `help` lists all commands
             [1]
             [0s] manager1$ # a comment
             [0s] manager1$ 
@@ -259,10 +259,10 @@ fn words_that_nobody_knows() {
             `5` is not a duration; write 5s, 1m30s or 200ms
             [1]
             [0s] manager1$ save
-            save what? save FILE
+            usage: save FILE
             [1]
             [0s] manager1$ load
-            load what? load FILE
+            usage: load FILE
             [1]
         "#]],
     );
@@ -279,7 +279,7 @@ fn a_command_that_never_returns() {
             1/1: no suitable node (insufficient resources on 3 nodes) 
             Operation continuing in background.
             Use `docker service ps bwjt7vhofk0d5qkaswvjgipwz` to check progress.
-            (Ctrl-C: nothing more would happen by itself)
+            (Ctrl-C: the command would never return)
             ! big: big.1 waits for a node: no suitable node (insufficient resources on 3 nodes)
               → add a node that fits; `explain big.1` shows what is missing
             [0.251s] manager1$ docker service rm big
@@ -406,7 +406,7 @@ fn faults_that_are_refused_or_done() {
             there is no node called "worker3"; did you mean worker1?
             [1]
             [0s] manager1$ crash worker1
-               0.000s  ! worker1 loses its power
+               0.000s  ! worker1 loses power
             [0s] manager1$ crash
             this needs a name
             [1]
@@ -423,7 +423,7 @@ fn lines_that_docker_refuses() {
         "docker service create 'app\ndocker service creat app\ndocker service ps web\ndocker service create --replica 3 app",
         &expect![[r#"
             [0s] manager1$ docker service create 'app
-            this line cannot be read: unterminated quote: the ' has no second one
+            this line cannot be read: unterminated quote: the ' is not closed
             [1]
             [0s] manager1$ docker service creat app
             docker: unknown command: docker service creat
@@ -456,11 +456,11 @@ fn another_seed() {
         [0s] manager1$ seed
         1
         [0s] manager1$ seed 7
-        begun anew with seed 7
+        started over with seed 7
         [0s] manager1$ seed
         7
         [0s] manager1$ seed x
-        `x` is no seed: a whole number is
+        `x` is not a seed: expected a whole number
         [1]
         [0s] manager1$ undo
         at 0s
@@ -533,7 +533,7 @@ fn completion() {
         let _ = writeln!(told, "{line:?} {:?} {}", found.range, found.words.join(" "));
     }
     expect![[r#"
-        "" 0..0 block-data block-gossip calls crash docker events exit explain freeze goto heal help interrupt join kill kill-engine load mute on partition push quit raft recover redo run save seed slow stall status stop-engine tasks thaw tick timeline undo unhealthy wipe
+        "" 0..0 block-data block-gossip calls crash docker docker-compose docker-machine events exit explain freeze goto heal help interrupt ip join jq kill kill-engine load mute on partition push quit raft reboot recover redo run save seed service slow ssh stall status stop-engine systemctl tasks thaw tick timeline undo unhealthy wipe
         "ru" 0..2 run
         "run until " 10..10 converged quiet
         "docker ser" 7..10 service

@@ -93,7 +93,7 @@ fn what_would_never_end_is_stopped() {
             [20s] manager1$ freeze worker1
               20.001s  ! the engine of worker1 is frozen
             [20.001s] manager1$ @worker1 docker ps
-            (Ctrl-C: nothing more would happen by itself)
+            (Ctrl-C: the command would never return)
             [130]
             [29.987s] manager1$ tick 1s
               29.936s  ! node worker1 is down: heartbeat failure

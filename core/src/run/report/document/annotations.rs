@@ -4,16 +4,25 @@ use std::fmt::Write as _;
 
 use super::{Document, Rating};
 
-/// Writes a line for each case that deserves attention, and one for the answer.
+/// Writes a line for the answer, then one for each case that deserves attention: GitHub shows only the first ten of
+/// a kind.
 pub fn annotations(document: &Document) -> String {
-    let mut text = String::new();
-    for case in &document.cases {
-        let command = match case.verdict {
-            Rating::Good => continue,
-            Rating::Warning => "warning",
-            Rating::Bad => "error",
-        };
-        let _ = write!(text, "::{command} ");
+    let command = |rating| match rating {
+        Rating::Good => "notice",
+        Rating::Warning => "warning",
+        Rating::Bad => "error",
+    };
+    let (title, headline) = (property(&document.title), message(&document.headline));
+    let mut text = format!(
+        "::{} title={title}::{headline}\n",
+        command(document.verdict)
+    );
+    for case in document
+        .cases
+        .iter()
+        .filter(|it| it.verdict != Rating::Good)
+    {
+        let _ = write!(text, "::{} ", command(case.verdict));
         if let Some(place) = &case.place {
             let _ = write!(text, "file={},", property(&place.file));
             if let Some(line) = place.line {
@@ -27,17 +36,6 @@ pub fn annotations(document: &Document) -> String {
             message(&case.text)
         );
     }
-    let command = match document.verdict {
-        Rating::Good => "notice",
-        Rating::Warning => "warning",
-        Rating::Bad => "error",
-    };
-    let _ = writeln!(
-        text,
-        "::{command} title={}::{}",
-        property(&document.title),
-        message(&document.headline)
-    );
     text
 }
 

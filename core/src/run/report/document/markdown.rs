@@ -4,8 +4,79 @@ use std::fmt::Write as _;
 
 use super::{Document, DocumentPart, ListItem, Rating, Table};
 
-/// Writes a document as GitHub-flavoured Markdown.
+/// GitHub refuses a comment with more than 65,536 characters. This leaves room for a line of the caller.
+const BYTES_MAX: usize = 65_000;
+/// How many items, details, rows and lines to show, until the text fits.
+const COUNTS_TRIED: [usize; 6] = [200, 80, 30, 10, 3, 1];
+/// The length of a text in a shortened document.
+const LINE_BYTES_MAX: usize = 400;
+const SHORTENED: &str = "Shortened to fit a comment. `--report FILE.html` has everything.";
+
+/// Writes a document as GitHub-flavoured Markdown that fits a comment on a pull request.
 pub fn markdown(document: &Document) -> String {
+    let mut text = whole(document);
+    for count_max in COUNTS_TRIED {
+        if text.len() > BYTES_MAX {
+            text = whole(&shortened(document, count_max));
+        }
+    }
+    text
+}
+
+/// The document with the first items of each list.
+fn shortened(document: &Document, count_max: usize) -> Document {
+    let clip = |text: &mut String| {
+        if text.len() > LINE_BYTES_MAX {
+            text.truncate(text.floor_char_boundary(LINE_BYTES_MAX));
+            text.push('…');
+        }
+    };
+    let mut short = document.clone();
+    [&mut short.title, &mut short.headline]
+        .into_iter()
+        .for_each(clip);
+    for part in &mut short.parts {
+        match part {
+            DocumentPart::Heading(text) | DocumentPart::Paragraph(text) => clip(text),
+            DocumentPart::List(items) => {
+                cut(items, count_max, ListItem::new);
+                for item in items {
+                    cut(&mut item.details, count_max, |more| more);
+                    item.details
+                        .iter_mut()
+                        .chain([&mut item.text])
+                        .for_each(clip);
+                }
+            }
+            DocumentPart::Table(table) => {
+                cut(&mut table.rows, count_max, |more| vec![more]);
+                table.rows.iter_mut().flatten().for_each(clip);
+            }
+            DocumentPart::Chart(chart) => chart.lines.truncate(count_max),
+            // A part of a script is not safe to run.
+            DocumentPart::Commands(lines)
+                if lines.iter().map(String::len).sum::<usize>() > BYTES_MAX / 2 =>
+            {
+                *part =
+                    DocumentPart::Paragraph("The commands are too long for a comment.".to_owned());
+            }
+            DocumentPart::Commands(_) | DocumentPart::Picture { .. } => {}
+        }
+    }
+    short
+        .parts
+        .push(DocumentPart::Paragraph(SHORTENED.to_owned()));
+    short
+}
+
+fn cut<T>(all: &mut Vec<T>, count_max: usize, rest: impl FnOnce(String) -> T) {
+    if let Some(more @ 1..) = all.len().checked_sub(count_max) {
+        all.truncate(count_max);
+        all.push(rest(format!("and {more} more")));
+    }
+}
+
+fn whole(document: &Document) -> String {
     let mut text = format!("## {}\n\n", escaped(&document.title));
     let _ = writeln!(
         text,

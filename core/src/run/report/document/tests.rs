@@ -127,8 +127,8 @@ fn markdown_keeps_names_as_text() {
 #[test]
 fn annotations_name_file_and_line() {
     expect![[r#"
-        ::error file=shop%2C1.yml,line=7,title=shop_db%3A moved::no node, 100%25%0Aadd one
         ::error title=Plan of <shop>::One service is interrupted, and every other one keeps enough tasks.
+        ::error file=shop%2C1.yml,line=7,title=shop_db%3A moved::no node, 100%25%0Aadd one
     "#]].assert_eq(&annotations(&example()));
 }
 
@@ -195,4 +195,20 @@ proptest! {
         let lines = |text: &str| text.lines().filter(|line| line.starts_with("::")).count();
         prop_assert_eq!(lines(&annotations(&document)), 1);
     }
+}
+
+#[test]
+fn markdown_fits_a_comment() {
+    let items = (0..5_000).map(|number| ListItem::new(format!("{number} {}", "<".repeat(900))));
+    let script = DocumentPart::Commands(vec!["echo first".to_owned(), "echo last".to_owned()]);
+    let text = markdown(&Document {
+        parts: vec![DocumentPart::List(items.collect()), script],
+        ..Document::default()
+    });
+    assert!(
+        text.len() <= 65_536 && text.contains("- and 4970 more\n"),
+        "{}",
+        text.len()
+    );
+    assert!(text.contains("echo first\necho last\n"));
 }

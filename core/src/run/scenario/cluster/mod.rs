@@ -77,6 +77,9 @@ pub(super) struct ClusterFile {
     /// scheduler.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) tasks: Option<TasksFile>,
+    /// The rest of the state of an imported cluster: node IDs, updates, earlier specs, tasks that fail.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) snapshot: Option<super::ImportedState>,
 }
 
 /// A number of nodes with default names, or a list of nodes.

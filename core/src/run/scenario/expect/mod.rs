@@ -81,6 +81,8 @@ pub enum Claim {
     Placement(PlacementClaim),
     /// Another claim, which may be false for a while.
     Tolerant(TolerantClaim),
+    /// Whether the swarm has a leader that reaches a majority of the managers.
+    Quorum(bool),
 }
 
 /// A claim that a request for a page is answered, and about the answer.
@@ -275,6 +277,8 @@ impl Claim {
     pub fn message(&self) -> Message {
         let (subject, parts) = match self {
             Self::Placement(claim) => return claim.message(),
+            Self::Quorum(true) => return expect::quorum(),
+            Self::Quorum(false) => return expect::no_quorum(),
             Self::Tolerant(it) => {
                 return expect::tolerating(it.claim.message(), Duration(it.tolerance_ns));
             }

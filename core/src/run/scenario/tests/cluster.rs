@@ -385,7 +385,7 @@ fn tasks_name_their_nodes() {
               |                                                          ^^^
               = help: did you mean `node`?
 
-            s.yaml:7:31: error[E0007]: `log` is no job, so its tasks are never complete
+            s.yaml:7:31: error[E0007]: `log` is not a job, so its tasks are never complete
               |
             7 |     log: [{node: a, complete: true}, a]
               |                               ^^^^

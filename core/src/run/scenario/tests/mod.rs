@@ -278,7 +278,7 @@ images:
             6 |   c: {exits: {code: 256, after: 1s}}
               |                     ^^^
 
-            s.yaml:7:15: error[E0004]: the health check says nothing about when it passes
+            s.yaml:7:15: error[E0004]: the health check does not say when it passes
               |
             7 |   d: {health: {}}
               |               ^^
@@ -401,7 +401,7 @@ fn top_level_keys_are_validated() {
               |
             5 | services: {}
               | ^^^^^^^^
-              = help: expected `version`, `title`, `description`, `seed`, `ties`, `until`, `cluster`, `timing`, `images`, `files`, `environment`, `calls`, `traffic`, `steps`, `lesson`, `expect` or `operations`
+              = help: expected `version`, `title`, `description`, `seed`, `ties`, `until`, `cluster`, `timing`, `images`, `well_known_images`, `files`, `environment`, `calls`, `traffic`, `steps`, `lesson` and 2 more
 
             s.yaml:6:1: error[E0003]: unknown key `expects`
               |

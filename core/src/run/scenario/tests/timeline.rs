@@ -166,7 +166,7 @@ expect:
               |
             6 |   - {at: 5s, running: 2}
               |      ^^
-              = help: add one of `service`, `task`, `output_of`, `traffic`, `page` or `node`
+              = help: add one of `service`, `task`, `output_of`, `traffic`, `page`, `quorum` or `node`
 
             s.yaml:7:6: error[E0018]: this expectation checks nothing about the service
               |
@@ -209,7 +209,7 @@ expect:
             13 |   - {always: {from: 6s, to: 5s}, service: web, running: {at_least: 3, at_most: 2}}
                |              ^^^^^^^^^^^^^^^^^^
 
-            s.yaml:13:57: error[E0020]: no number is in this range
+            s.yaml:13:57: error[E0020]: `at_least` is greater than `at_most`
                |
             13 |   - {always: {from: 6s, to: 5s}, service: web, running: {at_least: 3, at_most: 2}}
                |                                                         ^^^^^^^^^^^^^^^^^^^^^^^^^
@@ -225,7 +225,7 @@ expect:
                |                                      ^^^^^^^^
                = help: did you mean `at_least`?
 
-            s.yaml:16:37: error[E0020]: every number is in this range
+            s.yaml:16:37: error[E0020]: this range matches every number, so it cannot fail
                |
             16 |   - {at: 5s, service: web, running: {}}
                |                                     ^^

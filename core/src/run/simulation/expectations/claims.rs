@@ -76,6 +76,10 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
             }
             Err(missing) => report.missing(|| missing),
         },
+        Claim::Quorum(wanted) => {
+            let has = !swarm.kernel.raft.is_empty() && swarm.can_act();
+            report.value(has == *wanted, || Claim::Quorum(has).message());
+        }
         Claim::Node(claim) => look_at_node(store, claim, report),
         Claim::Page(claim) => look_at_page(stage, claim, report),
         Claim::Task(claim) => {
@@ -151,7 +155,13 @@ fn look_at_properties(
             .map(|task| name(&task.spec.container.image))
             .collect_tree();
         let seen: Vec<String> = seen.into_iter().collect();
-        report.text("image", seen == [name(image)], &seen.join(" "));
+        let wanted = name(image);
+        let is_it = |seen: &String| match wanted.strip_suffix('*') {
+            Some(start) => seen.starts_with(start),
+            None => *seen == wanted,
+        };
+        let holds = !seen.is_empty() && seen.iter().all(is_it);
+        report.text("image", holds, &seen.join(" "));
     }
     if claim.update.is_some() {
         let seen = service.update_status.as_ref().map(|status| status.state);

@@ -4,6 +4,7 @@ mod account;
 mod clients;
 mod engines;
 mod faults;
+mod handlers;
 mod pending_lines;
 mod planes;
 mod scripts;
@@ -79,6 +80,8 @@ pub struct Stage {
     pending_lines: BTreeMap<u32, PendingLine>,
     /// Calls that were reported as failed but may still be committed.
     lost_lines: BTreeMap<u32, (NodeId, ParsedCall)>,
+    /// Calls whose client is gone while their engine still waits.
+    abandoned: BTreeMap<u32, PendingLine>,
     /// Changes of membership that an engine completes although their command was interrupted.
     unattended: BTreeMap<u32, JoinEnd>,
     /// The most recent API responses, by process number.
@@ -123,6 +126,7 @@ impl Stage {
             watchers: BTreeMap::new(),
             pending_lines: BTreeMap::new(),
             lost_lines: BTreeMap::new(),
+            abandoned: BTreeMap::new(),
             unattended: BTreeMap::new(),
             answers: BTreeMap::new(),
             process_count: 0,
@@ -256,7 +260,7 @@ impl Stage {
         self.note_fault(what);
     }
 
-    /// Records a fault, with the node that lost its power through it.
+    /// Records a fault, with the node that lost power through it.
     fn note_loss(&mut self, what: Message, lost: Option<NodeId>) {
         let now = self.swarm.kernel.now;
         let fault = RecordKind::Fault { what, lost };
@@ -534,6 +538,7 @@ impl Stage {
         }
         self.swarm.settle();
         self.poll_pending_lines();
+        self.poll_handlers();
         self.supervise();
         self.end_orphaned_execs();
         let (services, concerns_all) = self.swarm.kernel.changed.take_services();

@@ -37,7 +37,7 @@ const STOPPING: &str = "connection error: desc = \"transport: Error while dialin
 pub(super) struct PendingLine {
     pub(super) node: NodeId,
     line: Arc<str>,
-    call: ParsedCall,
+    pub(super) call: ParsedCall,
     started_at: SimTime,
     /// The leader that has to commit its write.
     stuck_at: Option<MemberId>,
@@ -46,8 +46,8 @@ pub(super) struct PendingLine {
     looks_at: Option<SimTime>,
     /// When it reaches the leader, if it is in transit.
     arrives_at: Option<SimTime>,
-    /// The engine was frozen when the command was entered and has not read it yet.
-    is_unread: bool,
+    /// The engine has not taken it up yet: it is frozen, or something else comes first.
+    pub(super) is_unread: bool,
 }
 
 /// How a call can be handled now.
@@ -81,6 +81,11 @@ impl PendingLine {
             is_unread: false,
         }
     }
+
+    /// Whether the engine has taken it up, and its time is not over.
+    pub(super) fn is_handled(&self, now: SimTime) -> bool {
+        !self.is_unread && now.since(self.started_at) < CALL_TIMEOUT_NS
+    }
 }
 
 impl Stage {
@@ -97,7 +102,9 @@ impl Stage {
             .filter(|&node| self.swarm.is_home(node))?;
         let call = ParsedCall::Request(Arc::new(request.clone()));
         let pending = PendingLine::new(node, &"".into(), &call, self.swarm.kernel.now);
-        let is_up = self.swarm.is_up(node) && self.swarm.takes_lines(node);
+        let is_up = self.swarm.is_up(node)
+            && self.swarm.takes_lines(node)
+            && !self.waits_for_lock(node, &call);
         let is_near = || self.ways_ns(&pending) == [0; 2];
         (is_up && is_near() && self.route(&pending, true) == Route::Run).then_some(node)
     }
@@ -139,10 +146,18 @@ impl Stage {
     pub(super) fn reads(&self, node: NodeId, call: &ParsedCall) -> bool {
         self.swarm.takes_lines(node)
             && !(self.swarm.kernel.raft.is_stopping(node) && self.is_about_machines(node, call))
+            && !self.waits_for_lock(node, call)
+    }
+
+    /// Whether the managers still keep a call waiting.
+    pub(super) fn hangs(&self, pending: &PendingLine) -> bool {
+        let is_silent = |leader| self.swarm.is_silent(pending.node, leader);
+        pending.sent_to.is_some_and(is_silent)
+            || matches!(self.route(pending, false), Route::Wait | Route::Stuck(_))
     }
 
     /// Schedules another check.
-    fn look_at(&mut self, process: u32, at: SimTime) {
+    pub(super) fn look_at(&mut self, process: u32, at: SimTime) {
         let event = Event::PollProcess { process };
         self.swarm.kernel.queue.push(at, event);
     }
@@ -311,7 +326,7 @@ impl Stage {
         self.swarm.enter(plane);
     }
 
-    fn poll_line(&mut self, process: u32) {
+    pub(super) fn poll_line(&mut self, process: u32) {
         let Some(pending) = self.pending_lines.get(&process).cloned() else {
             return;
         };
@@ -372,16 +387,20 @@ impl Stage {
 
     /// Drops a call whose client is gone. A write that has reached the leader may still be committed.
     pub(super) fn abandon_call(&mut self, process: u32) {
-        if let Some(pending) = self.pending_lines.remove(&process)
-            && pending.stuck_at.is_some()
-        {
+        let Some(pending) = self.pending_lines.remove(&process) else {
+            return;
+        };
+        if pending.stuck_at.is_some() {
             self.lost_lines
-                .insert(process, (pending.node, pending.call));
+                .insert(process, (pending.node, pending.call.clone()));
         }
+        self.keep_handler(process, pending);
     }
 
     fn give_up(&mut self, process: u32, pending: &PendingLine, error: ControlError) {
         self.abandon_call(process);
+        // Here it is the engine that has stopped waiting.
+        self.abandoned.remove(&process);
         let outcome = self.outcome_of(
             process,
             pending.call.unavailable(&self.swarm, pending.node, error),
@@ -389,8 +408,9 @@ impl Stage {
         self.end(process, &outcome);
     }
 
-    /// Ends all commands on a machine that lost its power.
+    /// Ends all commands on a machine that lost power.
     pub(super) fn lose_lines(&mut self, node: NodeId) {
+        self.abandoned.retain(|_, pending| pending.node != node);
         let pending = self
             .pending_lines
             .iter()

@@ -181,7 +181,7 @@ impl TaskSpec {
     }
 
     /// Converts the spec to the model.
-    pub(in crate::state::api) fn to_model(&self) -> model::TaskSpec {
+    pub(crate) fn to_model(&self) -> model::TaskSpec {
         let networks = self.networks.iter().map(|one| NetworkAttachmentConfig {
             target: one.target.clone(),
             aliases: one.aliases.clone(),
@@ -357,11 +357,6 @@ impl ContainerSpec {
             soft: limit.soft,
             hard: limit.hard,
         });
-        // `inspect` prints `default` for services that set no isolation.
-        let isolation = match self.isolation.as_str() {
-            "default" => String::new(),
-            word => word.to_owned(),
-        };
         let dns = self.dns_config.clone().unwrap_or_default();
         let (credential_spec, privileges) = split_privileges(self.privileges.as_ref());
         RuntimeOptions {
@@ -372,7 +367,7 @@ impl ContainerSpec {
             tty: self.tty,
             init: self.init,
             read_only: self.read_only,
-            isolation,
+            isolation: RuntimeOptions::stored_isolation(&self.isolation),
             hosts: self.hosts.clone(),
             dns: model::DnsConfig {
                 nameservers: dns.nameservers,

@@ -532,7 +532,7 @@ impl Group {
         if is_request && !(answers && seat.member.voters.contains(&from)) {
             return;
         }
-        let has_lease = seat.has_lease(around.now, around.lease_ticks());
+        let has_lease = seat.has_lease(around.now, around.elections.is_some());
         let of_leader = matches!(
             envelope.message,
             RaftMessage::Append { .. }
@@ -591,6 +591,11 @@ impl Group {
 }
 
 impl Seat {
+    /// When its election timeout began and when it ends. None while it leads or hears a leader.
+    pub(crate) fn election_timeout(&self) -> Option<(SimTime, SimTime)> {
+        self.election.map(|timer| (self.counts_from, timer.at()))
+    }
+
     /// For a leader: whether another member answers it.
     pub fn hears_from(&self, other: MemberId) -> bool {
         self.contacts.contains(&other)
@@ -603,12 +608,16 @@ impl Seat {
             && self.member.transferee.is_none()
     }
 
-    /// Whether it ignores other candidates because its leader is alive.
-    fn has_lease(&self, now: SimTime, ticks: u64) -> bool {
+    /// Whether it ignores other candidates because its leader is alive. A recording does not tell when a
+    /// member ticks: with `is_any_phase`, its first tick counts as having come at once.
+    fn has_lease(&self, now: SimTime, is_any_phase: bool) -> bool {
+        let ticks = if is_any_phase {
+            now.since(self.counts_from).div_ceil(TICK_NS)
+        } else {
+            self.ticks.count(self.counts_from, now)
+        };
         self.member.leader.is_some()
-            && (self.member.role == Role::Leader
-                || self.hears.is_some()
-                || self.ticks.count(self.counts_from, now) < ticks)
+            && (self.member.role == Role::Leader || self.hears.is_some() || ticks < ELECTION_TICKS)
     }
 
     /// Shifts its clock by the time it was suspended.

@@ -31,7 +31,7 @@ use crate::run::report::timeline::{TimelineBuilder, TimelineEntry};
 use crate::run::report::verdict::Verdict;
 use crate::run::report::{availability, traffic};
 use crate::run::scenario::Scenario;
-use crate::run::simulation::{End, Options, Simulation};
+use crate::run::simulation::{Budget, End, Options, Simulation};
 use alignment::Alignment;
 
 /// The version of a comparison as data.
@@ -123,6 +123,7 @@ impl Comparison {
 pub struct Comparing<'s> {
     runs: Both<ComparedRun<'s>>,
     alignment: Alignment,
+    budget: Budget,
 }
 
 /// One of the two runs.
@@ -138,10 +139,16 @@ struct ComparedRun<'s> {
 impl<'s> Comparing<'s> {
     /// Prepares both runs. Fails if a scenario cannot be simulated.
     pub fn new(a: &'s Scenario, b: &'s Scenario) -> Result<Self, Diagnostics> {
+        Self::within(a, b, Budget::RUN)
+    }
+
+    /// Like [`Self::new`], with another budget for each run.
+    pub fn within(a: &'s Scenario, b: &'s Scenario, budget: Budget) -> Result<Self, Diagnostics> {
         Ok(Self {
+            budget,
             runs: Both {
-                a: ComparedRun::new(a)?,
-                b: ComparedRun::new(b)?,
+                a: ComparedRun::new(a, budget)?,
+                b: ComparedRun::new(b, budget)?,
             },
             alignment: Alignment::default(),
         })
@@ -179,12 +186,16 @@ impl<'s> Comparing<'s> {
     /// Simulates the rest and returns the differences.
     pub fn finish(mut self) -> Comparison {
         while self.go_on() {}
-        let Self { runs, alignment } = self;
+        let Self {
+            runs,
+            alignment,
+            budget,
+        } = self;
         let scenarios = runs.as_ref().map(|run| run.scenario);
         let found = alignment.finish(&runs.as_ref().map(ComparedRun::last_seen), &scenarios);
         let placement = found
             .placement
-            .and_then(|placed| reason::explain(placed, &scenarios));
+            .and_then(|placed| reason::explain(placed, &scenarios, budget));
         let ends = runs.map(ComparedRun::into_end);
         let (results, same) = results::compare(&ends);
         Comparison {
@@ -223,7 +234,7 @@ struct FinishedRun {
 }
 
 impl<'s> ComparedRun<'s> {
-    fn new(scenario: &'s Scenario) -> Result<Self, Diagnostics> {
+    fn new(scenario: &'s Scenario, budget: Budget) -> Result<Self, Diagnostics> {
         let options = Options {
             forget_past: true,
             hand_over_records: true,
@@ -231,7 +242,7 @@ impl<'s> ComparedRun<'s> {
         };
         Ok(Self {
             scenario,
-            simulation: Simulation::new(scenario, options)?,
+            simulation: Simulation::within(scenario, options, budget)?,
             timeline_builder: TimelineBuilder::new(scenario),
             watch: availability::AvailabilityWatch::without_series(),
             end: None,

@@ -8,7 +8,7 @@ use crate::base::time::SimTime;
 use crate::manager::scheduler::explain::{Explanation, PlacementVerdict, Ranked, text};
 use crate::manager::scheduler::filters::Mismatch;
 use crate::run::scenario::Scenario;
-use crate::run::simulation::{Options, Simulation};
+use crate::run::simulation::{Budget, Options, Simulation};
 use crate::state::context::Ties;
 use crate::state::message::{Message, joined, placement as message};
 
@@ -49,9 +49,10 @@ pub(super) struct DivergedTask {
 pub(super) fn explain(
     placed: DivergedTask,
     scenarios: &Both<&Scenario>,
+    budget: Budget,
 ) -> Option<PlacementDifference> {
     let asked = placed.decisions.zip(*scenarios);
-    let Both { a, b } = asked.map(|((at, task), scenario)| decided(scenario, at, task));
+    let Both { a, b } = asked.map(|((at, task), scenario)| decided(scenario, at, task, budget));
     let whys = Both { a: a?, b: b? };
     let nodes = whys.as_ref().map(node);
     let others = Both {
@@ -72,13 +73,13 @@ pub(super) fn explain(
     })
 }
 
-fn decided(scenario: &Scenario, at: SimTime, task: TaskId) -> Option<Explanation> {
+fn decided(scenario: &Scenario, at: SimTime, task: TaskId, budget: Budget) -> Option<Explanation> {
     let options = Options {
         forget_past: true,
         ..Options::default()
     };
     // The scenario has been simulated before, so this does not fail.
-    let mut simulation = Simulation::new(scenario, options).ok()?;
+    let mut simulation = Simulation::within(scenario, options, budget).ok()?;
     simulation.run_until(SimTime(at.0.saturating_sub(1)));
     if let Some(explanation) = simulation.clone().explain_next(task, at) {
         return Some(explanation);

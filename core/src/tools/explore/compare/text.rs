@@ -30,11 +30,11 @@ pub fn render(comparison: &Comparison, names: Both<&str>) -> String {
     if comparison.is_same() {
         let Both { a, b } = comparison.fingerprints;
         let _ = if a == b {
-            writeln!(text, "\nThe same, event by event: fingerprint {a}")
+            writeln!(text, "\nIdentical, event by event: fingerprint {a}")
         } else {
             writeln!(
                 text,
-                "\nThe same happens at the same moments. Only ids and what is printed can differ: \
+                "\nThe same events happen at the same times. Only IDs and output can differ: \
                  fingerprints {a} and {b}"
             )
         };
@@ -74,14 +74,10 @@ fn write_parting(text: &mut String, comparison: &Comparison) -> bool {
     let first = lines.flat_map(|both| both.a.iter().chain(&both.b));
     let Some(at) = first.map(|line| line.at).min() else {
         let Both { a, b } = comparison.ended_at_ns;
-        let ending = if a == b {
-            ""
-        } else {
-            ", as long as both go on"
-        };
+        let ending = if a == b { "" } else { ", until one run ends" };
         let _ = writeln!(
             text,
-            "\nThe same happens in the swarm at the same moments{ending}."
+            "\nThe swarm has the same events at the same times{ending}."
         );
         return false;
     };
@@ -91,7 +87,7 @@ fn write_parting(text: &mut String, comparison: &Comparison) -> bool {
         write_lines(text, done);
     }
     if let Some(shifted) = shifted {
-        text.push_str("\nThe first event at another time:\n");
+        text.push_str("\nThe first event whose time differs:\n");
         write_lines(text, shifted);
     }
     if let Some(parting) = parting {

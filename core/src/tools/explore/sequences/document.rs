@@ -84,14 +84,14 @@ impl SequenceFindings {
             _ if self.is_interrupted => {
                 format!("Interrupted after {coverage}: so far, {bad} of {all} requirements break")
             }
-            0 if bad == 0 => "No requirement was put to the test".to_owned(),
+            0 if bad == 0 => "No requirement was tested".to_owned(),
             0 => format!("{bad} of {all} requirements break"),
             _ if bad > 0 => {
                 format!("{bad} of {all} requirements break; nothing else does in {coverage}")
             }
             _ if !self.hold() => "The scenario has problems even without an operation".to_owned(),
             good if good < all => format!(
-                "{good} of {all} requirements hold for {coverage}; the others were not put to the test"
+                "{good} of {all} requirements hold for {coverage}; the others were not tested"
             ),
             _ => format!("Every requirement holds for {coverage}"),
         }
@@ -171,7 +171,7 @@ fn case(finding: &SequenceFinding, file: &str) -> TestCase {
     let (verdict, text) = match finding.counterexample {
         Some(_) => (Rating::Bad, details(finding).join("\n")),
         None if finding.is_tested => (Rating::Good, String::new()),
-        None => (Rating::Warning, "not put to the test".to_owned()),
+        None => (Rating::Warning, "not tested".to_owned()),
     };
     let place = match finding.requirement {
         Requirement::Expected { line, .. } => Some(FileLocation {
@@ -181,7 +181,7 @@ fn case(finding: &SequenceFinding, file: &str) -> TestCase {
         _ => None,
     };
     TestCase {
-        name: finding.text.clone(),
+        name: finding.requirement.case_name(),
         verdict,
         text,
         place,

@@ -14,7 +14,8 @@ use crate::run::scenario::Operation;
 use crate::state::context::Ties;
 use crate::tools::explore::requirement::Requirement;
 
-const NOTHING_TESTED: &str = "nothing was put to the test: it takes an operation, and an expectation with `always` or `at: end`";
+const NOTHING_TESTED: &str =
+    "nothing was tested: it takes an operation, and an expectation with `always` or `at: end`";
 const NEW_NODE: AssumptionText = [
     "new-node",
     "a node that joins is like the last active one",
@@ -43,7 +44,7 @@ pub struct SequenceFindings {
     pub coverage: Coverage,
     /// Whether the search was stopped before its end.
     pub is_interrupted: bool,
-    /// All requirements, those that were not put to the test last.
+    /// All requirements, those that were not tested last.
     pub requirements: Vec<SequenceFinding>,
     /// Whether it passes, and what that rests on.
     pub verdict: Verdict,
@@ -191,7 +192,13 @@ impl SequenceBatch {
             ..
         } = findings;
         let broken = requirements.iter().filter(|it| it.counterexample.is_some());
-        verdict.fail(broken.map(|it| it.text.clone()));
+        // The search looks for the shortest sequence, not for the longest outage, so each counts as a long one.
+        verdict.find(
+            "sequences",
+            broken
+                .map(|it| it.requirement.finding(u64::MAX, it.text.clone()))
+                .chain(self.space.calm_findings.iter().cloned()),
+        );
         for judged in &self.space.untested {
             verdict.cut_short.push(format!(
                 "{}: it applies only before the first operation",

@@ -20,6 +20,7 @@ mod tree;
 use serde::Serialize;
 
 use crate::base::time::MINUTE;
+use crate::run::simulation::Budget;
 
 pub use batch::SequenceBatch;
 pub use findings::{Coverage, SequenceFinding, SequenceFindings};
@@ -46,6 +47,9 @@ pub struct SequenceSearch {
     /// Whether remedies are tried. That does not change the runs of a batch.
     #[serde(skip)]
     pub tries_remedies: bool,
+    /// What each sequence may use.
+    #[serde(skip)]
+    pub budget: Budget,
 }
 
 impl SequenceSearch {
@@ -62,6 +66,7 @@ impl SequenceSearch {
             only_expected: false,
             prunes: true,
             tries_remedies: true,
+            budget: Budget::RUN,
         }
     }
 

@@ -115,7 +115,7 @@ pub(crate) fn check(
         _ if known.contains(&subject) => Ok(()),
         [] => Err(format!("there is no {what}")),
         _ => Err(format!(
-            "`{subject}` is no {what}: expected {}",
+            "`{subject}` is not a {what}: expected {}",
             quoted_list(known)
         )),
     }

@@ -6,16 +6,18 @@ use super::perform::{OperationTarget, PATIENCE_NS, perform};
 use super::{SequenceSearch, operations};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{DAY, MINUTE, SimTime};
+use crate::run::report::finding::RatedFinding;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems;
 use crate::run::report::verdict::{AssumptionText, Verdict};
 use crate::run::scenario::{
     Action, Claim, Count, Operation, OperationFilter, OperationKind, Scenario, Step, When,
 };
-use crate::run::simulation::{ExpectationOutcome, Options, RunLimit, Simulation};
+use crate::run::simulation::{ExpectationOutcome, Options, Prepared, RunLimit, Simulation};
 use crate::state::context::Ties;
 use crate::state::model::Availability;
 use crate::tools::explore::check;
+use crate::tools::explore::findings::of_problem;
 use crate::tools::explore::requirement::{Judged, Requirement, requirements};
 use crate::tools::explore::undisturbed::Undisturbed;
 
@@ -50,6 +52,8 @@ pub(super) struct SearchSpace {
     pub(super) afterwards: Option<Operation>,
     /// The verdict on the scenario without operations.
     pub(super) calm: Verdict,
+    /// The services that lack tasks or keep failing without any operation.
+    pub(super) calm_findings: Vec<RatedFinding>,
     patience_ns: u64,
 }
 
@@ -149,20 +153,27 @@ impl SearchSpace {
             lesson: None,
             ..scenario.clone()
         };
-        let run = Undisturbed::play(&scenario, Options::default(), 0, &[])?;
+        let run = Undisturbed::play(&scenario, Options::default(), 0, &[], search.budget)?;
         let mut all = requirements(
             &scenario,
             &run,
             None,
             Options::default(),
             search.only_expected,
+            search.budget,
         )?;
         // Operations start updates of their own. One that does not end leaves a task pending.
         all.retain(|it| !matches!(it.promise, Requirement::Updated { .. }));
         let mut calm = run.outcome.verdict.without_failures();
-        calm.add_problems(check::problems(&run, search.only_expected).iter());
+        let problems = check::problems(&run, search.only_expected);
+        calm.add_problems(problems.iter().filter(|it| of_problem(it).is_none()));
+        let calm_findings = problems.iter().filter_map(of_problem).collect();
         scenario.expectations = all.iter().map(|it| it.expectation.clone()).collect();
-        let written = Outcome::play(&scenario, Options::default())?;
+        let written = Outcome::play_prepared(
+            &scenario,
+            &Prepared::within(&scenario, search.budget),
+            Options::default(),
+        )?;
         scenario.steps.retain(|step| step.at <= written.ended_at_ns);
         let begins_at = all
             .iter()
@@ -184,6 +195,7 @@ impl SearchSpace {
             begins_at,
             afterwards: None,
             calm,
+            calm_findings,
             patience_ns: PATIENCE_NS,
         };
         let start = space.start(space.scenario.seed);
@@ -263,7 +275,8 @@ impl SearchSpace {
             untraced: true,
             ..Options::default()
         };
-        let mut run = Simulation::new(&scenario, options).expect("the scenario has been played");
+        let mut run = Simulation::within(&scenario, options, self.search.budget)
+            .expect("the scenario has been played");
         run.run_until(self.begins_at);
         let mut branch = SequenceBranch {
             run,

@@ -9,7 +9,7 @@ use super::space::{SearchSpace, SequencePath, SequencePlayer};
 use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
 use crate::base::time::SimTime;
 use crate::run::scenario::{Operation, Scenario, Step, When};
-use crate::run::simulation::{Halt, Options, RunLimit, Simulation};
+use crate::run::simulation::{Budget, Halt, Options, RunLimit, Simulation};
 use crate::swarm::Swarm;
 use crate::tools::explore::requirement::{Cost, Judged};
 
@@ -222,7 +222,8 @@ impl SearchSpace {
         }
         let named = judged.expectation.claim.services();
         // The effect is read from a run of the scenario itself, so the two cannot disagree.
-        let (cost, has_waited) = replay(&scenario, until, judged).unwrap_or_default();
+        let (cost, has_waited) =
+            replay(&scenario, until, judged, self.search.budget).unwrap_or_default();
         if !has_waited && !named.is_empty() {
             // Other services only explain why a task found no node.
             for step in &mut steps {
@@ -241,13 +242,18 @@ impl SearchSpace {
 }
 
 /// Plays a story: what breaking its requirement costs, and whether a task of that ever found no node.
-fn replay(scenario: &Scenario, until: SimTime, judged: &Judged) -> Option<(Option<Cost>, bool)> {
+fn replay(
+    scenario: &Scenario,
+    until: SimTime,
+    judged: &Judged,
+    budget: Budget,
+) -> Option<(Option<Cost>, bool)> {
     let options = Options {
         forget_past: true,
         untraced: true,
         ..Options::default()
     };
-    let mut run = Simulation::new(scenario, options).ok()?;
+    let mut run = Simulation::within(scenario, options, budget).ok()?;
     let named = judged.expectation.claim.services();
     let halt = run.run_while(RunLimit::until(until), |run| {
         let store = &run.swarm().kernel.store;

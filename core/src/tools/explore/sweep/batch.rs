@@ -6,7 +6,7 @@ use serde_json::{Map, Value};
 use super::{Summary, Sweep, Variation};
 use crate::run::report::outcome::Outcome;
 use crate::run::scenario::Scenario;
-use crate::run::simulation::Prepared;
+use crate::run::simulation::{Budget, Prepared};
 use crate::state::context::Ties;
 use crate::tools::explore::batch::{
     Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line,
@@ -18,6 +18,7 @@ pub struct SweepBatch {
     ids: BatchIds,
     input: BatchInput,
     sweep: Sweep,
+    budget: Budget,
     /// The values of each variation as JSON.
     values: Vec<Vec<Value>>,
 }
@@ -68,7 +69,14 @@ impl SweepBatch {
             values: variations.map(Variation::json_values).collect(),
             input,
             sweep,
+            budget: Budget::RUN,
         }
+    }
+
+    /// The same, with another budget for each run.
+    #[must_use]
+    pub fn within(self, budget: Budget) -> Self {
+        Self { budget, ..self }
     }
 
     /// The parameters.
@@ -109,7 +117,7 @@ impl Batch for SweepBatch {
             Some(known) if known.0 == variant => known,
             _ => {
                 let scenario = input.scenario(&sweep.settings(number)).map_err(invalid)?;
-                let prepared = Prepared::new(&scenario);
+                let prepared = Prepared::within(&scenario, self.budget);
                 (variant, scenario, prepared)
             }
         };

@@ -91,11 +91,11 @@ impl Sweep {
             [] => {}
             [only] => {
                 text.push('\n');
-                let only = format!("The same in all of them: {only}");
+                let only = format!("Equal in all variants: {only}");
                 wrap(&mut text, &only, "", "    ", width);
             }
             lines => {
-                text.push_str("\nThe same in all of them:\n");
+                text.push_str("\nEqual in all variants:\n");
                 for line in lines {
                     wrap(&mut text, line, "  ", "      ", width);
                 }
@@ -188,9 +188,9 @@ impl Sweep {
             count => format!("All {count}"),
         };
         if variants.iter().all(|runs| fingerprints(runs) == first) {
-            format!("{all} variants are the very same run: nothing depends on {names}.\n")
+            format!("{all} variants are identical: nothing depends on {names}.\n")
         } else {
-            format!("{all} variants come to the same, whatever {names} is.\n")
+            format!("{all} variants give the same result, whatever {names} is.\n")
         }
     }
 

@@ -57,12 +57,12 @@ fn mistakes_in_variations() {
     expect![[r#"
         REPLICAS: write a name and its values, such as REPLICAS=2..6
         =1,2: write a name and its values, such as REPLICAS=2..6
-        N=1..x: `1..x` is no range: write FIRST..LAST or FIRST..LAST..STEP, such as 10..50 or 10..50..10
-        N=1..2..3..4: `1..2..3..4` is no range: write FIRST..LAST or FIRST..LAST..STEP, such as 10..50 or 10..50..10
+        N=1..x: `1..x` is not a range: expected FIRST..LAST or FIRST..LAST..STEP, such as 10..50 or 10..50..10
+        N=1..2..3..4: `1..2..3..4` is not a range: expected FIRST..LAST or FIRST..LAST..STEP, such as 10..50 or 10..50..10
         N=1..5..0: a range with a step of 0 never ends
         N=0.5..2: a range with decimals needs a step, such as 0.5..2..0.5
         N=1s..5ms: a range has one unit, and `s` is not `ms`
-        N=1m30s..2m: `1m30s..2m` is no range: write FIRST..LAST or FIRST..LAST..STEP, such as 10..50 or 10..50..10
+        N=1m30s..2m: `1m30s..2m` is not a range: expected FIRST..LAST or FIRST..LAST..STEP, such as 10..50 or 10..50..10
         N=0..1000000: `0..1000000` has more than 1000000 values: use a larger step
         `N` is varied twice: give all its values at once, such as N=1,2,5..8
         that makes 120000000 runs, and the limit is 100000000: vary less, or in larger steps (10..100..10)
@@ -133,7 +133,7 @@ fn what_depends_on_the_values_is_a_table() {
             line 12: web: running at least 4
             line 13: requests of people: failed at most 10
 
-            The same in all of them:
+            Equal in all variants:
               expect: line 13 fails
               people: 99% within 11ms
 
@@ -156,7 +156,7 @@ fn what_depends_on_the_values_is_a_table() {
 
             line 13: requests of people: failed at most 10
 
-            The same in all of them: people: 99% within 11ms
+            Equal in all variants: people: 99% within 11ms
 
             Both expectations hold for
               cluster.workers 1 with REPLICAS 4
@@ -177,7 +177,7 @@ fn what_depends_on_the_values_is_a_table() {
 
             Numbers are the median of 5 seeds (and the worst of them).
 
-            The same in all of them:
+            Equal in all variants:
               expect: line 12 fails
               web: lowest 1 of 2, short of tasks for 1.2s, update took 13.1s
               people: 99% within 11ms
@@ -194,12 +194,12 @@ fn what_does_not_depend_on_them_is_told_once() {
         &["TAG=1,3"],
         None,
         &expect![[r#"
-            Both variants come to the same, whatever TAG is.
+            Both variants give the same result, whatever TAG is.
 
             line 12: web: running at least 4
             line 13: requests of people: failed at most 10
 
-            The same in all of them:
+            Equal in all variants:
               expect: line 12 fails, line 13 fails
               web: lowest 1 of 2, short of tasks for 1.2s, update took 13.2s
               people: failed 11 of 250, 99% within 11ms
@@ -212,12 +212,12 @@ fn what_does_not_depend_on_them_is_told_once() {
         &["traffic.people.timeout=5s,6s"],
         None,
         &expect![[r#"
-            Both variants are the very same run: nothing depends on traffic.people.timeout.
+            Both variants are identical: nothing depends on traffic.people.timeout.
 
             line 12: web: running at least 4
             line 13: requests of people: failed at most 10
 
-            The same in all of them:
+            Equal in all variants:
               expect: line 12 fails, line 13 fails
               web: lowest 1 of 2, short of tasks for 1.2s, update took 13.2s
               people: failed 11 of 250, 99% within 11ms

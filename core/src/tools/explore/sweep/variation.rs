@@ -131,7 +131,7 @@ impl<'t> Quantity<'t> {
 fn range(text: &str, first: &str, others: &[&str]) -> Result<Vec<String>, String> {
     let unreadable = || {
         format!(
-            "`{text}` is no range: write FIRST..LAST or FIRST..LAST..STEP, such as 10..50 or \
+            "`{text}` is not a range: expected FIRST..LAST or FIRST..LAST..STEP, such as 10..50 or \
              10..50..10"
         )
     };

@@ -6,6 +6,7 @@
 
 mod known;
 mod service;
+mod snapshot;
 
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
@@ -15,7 +16,9 @@ use crate::run::scenario::{
 };
 use crate::run::simulation::BUILT_IN;
 use crate::state::api::{DataSpec, Ipam, IpamRange, Network};
+use crate::state::engine::split_name;
 use crate::state::model::{Cidr, GenericResource, Labels, OVERLAY, Platform, Plugin};
+use crate::state::registry::familiar;
 
 /// A scenario of the import, redacted.
 pub(super) fn redact(scenario: &Scenario) -> Scenario {
@@ -62,6 +65,10 @@ pub(super) fn redact(scenario: &Scenario) -> Scenario {
                 });
                 tasks.collect()
             }),
+            snapshot: existing
+                .snapshot
+                .as_ref()
+                .map(|it| words.snapshot(it, existing)),
         },
         ..Scenario::default()
     }
@@ -193,15 +200,18 @@ impl Words {
         self.word("driver", name.strip_suffix(":latest").unwrap_or(name))
     }
 
-    /// Replaces the name of an image, and keeps its tag.
+    /// Replaces the name and the digest of an image, and keeps its tag.
     fn image(&mut self, image: &str) -> String {
-        let whole = image.split('@').next().unwrap_or_default();
+        let (whole, digest) = image
+            .split_once('@')
+            .map_or((image, None), |(name, it)| (name, Some(it)));
         let at = whole.rfind('/').map_or(0, |slash| slash + 1);
-        let (name, tag) = match whole[at..].find(':') {
-            Some(colon) => whole.split_at(at + colon),
-            None => (whole, ""),
-        };
-        format!("{}{tag}", self.word("image", name))
+        let tag = whole[at..]
+            .find(':')
+            .map_or("", |colon| &whole[at + colon..]);
+        let name = self.word("image", split_name(&familiar(whole)).0);
+        let digest = digest.map(|it| format!("@{}", self.digest(it)));
+        format!("{name}{tag}{}", digest.unwrap_or_default())
     }
 
     fn path(&mut self, path: &str) -> String {
@@ -244,7 +254,11 @@ impl Words {
         });
         let mut generic: Vec<GenericResource> = generic.collect();
         generic.order_by(|a, b| a.kind().cmp(b.kind()));
-        let plugins = node.plugins.iter().map(|plugin| Plugin {
+        // A build of a distribution has a suffix.
+        let version = node
+            .engine_version()
+            .and_then(|it| it.split(|c: char| c != '.' && !c.is_ascii_digit()).next());
+        let plugins = node.own_plugins().map(|plugin| Plugin {
             // The import takes only docker's kinds.
             kind: plugin.kind.clone(),
             name: self.driver(&plugin.name),
@@ -267,6 +281,7 @@ impl Words {
             joined: node.joined,
             ..NodeSetup::default()
         }
+        .with_engine_version(version)
     }
 
     fn network(&mut self, network: &Network) -> Network {

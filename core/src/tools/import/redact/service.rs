@@ -114,7 +114,8 @@ impl Words {
         };
         let (key, value) = (constraint.key(), constraint.value());
         let value = match key.to_ascii_lowercase().as_str() {
-            "node.hostname" | "node.id" => self.word("node", value),
+            "node.hostname" => self.word("node", value),
+            "node.id" => self.node_id(value),
             "node.ip" => self.address(value),
             "node.role" => self.unless_known("value", value, known::ROLES),
             "node.platform.arch" | "node.platform.os" => self.platform(value),

@@ -1,5 +1,6 @@
 //! Round trips: the output of the simulated docker is imported, and the imported cluster prints the same.
 
+mod histories;
 mod tasks;
 
 use expect_test::expect;
@@ -97,8 +98,12 @@ fn play(text: &str) -> (Scenario, Simulation) {
 
 /// The output of the commands in `LINES` on the first manager.
 fn inspected(scenario: &Scenario, simulation: &Simulation) -> Vec<String> {
+    printed_by(scenario, simulation, &LINES)
+}
+
+fn printed_by(scenario: &Scenario, simulation: &Simulation, lines: &[&str]) -> Vec<String> {
     let mut fork = simulation.fork();
-    let printed = LINES.map(|line| {
+    let printed = lines.iter().map(|line| {
         let first = fork.records().len();
         fork.type_line(scenario.first_manager(), line);
         let mut text = String::new();
@@ -113,7 +118,7 @@ fn inspected(scenario: &Scenario, simulation: &Simulation) -> Vec<String> {
         }
         text
     });
-    printed.to_vec()
+    printed.collect()
 }
 
 fn imported(texts: &[String], redact: bool) -> (Option<Scenario>, String) {
@@ -335,7 +340,7 @@ fn what_is_wrong_is_said_with_its_place() {
           |            ^
           = help: give the JSON of docker node, service, network, config or secret inspect, or of docker info --format '{{json .}}'
 
-        input.json:1:2: error[E0023]: this is nothing that can be imported
+        input.json:1:2: error[E0023]: this is not a node, service, task, network, config or secret
           |
         1 | [{"Id": "abc", "State": {"Running": true}}]
           |  ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
@@ -379,7 +384,12 @@ fn what_is_wrong_is_said_with_its_place() {
         3 | [{"ID": "s1", "Spec": {"Name": "web", "TaskTemplate": {"ContainerSpec": {"Image": "a:1@sha256:12", "Privileges": {"NoNewPrivileges": ...
           |                       ^
 
-        input.json:3:23: warning[W0004]: the network zzz is in none of the files: another stands for it
+        input.json:3:23: warning[W0004]: the digest of a:1 is too short and left out
+          |
+        3 | [{"ID": "s1", "Spec": {"Name": "web", "TaskTemplate": {"ContainerSpec": {"Image": "a:1@sha256:12", "Privileges": {"NoNewPrivileges": ...
+          |                       ^
+
+        input.json:3:23: warning[W0004]: the network zzz is in none of the files: a default overlay network replaces it
           |
         3 | [{"ID": "s1", "Spec": {"Name": "web", "TaskTemplate": {"ContainerSpec": {"Image": "a:1@sha256:12", "Privileges": {"NoNewPrivileges": ...
           |                       ^
@@ -410,12 +420,27 @@ fn what_is_wrong_is_said_with_its_place() {
                   NoNewPrivileges: true
               Placement:
                 Constraints:
-                - node.hostname == m
+                - node.id == n1
                 - node.id == n2
               Networks:
               - Target: network-zzz
             Mode: {}
           tasks: {}
+          snapshot:
+            unresolved:
+            - a:1
+            nodes:
+              m:
+                id: n1
+            services:
+              web:
+                tasks:
+                - state: new
+            unread:
+            - info
+            left_out:
+            - the digest of a:1 is too short and left out
+            - 'the network zzz is in none of the files: a default overlay network replaces it'
     "#]]
     .assert_eq(&scenario.expect("a scenario").to_yaml());
     all = said(&service(
@@ -449,7 +474,7 @@ fn nodes_that_are_down_or_share_a_name() {
     );
     let (scenario, said) = imported(&[text], false);
     expect![[r#"
-        input.json:1:1: warning[W0004]: a second node is called `m`: this one becomes `m-2`
+        input.json:1:1: warning[W0004]: a second node is called `m`: steps and reports call this one `m-2`
           |
         1 | {"ID": "a", "Spec": {"Role": "manager"}, "Description": {"Hostname": "m", "Resources": {"NanoCPUs": 1500000000, "MemoryBytes": 1000}}...
           | ^
@@ -475,12 +500,22 @@ fn nodes_that_are_down_or_share_a_name() {
             cpus: 1.5
             memory: 1000
           task_history_limit: 2
+          snapshot:
+            nodes:
+              m:
+                id: b
+              m-2:
+                id: a
+                hostname: m
+                state: down
+            left_out:
+            - the address 10.0.0.1 is that of another node
         timing:
           heartbeat_period: 3s
         steps:
         - at: 0s
           crash: m-2
-          note: It was down when the cluster was looked at.
+          note: It was away when the snapshot was taken.
     "#]]
     .assert_eq(&scenario.expect("a scenario").to_yaml());
 }

@@ -94,12 +94,37 @@ fn tasks_stay_where_they_run() {
             - b
             - a
             - a
+          snapshot:
+            changed_at: 2026-01-01T00:00:04Z
+            unresolved:
+            - nginx:1
+            nodes:
+              a:
+                id: na
+              b:
+                id: nb
+              c:
+                id: nc
+                state: down
+            services:
+              job:
+                tasks:
+                - slot: 2
+                  node: b
+                  state: failed
+                  desired: complete
+            unread:
+            - info
         steps:
         - at: 0s
           crash: c
-          note: It was down when the cluster was looked at.
+          note: It was away when the snapshot was taken.
     "#]]
     .assert_eq(&tasks(&services, &running));
+}
+
+#[test]
+fn tasks_that_do_not_run_are_kept_with_their_state() {
     let odd = [
         // A task before and after an update, and one that is on its way to another node.
         "web.1 a shutdown shutdown",
@@ -117,21 +142,61 @@ fn tasks_stay_where_they_run() {
         "other.1 a running",
     ];
     expect![[r#"
-        a task of `web` is starting, not running: here it runs from the start
         the node of this task is in none of the files
         the service of this task is in none of the files
           tasks:
             web:
             - b
             - a
-            - node: b
-              slot: 5
+            - node: c
+              slot: 6
+          snapshot:
+            changed_at: 2026-01-01T00:00:04Z
+            unresolved:
+            - nginx:1
+            nodes:
+              a:
+                id: na
+              b:
+                id: nb
+              c:
+                id: nc
+                state: down
+            services:
+              web:
+                tasks:
+                - slot: 5
+                  node: b
+                  state: starting
+                - slot: 8
+                  node: a
+                  state: failed
+                  desired: running
+                - slot: 1
+                  node: a
+                  state: shutdown
+                - slot: 2
+                  node: b
+                  state: preparing
+                  desired: ready
+                - slot: 7
+                  node: a
+                  state: running
+                  desired: shutdown
+                failures:
+                - stage: run
+                  after: 1s
+            unread:
+            - info
+            left_out:
+            - the node of this task is in none of the files
+            - the service of this task is in none of the files
         steps:
         - at: 0s
           crash: c
-          note: It was down when the cluster was looked at.
+          note: It was away when the snapshot was taken.
     "#]]
-    .assert_eq(&tasks(&services[..1], &odd));
+    .assert_eq(&tasks(&[service("web", REPLICATED, "")], &odd));
 }
 
 #[test]

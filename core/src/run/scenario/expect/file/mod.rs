@@ -21,7 +21,7 @@ use crate::state::model::{Availability, NodeState, TaskState, UpdateState};
 
 pub(in crate::run::scenario) use write::raise;
 
-/// A time, a subject (`service`, `node`, `task`, `traffic`, `page` or `output_of`) and what should
+/// A time, a subject (`service`, `node`, `task`, `traffic`, `page`, `output_of` or `quorum`) and what should
 /// be true about it.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -57,6 +57,10 @@ pub(in crate::run::scenario) struct ExpectFile {
     /// `192.168.56.10:8080/a.html`.
     #[serde(skip_serializing_if = "Option::is_none")]
     page: Option<String>,
+    /// Whether the swarm has a leader that reaches a majority of the managers, and so can make changes. It
+    /// needs no other subject.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    quorum: Option<bool>,
     /// The node to check. Together with `service`, `task` or `traffic`: the node on which the tasks
     /// are.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -94,7 +98,8 @@ pub(in crate::run::scenario) struct ExpectFile {
     /// Whether the service exists.
     #[serde(skip_serializing_if = "Option::is_none")]
     exists: Option<bool>,
-    /// The image of every running task of the service. At least one has to run.
+    /// The image of every running task of the service. At least one has to run. `nginx:*` stands for any
+    /// tag, and `nginx:1.27*` for those that start so.
     #[serde(skip_serializing_if = "Option::is_none")]
     image: Option<String>,
     /// The state of the last update of the service.
@@ -244,7 +249,15 @@ struct Reading<'a, 'd> {
 }
 
 const MOMENTS: [&str; 3] = ["at", "eventually", "always"];
-const SUBJECTS: [&str; 6] = ["service", "task", "output_of", "traffic", "page", "node"];
+const SUBJECTS: [&str; 7] = [
+    "service",
+    "task",
+    "output_of",
+    "traffic",
+    "page",
+    "quorum",
+    "node",
+];
 /// Each predicate with the subjects that it applies to.
 const PREDICATES: [(&str, &[&str]); 33] = [
     ("running", &["service"]),
@@ -406,10 +419,10 @@ impl Reading<'_, '_> {
                 continue;
             };
             if count.is_void() {
-                let message = "no number is in this range";
+                let message = "`at_least` is greater than `at_most`";
                 self.checker.error(Code::EmptyRange, tree.span(), message);
             } else if count.is_open() && !tree.has_dropped_entries() {
-                let message = "every number is in this range";
+                let message = "this range matches every number, so it cannot fail";
                 self.checker
                     .error(Code::EmptyRange, tree.span(), message)
                     .help = Some("add `at_least` or `at_most`".to_owned());
@@ -449,6 +462,7 @@ impl Reading<'_, '_> {
                 mounts: file.mounts.clone().unwrap_or_default(),
                 reserves: file.reserves.unwrap_or_default(),
             }),
+            "quorum" => Claim::Quorum(file.quorum == Some(true)),
             "page" => Claim::Page(PageClaim {
                 address: name(&file.page),
                 on: on.clone(),
@@ -528,17 +542,18 @@ impl Reading<'_, '_> {
     fn subject(&mut self) -> Option<&'static str> {
         let file = self.file;
         let given = [
-            &file.service,
-            &file.task,
-            &file.output_of,
-            &file.traffic,
-            &file.page,
-            &file.node,
+            file.service.is_some(),
+            file.task.is_some(),
+            file.output_of.is_some(),
+            file.traffic.is_some(),
+            file.page.is_some(),
+            file.quorum.is_some(),
+            file.node.is_some(),
         ];
         let mut subjects = SUBJECTS
             .into_iter()
             .zip(given)
-            .filter(|(_, value)| value.is_some())
+            .filter(|(_, is_given)| *is_given)
             .map(|(key, _)| key);
         let Some(subject) = subjects.next() else {
             if !self.tree.has_dropped_entries() {
@@ -550,8 +565,8 @@ impl Reading<'_, '_> {
             }
             return None;
         };
-        let other =
-            subjects.find(|&other| matches!(subject, "output_of" | "page") || other != "node");
+        let other = subjects
+            .find(|&other| matches!(subject, "output_of" | "page" | "quorum") || other != "node");
         if let Some(other) = other {
             let message = format!("this expectation checks both `{subject}` and `{other}`");
             let span = self.tree.key_span(other);
@@ -571,7 +586,7 @@ impl Reading<'_, '_> {
             .map(|(key, _)| *key);
         let what = subject.replace("output_of", "output");
         let mut is_empty = match subject {
-            "page" => false,
+            "page" | "quorum" => false,
             "task" => self.file.node.is_none(),
             _ => true,
         };
@@ -584,10 +599,14 @@ impl Reading<'_, '_> {
             } else {
                 let span = self.tree.key_span(key);
                 let message = format!("`{key}` cannot be used with `{subject}`");
-                self.checker.error(Code::KeyConflict, span, message).help = Some(format!(
-                    "`{subject}` can be combined with {}",
-                    quoted_list(known.clone())
-                ));
+                self.checker.error(Code::KeyConflict, span, message).help =
+                    Some(match known.clone().next() {
+                        Some(_) => format!(
+                            "`{subject}` can be combined with {}",
+                            quoted_list(known.clone())
+                        ),
+                        None => "split it into two expectations".to_owned(),
+                    });
                 is_empty = false;
             }
         }

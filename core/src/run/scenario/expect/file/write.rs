@@ -40,6 +40,7 @@ fn put_claim(file: &mut ExpectFile, claim: Claim, first_manager: &str) {
             put_claim(file, *it.claim, first_manager);
             file.tolerate = Some(Duration(it.tolerance_ns));
         }
+        Claim::Quorum(has) => file.quorum = Some(has),
         Claim::Placement(claim) => {
             file.service = Some(claim.service);
             file.per = Some(claim.label.unwrap_or_else(|| PER_NODE.to_owned()));

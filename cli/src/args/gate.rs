@@ -1,0 +1,29 @@
+//! Arguments that say which findings fail a command.
+
+use std::path::PathBuf;
+
+use clap::Args;
+use clap::builder::{NonEmptyStringValueParser, PossibleValuesParser, TypedValueParser};
+use swarmlab_core::report::finding::FindingSeverity;
+
+#[derive(Debug, Args)]
+pub(crate) struct Gate {
+    /// File of findings that do not fail the command, each with a reason
+    #[arg(long, value_name = "FILE")]
+    pub(crate) accepted: Option<PathBuf>,
+    /// Fail for exactly the findings of this severity or above that are not accepted
+    #[arg(long, value_name = "SEVERITY", value_parser = severity())]
+    pub(crate) fail_on: Option<FindingSeverity>,
+    /// Add the findings that fail to the file of --accepted, with this reason
+    #[arg(long, value_name = "REASON", requires = "accepted", value_parser = NonEmptyStringValueParser::new())]
+    pub(crate) write_accepted: Option<String>,
+}
+
+fn severity() -> impl TypedValueParser<Value = FindingSeverity> {
+    PossibleValuesParser::new(FindingSeverity::ALL.iter().map(|it| it.as_str())).map(|name| {
+        *FindingSeverity::ALL
+            .iter()
+            .find(|it| it.as_str() == name)
+            .expect("a possible value")
+    })
+}

@@ -1,0 +1,108 @@
+//! The cluster that a question is about: a scenario file, or a snapshot that is taken from a real engine.
+
+use std::io;
+use std::path::Path;
+
+use swarmlab_core::import::{InspectOutput, import};
+use swarmlab_core::report::document::{Document, FileLocation};
+use swarmlab_core::scenario::Scenario;
+
+use crate::args::{Color, Engine, Overrides};
+use crate::docker::{self, Endpoint};
+use crate::output::complain;
+use crate::{batch, files, input};
+
+/// What stands for the path of a snapshot in messages.
+const SNAPSHOT: &str = "the snapshot";
+
+/// The text of a scenario, and where it is from.
+pub(crate) struct ClusterText<'a> {
+    pub(crate) text: String,
+    pub(crate) path: &'a Path,
+}
+
+/// Reads the file, or asks the engine if there is none. `None` if the errors have been printed.
+pub(crate) fn read<'a>(
+    file: Option<&'a Path>,
+    engine: &Engine,
+    color: Color,
+) -> io::Result<Option<ClusterText<'a>>> {
+    Ok(match file {
+        Some(path) => Some(ClusterText {
+            text: files::read(path)?,
+            path,
+        }),
+        None => snapshot(engine, false, color)?.map(|it| ClusterText {
+            text: it.to_yaml(),
+            path: Path::new(SNAPSHOT),
+        }),
+    })
+}
+
+/// The same, parsed and with its files.
+pub(crate) fn load(
+    file: Option<&Path>,
+    engine: &Engine,
+    overrides: &Overrides,
+    color: Color,
+) -> io::Result<Option<Scenario>> {
+    let Some(ClusterText { text, path }) = read(file, engine, color)? else {
+        return Ok(None);
+    };
+    Ok(batch::parse(text, path, overrides, color)?.map(|(_, scenario)| scenario))
+}
+
+/// Imports the cluster of an engine. `None` if the errors have been printed.
+pub(crate) fn snapshot(
+    engine: &Engine,
+    redact: bool,
+    color: Color,
+) -> io::Result<Option<Scenario>> {
+    let endpoint = Endpoint::find(engine.host.as_deref(), engine.context.as_deref())?;
+    let (answers, refused) = docker::ask(&endpoint)?;
+    let sources: Vec<(String, String)> = answers.into_iter().map(|it| (it.name, it.text)).collect();
+    let mut scenario = imported(&sources, redact, color);
+    for kind in refused {
+        complain!("warning: {endpoint} refuses GET /{kind}: the import continues without it");
+        let snapshot = scenario
+            .as_mut()
+            .and_then(|it| it.existing.snapshot.as_mut());
+        if let Some(unread) = snapshot
+            .map(|it| &mut it.unread)
+            .filter(|it| !it.iter().any(|it| it == kind))
+        {
+            unread.push(kind.to_owned());
+        }
+    }
+    Ok(scenario)
+}
+
+/// Imports texts with their names, and prints their errors and warnings.
+pub(crate) fn imported(
+    sources: &[(String, String)],
+    redact: bool,
+    color: Color,
+) -> Option<Scenario> {
+    let inputs: Vec<InspectOutput<'_>> = sources
+        .iter()
+        .map(|(_, text)| InspectOutput { text })
+        .collect();
+    let imported = import(&inputs, redact);
+    for ((name, text), diagnostics) in sources.iter().zip(&imported.diagnostics) {
+        input::report(diagnostics, text, name, color);
+    }
+    imported.scenario
+}
+
+/// Points the cases of a document that have no place at the file of their cluster: at the line of their node, or at
+/// the first. Without a file, no case has a place.
+pub(crate) fn place_cases(document: &mut Document, file: Option<&Path>, scenario: &Scenario) {
+    for case in &mut document.cases {
+        let node = scenario.nodes.iter().find(|it| it.name == case.name);
+        let line = Some(node.map_or(1, |it| it.span.line.max(1)));
+        case.place = file.filter(|it| *it != Path::new("-")).map(|file| {
+            let file = file.to_string_lossy().into_owned();
+            case.place.take().unwrap_or(FileLocation { file, line })
+        });
+    }
+}

@@ -1,0 +1,137 @@
+//! What is on the nodes beside tasks: networks, volumes and standalone containers.
+
+use serde::Serialize;
+
+use crate::base::ids::NodeId;
+use crate::node::agent::stays_on_node;
+use crate::state::model::{MountType, Network, TaskState};
+use crate::swarm::Swarm;
+
+/// A network of the swarm.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct NetworkSight {
+    /// Its name.
+    pub name: String,
+    /// Its first subnet, if it has one.
+    pub subnet: Option<String>,
+    /// The tasks in it that have not ended.
+    pub members: Vec<NetworkMember>,
+}
+
+/// A task in a network.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct NetworkMember {
+    /// Its number.
+    pub task: u32,
+    /// Its address there.
+    pub address: String,
+}
+
+/// A volume of a node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct VolumeSight {
+    /// The number of its node.
+    pub node: u32,
+    /// Its name.
+    pub name: String,
+    /// Whether a running container has mounted it.
+    pub is_used: bool,
+    /// Whether its data stays here unused, while a container on another node uses a volume of this name.
+    pub is_left_behind: bool,
+}
+
+/// A container that no task manages.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct StandaloneSight {
+    /// The number of its node.
+    pub node: u32,
+    /// Its name.
+    pub name: String,
+    /// Its image.
+    pub image: String,
+    /// Whether it runs.
+    pub is_running: bool,
+}
+
+pub(super) fn networks(swarm: &Swarm) -> Vec<NetworkSight> {
+    let store = &swarm.kernel.store;
+    let members = |network: &Network| {
+        let tasks = store
+            .tasks()
+            .filter(|it| it.status.state <= TaskState::Running);
+        let members = tasks.filter_map(|task| {
+            let own = task
+                .networks
+                .iter()
+                .find(|it| it.network.id == network.id)?;
+            Some(NetworkMember {
+                task: task.id.0,
+                address: own.address?.address.to_string(),
+            })
+        });
+        members.collect()
+    };
+    let networks = store.networks();
+    let networks = networks.filter(|it| !it.spec.ingress && it.driver() == "overlay");
+    let networks = networks.map(|network| NetworkSight {
+        name: network.name().to_owned(),
+        subnet: network.ipam.first().map(|it| it.subnet.clone()),
+        members: members(network),
+    });
+    networks.collect()
+}
+
+pub(super) fn volumes(swarm: &Swarm) -> Vec<VolumeSight> {
+    let context = &swarm.kernel;
+    let mut mounted: Vec<(NodeId, &str)> = Vec::new();
+    let mut present = Vec::new();
+    for node in context.store.nodes() {
+        let Some(volumes) = context.volumes.get(node.hostname()) else {
+            continue;
+        };
+        present.extend(volumes.iter().map(|(name, volume)| (node.id, name, volume)));
+        let running = swarm.containers(node.id);
+        let running =
+            running.filter(|it| swarm.has_power(node.id) && it.container.runs_at(context.now));
+        let mounts = running.flat_map(|it| &it.spec.container.mounts);
+        let mounts = mounts.filter(|it| it.kind == MountType::Volume);
+        mounted.extend(mounts.map(|it| (node.id, it.source.as_str())));
+    }
+    let volumes = present.into_iter().map(|(node, name, volume)| {
+        let is_used = mounted.contains(&(node, name));
+        VolumeSight {
+            node: node.0,
+            name: name.clone(),
+            is_used,
+            is_left_behind: !is_used
+                && stays_on_node(volume)
+                && mounted.iter().any(|(_, other)| other == name),
+        }
+    });
+    volumes.collect()
+}
+
+pub(super) fn standalones(swarm: &Swarm) -> Vec<StandaloneSight> {
+    let context = &swarm.kernel;
+    let containers = swarm.standalones().iter().filter_map(|it| {
+        let node = context
+            .store
+            .nodes()
+            .find(|node| node.hostname() == it.host)?;
+        Some(StandaloneSight {
+            node: node.id.0,
+            name: it.name.clone(),
+            image: it.task.spec.container.image.clone(),
+            is_running: swarm.has_power(node.id) && it.container.runs_at(context.now),
+        })
+    });
+    containers.collect()
+}

@@ -1,0 +1,117 @@
+//! What the parts of a swarm are doing at a moment, for the playground to draw over its picture.
+//!
+//! `update` has rolling updates, `quorum` the managers, `request` the way of the last request, and
+//! `hosts` what else is on the nodes.
+
+mod hosts;
+mod quorum;
+mod request;
+mod update;
+
+pub use hosts::{NetworkMember, NetworkSight, StandaloneSight, VolumeSight};
+pub use quorum::{ElectionTimeout, QuorumSight, QuorumState, VoterRole, VoterSight};
+pub use request::{BackendSight, RequestEnd, RequestSight};
+pub use update::{TaskVersion, UpdateSight, UpdateWait, UpdateWaitKind};
+
+use serde::Serialize;
+
+use crate::base::time::SimTime;
+use crate::run::simulation::Simulation;
+use crate::state::model::{PortProtocol, Task, TaskState};
+use crate::state::registry::image_of;
+use crate::swarm::Swarm;
+
+/// With more tasks or nodes a picture has no room for details about each, and they are left out.
+const TASK_COUNT_MAX: usize = 1_000;
+const NODE_COUNT_MAX: usize = 20;
+/// With more tasks, counting the slots of an update would take most of the time of a frame.
+const UPDATE_TASK_COUNT_MAX: usize = 3_000;
+
+/// What goes on in a swarm at a moment.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Mechanism {
+    /// The updates and rollbacks that are running or paused. Empty in a swarm of thousands of tasks.
+    pub updates: Vec<UpdateSight>,
+    /// The managers. Absent without a swarm.
+    pub quorum: Option<QuorumSight>,
+    /// The last request of a program such as `curl`.
+    pub request: Option<RequestSight>,
+    /// The numbers of the tasks that run but accept no connections. Empty in a large swarm, as are the next three.
+    pub refusing: Vec<u32>,
+    /// The networks of the swarm, without the ingress network.
+    pub networks: Vec<NetworkSight>,
+    /// The local volumes of all nodes.
+    pub volumes: Vec<VolumeSight>,
+    /// The containers that no task manages.
+    pub standalones: Vec<StandaloneSight>,
+    /// When this changes even without an event, in nanoseconds.
+    pub changes_at_ns: Option<u64>,
+}
+
+/// What goes on in a simulation at its current moment.
+pub fn of(simulation: &Simulation) -> Mechanism {
+    let swarm = simulation.swarm();
+    let store = &swarm.kernel.store;
+    let is_small =
+        store.task_count() <= TASK_COUNT_MAX && store.nodes().nth(NODE_COUNT_MAX).is_none();
+    let mut mechanism = Mechanism {
+        updates: store
+            .services()
+            .filter(|_| store.task_count() <= UPDATE_TASK_COUNT_MAX)
+            .filter_map(|service| update::of(swarm, service, is_small))
+            .collect(),
+        quorum: quorum::of(swarm),
+        request: request::of(swarm),
+        refusing: Vec::new(),
+        networks: Vec::new(),
+        volumes: Vec::new(),
+        standalones: Vec::new(),
+        changes_at_ns: None,
+    };
+    if is_small {
+        for task in store.tasks() {
+            mechanism.note_reception(swarm, task);
+        }
+        mechanism.networks = hosts::networks(swarm);
+        mechanism.volumes = hosts::volumes(swarm);
+        mechanism.standalones = hosts::standalones(swarm);
+    }
+    mechanism
+}
+
+impl Mechanism {
+    /// Notes whether a running task refuses connections, and when that changes.
+    fn note_reception(&mut self, swarm: &Swarm, task: &Task) {
+        let is_running = task.status.state == TaskState::Running
+            && task.desired_state <= TaskState::Running
+            && swarm.is_alive(task);
+        let (cluster, now) = (swarm.cluster(), swarm.kernel.now);
+        let Some(container) = cluster.container_of(task).filter(|_| is_running) else {
+            return;
+        };
+        let image = image_of(&swarm.kernel.settings, &task.spec);
+        let Some(reception) = container.reception(image.map(|image| &image.serving)) else {
+            return;
+        };
+        let is_ahead = |at: &SimTime| now < *at && *at < SimTime::MAX;
+        let changes = [reception.listens_at, reception.closes_at].into_iter();
+        let changes = changes.filter(is_ahead).map(SimTime::as_nanos);
+        self.changes_at_ns = changes.chain(self.changes_at_ns).min();
+
+        let ports = task.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
+        let mut ports = ports
+            .filter(|it| it.protocol == PortProtocol::Tcp)
+            .peekable();
+        // A task without published ports need not be a server at all.
+        let refuses = if ports.peek().is_some() {
+            !ports.any(|port| cluster.accepts(task.id, port.target_port))
+        } else {
+            is_ahead(&reception.listens_at)
+        };
+        if refuses {
+            self.refusing.push(task.id.0);
+        }
+    }
+}

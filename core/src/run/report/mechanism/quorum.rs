@@ -1,0 +1,137 @@
+//! The managers: who leads, who campaigns, and whether enough of them are in touch.
+
+use serde::Serialize;
+
+use crate::state::raft::{ProcessState, Role, Seat};
+use crate::swarm::Swarm;
+
+/// The Raft group as it really is, whatever its members believe.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct QuorumSight {
+    /// Whether the swarm can be changed.
+    pub state: QuorumState,
+    /// The number of managers that make a majority.
+    pub needed: usize,
+    /// The number of running managers in touch with the leader, itself included. Without a leader, the most that any has.
+    pub in_touch: usize,
+    /// The number of the node that leads a majority, if one does.
+    pub leader: Option<u32>,
+    /// The term of that leader, or else the highest.
+    pub term: u64,
+    /// All members.
+    pub voters: Vec<VoterSight>,
+}
+
+/// Whether a swarm has a quorum.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum QuorumState {
+    /// A leader has a majority.
+    Held,
+    /// A majority is in touch, but has no leader yet.
+    Electing,
+    /// No majority is in touch.
+    Lost,
+}
+
+/// A member of the Raft group.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct VoterSight {
+    /// The number of its node.
+    pub node: u32,
+    /// What it takes itself for.
+    pub role: VoterRole,
+    /// The latest term that it knows.
+    pub term: u64,
+    /// The number of the node that it has voted for in this term.
+    pub vote: Option<u32>,
+    /// For a candidate: the votes that it has, its own included.
+    pub votes: usize,
+    /// Its election timeout, which runs while it hears no leader.
+    pub timeout: Option<ElectionTimeout>,
+}
+
+/// The role of a member.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum VoterRole {
+    /// It leads, or believes so.
+    Leader,
+    /// It follows a leader, or waits for one.
+    Follower,
+    /// It asks for votes.
+    Candidate,
+    /// Its process is gone, locked or suspended.
+    Absent,
+}
+
+/// The time after which a member campaigns.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct ElectionTimeout {
+    /// Its start, in nanoseconds.
+    pub from_ns: u64,
+    /// Its end, in nanoseconds.
+    pub until_ns: u64,
+}
+
+pub(super) fn of(swarm: &Swarm) -> Option<QuorumSight> {
+    let (raft, network) = (&swarm.kernel.raft, &swarm.kernel.network);
+    let runs = |seat: &Seat| seat.process == ProcessState::Runs;
+    let leader = raft.leader().filter(|&id| raft.has_majority(id));
+    let leader = leader.and_then(|id| raft.seat_of(id)).filter(|it| runs(it));
+    // Without a leader, the member that has applied the most knows best who belongs to the group.
+    let seats = raft.seats().map(|(_, seat)| seat);
+    let witness = leader.or_else(|| seats.max_by_key(|seat| seat.member.commit))?;
+    let members = &witness.member.voters;
+    let seats: Vec<&Seat> = members.iter().filter_map(|&id| raft.seat_of(id)).collect();
+    let running = || seats.iter().copied().filter(|seat| runs(seat));
+    let around = |seat: &Seat| {
+        let is_near = |it: &&Seat| it.host == seat.host || network.connects(it.host, seat.host);
+        running().filter(is_near).count()
+    };
+    let in_touch = leader.map_or_else(|| running().map(around).max().unwrap_or(0), around);
+    let highest_term = seats.iter().map(|seat| seat.member.term).max();
+    let voter = |seat: &&Seat| VoterSight {
+        node: seat.host.0,
+        role: match seat.member.role {
+            _ if !runs(seat) => VoterRole::Absent,
+            Role::Leader => VoterRole::Leader,
+            Role::Follower => VoterRole::Follower,
+            Role::Candidate => VoterRole::Candidate,
+        },
+        term: seat.member.term,
+        vote: seat
+            .member
+            .vote
+            .and_then(|id| Some(raft.seat_of(id)?.host.0)),
+        votes: seat.member.votes.values().filter(|it| **it).count(),
+        timeout: seat
+            .election_timeout()
+            .map(|(from, until)| ElectionTimeout {
+                from_ns: from.as_nanos(),
+                until_ns: until.as_nanos(),
+            }),
+    };
+    Some(QuorumSight {
+        state: match leader {
+            Some(_) => QuorumState::Held,
+            None if witness.member.is_majority(in_touch) => QuorumState::Electing,
+            None => QuorumState::Lost,
+        },
+        needed: members.len() / 2 + 1,
+        in_touch,
+        leader: leader.map(|seat| seat.host.0),
+        term: leader.map_or(highest_term.unwrap_or(0), |seat| seat.member.term),
+        voters: seats.iter().map(voter).collect(),
+    })
+}

@@ -1,0 +1,153 @@
+//! One request, hop by hop: where it entered, the table there, and the task that got it.
+
+use serde::Serialize;
+
+use crate::base::ids::TaskId;
+use crate::node::mesh::{Owner, RequestTrail, Side, TrailEnd};
+use crate::state::model::NetworkAttachment;
+use crate::swarm::Swarm;
+
+/// More backends are only counted.
+const BACKEND_COUNT_MAX: usize = 12;
+
+/// The way of a request.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct RequestSight {
+    /// The name of the node or container that has sent it.
+    pub from: String,
+    /// Host and port, as they were typed.
+    pub to: String,
+    /// The number of the node that it was sent to, or that has balanced it for a virtual IP.
+    pub entry: Option<u32>,
+    /// The table of that node, newest first: its beginning and the chosen backend. Empty if nothing was balanced.
+    pub backends: Vec<BackendSight>,
+    /// The length of the whole table.
+    pub backend_count: usize,
+    /// The container that it was passed to.
+    pub receiver: Option<BackendSight>,
+    /// How it has ended.
+    pub end: RequestEnd,
+    /// The HTTP status of the response.
+    pub status: Option<u16>,
+    /// When it was sent, in nanoseconds.
+    pub began_ns: u64,
+    /// When it ended, in nanoseconds. Absent while the client waits.
+    pub ended_ns: Option<u64>,
+}
+
+/// A container that can get a request.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct BackendSight {
+    /// The number of its task.
+    pub task: u32,
+    /// Its name; empty if it has been removed since.
+    pub name: String,
+    /// The number of its node.
+    pub node: Option<u32>,
+    /// Its address in the network over which it is balanced.
+    pub address: Option<String>,
+    /// Whether it gets new connections.
+    pub is_open: bool,
+}
+
+/// How a request has ended, and where.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum RequestEnd {
+    /// The client still waits.
+    Waiting,
+    /// The receiver has answered.
+    Answered,
+    /// The name did not resolve.
+    UnknownName,
+    /// Nothing answered at the address.
+    NoHost,
+    /// Nothing listens on that port of the node.
+    PortClosed,
+    /// The table has no backend that takes connections.
+    NoBackend,
+    /// The receiver refused the connection.
+    Refused,
+    /// Packets did not reach the receiver.
+    Lost,
+    /// The receiver accepted the connection and did not answer.
+    Unanswered,
+}
+
+pub(super) fn of(swarm: &Swarm) -> Option<RequestSight> {
+    let trail = swarm.mesh.last_request.as_deref()?;
+    let hops = &trail.hops;
+    let side = hops.balancer.map(|(_, side)| side);
+    let sight = |task, is_open| backend(swarm, task, side, is_open);
+    let listed = hops.backends.iter().enumerate();
+    let listed = listed.filter(|(place, it)| *place < BACKEND_COUNT_MAX || Some(it.0) == hops.task);
+    let entry = match trail.owner {
+        Some(Owner::Node(node)) => Some(node),
+        _ => hops.balancer.map(|(node, _)| node),
+    };
+    Some(RequestSight {
+        from: match trail.asker.container {
+            Some(container) => name(swarm, container),
+            None => swarm.kernel.machine(trail.asker.node).hostname.clone(),
+        },
+        to: trail.target.clone(),
+        entry: entry.map(|node| node.0),
+        backends: listed.map(|(_, it)| sight(it.0, it.1)).collect(),
+        backend_count: hops.backends.len(),
+        receiver: hops.task.map(|task| sight(task, true)),
+        end: end(trail),
+        status: match trail.end {
+            Some((_, TrailEnd::Answered(status))) => Some(status),
+            _ => None,
+        },
+        began_ns: trail.began_at.as_nanos(),
+        ended_ns: trail.end.map(|(at, _)| at.as_nanos()),
+    })
+}
+
+fn end(trail: &RequestTrail) -> RequestEnd {
+    let Some((_, end)) = trail.end else {
+        return RequestEnd::Waiting;
+    };
+    let has_receiver = trail.hops.task.is_some();
+    match end {
+        TrailEnd::Answered(_) => RequestEnd::Answered,
+        TrailEnd::Nameless => RequestEnd::UnknownName,
+        TrailEnd::Unanswered => RequestEnd::Unanswered,
+        TrailEnd::Refused if has_receiver => RequestEnd::Refused,
+        TrailEnd::Silent if has_receiver => RequestEnd::Lost,
+        _ if trail.hops.balancer.is_some() => RequestEnd::NoBackend,
+        TrailEnd::Refused => RequestEnd::PortClosed,
+        TrailEnd::Silent => RequestEnd::NoHost,
+    }
+}
+
+fn name(swarm: &Swarm, container: TaskId) -> String {
+    let store = &swarm.kernel.store;
+    let standalone = swarm.standalones().get(container).map(|it| it.name.clone());
+    let name = standalone.or_else(|| Some(store.task_name(store.task(container)?)));
+    name.unwrap_or_default()
+}
+
+fn backend(swarm: &Swarm, id: TaskId, side: Option<Side>, is_open: bool) -> BackendSight {
+    let task = swarm.task_of(id);
+    let is_used = |it: &&NetworkAttachment| match side {
+        Some(Side::Ingress) => it.network.spec.ingress,
+        Some(Side::Inside(network)) => it.network.id == network,
+        None => false,
+    };
+    let attachment = task.and_then(|task| task.networks.iter().find(is_used));
+    BackendSight {
+        task: id.0,
+        name: name(swarm, id),
+        node: task.and_then(|task| task.node_id).map(|node| node.0),
+        address: attachment.and_then(|it| Some(it.address?.address.to_string())),
+        is_open,
+    }
+}

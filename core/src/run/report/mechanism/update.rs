@@ -1,0 +1,175 @@
+//! Rolling updates: which tasks are old, and what the updater waits for.
+
+use serde::Serialize;
+
+use crate::base::time::SimTime;
+use crate::manager::orchestrator::dirty::is_task_dirty;
+use crate::manager::orchestrator::update::UpdaterWork;
+use crate::node::agent::HealthState;
+use crate::state::model::{Service, Task, TaskState, UpdateOrder, UpdateState};
+use crate::swarm::Swarm;
+
+/// An update or a rollback that is running or paused.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct UpdateSight {
+    /// The number of its service.
+    pub service: u32,
+    /// Whether it is a rollback. Then the new tasks are those with the earlier spec.
+    pub is_rollback: bool,
+    /// Whether it has been paused.
+    pub is_paused: bool,
+    /// Whether a new task starts before the old one stops.
+    pub starts_first: bool,
+    /// The number of slots that are updated at once; 0 for all.
+    pub parallelism: u64,
+    /// The number of slots whose new task runs.
+    pub done: u64,
+    /// The number of slots.
+    pub slots: u64,
+    /// The version of each task. Empty in a large swarm.
+    pub tasks: Vec<TaskVersion>,
+    /// What it waits for. Empty if it is paused, or if there is no leader.
+    pub waits: Vec<UpdateWait>,
+}
+
+/// The version of a task during an update.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct TaskVersion {
+    /// Its number.
+    pub task: u32,
+    /// Whether it differs from the spec of its service, and so is to be replaced.
+    pub is_old: bool,
+    /// Whether its slot is being updated now.
+    pub is_in_batch: bool,
+    /// Its image.
+    pub image: String,
+}
+
+/// Something that an update waits for.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct UpdateWait {
+    /// What it is.
+    pub kind: UpdateWaitKind,
+    /// The name of the task, if it waits for one.
+    pub task: Option<String>,
+    /// The end of a delay or of the monitoring period, in nanoseconds.
+    pub until_ns: Option<u64>,
+}
+
+/// What an update can wait for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum UpdateWaitKind {
+    /// The new task has no node yet.
+    Node,
+    /// The old task has not stopped yet.
+    Stop,
+    /// The new task is being prepared or started.
+    Start,
+    /// The new task has not passed its health check yet.
+    Health,
+    /// The delay after a slot.
+    Delay,
+    /// The monitoring period after the last slot.
+    Monitor,
+}
+
+/// The update of a service, if there is one. `is_detailed` asks for the version of each task.
+pub(super) fn of(swarm: &Swarm, service: &Service, is_detailed: bool) -> Option<UpdateSight> {
+    use UpdateState::{Paused, RollbackPaused, RollbackStarted, Updating};
+    let state = service.update_status.as_ref()?.state;
+    if !matches!(state, Updating | Paused | RollbackStarted | RollbackPaused) {
+        return None;
+    }
+    let is_rollback = matches!(state, RollbackStarted | RollbackPaused);
+    let (store, spec) = (&swarm.kernel.store, &service.spec);
+    let work = swarm.updates(service).and_then(|it| it.work(service.id));
+    let config = if is_rollback {
+        spec.rollback
+    } else {
+        spec.update
+    };
+    let config = work
+        .as_ref()
+        .map(|it| it.config)
+        .or(config)
+        .unwrap_or_default();
+    let awaited = work.iter().flat_map(|it| &it.tasks);
+    let awaited: Vec<&Task> = awaited.filter_map(|&id| Some(&**store.task(id)?)).collect();
+    let is_old = |task: &Task| is_task_dirty(store, &swarm.kernel.ids, service, task);
+
+    let (mut done, mut slots, mut tasks) = (0, 0, Vec::new());
+    for task in store.tasks_of_service(service.id) {
+        let is_wanted = |task: &Task| task.desired_state <= TaskState::Running;
+        // A slot is counted at its newest task.
+        let mut others = store.tasks_of_slot(service.id, task.slot_key());
+        if is_wanted(task) && !others.any(|other| other.id > task.id && is_wanted(other)) {
+            slots += 1;
+            done += u64::from(task.status.state == TaskState::Running && !is_old(task));
+        }
+        if is_detailed {
+            tasks.push(TaskVersion {
+                task: task.id.0,
+                is_old: is_old(task),
+                is_in_batch: awaited.iter().any(|it| it.slot_key() == task.slot_key()),
+                image: task.spec.container.image.clone(),
+            });
+        }
+    }
+    let for_tasks = awaited.iter().map(|task| UpdateWait {
+        kind: wait_for(swarm, service, task),
+        task: Some(store.task_name(task)),
+        until_ns: None,
+    });
+    Some(UpdateSight {
+        service: service.id.0,
+        is_rollback,
+        is_paused: matches!(state, Paused | RollbackPaused),
+        starts_first: config.order == UpdateOrder::StartFirst,
+        parallelism: config.parallelism,
+        done,
+        slots,
+        tasks,
+        waits: for_tasks.chain(work.iter().flat_map(timers)).collect(),
+    })
+}
+
+/// Why a new task does not run yet.
+fn wait_for(swarm: &Swarm, service: &Service, task: &Task) -> UpdateWaitKind {
+    let context = &swarm.kernel;
+    let mut slot = context.store.tasks_of_slot(service.id, task.slot_key());
+    let is_stopping =
+        |it: &Task| it.desired_state > TaskState::Running && it.status.state <= TaskState::Running;
+    let container = swarm.cluster().container_of(task);
+    if task.desired_state < TaskState::Running && slot.any(|it| is_stopping(it)) {
+        UpdateWaitKind::Stop
+    } else if task.status.state < TaskState::Assigned {
+        UpdateWaitKind::Node
+    } else if container.and_then(|it| it.health_at(context.now)) == Some(HealthState::Starting) {
+        UpdateWaitKind::Health
+    } else {
+        UpdateWaitKind::Start
+    }
+}
+
+fn timers(work: &UpdaterWork) -> impl Iterator<Item = UpdateWait> {
+    let timers = [
+        (UpdateWaitKind::Delay, work.rests_until),
+        (UpdateWaitKind::Monitor, work.monitors_until),
+    ];
+    timers.into_iter().filter_map(|(kind, until)| {
+        Some(UpdateWait {
+            kind,
+            task: None,
+            until_ns: Some(until.map(SimTime::as_nanos)?),
+        })
+    })
+}

@@ -1,0 +1,135 @@
+//! The keys of a lesson that [`Lesson`](super::Lesson) has no fields for: what identifies it, what it explains,
+//! and how it is judged and tested.
+
+use super::check::{Checker, DefinedNames};
+use super::lesson::Translated;
+use super::{Scenario, Step};
+use crate::base::collections::BTreeMap;
+use crate::base::diagnostic::Code;
+use crate::base::time::SimTime;
+use crate::base::yaml::NodeRef;
+
+/// The revision of a lesson that names none.
+pub(crate) const FIRST_REVISION: u32 = 1;
+
+/// What a lesson says beside its task.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Teaching {
+    pub(crate) id: Option<String>,
+    pub(crate) revision: Option<u32>,
+    pub(crate) concept: Translated,
+    pub(crate) demo: String,
+    pub(crate) explanation: Translated,
+    /// Why the right answer to the question is right.
+    pub(crate) because: Translated,
+    /// The nodes of which any may be the one that fails.
+    pub(crate) any_of: Vec<String>,
+    /// The reasons for exemptions, by [`AnswerKind::key`].
+    pub(crate) exempt: BTreeMap<String, String>,
+}
+
+/// A kind of answer that the test of a lesson makes up.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum AnswerKind {
+    Waiting,
+    LateMistake,
+    Fault,
+    TimeTravel,
+    OtherImage,
+    MissingLine,
+    Leaving,
+    Detach,
+    Looking,
+}
+
+impl AnswerKind {
+    pub(crate) const ALL: [Self; 9] = [
+        Self::Waiting,
+        Self::LateMistake,
+        Self::Fault,
+        Self::TimeTravel,
+        Self::OtherImage,
+        Self::MissingLine,
+        Self::Leaving,
+        Self::Detach,
+        Self::Looking,
+    ];
+
+    /// Its name under `exempt`.
+    pub(crate) const fn key(self) -> &'static str {
+        match self {
+            Self::Waiting => "waiting",
+            Self::LateMistake => "late-mistake",
+            Self::Fault => "fault",
+            Self::TimeTravel => "time-travel",
+            Self::OtherImage => "other-image",
+            Self::MissingLine => "missing-line",
+            Self::Leaving => "leaving",
+            Self::Detach => "detach",
+            Self::Looking => "looking",
+        }
+    }
+
+    /// Whether such an answer has to solve the lesson. The others must not.
+    pub(crate) const fn is_right(self) -> bool {
+        matches!(self, Self::Detach | Self::Looking)
+    }
+}
+
+impl Teaching {
+    /// The node of `any_of` that a fault strikes once the lesson has begun.
+    pub(crate) fn struck(&self, steps: &[Step], begins: SimTime) -> Option<&String> {
+        let later = steps.iter().filter(|step| step.at >= begins);
+        let mut named = later.flat_map(|step| step.action.nodes());
+        named.find_map(|node| self.any_of.iter().find(|it| **it == node))
+    }
+
+    /// Reports values that cannot be meant. `tree` is the key `lesson`.
+    pub(super) fn check(
+        &self,
+        scenario: &Scenario,
+        tree: NodeRef<'_>,
+        names: &DefinedNames,
+        checker: &mut Checker<'_>,
+    ) {
+        let is_of_id = |letter: char| letter.is_alphanumeric() || "-_".contains(letter);
+        if let Some(id) = &self.id
+            && (id.is_empty() || !id.chars().all(is_of_id))
+        {
+            let message = format!("`{id}` cannot be the ID of a lesson");
+            checker
+                .error(Code::InvalidValue, tree.value_span("id"), message)
+                .help = Some("use letters, digits, `-` and `_`, as in `first-service`".to_owned());
+        }
+        if self.revision == Some(0) {
+            let message = format!("revisions are counted from {FIRST_REVISION}");
+            checker.error(Code::InvalidValue, tree.value_span("revision"), message);
+        }
+        for node in &self.any_of {
+            names.check_node(node, tree.value_span("any_of"), checker);
+        }
+        let begins = checker.begins.unwrap_or_default();
+        if !self.any_of.is_empty() && self.struck(&scenario.steps, begins).is_none() {
+            let message = "no fault hits one of these nodes after the lesson has begun";
+            checker
+                .error(Code::InvalidValue, tree.value_span("any_of"), message)
+                .help = Some(format!(
+                "add a step such as `{{at: begins+1m, crash: {}}}`",
+                self.any_of[0]
+            ));
+        }
+        let Some(tree) = tree.get("exempt") else {
+            return;
+        };
+        let keys = AnswerKind::ALL.map(AnswerKind::key);
+        for (key, reason) in &self.exempt {
+            if !keys.contains(&key.as_str()) {
+                let message = format!("the test makes no answers of the kind `{key}`");
+                checker.unknown_word(tree.key_span(key), message, key, keys.into_iter());
+            } else if reason.trim().is_empty() {
+                let message = "an exemption needs a reason";
+                checker.error(Code::InvalidValue, tree.value_span(key), message);
+            }
+        }
+    }
+}

@@ -1,0 +1,53 @@
+//! Programs that tutorials use and that are out of scope, with what to do instead.
+
+/// Their names, what they are, and the way on.
+const ABSENT: [(&str, &str, &str); 8] = [
+    (
+        "apk apt apt-get dnf yum zypper pacman brew snap pip pip3 npm",
+        "package managers are",
+        "skip this step: curl, wget, ping and nslookup are there already",
+    ),
+    (
+        "psql pg_dump mysql mysqldump mariadb mongo mongosh redis-cli sqlite3",
+        "database clients are",
+        "`nc -z HOST PORT` shows whether a database accepts connections",
+    ),
+    (
+        "openssl ssh-keygen htpasswd",
+        "keys and certificates are",
+        "any text will do as a secret: `echo TEXT | docker secret create NAME -`",
+    ),
+    (
+        "base64 uuidgen pwgen",
+        "encodings and random data are",
+        "any text will do as a secret: `echo TEXT | docker secret create NAME -`",
+    ),
+    (
+        "git",
+        "repositories are",
+        "clone it yourself; commands read the files in your current directory",
+    ),
+    (
+        "dig drill host",
+        "DNS tools other than nslookup are",
+        "`nslookup NAME` asks the same resolver",
+    ),
+    (
+        "ab hey wrk siege",
+        "load generators are",
+        "repeat `curl` in a loop, or give the scenario `traffic`",
+    ),
+    (
+        "brctl iptables ipvsadm nsenter tcpdump",
+        "the networking of the kernel is",
+        "`docker network inspect` shows a network",
+    ),
+];
+
+/// Why a program is not there, in one line, if it is left out on purpose.
+pub(crate) fn out_of_scope(word: &str) -> Option<String> {
+    let name = word.rsplit('/').next().unwrap_or(word);
+    let mut rows = ABSENT.iter();
+    let (_, what, instead) = rows.find(|(names, ..)| names.split(' ').any(|it| it == name))?;
+    Some(format!("{name}: {what} not simulated; {instead}"))
+}

@@ -1,0 +1,213 @@
+//! Popular images, as `well_known.yaml` describes them.
+//!
+//! Upstream: the Dockerfiles and entrypoint scripts of these images.
+
+use std::sync::LazyLock;
+
+use serde::Deserialize;
+
+use super::{Behaviour, Image, OutputLine, Serving};
+use crate::base::collections::BTreeMap;
+use crate::base::diagnostic::Diagnostics;
+use crate::base::time::SECOND;
+use crate::base::units::Duration;
+use crate::base::yaml::YamlDocument;
+use crate::state::model::ContainerSpec;
+
+/// The entry among the images of a scenario that stands for `well_known_images: true`. No image can have this name.
+pub(crate) const WELL_KNOWN_IMAGES: &str = "(well-known)";
+/// Shorter names are too close to those of other official images: `mono`, `mongo`.
+const MISSPELLED_LENGTH_MIN: usize = 5;
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct WellKnownFile {
+    entrypoint: Vec<String>,
+    command: Vec<String>,
+    port: Option<u32>,
+    answer: Option<String>,
+    volumes: Vec<String>,
+    typical: Option<TypicalFile>,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct TypicalFile {
+    port: Option<u32>,
+    answer: Option<String>,
+    warm_up: Option<Duration>,
+    ready: Option<String>,
+    needs: Vec<String>,
+    refusal: String,
+}
+
+static FILE: LazyLock<BTreeMap<String, WellKnownFile>> = LazyLock::new(|| {
+    let document = YamlDocument::parse(include_str!("well_known.yaml")).ok();
+    let images = document.and_then(|mut it| it.decode(&mut Diagnostics::new()));
+    images.unwrap_or_default()
+});
+
+/// In order of name.
+static IMAGES: LazyLock<Vec<WellKnownImage>> = LazyLock::new(|| {
+    let images = FILE.iter();
+    images
+        .map(|(name, file)| WellKnownImage::new(name, file))
+        .collect()
+});
+
+/// A popular image.
+#[derive(Debug)]
+pub(crate) struct WellKnownImage {
+    pub(crate) name: &'static str,
+    pub(crate) entrypoint: Vec<&'static str>,
+    pub(crate) command: Vec<&'static str>,
+    /// The port and the answer that every run assumes.
+    pub(crate) port: Option<u32>,
+    pub(crate) answer: Option<&'static str>,
+    pub(crate) volumes: &'static [String],
+    needs: &'static [String],
+    /// How its containers typically behave, with and without the variable that it needs.
+    running: Option<Image>,
+    refusing: Image,
+}
+
+impl WellKnownImage {
+    fn new(name: &'static str, file: &'static WellKnownFile) -> Self {
+        let words = |words: &'static [String]| words.iter().map(String::as_str).collect();
+        let line = |line: String, after| OutputLine {
+            line,
+            after,
+            every: None,
+        };
+        let typical = file.typical.as_ref();
+        let running = typical.map(|it| {
+            let ready_after = it.warm_up.unwrap_or(Duration(0));
+            Image {
+                output: Vec::from_iter(it.ready.clone().map(|text| line(text, ready_after))),
+                serving: Serving {
+                    port: it.port.or(file.port),
+                    answer: it.answer.clone(),
+                    warm_up: it.warm_up,
+                    ..Serving::default()
+                },
+                ..Image::default()
+            }
+        });
+        let complaint = typical.into_iter().flat_map(|it| {
+            let advice = format!("Set one of these variables: {}", it.needs.join(", "));
+            [it.refusal.clone(), advice].map(|text| line(text, Duration(0)))
+        });
+        let refusing = Image {
+            behaviour: Behaviour::Exits {
+                code: 1,
+                after: Duration(SECOND),
+            },
+            output: complaint.collect(),
+            // It ends before it listens.
+            serving: running
+                .as_ref()
+                .map(|it| it.serving.clone())
+                .unwrap_or_default(),
+            ..Image::default()
+        };
+        Self {
+            name,
+            entrypoint: words(&file.entrypoint),
+            command: words(&file.command),
+            port: file.port,
+            answer: file.answer.as_deref(),
+            volumes: &file.volumes,
+            needs: typical.map_or(&[], |it| &it.needs),
+            running,
+            refusing,
+        }
+    }
+
+    /// The image of a reference, whatever its tag.
+    pub(crate) fn of(reference: &str) -> Option<&'static Self> {
+        let name = repository(reference);
+        let found = IMAGES.binary_search_by_key(&name, |image| image.name);
+        found.ok().map(|at| &IMAGES[at])
+    }
+
+    /// The official image from whose name a reference is one slip away.
+    pub(crate) fn meant_by(reference: &str) -> Option<&'static Self> {
+        let name = repository(reference);
+        if name.len() < MISSPELLED_LENGTH_MIN || name.contains('/') || Self::of(name).is_some() {
+            return None;
+        }
+        let mut official = IMAGES
+            .iter()
+            .filter(|it| it.name.len() >= MISSPELLED_LENGTH_MIN);
+        official.find(|it| strsim::osa_distance(name, it.name) == 1)
+    }
+
+    /// The variable for lack of which a container with an empty data directory exits.
+    pub(crate) fn lacking(&self, container: &ContainerSpec) -> Option<&'static str> {
+        // The entrypoint only prepares the server, and passes options on to it.
+        let first = container.args.first().map(String::as_str);
+        let starts_server = container.command.is_empty()
+            && first.is_none_or(|it| it.starts_with('-') || self.command.first() == Some(&it));
+        let is_needed = |entry: &String| {
+            let (name, value) = entry.split_once('=').unwrap_or((entry, ""));
+            let name = name.strip_suffix("_FILE").unwrap_or(name);
+            !value.is_empty() && self.needs.iter().any(|it| it == name)
+        };
+        let needed = self.needs.first().map(String::as_str);
+        needed.filter(|_| starts_server && !container.env.iter().any(is_needed))
+    }
+
+    /// How a container typically behaves. Nothing is known of one with a command, a port or files of its own.
+    pub(crate) fn typical(&self, container: &ContainerSpec) -> Option<&Image> {
+        if self.lacking(container).is_some() {
+            return Some(&self.refusing);
+        }
+        let holds_data = |target: &str| self.volumes.iter().any(|it| it.starts_with(target));
+        let is_plain = container.command.is_empty()
+            && container.args.is_empty()
+            && container.runtime.configs.is_empty()
+            && container.mounts.iter().all(|it| holds_data(&it.target))
+            && !container.env.iter().any(|it| it.contains("PORT"));
+        self.running.as_ref().filter(|_| is_plain)
+    }
+}
+
+/// A reference without Docker Hub's name, its tag and its digest.
+fn repository(reference: &str) -> &str {
+    let name = reference.split('@').next().unwrap_or_default();
+    let name = name.strip_prefix("docker.io/").unwrap_or(name);
+    let name = name.strip_prefix("library/").unwrap_or(name);
+    match name.rsplit_once(':') {
+        Some((repository, tag)) if !tag.contains('/') => repository,
+        _ => name,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_file_is_read_whole() {
+        let mut diagnostics = Diagnostics::new();
+        let mut document = YamlDocument::parse(include_str!("well_known.yaml")).expect("YAML");
+        let _: Option<BTreeMap<String, WellKnownFile>> = document.decode(&mut diagnostics);
+        assert_eq!(diagnostics.to_string(), "");
+        assert!(IMAGES.len() >= 30);
+    }
+
+    #[test]
+    fn only_slips_in_official_names_are_corrected() {
+        for (reference, meant) in [
+            ("ngnix", Some("nginx")),
+            ("docker.io/library/postgress:16", Some("postgres")),
+            ("nginx", None),
+            ("mono", None),
+            ("team/ngnix", None),
+            ("registri:5000/web", None),
+        ] {
+            let found = WellKnownImage::meant_by(reference).map(|it| it.name);
+            assert_eq!(found, meant, "{reference}");
+        }
+    }
+}

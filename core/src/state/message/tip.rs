@@ -1,0 +1,28 @@
+//! What a console tells a newcomer after a command.
+
+use super::messages;
+
+messages! {
+    in "tip";
+
+    /// A list shows a swarm that is still at work.
+    clock_stands() = "the clock is paused between commands; `tick 5s` lets time pass, and `run until converged` waits for the services";
+    /// `docker swarm init` on a machine that the scenario has joined.
+    swarm_exists() = "this swarm exists from the start; `swarmlab shell --machines 3` starts with machines that have not joined";
+    /// A command has failed to reach a host outside of the cluster.
+    no_internet(host: &str) = "{host} is on the internet, which is not simulated; only the machines and their containers answer";
+    /// A log has no lines.
+    empty_log() = "logs have only what is simulated: the output of shell commands and a few lines of well-known images, not that of other programs or of a ping to the internet";
+    /// A command names the configuration file of the engine.
+    engine_config() = "the simulated engine does not read /etc/docker/daemon.json";
+    /// The name of an image is one slip away from that of an official one.
+    misspelled(image: &str, meant: &str) = "there is no official image {image}; did you mean {meant}?";
+    /// A database lacks its password.
+    needs_variable(service: &str, image: &str, variable: &str) = "{service} runs {image}, which exits at its first start unless {variable} is set";
+    /// A service publishes other ports than the one of its image.
+    other_port(service: &str, image: &str, port: u64) = "{service} runs {image}, which listens on the unpublished port {port}";
+    /// A service has no mount where its image keeps data.
+    unsaved_data(service: &str, image: &str, path: &str) = "{service} runs {image}, which keeps its data in {path}; without a volume there, each new task starts empty";
+    /// A service has an image that was built and not pushed.
+    not_pushed(service: &str, image: &str) = "{service} runs {image}, which only the node that built it has; `docker push` lets all nodes pull it";
+}

@@ -1,0 +1,147 @@
+//! What a snapshot of a real cluster has shown that is no object of the swarm: the answers of its registries, and
+//! tasks that keep failing.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use super::model::{Platform, RestartPolicy, ServiceSpec, TaskSpec, UpdateConfig};
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::ids::{NodeId, ServiceId};
+use crate::base::time::SECOND;
+
+/// The grace period of a service that sets none.
+const STOP_GRACE_PERIOD_NS: u64 = 10 * SECOND;
+/// How the error of an engine begins if it could not pull an image.
+const NO_SUCH_IMAGE: &str = "No such image";
+
+/// What [`Observed::unread`] calls the output of `docker info`.
+pub(crate) const INFO: &str = "info";
+
+/// The observations. All are empty unless the cluster is imported.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Observed {
+    pub(crate) taken: Option<SnapshotTime>,
+    /// Tags for which the client got no digest.
+    pub(crate) unresolved: FlatSet<String>,
+    /// The platforms of images, by `repository@digest` and by repository.
+    pub(crate) platforms: FlatMap<String, Vec<Platform>>,
+    pub(crate) failures: Vec<Arc<ObservedFailure>>,
+    /// The fields of each service of which it is unknown whether they were unset or had their default.
+    pub(crate) unsure: FlatMap<ServiceId, Vec<DefaultedField>>,
+    /// Services with an update in progress or a task that had not started yet.
+    pub(crate) unfinished: Vec<String>,
+    /// The kinds of objects that the engine did not show.
+    pub(crate) unread: Vec<String>,
+    /// What the import could not keep.
+    pub(crate) left_out: Vec<String>,
+}
+
+/// When a snapshot was taken.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct SnapshotTime {
+    pub(crate) unix_s: u64,
+    /// If not, this is the last change that the snapshot shows.
+    pub(crate) is_exact: bool,
+}
+
+/// How the tasks of a spec end, again and again.
+#[derive(Clone, Debug)]
+pub(crate) struct ObservedFailure {
+    pub(crate) service: ServiceId,
+    pub(crate) spec: Arc<TaskSpec>,
+    /// Where they do; empty for everywhere.
+    pub(crate) nodes: Vec<NodeId>,
+    pub(crate) stage: FailureStage,
+    /// How long the process runs.
+    pub(crate) after_ns: u64,
+    pub(crate) exit_code: i32,
+    pub(crate) error: String,
+}
+
+/// How far a failing task gets.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum FailureStage {
+    /// Its container is not created.
+    Create,
+    /// Its process does not start.
+    Start,
+    /// Its process ends before it is healthy.
+    Health,
+    /// It runs, and its process ends.
+    #[default]
+    Run,
+}
+
+/// A field that `docker service inspect` fills with its default.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(crate) enum DefaultedField {
+    UpdateConfig,
+    RollbackConfig,
+    RestartPolicy,
+    StopGracePeriod,
+}
+
+impl DefaultedField {
+    pub(crate) const ALL: [Self; 4] = [
+        Self::UpdateConfig,
+        Self::RollbackConfig,
+        Self::RestartPolicy,
+        Self::StopGracePeriod,
+    ];
+
+    /// Whether a change of it replaces tasks.
+    pub(crate) const fn is_of_task(self) -> bool {
+        matches!(self, Self::RestartPolicy | Self::StopGracePeriod)
+    }
+
+    /// Unsets it if it has its default.
+    pub(crate) fn unset(self, spec: &mut ServiceSpec) {
+        let task = Arc::make_mut(&mut spec.task);
+        match self {
+            Self::UpdateConfig => _ = spec.update.take_if(|it| *it == UpdateConfig::default()),
+            Self::RollbackConfig => _ = spec.rollback.take_if(|it| *it == UpdateConfig::default()),
+            Self::RestartPolicy => _ = task.restart.take_if(|it| *it == RestartPolicy::default()),
+            Self::StopGracePeriod => {
+                let grace_ns = &mut task.container.stop_grace_period_ns;
+                grace_ns.take_if(|it| *it == STOP_GRACE_PERIOD_NS);
+            }
+        }
+    }
+}
+
+impl Observed {
+    /// How a task of this spec fails on a node.
+    pub(crate) fn failure(
+        &self,
+        service: Option<ServiceId>,
+        spec: &TaskSpec,
+        node: NodeId,
+    ) -> Option<&Arc<ObservedFailure>> {
+        self.failures.iter().find(|it| {
+            Some(it.service) == service
+                && (it.nodes.is_empty() || it.nodes.contains(&node))
+                && it.applies_to(spec)
+        })
+    }
+}
+
+impl ObservedFailure {
+    /// Whether a spec differs from the failing one in nothing that could mend it.
+    pub(crate) fn applies_to(&self, spec: &TaskSpec) -> bool {
+        let (old, new) = (&self.spec.container, &spec.container);
+        if self.error.starts_with(NO_SUCH_IMAGE) {
+            return (&old.image, &old.pull) == (&new.image, &new.pull);
+        }
+        let mut container = new.clone();
+        container.labels.clone_from(&old.labels);
+        container.stop_grace_period_ns = old.stop_grace_period_ns;
+        container == *old
+            && spec.networks == self.spec.networks
+            && spec.log_driver == self.spec.log_driver
+            && spec.resources.limits == self.spec.resources.limits
+    }
+}

@@ -1,0 +1,335 @@
+//! Judges a learner's work: plays it in the teacher's lesson, and looks at the goals.
+//!
+//! Work can need several runs, and a goal has to be reached in all of them: with and without the faults that
+//! the learner has caused, and for each node that the lesson may strike.
+
+use super::{Exercise, Goal, GoalState, GoalView};
+use crate::base::collections::StableSort as _;
+use crate::base::time::{HOUR, SECOND, SimTime};
+use crate::run::console::Console;
+use crate::run::scenario::{Action, Claim, Scenario, Step, Verb, When};
+use crate::run::simulation::{Budget, ExpectationOutcome, Options, RunLimit, Simulation};
+use crate::shell;
+use crate::state::context::Ties;
+use crate::state::model::{TaskState, UpdateState};
+
+/// A lesson is played at least this long after the last line, and after the end of what that line began.
+const AFTER_LINE_NS: u64 = 30 * SECOND;
+/// How long a change is awaited: as long as the console waits for a command.
+const CHANGE_NS_MAX: u64 = HOUR;
+
+/// The rules by which work is judged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Rules {
+    /// For what was handed in before lessons had revisions: one run as it was typed, up to a fixed end.
+    First,
+    Current,
+}
+
+/// What a learner has done.
+#[derive(Clone, Debug)]
+pub(super) struct LearnerWork {
+    /// The commands and faults.
+    pub(super) typed: Vec<Step>,
+    /// Where the learner is. What has failed up to here has failed for good.
+    now: SimTime,
+    seed: u64,
+    ties: Ties,
+}
+
+impl LearnerWork {
+    /// The work in a session. Cluster, images, steps and goals are the teacher's.
+    pub(super) fn of(session: &Scenario, lesson: &Scenario, now: SimTime) -> Self {
+        let steps = session.steps.iter();
+        Self {
+            typed: steps.filter(|it| !is_of(lesson, it)).cloned().collect(),
+            now,
+            seed: session.seed,
+            ties: session.ties,
+        }
+    }
+
+    /// The work in a console, up to its current moment.
+    pub(super) fn at(console: &Console, lesson: &Scenario) -> Self {
+        let now = console.simulation().moment().time;
+        Self::of(&console.scenario(), lesson, now)
+    }
+}
+
+/// Whether a step is one of the lesson itself.
+pub(super) fn is_of(lesson: &Scenario, step: &Step) -> bool {
+    let mut own = lesson.steps.iter();
+    own.any(|known| (known.at, &known.action) == (step.at, &step.action))
+}
+
+/// One of the runs by which work is judged.
+struct Hearing {
+    steps: Vec<Step>,
+    /// How it differs from what the learner has seen.
+    difference: Option<HearingDifference>,
+}
+
+enum HearingDifference {
+    WithoutFault(&'static Verb),
+    WithoutEarlyLines,
+    Strikes(String),
+}
+
+impl HearingDifference {
+    /// The sentence before the reason why a goal is missed.
+    fn text(&self, language: &str) -> String {
+        match (self, language) {
+            (Self::WithoutFault(verb), "ko") => format!(
+                "`{}` 같은 시뮬레이터 명령은 이 레슨에서 인정되지 않습니다. 이 명령이 없으면:",
+                verb.word()
+            ),
+            (Self::WithoutFault(verb), _) => format!(
+                "Simulator commands such as `{}` do not count in this lesson. Without them:",
+                verb.word()
+            ),
+            (Self::WithoutEarlyLines, "ko") => {
+                "레슨이 시작되기 전 시각에 입력한 명령은 인정되지 않습니다. 이 명령이 없으면:"
+                    .to_owned()
+            }
+            (Self::WithoutEarlyLines, _) => {
+                "Commands from before the start of the lesson do not count. Without them:"
+                    .to_owned()
+            }
+            (Self::Strikes(node), "ko") => format!("`{node}` 노드가 고장 나면:"),
+            (Self::Strikes(node), _) => format!("If `{node}` fails:"),
+        }
+    }
+}
+
+/// The state of a goal after a run, and what was seen.
+type GoalFinding = (GoalState, String);
+
+/// What decides the result of a run in a given lesson.
+type RunKey = (Vec<Step>, SimTime, u64, Ties);
+
+/// Judges work in one lesson.
+pub(super) struct Judge<'e> {
+    exercise: &'e Exercise,
+    rules: Rules,
+    budget: Budget,
+    /// Whether earlier runs have reached all goals. Many answers are the same without their faults.
+    known: Vec<(RunKey, bool)>,
+}
+
+impl<'e> Judge<'e> {
+    pub(super) fn new(exercise: &'e Exercise, rules: Rules, budget: Budget) -> Self {
+        Self {
+            exercise,
+            rules,
+            budget,
+            known: Vec::new(),
+        }
+    }
+
+    /// The state of each goal, or why the work cannot be played.
+    pub(super) fn goals(&self, work: &LearnerWork, language: &str) -> Result<Vec<Goal>, String> {
+        let expectations = &self.exercise.scenario.expectations;
+        let mut goals: Vec<Goal> = Vec::new();
+        for hearing in self.hearings(work) {
+            let findings = self.play(hearing.steps, work)?.into_iter();
+            for (index, ((state, seen), expectation)) in findings.zip(expectations).enumerate() {
+                let mut why = match expectation.translations.in_language(language).trim() {
+                    "" => format!("{}: {seen}", expectation.claim),
+                    why => why.to_owned(),
+                };
+                if let Some(difference) = &hearing.difference {
+                    why = format!("{} {why}", difference.text(language));
+                }
+                match goals.get_mut(index) {
+                    None => goals.push(Goal {
+                        index,
+                        title: GoalView::of(expectation, language).text,
+                        state,
+                        why,
+                    }),
+                    Some(goal) if state.rank() > goal.state.rank() => {
+                        (goal.state, goal.why) = (state, why);
+                    }
+                    Some(_) => {}
+                }
+            }
+        }
+        Ok(goals)
+    }
+
+    /// Whether every goal is reached. It plays no more than it needs to know that.
+    pub(super) fn is_solved(&mut self, work: &LearnerWork) -> bool {
+        // The run that the learner has seen is the least likely to be known.
+        self.hearings(work).into_iter().rev().all(|hearing| {
+            let key = (hearing.steps, self.end(work), work.seed, work.ties);
+            if let Some((_, is_solved)) = self.known.iter().find(|(known, _)| *known == key) {
+                return *is_solved;
+            }
+            let is_solved = self.play(key.0.clone(), work).is_ok_and(|findings| {
+                let mut findings = findings.iter();
+                findings.all(|(state, _)| *state == GoalState::Reached)
+            });
+            self.known.push((key, is_solved));
+            is_solved
+        })
+    }
+
+    fn begins(&self) -> SimTime {
+        let lesson = self.exercise.scenario.lesson.as_ref();
+        lesson.map_or(SimTime::ZERO, |lesson| lesson.begins)
+    }
+
+    /// When the goals are judged, unless a change is still under way.
+    fn end(&self, work: &LearnerWork) -> SimTime {
+        let until = self.exercise.scenario.until.unwrap_or_default();
+        until.max(work.now + AFTER_LINE_NS)
+    }
+
+    /// The runs in which the goals have to be reached. The first is the one that the learner has seen.
+    fn hearings(&self, work: &LearnerWork) -> Vec<Hearing> {
+        let Exercise { scenario, teaching } = self.exercise;
+        let begins = self.begins();
+        let hearing = |own: Vec<Step>, typed: &[Step], difference| {
+            let mut steps = own;
+            steps.extend_from_slice(typed);
+            steps.order_by_key(|step| step.at);
+            Hearing { steps, difference }
+        };
+        let mut counted = work.typed.clone();
+        if self.rules == Rules::First {
+            // `seed` used to start over at 0s, and not where the lesson begins.
+            counted.retain(|step| step.at >= begins || work.seed != scenario.seed);
+            return vec![hearing(scenario.steps.clone(), &counted, None)];
+        }
+        let mut hearings = vec![hearing(scenario.steps.clone(), &work.typed, None)];
+        let mut difference = None;
+        counted.retain(|step| {
+            let why = match self.foreign_verb(&step.action) {
+                _ if step.at < begins => HearingDifference::WithoutEarlyLines,
+                Some(verb) => HearingDifference::WithoutFault(verb),
+                None => return true,
+            };
+            difference.get_or_insert(why);
+            false
+        });
+        if difference.is_some() {
+            hearings.push(hearing(scenario.steps.clone(), &counted, difference));
+        }
+        if let Some(struck) = teaching.struck(&scenario.steps, begins) {
+            for other in teaching.any_of.iter().filter(|it| *it != struck) {
+                let mut own = scenario.steps.clone();
+                for step in own.iter_mut().filter(|step| step.at >= begins) {
+                    step.action = step.action.with_node(struck, other);
+                }
+                let difference = HearingDifference::Strikes(other.clone());
+                hearings.push(hearing(own, &counted, Some(difference)));
+            }
+        }
+        hearings
+    }
+
+    /// The word of an action that only the simulator has, unless the lesson is about it: then a solution uses it.
+    pub(super) fn foreign_verb(&self, action: &Action) -> Option<&'static Verb> {
+        let verb = action.verb()?;
+        let lesson = self.exercise.scenario.lesson.as_ref()?;
+        let is_it = |word: &str| Verb::find(word).is_some_and(|it| it.key == verb.key);
+        let ways = std::iter::once(&lesson.solution).chain(&lesson.also);
+        let is_taught = ways
+            .flat_map(|way| super::commands(way))
+            .any(|line| shell::parse(&line).is_ok_and(|script| script.names_program(is_it)));
+        // Ctrl-C is on every keyboard.
+        (!is_taught && !matches!(action, Action::Interrupt { .. })).then_some(verb)
+    }
+
+    /// Plays the lesson with these steps.
+    fn play(&self, steps: Vec<Step>, work: &LearnerWork) -> Result<Vec<GoalFinding>, String> {
+        let (lesson, end) = (&self.exercise.scenario, self.end(work));
+        let mut scenario = Scenario {
+            steps,
+            seed: work.seed,
+            ties: work.ties,
+            until: Some(end),
+            ..lesson.clone()
+        };
+        if self.rules == Rules::Current {
+            // Clients that stay to the end of the lesson cannot be waited out.
+            let clients = scenario.traffic.iter_mut();
+            for client in clients.filter(|it| lesson.until.is_some_and(|until| it.until >= until)) {
+                client.until = client.until.max(end + CHANGE_NS_MAX + AFTER_LINE_NS);
+            }
+        }
+        let options = Options {
+            forget_past: true,
+            untraced: true,
+            ..Options::default()
+        };
+        let mut run =
+            Simulation::within(&scenario, options, self.budget).map_err(|it| it.to_string())?;
+        run.run_until(work.now);
+        let claims = scenario.expectations.iter().map(|it| &it.claim);
+        let has_failed: Vec<bool> = claims.map(|it| only_grows(it) && !run.holds(it)).collect();
+        if self.rules == Rules::Current {
+            await_change(&mut run, work.now, end);
+        }
+        run.run_until(end.max(run.moment().time));
+        run.finish();
+        if let Some((at, why)) = run.over_budget() {
+            return Err(format!("at {at}, {why}"));
+        }
+        let judged = run.judgements().iter().zip(&scenario.expectations);
+        let findings = judged.zip(has_failed).map(|((judgement, it), has_failed)| {
+            let is_decided = match it.when {
+                When::At(at) | When::Eventually(at) => at <= work.now,
+                When::Always { .. } => judgement.at.is_some_and(|at| at <= work.now),
+                When::Within { to, .. } => to.is_some_and(|to| to <= work.now),
+                When::End => has_failed,
+            };
+            let state = match judgement.outcome {
+                ExpectationOutcome::Fails if is_decided => GoalState::Lost,
+                ExpectationOutcome::Fails => GoalState::Open,
+                _ => GoalState::Reached,
+            };
+            (state, judgement.seen.clone())
+        });
+        Ok(findings.collect())
+    }
+}
+
+/// Runs on to where the learner would be if the last line had waited for its change, and a while beyond. So
+/// `--detach` changes no verdict.
+fn await_change(run: &mut Simulation, now: SimTime, end: SimTime) {
+    let settled_by = now + SECOND;
+    run.run_until(settled_by);
+    let is_changing = |run: &mut Simulation| {
+        let store = &run.swarm().kernel.store;
+        let mut updates = store.services().filter_map(|it| it.update_status.as_ref());
+        let is_updating = updates.any(|it| {
+            matches!(
+                it.state,
+                UpdateState::Updating | UpdateState::RollbackStarted
+            )
+        });
+        // Later tasks are restarts, which can go on for ever.
+        let is_starting = store.tasks().any(|task| {
+            task.meta.created_at <= settled_by
+                && task.desired_state <= TaskState::Complete
+                && (TaskState::Assigned..TaskState::Running).contains(&task.status.state)
+        });
+        (is_updating || is_starting) && !run.is_settled()
+    };
+    if is_changing(run) {
+        run.run_while(RunLimit::until(end + CHANGE_NS_MAX), is_changing);
+        run.run_until(run.moment().time + AFTER_LINE_NS);
+    }
+}
+
+/// Whether a claim that does not hold will never hold: it limits the number of failed requests.
+fn only_grows(claim: &Claim) -> bool {
+    match claim {
+        Claim::Traffic(claim) => {
+            let failures = [claim.failed, claim.refused, claim.reset, claim.timed_out];
+            claim.sent.is_none() && claim.ok.is_none() && failures.iter().any(Option::is_some)
+        }
+        _ => false,
+    }
+}

@@ -1,0 +1,215 @@
+//! The law of lessons: wrong answers do not solve them, and right ones do.
+//!
+//! The answers are made up from the lesson itself: from its cluster, its task, its solution and its typical
+//! mistake.
+
+use super::judge::{Judge, LearnerWork};
+use super::{Exercise, commands};
+use crate::base::time::{SimTime, format_duration};
+use crate::run::console::Console;
+use crate::run::scenario::{AnswerKind, Lesson, Operand, Verb};
+use crate::state::engine::split_name;
+use crate::state::registry::familiar;
+
+/// Commands that change nothing.
+const LOOKING: [&str; 4] = ["docker service ls", "docker ps", "docker info", "status"];
+/// Commands that wait for their change unless they are detached.
+const WAITING: [&str; 4] = ["create", "update", "scale", "rollback"];
+/// In a larger cluster, faults strike only so many of the nodes and tasks.
+const TARGET_COUNT_MAX: usize = 8;
+
+/// An answer that was made up.
+struct MadeAnswer {
+    kind: AnswerKind,
+    lines: Vec<String>,
+}
+
+/// The wrong verdicts on the answers that are made up, and the exemptions that none of them needs.
+pub(super) fn wrong_verdicts(
+    exercise: &Exercise,
+    lesson: &Lesson,
+    start: &Console,
+    mut judge: Judge<'_>,
+) -> Vec<String> {
+    let mut wrong: Vec<(AnswerKind, String)> = Vec::new();
+    for MadeAnswer { kind, lines } in answers(exercise, lesson, start, &judge) {
+        let mut console = start.clone();
+        for line in &lines {
+            console.type_line(line);
+        }
+        if judge.is_solved(&LearnerWork::at(&console, &exercise.scenario)) != kind.is_right() {
+            let verdict = if kind.is_right() {
+                "a right answer is refused"
+            } else {
+                "a wrong answer solves it"
+            };
+            let text = format!("{verdict} ({}): {}", kind.key(), lines.join("; "));
+            wrong.push((kind, text));
+        }
+    }
+    let exempt = &exercise.teaching.exempt;
+    let needless = exempt
+        .keys()
+        .filter(|key| wrong.iter().all(|(kind, _)| kind.key() != *key))
+        .map(|key| format!("`exempt` has `{key}`, but no such answer gets a wrong verdict"));
+    let needless: Vec<String> = needless.collect();
+    wrong.retain(|(kind, _)| !exempt.contains_key(kind.key()));
+    let wrong = wrong.into_iter().map(|(_, text)| text);
+    wrong.chain(needless).collect()
+}
+
+fn answers(
+    exercise: &Exercise,
+    lesson: &Lesson,
+    start: &Console,
+    judge: &Judge<'_>,
+) -> Vec<MadeAnswer> {
+    let scenario = &exercise.scenario;
+    let (solution, mistake) = (commands(&lesson.solution), commands(&lesson.wrong));
+    let mut answers = Vec::new();
+    let mut add = |kind, lines: Vec<String>| answers.push(MadeAnswer { kind, lines });
+    let before_mistake = |first: &[String]| [first, &mistake].concat();
+    let at = |word: &str, moment: SimTime| format!("{word} {}", format_duration(moment.0));
+
+    let ends = scenario.until.unwrap_or_default().max(lesson.begins);
+    add(AnswerKind::Waiting, vec![at("run until", ends)]);
+    for fault in faults(start, judge) {
+        add(AnswerKind::Fault, vec![fault]);
+    }
+    if !mistake.is_empty() {
+        for moment in [SimTime(lesson.begins.0.midpoint(ends.0)), ends] {
+            let lines = before_mistake(&[at("run until", moment)]);
+            add(AnswerKind::LateMistake, lines);
+        }
+        let earlier = || scenario.steps.iter().filter(|it| it.at < lesson.begins);
+        for step in earlier().filter(|step| step.action.verb().is_some()) {
+            // A second before the fault, and as if it had not happened.
+            let moment = SimTime(step.at.0.saturating_sub(1_000_000_000));
+            add(
+                AnswerKind::TimeTravel,
+                before_mistake(&[at("goto", moment)]),
+            );
+            if let Some(repair) = step.action.verb().and_then(|verb| verb.inverse) {
+                let nodes = step.action.nodes().into_iter();
+                let node = nodes.take(repair.operand.node_count()).collect::<Vec<_>>();
+                let repair = format!("{} {}", repair.word(), node.join(" "));
+                add(
+                    AnswerKind::Fault,
+                    before_mistake(&[repair, "tick 30s".to_owned()]),
+                );
+            }
+        }
+    }
+    let leave = |node: &str| format!("@{node} docker swarm leave --force");
+    add(AnswerKind::Leaving, vec![leave(scenario.first_manager())]);
+    if (2..=TARGET_COUNT_MAX).contains(&scenario.nodes.len()) {
+        let nodes = scenario.nodes.iter().rev();
+        add(
+            AnswerKind::Leaving,
+            nodes.map(|it| leave(&it.name)).collect(),
+        );
+    }
+
+    let (solved, changing) = play_solution(start, &solution);
+    for lines in with_other_images(lesson, &solution, &solved) {
+        add(AnswerKind::OtherImage, lines);
+    }
+    // Without its only line, a solution is the start alone.
+    for &index in changing.iter().filter(|_| solution.len() > 1) {
+        let mut lines = solution.clone();
+        lines.remove(index);
+        add(AnswerKind::MissingLine, lines);
+    }
+    if let Some(&last) = changing.last()
+        && let Some(detached) = detached(&solution[last])
+    {
+        let mut lines = solution.clone();
+        lines[last] = detached;
+        add(AnswerKind::Detach, lines);
+    }
+    if !solution.is_empty() {
+        let looking = || LOOKING.map(str::to_owned);
+        let lines = solution.iter().cloned();
+        let lines = lines.flat_map(|line| looking().into_iter().chain([line]));
+        add(AnswerKind::Looking, lines.chain(looking()).collect());
+    }
+    answers
+}
+
+/// Each fault command of the console for each node or task, except those that the lesson is about.
+fn faults(start: &Console, judge: &Judge<'_>) -> Vec<String> {
+    let mut lines = Vec::new();
+    for verb in Verb::ALL {
+        let targets = match verb.operand {
+            Operand::Node | Operand::NodeOrLabel | Operand::NodesOrLabels => start.node_names(),
+            Operand::Task => start.task_names(),
+            _ => continue,
+        };
+        for target in targets.into_iter().take(TARGET_COUNT_MAX) {
+            let action = verb.action(vec![target.clone()]);
+            if action.is_ok_and(|it| judge.foreign_verb(&it).is_some()) {
+                lines.push(format!("{} {target}", verb.word()));
+            }
+        }
+    }
+    lines
+}
+
+/// The session after a solution, and the positions of its lines that change more than the time.
+fn play_solution(start: &Console, solution: &[String]) -> (Console, Vec<usize>) {
+    let (mut console, mut changing) = (start.clone(), Vec::new());
+    let counts = |it: &Console| (it.undo_counts().0, it.simulation().input_count());
+    for (index, line) in solution.iter().enumerate() {
+        let before = counts(&console);
+        console.type_line(line);
+        let after = counts(&console);
+        if after.0 > before.0 && after.1 > before.1 && !line.starts_with("sleep ") {
+            changing.push(index);
+        }
+    }
+    (console, changing)
+}
+
+/// The solution with another image, for each image of a service that both it and the task name.
+fn with_other_images(lesson: &Lesson, solution: &[String], solved: &Console) -> Vec<Vec<String>> {
+    let is_of_image = |letter: char| letter.is_ascii_alphanumeric() || "/:._-".contains(letter);
+    let task = lesson.task.in_language("en");
+    let named = |image: &String| {
+        let words = task.split(|letter| !is_of_image(letter));
+        let mut words = words.map(|word| word.trim_end_matches(['.', ':']));
+        words.find(|word| familiar(word) == *image)
+    };
+    let services = solved.simulation().swarm().kernel.store.services();
+    let mut answers = Vec::new();
+    for image in services.map(|it| familiar(&it.spec.task.container.image)) {
+        let Some(word) = named(&image) else {
+            continue;
+        };
+        let other = match split_name(&image).0 {
+            "httpd" => "nginx",
+            _ => "httpd",
+        };
+        let replace = |line: &String| -> String {
+            let parts = line.split_inclusive(|letter| !is_of_image(letter));
+            let parts = parts.map(|part| match part.strip_prefix(word) {
+                Some(rest) if !rest.starts_with(is_of_image) => [other, rest].concat(),
+                _ => part.to_owned(),
+            });
+            parts.collect()
+        };
+        let lines: Vec<String> = solution.iter().map(replace).collect();
+        if lines != solution && !answers.contains(&lines) {
+            answers.push(lines);
+        }
+    }
+    answers
+}
+
+/// A line with `--detach`, if its command waits without.
+fn detached(line: &str) -> Option<String> {
+    WAITING.iter().find_map(|name| {
+        let command = format!("docker service {name} ");
+        let (before, after) = line.rsplit_once(&command)?;
+        Some(format!("{before}{command}--detach {after}"))
+    })
+}

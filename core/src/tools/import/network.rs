@@ -1,0 +1,121 @@
+//! The networks of the swarm.
+
+use serde::Deserialize;
+
+use super::read::{InputPart, InspectReader};
+use super::service::Ids;
+use super::task::AttachedNetwork;
+use crate::state::api;
+use crate::state::model::OVERLAY;
+
+/// The option that the overlay driver adds to networks.
+const VXLAN_IDS: &str = "com.docker.network.driver.overlay.vxlanid_list";
+/// The default subnet of the ingress network.
+const INGRESS_SUBNET: &str = "10.0.0.0/24";
+/// The networks that every engine has.
+const PREDEFINED: [&str; 4] = ["bridge", "host", "none", "docker_gwbridge"];
+/// Keys of a network that are ignored without a message, such as its current state.
+const PASSED: &[&str] = &[
+    "Id",
+    "Created",
+    "Scope",
+    "EnableIPv4",
+    "ConfigFrom",
+    "ConfigOnly",
+    "Containers",
+    "Peers",
+    "Services",
+    "Status",
+];
+
+/// The fields that show whether a network belongs to the swarm.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+struct NetworkHead {
+    id: String,
+    scope: String,
+    ingress: bool,
+    name: String,
+}
+
+/// Reads a network, unless every swarm has it or it was read before. With `has_own_pools`, a new swarm would give
+/// the ingress network another subnet than the default.
+pub(super) fn read(
+    reader: &mut InspectReader<'_>,
+    part: &InputPart,
+    ids: &mut Ids,
+    has_own_pools: bool,
+) -> Option<api::Network> {
+    let head: NetworkHead = reader.pick(part)?;
+    if PREDEFINED.contains(&head.name.as_str()) {
+        ids.networks.insert(head.id, head.name);
+        return None;
+    }
+    if head.scope != "swarm" {
+        let message = format!("`{}` is a network of one node and left out", head.name);
+        reader.leave_out(part, message);
+        return None;
+    }
+    let mut network: api::Network = reader.decode(part, Some(PASSED))?;
+    let is_known = ids.networks.values().any(|name| *name == head.name);
+    ids.networks.insert(head.id, head.name.clone());
+    let mut ranges = network.ipam.config.iter();
+    if is_known
+        || head.ingress && !has_own_pools && ranges.all(|range| range.subnet == INGRESS_SUBNET)
+    {
+        return None;
+    }
+    network.options.remove(VXLAN_IDS);
+    network.ipam.driver.clear();
+    let ranges = network.ipam.config.len();
+    network
+        .ipam
+        .config
+        .retain(|range| !range.subnet.contains(':'));
+    if network.ipam.config.len() < ranges {
+        let message = format!("the IPv6 addresses of `{}` are left out", head.name);
+        reader.leave_out(part, message);
+    }
+    if network.driver != OVERLAY {
+        let message = format!(
+            "the driver {} of the network `{}` is not known: it is simulated as an overlay network",
+            network.driver, head.name
+        );
+        reader.leave_out(part, message);
+        OVERLAY.clone_into(&mut network.driver);
+        network.ipam = api::Ipam::default();
+        network.options.clear();
+    }
+    Some(network)
+}
+
+/// A network that only a task shows. `host` and `bridge` have a twin in the swarm, which no list has.
+pub(super) fn of_task(
+    reader: &mut InspectReader<'_>,
+    part: &InputPart,
+    attached: &AttachedNetwork,
+    ids: &mut Ids,
+) -> Option<api::Network> {
+    let spec = &attached.spec;
+    if ids.networks.contains_key(&attached.id) || spec.name.is_empty() {
+        return None;
+    }
+    let is_known = ids.networks.values().any(|name| *name == spec.name);
+    ids.networks.insert(attached.id.clone(), spec.name.clone());
+    if is_known || spec.ingress || PREDEFINED.contains(&spec.name.as_str()) {
+        return None;
+    }
+    let message = format!(
+        "only tasks show the network `{}`: its subnet and options are left out",
+        spec.name
+    );
+    reader.leave_out(part, message);
+    Some(api::Network {
+        name: spec.name.clone(),
+        driver: OVERLAY.to_owned(),
+        internal: spec.internal,
+        attachable: spec.attachable,
+        labels: spec.labels.clone().unwrap_or_default(),
+        ..api::Network::default()
+    })
+}

@@ -1,0 +1,134 @@
+//! Law: after any history, a plan against the import agrees with one against the swarm itself.
+
+use std::fmt::Write as _;
+
+use proptest::prelude::*;
+
+use super::{imported, play, printed_by};
+use crate::run::scenario::Scenario;
+use crate::run::simulation::Simulation;
+use crate::tools::plan::{Deployment, DeploymentPlan, RiskKind, plan};
+
+/// Versions of a service. Their outcome does not depend on how the scheduler breaks ties.
+const VERSIONS: [&str; 12] = [
+    "{image: 'nginx:1', deploy: {replicas: 2}}",
+    "{image: 'nginx:2', deploy: {replicas: 3}}",
+    "{image: 'nginx:2', deploy: {replicas: 3, labels: {team: a}}}",
+    "{image: 'nginx:1', command: ['false'], deploy: {replicas: 2}}",
+    "{image: 'nginx:1', command: ['false'], deploy: {replicas: 2, labels: {team: a}}}",
+    "{image: 'nginx:1', command: ['false'], deploy: {replicas: 2, update_config: {failure_action: rollback}}}",
+    "{image: 'nginx:1', command: ['true'], deploy: {restart_policy: {condition: none}}}",
+    "{image: 'nginx:1', command: ['false'], deploy: {restart_policy: {max_attempts: 2}}}",
+    "{image: 'nginx:1', deploy: {replicas: 2, placement: {constraints: [node.labels.gpu == a]}}}",
+    "{image: 'nginx:1', volumes: ['data:/data'], deploy: {placement: {constraints: [node.hostname == worker1]}}}",
+    "{image: 'nginx:1', volumes: ['data:/data'], deploy: {placement: {constraints: [node.hostname == worker2]}}}",
+    "{image: 'nginx:1', ports: ['80'], healthcheck: {test: 'false', interval: 2s}, deploy: {replicas: 2}}",
+];
+const OTHER_STEPS: [&str; 10] = [
+    "run: docker service scale -d shop_a=4",
+    "run: docker service rollback -d shop_a",
+    "run: docker service update -d --force shop_a",
+    "run: docker service update -d --image nginx:3 shop_b",
+    "run: docker service rm shop_b",
+    "run: docker node update --availability drain worker1",
+    "run: docker node update --label-add gpu=a worker2",
+    "run: docker swarm update --autolock",
+    "crash: worker2",
+    "recover: worker2",
+];
+const INSPECT: [&str; 5] = [
+    "docker node inspect $(docker node ls -q)",
+    "docker service inspect $(docker service ls -q)",
+    "docker network inspect $(docker network ls -q)",
+    "docker inspect $(docker service ps -q $(docker service ls -q))",
+    "docker info --format '{{json .}}'",
+];
+
+fn stack() -> impl Strategy<Value = String> {
+    let version = || prop::sample::select(&VERSIONS[..]);
+    (version(), version()).prop_map(|(a, b)| {
+        format!(
+            "{{services: {{a: {a}, b: {}}}, volumes: {{data: {{}}, other: {{}}}}}}",
+            b.replace("data:", "other:")
+        )
+    })
+}
+
+fn history() -> impl Strategy<Value = String> {
+    let deploy = || {
+        stack().prop_map(|it| {
+            format!(
+                "run: {:?}",
+                format!("echo \"{it}\" | docker stack deploy -d -c - shop")
+            )
+        })
+    };
+    let step = prop_oneof![
+        deploy(),
+        prop::sample::select(&OTHER_STEPS[..]).prop_map(str::to_owned)
+    ];
+    (deploy(), prop::collection::vec(step, 0..4)).prop_map(|(first, steps)| {
+        let mut text = format!(
+            "until: {}m\ncluster: {{managers: 1, workers: 2}}\nsteps:\n",
+            3 * steps.len() + 3
+        );
+        for (index, step) in [first].iter().chain(&steps).enumerate() {
+            let _ = writeln!(text, "- {{at: {}m, {step}}}", 3 * index);
+        }
+        text
+    })
+}
+
+fn planned(scenario: &Scenario, simulation: &Simulation) -> DeploymentPlan {
+    let question = Deployment {
+        stack: "shop".to_owned(),
+        files: vec!["next.yml".to_owned()],
+        prune: false,
+        assumed: Vec::new(),
+    };
+    plan(simulation, scenario, &question)
+}
+
+/// What a plan says that depends neither on ties nor on what `of_import` assumes.
+fn answer(plan: &DeploymentPlan, of_import: &DeploymentPlan) -> String {
+    let knows_volumes = of_import
+        .verdict
+        .assumed
+        .iter()
+        .all(|it| it.kind != "volume");
+    let mut text = format!("refusal {:?}\n", plan.refusal);
+    for change in &plan.changes {
+        let fields: Vec<&str> = change.fields.iter().map(|it| it.path.as_str()).collect();
+        let (name, action) = (&change.name, change.action);
+        let fails = plan.short.iter().any(|it| it.service == *name)
+            || plan.unplaced.iter().any(|it| it.service() == name);
+        // Which slot comes first is a tie, and it decides how far a failing update gets.
+        let replaced = (!fails).then_some(change.replaced_tasks);
+        let action = (!fails || !fields.is_empty()).then_some(action);
+        let loses_data = knows_volumes
+            && plan
+                .risks
+                .iter()
+                .any(|it| it.kind == RiskKind::DataLeftBehind && it.subject.starts_with(name));
+        let _ = writeln!(
+            text,
+            "{name}: {action:?} {fields:?}, replaced {replaced:?}, fails {fails}, loses data {loses_data}"
+        );
+    }
+    text
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 32, max_shrink_iters: 40, failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn a_plan_against_the_import_agrees_with_one_against_the_swarm(history in history(), next in stack()) {
+        let files = format!("files: {{next.yml: {next:?}}}\n");
+        let (scenario, swarm) = play(&(history + &files));
+        let (copy, said) = imported(&printed_by(&scenario, &swarm, &INSPECT), false);
+        let text = copy.expect(&said).to_yaml();
+        let (copy, import) = play(&format!("{text}{files}"));
+        let (of_import, of_swarm) = (planned(&copy, &import), planned(&scenario, &swarm));
+        prop_assert_eq!(answer(&of_import, &of_import), answer(&of_swarm, &of_import), "{}", text);
+    }
+}

@@ -1,0 +1,93 @@
+//! Data that stays on a node when its task moves, and advice that keeps the two together.
+
+use crate::manager::scheduler::explain::remedy::Remedy;
+use crate::manager::scheduler::filters::AnyChange;
+use crate::manager::scheduler::filters::constraint::ConstraintChange;
+use crate::state::context::Context;
+use crate::state::model::{Mount, MountType, TaskSpec};
+
+/// Whether a mount is a local volume. One with a template in its name does not count: each node is meant
+/// to have its own.
+pub(super) fn is_local_volume(mount: &Mount) -> bool {
+    mount.kind == MountType::Volume
+        && matches!(mount.volume_driver.as_str(), "" | "local")
+        && mount.options.volume_driver_opts.is_empty()
+        && !mount.source.is_empty()
+        && !mount.source.contains("{{")
+}
+
+/// The path on the host that a mount needs, unless every host has it: that of a bind mount, or of a volume with
+/// `o: bind`.
+pub(super) fn host_path(mount: &Mount) -> Option<&String> {
+    let options = &mount.options.volume_driver_opts;
+    let binds = |flags: &String| {
+        flags
+            .split(',')
+            .any(|flag| matches!(flag, "bind" | "rbind"))
+    };
+    let path = match mount.kind {
+        MountType::Bind => &mount.source,
+        _ => options
+            .get("device")
+            .filter(|_| options.get("o").is_some_and(binds))?,
+    };
+    Some(path).filter(|path| !is_everywhere(path))
+}
+
+/// Whether a path exists on every Linux host with Docker.
+fn is_everywhere(path: &str) -> bool {
+    const TREES: &str = "/proc/ /sys/ /usr/share/zoneinfo/";
+    /// These exist, and so do the directories above them.
+    const PATHS: &str = "/bin /boot /dev/disk /dev/fuse /dev/kmsg /dev/log /dev/net/tun /dev/null \
+        /dev/random /dev/shm /dev/urandom /dev/zero /etc/group /etc/hostname /etc/hosts \
+        /etc/localtime /etc/machine-id /etc/os-release /etc/passwd /etc/resolv.conf /etc/ssl/certs \
+        /etc/timezone /home /lib/modules /media /mnt /opt /root /run/docker/netns /run/docker.sock \
+        /sbin /srv /tmp /usr/bin/docker /usr/lib /usr/share /var/lib/docker/containers \
+        /var/lib/docker/volumes /var/log /var/run/docker/netns /var/run/docker.sock /var/tmp";
+    let path = format!("{}/", path.trim_end_matches('/'));
+    TREES.split(' ').any(|tree| path.starts_with(tree))
+        || PATHS
+            .split(' ')
+            .any(|known| format!("{known}/").starts_with(&path))
+}
+
+/// Whether tasks write to the disk of their node.
+pub(super) fn has_local_data(spec: &TaskSpec) -> bool {
+    let mut mounts = spec.container.mounts.iter();
+    mounts.any(|it| is_local_volume(it) || !it.read_only && host_path(it).is_some())
+}
+
+/// Whether a change that places a task cannot start it away from its data.
+pub(super) fn keeps_data(context: &Context, spec: &TaskSpec, remedy: &Remedy) -> bool {
+    if !has_local_data(spec) {
+        return true;
+    }
+    let volumes = || {
+        spec.container
+            .mounts
+            .iter()
+            .filter(|it| is_local_volume(it))
+    };
+    let has_it = |host: &str| {
+        let own = context.volumes.get(host);
+        own.is_some_and(|own| volumes().any(|it| own.contains_key(&it.source)))
+    };
+    let unpins = |it: &AnyChange| {
+        matches!(
+            it,
+            AnyChange::Constraint(ConstraintChange::DropConstraint { .. })
+        )
+    };
+    if context.volumes.keys().any(|host| has_it(host)) {
+        has_it(&remedy.hostname) && !remedy.changes.iter().any(unpins)
+    } else if volumes().next().is_some() {
+        // There is no data yet, unless a snapshot has missed it: it shows only the volumes in use.
+        context.observed.taken.is_none() || !remedy.changes.iter().any(unpins)
+    } else {
+        // Nothing tells where a path has its data but the constraints.
+        !remedy
+            .changes
+            .iter()
+            .any(|it| matches!(it, AnyChange::Constraint(_)))
+    }
+}

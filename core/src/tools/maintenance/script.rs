@@ -1,0 +1,169 @@
+//! The shell script that does to a real swarm what was rehearsed. Its functions are in `script.sh`.
+
+use std::fmt::Write as _;
+
+use super::Maintenance;
+use crate::base::collections::FlatSet;
+use crate::shell::quoted;
+use crate::state::constraint::{self, NODE_LABEL_PREFIX, strip_prefix_fold};
+use crate::state::context::Context;
+use crate::state::model::{Node, NodeState, Service, ServiceMode};
+use crate::swarm::{ServiceStatus, Swarm};
+use crate::tools::local_data::is_local_volume;
+use crate::tools::plan::possible_nodes;
+use crate::tools::rehearse::{Unplaced, runs_now_and_then};
+
+const HEAD: &str = r#"#!/bin/sh
+# Drains and reboots the nodes of a swarm one after the other, as `swarmlab maintain` has rehearsed it.
+# It stops at the first problem; run it again to go on. `docker` has to reach a manager. Variables:
+#   REBOOT   reboots $NODE (at $ADDRESS), such as 'ssh "root@$NODE" reboot'; default: ask
+#   UNLOCK   unlocks the manager $NODE, such as 'ssh "root@$NODE" docker swarm unlock <key'
+#   ALLOW    checks to skip, with commas: changes, quorum, data
+#   TIMEOUT  seconds for each wait; default: 900
+# shellcheck disable=SC2317,SC2329 # `await` calls the checks.
+"#;
+const FUNCTIONS: &str = include_str!("script.sh");
+/// The line of a service, as [`service_line`] makes it.
+const SERVICE_FORMAT: &str = "service {{.Spec.Name}}{{with .Spec.Mode.Replicated}} x{{.Replicas}}{{end}}\
+    {{with .Spec.TaskTemplate.Placement}}{{range .Constraints}} {{.}}{{end}}{{end}}\
+    {{with .Spec.TaskTemplate.ContainerSpec}}{{range .Mounts}} {{.Target}}{{end}}{{end}}";
+
+/// The script for a maintenance that began in this swarm. `restless` are the services whose tasks come and go.
+pub(super) fn script(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]) -> String {
+    let context = &swarm.kernel;
+    let (store, labels) = (&context.store, labels_in_use(context));
+    let ready = store
+        .nodes()
+        .filter(|it| it.status.state == NodeState::Ready);
+    let lines = ready
+        .map(|it| node_line(context, it, &labels))
+        .chain(store.services().map(|it| service_line(it)));
+    let lines: Vec<String> = lines.map(|it| quoted(&it)).collect();
+    let names = |is_meant: &dyn Fn(&Service) -> bool| {
+        let meant: Vec<&str> = store
+            .services()
+            .filter(|it| is_meant(it))
+            .map(|it| it.name())
+            .collect();
+        quoted(&meant.join(" "))
+    };
+    let unwatched = names(&|it| {
+        let status = ServiceStatus::of(swarm, it);
+        status.is_job
+            || status.running < status.wanted
+            || runs_now_and_then(store, it)
+            || restless.contains(&it.name())
+    });
+    let movable = names(&|it| {
+        matches!(it.spec.mode, ServiceMode::Replicated { .. })
+            && it.spec.task.container.mounts.iter().any(is_local_volume)
+            && possible_nodes(context, it).len() > 1
+    });
+    let mut turns = String::new();
+    let mut lost: Vec<&str> = maintenance
+        .short
+        .iter()
+        .map(|it| it.service.as_str())
+        .collect();
+    for turn in &maintenance.nodes {
+        // The rehearsal says that these do not recover, so nothing waits for them from their turn on.
+        for service in lost.extract_if(.., |name| {
+            turn.interruptions.iter().any(|it| it.service == *name)
+        }) {
+            let _ = writeln!(turns, "unwatch {}", quoted(service));
+        }
+        let node = store.nodes().find(|it| it.hostname() == turn.node);
+        let id = node
+            .and_then(|it| context.ids.real_id(it.id))
+            .unwrap_or(&turn.node);
+        let name = node.map_or(turn.node.as_str(), |it| hostname(context, it));
+        let waiting: FlatSet<&str> = turn.unplaced.iter().map(Unplaced::service).collect();
+        let waiting: Vec<&str> = waiting.into_iter().collect();
+        let (role, availability) = (turn.role.as_str(), turn.availability.as_str());
+        let _ = writeln!(
+            turns,
+            "maintain {} {} {role} {availability} {}",
+            quoted(name),
+            quoted(id),
+            quoted(&waiting.join(" "))
+        );
+    }
+    let of_labels: Vec<String> = labels
+        .iter()
+        .map(|key| {
+            format!(
+                " {{{{index .Spec.Labels {}}}}}",
+                serde_json::Value::from(key.as_str())
+            )
+        })
+        .collect();
+    let node_format = format!(
+        "{{{{if eq .Status.State \"ready\"}}}}node {{{{.Description.Hostname}}}} {{{{.Spec.Role}}}} {{{{.Spec.Availability}}}}{}{{{{end}}}}",
+        of_labels.concat()
+    );
+    let lines = lines.join(" \\\n    ");
+    // The progress of another rehearsal must not count for this one.
+    let hash = blake3::hash(format!("{lines}{turns}").as_bytes()).to_hex();
+    // In a subshell, a pasted script is read to its end before it begins, and `exit` leaves the terminal open.
+    format!(
+        "{HEAD}(\nrehearsal={}\nnode_format={}\nservice_format={}\nrehearsed() {{\n  printf '%s\\n' \\\n    {lines}\n}}\n\
+         unwatched={unwatched}\nmovable_with_data={movable}\n\n{FUNCTIONS}\n{turns}rm -f \"$PROGRESS\"\nsay \"All nodes are done.\"\n)\n",
+        quoted(&hash[..8]),
+        quoted(&node_format),
+        quoted(SERVICE_FORMAT),
+    )
+}
+
+fn hostname<'c>(context: &'c Context, node: &'c Node) -> &'c str {
+    context
+        .ids
+        .real_hostname(node.id)
+        .unwrap_or(node.hostname())
+}
+
+/// The labels of nodes that constraints ask for. Others may change, and may be secret.
+fn labels_in_use(context: &Context) -> FlatSet<String> {
+    let services = context.store.services();
+    let constraints = services.flat_map(|it| {
+        constraint::parse_all(&it.spec.task.placement.constraints).unwrap_or_default()
+    });
+    constraints
+        .filter_map(|it| Some(strip_prefix_fold(it.key(), NODE_LABEL_PREFIX)?.to_owned()))
+        .collect()
+}
+
+fn node_line(context: &Context, node: &Node, labels: &FlatSet<String>) -> String {
+    let mut line = format!(
+        "node {} {} {}",
+        hostname(context, node),
+        node.role.as_str(),
+        node.spec.availability.as_str()
+    );
+    for key in labels {
+        line.extend([
+            " ",
+            node.spec
+                .annotations
+                .labels
+                .get(key)
+                .map_or("", String::as_str),
+        ]);
+    }
+    line
+}
+
+fn service_line(service: &Service) -> String {
+    let (mut line, task) = (format!("service {}", service.name()), &service.spec.task);
+    if let ServiceMode::Replicated { replicas } = service.spec.mode {
+        let _ = write!(line, " x{replicas}");
+    }
+    let targets = task.container.mounts.iter().map(|it| &it.target);
+    line.extend(
+        task.placement
+            .constraints
+            .iter()
+            .chain(targets)
+            .flat_map(|it| [" ", it]),
+    );
+    line
+}

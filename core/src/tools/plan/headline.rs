@@ -1,0 +1,200 @@
+//! A plan in one sentence, the worst thing first.
+
+use super::document::{duration, listed};
+use super::judge::UNSEEN;
+use super::{DeploymentPlan, RiskKind, Unplaced, WATCH_NS};
+use crate::run::report::document::Rating;
+use crate::run::report::finding::OUTAGE_MIN_NS;
+use crate::state::model::TaskName;
+
+/// The maximum number of outages that are named with their length.
+const OUTAGES_TOLD: usize = 3;
+
+pub(super) fn rating(plan: &DeploymentPlan) -> Rating {
+    if !plan.succeeds() {
+        Rating::Bad
+    } else if troubles(plan).is_empty() {
+        Rating::Good
+    } else {
+        Rating::Warning
+    }
+}
+
+/// What would change a service that counts as unchanged.
+pub(super) fn unseen(plan: &DeploymentPlan) -> Vec<&'static str> {
+    let assumed = UNSEEN
+        .iter()
+        .filter(|(kind, _)| plan.verdict.assumed.iter().any(|it| it.kind == *kind));
+    assumed.map(|(_, what)| *what).collect()
+}
+
+pub(super) fn headline(plan: &DeploymentPlan) -> String {
+    if let Some(refusal) = &plan.refusal {
+        let first = refusal.lines().next().unwrap_or_default();
+        return format!("Docker refuses the stack: {}", first.trim());
+    }
+    let mut clauses = troubles(plan);
+    if plan.short.is_empty() && plan.unplaced.iter().all(|one| one.may_fit) {
+        let subject = if clauses.is_empty() {
+            "Everything"
+        } else {
+            "everything"
+        };
+        clauses.push(format!("{subject} {}", result(plan)));
+    }
+    let gaps = plan
+        .interruptions
+        .iter()
+        .filter(|it| it.running == 0 && it.down_ns < OUTAGE_MIN_NS && recovers(plan, &it.service));
+    let longest = duration(gaps.clone().map(|it| it.down_ns).max().unwrap_or(0));
+    clauses.extend(clause(
+        gaps.map(|it| it.service.as_str()),
+        &format!("has a gap of {longest}"),
+        &format!("have gaps of up to {longest}"),
+    ));
+    clauses.extend(clause(
+        plan.reruns.iter().map(String::as_str),
+        "runs again",
+        "run again",
+    ));
+    clauses.extend(clause(
+        plan.unlisted.iter().map(String::as_str),
+        "is not in the files and stays (--prune removes it)",
+        "are not in the files and stay (--prune removes them)",
+    ));
+    format!("{}.", clauses.join("; "))
+}
+
+/// What all services do, if none lacks tasks.
+fn result(plan: &DeploymentPlan) -> String {
+    if let Some(room) = clause(
+        plan.unplaced.iter().map(Unplaced::service),
+        "finds room",
+        "find room",
+    ) {
+        return format!("would run, if {room}");
+    }
+    match (
+        plan.timeline.is_empty(),
+        plan.settled_after_ns,
+        &unseen(plan)[..],
+    ) {
+        (true, _, []) => "runs and stays as it is".to_owned(),
+        (true, _, unseen) => format!(
+            "runs, and no task is replaced unless {}",
+            unseen.join(" or ")
+        ),
+        (false, Some(after_ns), _) => format!("would run, after {}", duration(after_ns)),
+        (false, None, _) => format!(
+            "would run, but the cluster is still busy after {}",
+            duration(WATCH_NS)
+        ),
+    }
+}
+
+fn recovers(plan: &DeploymentPlan, service: &str) -> bool {
+    plan.short
+        .iter()
+        .all(|it| it.service != service || it.running > 0)
+        && plan.unplaced.iter().all(|it| it.service() != service)
+}
+
+/// What makes the plan more than a plain success.
+fn troubles(plan: &DeploymentPlan) -> Vec<String> {
+    let risky = |kind: RiskKind| {
+        let new = plan
+            .risks
+            .iter()
+            .filter(move |it| it.kind == kind && it.is_new);
+        new.map(|it| TaskName::parse(&it.subject).service)
+    };
+    let short = |is_meant: fn(u64, u64) -> bool| {
+        let meant = plan
+            .short
+            .iter()
+            .filter(move |it| is_meant(it.running, it.wanted));
+        meant.map(|it| it.service.as_str())
+    };
+    let waiting = plan
+        .unplaced
+        .iter()
+        .filter(|it| !it.may_fit)
+        .map(Unplaced::service);
+    let is_whole = plan.short.is_empty() && waiting.clone().next().is_none();
+    let was_up = |service: &&str| {
+        plan.interruptions
+            .iter()
+            .any(|it| it.service == *service && it.running == 0)
+    };
+    let down: Vec<&str> = short(|running, wanted| running == 0 && wanted > 0)
+        .chain(waiting.clone().filter(was_up))
+        .collect();
+    let lacking = waiting
+        .chain(short(|running, wanted| running < wanted))
+        .filter(|it| !down.contains(it));
+    let broken = plan.routes.iter().filter(|it| it.stays_broken && is_whole);
+    let mut clauses = vec![
+        clause(
+            risky(RiskKind::DataLeftBehind),
+            "starts without its data",
+            "start without their data",
+        ),
+        clause(
+            risky(RiskKind::DataPruned),
+            "is removed and leaves its data unused",
+            "are removed and leave their data unused",
+        ),
+        clause(down.iter().copied(), "stays down", "stay down"),
+        clause(lacking, "lacks tasks", "lack tasks"),
+        clause(
+            broken.map(|it| it.route.as_str()),
+            "keeps failing requests",
+            "keep failing requests",
+        ),
+        clause(
+            short(|running, wanted| running >= wanted),
+            "is not updated",
+            "are not updated",
+        ),
+    ];
+    let mut outages = plan
+        .interruptions
+        .iter()
+        .filter(|it| it.down_ns >= OUTAGE_MIN_NS && recovers(plan, &it.service));
+    let longest = outages.by_ref().take(OUTAGES_TOLD);
+    clauses.extend(longest.map(|it| {
+        Some(format!(
+            "{} is down for {}",
+            it.service,
+            duration(it.down_ns)
+        ))
+    }));
+    clauses.extend([
+        clause(
+            outages.map(|it| it.service.as_str()),
+            "is down for a shorter time",
+            "are down for a shorter time",
+        ),
+        clause(
+            risky(RiskKind::NameTaken),
+            "takes the name of another service",
+            "take the names of other services",
+        ),
+        clause(
+            risky(RiskKind::VolumeKept),
+            "keeps its old volume",
+            "keep their old volumes",
+        ),
+    ]);
+    clauses.into_iter().flatten().collect()
+}
+
+fn clause<'n>(names: impl Iterator<Item = &'n str>, one: &str, many: &str) -> Option<String> {
+    let mut names: Vec<&str> = names.collect();
+    names.dedup();
+    match names[..] {
+        [] => None,
+        [name] => Some(format!("{name} {one}")),
+        _ => Some(format!("{} {many}", listed(&names))),
+    }
+}

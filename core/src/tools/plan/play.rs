@@ -1,0 +1,379 @@
+//! Deploys to a fork of the cluster, and collects what happens.
+
+use super::risks::Risk;
+use super::{
+    Deployment, DeploymentPlan, Interruption, Loss, PlanEvent, PlanOptions, SCHEMA_VERSION,
+    Unplaced, WATCH_NS, changes, data, failures, judge, losses, networks, requests, risks,
+};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use crate::base::ids::ServiceId;
+use crate::base::time::{MINUTE, SimTime, format_duration};
+use crate::docker::compose::{self, Purpose, StackConfig};
+use crate::run::report::availability::AvailabilityWatch;
+use crate::run::report::document::FileLocation;
+use crate::run::report::verdict::Verdict;
+use crate::run::report::{picture, timeline};
+use crate::run::scenario::Scenario;
+use crate::run::simulation::{RunLimit, Simulation};
+use crate::state::context::{Context, Record, RecordKind};
+use crate::state::model::Service;
+use crate::state::registry::image_of;
+use crate::state::store::Store;
+use crate::swarm::{ServiceStatus, Swarm};
+use crate::tools::rehearse::{self, belongs, unplaced};
+
+/// Beside services that never rest, the others have settled if they have not changed for this long.
+const CALM_NS: u64 = 5 * MINUTE;
+
+/// The plan with all values.
+pub(super) fn play(
+    simulation: &Simulation,
+    scenario: &Scenario,
+    question: &Deployment,
+    options: &PlanOptions,
+) -> DeploymentPlan {
+    let (stack, before) = (&question.stack, &simulation.swarm().kernel);
+    let config = compose::load(&before.client, &question.files, Purpose::Deploy);
+    let (on, line) = (scenario.first_manager(), question.line(scenario, options));
+    let deploy = |run: &mut Simulation| _ = run.type_line(on, &line);
+    let mut run = DeploymentRun::new(simulation);
+    deploy(&mut run.fork);
+    let told = config.as_ref().map_or_else(
+        |_| String::new(),
+        |config| format!("{}{}", config.notices, config.warnings),
+    );
+    let (refusal, warnings) = said(run.records(), &told);
+    // A rollback may undo what the command itself has done.
+    let deployed = run.fork.swarm().kernel.clone();
+    let settled_at = run.settle(simulation, stack);
+    let (fork, context) = (&run.fork, &run.fork.swarm().kernel);
+    let changes = changes::between(&before.store, &deployed, stack, run.records());
+
+    let (losses, mut unknown) = losses::losses(fork);
+    unknown.extend(unfinished_jobs(fork.swarm(), stack));
+    let mut risks = compared_risks(simulation, context, &losses, stack);
+    risks.extend(data::left_behind(run.own_records()));
+    risks.extend(data::of_specs(before, context, stack, &changes));
+    risks.extend(requests::port_changes(&before.store, context));
+    let (routes, cut_routes) = requests::send(simulation, fork, settled_at, stack, deploy);
+    let own = || {
+        context
+            .store
+            .services()
+            .filter(|it| belongs(&it.spec.annotations.labels, stack))
+    };
+    let places = config
+        .as_ref()
+        .map(|it| places(stack, it))
+        .unwrap_or_default();
+    if let Ok(config) = &config {
+        risks.extend(networks::kept(&before.store, stack, config));
+        // The swarm does not store it, so it is new only with its service.
+        let waiting = risks::depends_on(stack, config).into_iter();
+        risks.extend(waiting.map(|it| Risk {
+            is_new: before.store.service_by_name(&it.subject).is_none(),
+            ..it
+        }));
+    }
+    risks::sort(&mut risks);
+    let runs_again = |service: &Service| {
+        let iteration = |service: &Service| service.job_status.as_ref().map(|job| job.iteration);
+        before
+            .store
+            .service(service.id)
+            .is_some_and(|old| iteration(old) != iteration(service))
+    };
+    let names = |is_meant: &dyn Fn(&Service) -> bool| -> Vec<String> {
+        own()
+            .filter(|service| is_meant(service))
+            .map(|service| service.name().to_owned())
+            .collect()
+    };
+    let short = failures::of_deployment(simulation, fork, stack);
+    if settled_at.is_none() && short.is_empty() {
+        unknown.push(format!(
+            "what happens after {}: the cluster is still busy",
+            format_duration(WATCH_NS)
+        ));
+    }
+    let guessed_placement = scenario.existing.has_guessed_placement();
+    let (interruptions, warm_at) = run.interruptions();
+    let mut plan = DeploymentPlan {
+        schema_version: SCHEMA_VERSION,
+        stack: stack.clone(),
+        files: question.files.clone(),
+        assumed: question.assumed.clone(),
+        undescribed_images: undescribed_images(context, stack),
+        unlisted: names(&|service| refusal.is_none() && !places.contains_key(service.name())),
+        reruns: names(&runs_again),
+        refused_at: config.as_ref().err().map(|error| FileLocation {
+            file: error.file.clone(),
+            line: error.span.map(|span| span.line),
+        }),
+        places,
+        refusal,
+        warnings,
+        changes,
+        settled_after_ns: settled_at.map(|at| at.max(warm_at).since(run.begun_at)),
+        timeline: run.events(scenario),
+        interruptions,
+        routes,
+        cut_routes,
+        unplaced: with_remedies(fork, waiting(simulation, fork, stack), guessed_placement),
+        guessed_placement,
+        short,
+        risks,
+        picture: picture::svg_of_change(&before.store, fork, scenario),
+        reserves: reserves(&context.store),
+        losses,
+        unknown,
+        verdict: Verdict::of_rehearsal(simulation, fork),
+    };
+    if let Ok(config) = &config {
+        judge::assume_unseen(&mut plan, before, scenario, config, options);
+    }
+    judge::judge(&mut plan);
+    plan
+}
+
+/// A deployment in progress.
+struct DeploymentRun {
+    fork: Simulation,
+    begun_at: SimTime,
+    /// The number of records before it.
+    first: usize,
+    /// The services that come and go without it.
+    ignored: FlatSet<ServiceId>,
+}
+
+impl DeploymentRun {
+    fn new(simulation: &Simulation) -> Self {
+        let fork = simulation.fork();
+        Self {
+            begun_at: fork.moment().time,
+            first: fork.records().len(),
+            ignored: FlatSet::new(),
+            fork,
+        }
+    }
+
+    fn records(&self) -> &[Record] {
+        &self.fork.records()[self.first..]
+    }
+
+    /// Whether the deployment may have caused a record.
+    fn is_own(&self, record: &Record) -> bool {
+        let service = rehearse::service_of(&self.fork.swarm().kernel.store, record);
+        match &record.what {
+            RecordKind::Command { .. } | RecordKind::Output { .. } | RecordKind::Exit { .. } => {
+                false
+            }
+            _ if self.ignored.is_empty() => true,
+            _ => service.is_some_and(|it| !self.ignored.contains(&it)),
+        }
+    }
+
+    fn own_records(&self) -> impl Iterator<Item = &Record> {
+        self.records().iter().filter(|it| self.is_own(it))
+    }
+
+    /// Runs until the swarm settles, and returns when that was.
+    fn settle(&mut self, before: &Simulation, stack: &str) -> Option<SimTime> {
+        let halt = self
+            .fork
+            .run_while(RunLimit::until(self.begun_at + WATCH_NS), |run| {
+                !run.is_quiet()
+            });
+        let (now, store) = (self.fork.moment().time, &self.fork.swarm().kernel.store);
+        if !halt.is_cut_short() {
+            return Some(now);
+        }
+        let restless = rehearse::restless(before);
+        let is_ignored = |it: &Service| {
+            if belongs(&it.spec.annotations.labels, stack) {
+                rehearse::runs_now_and_then(store, it)
+            } else {
+                restless.contains(&it.id)
+            }
+        };
+        self.ignored = store
+            .services()
+            .filter(|it| is_ignored(it))
+            .map(|it| it.id)
+            .collect();
+        let last = self.own_records().last().map_or(self.begun_at, |it| it.at);
+        let is_updating = store
+            .services()
+            .any(|it| !is_ignored(it) && ServiceStatus::of(self.fork.swarm(), it).is_updating);
+        (!self.ignored.is_empty() && !is_updating && now.since(last) >= CALM_NS).then_some(last)
+    }
+
+    /// The services that are short of tasks meanwhile, and when the last task is past its warm-up.
+    fn interruptions(&self) -> (Vec<Interruption>, SimTime) {
+        let context = &self.fork.swarm().kernel;
+        let mut watch = AvailabilityWatch::without_series();
+        self.fork.records()[..self.first]
+            .iter()
+            .for_each(|it| watch.see(it));
+        watch.begin_anew(self.begun_at);
+        watch.await_warm_ups(&context.settings);
+        self.records().iter().for_each(|it| watch.see(it));
+        let warm_at = watch.warm_at().unwrap_or_default();
+        let mut services = watch.services(warm_at.max(self.fork.moment().time));
+        services.retain(|it| {
+            let is_done = context
+                .store
+                .service(it.id)
+                .is_some_and(|it| rehearse::runs_now_and_then(&context.store, it));
+            !is_done && !self.ignored.contains(&it.id)
+        });
+        let mut all: Vec<Interruption> =
+            services.into_iter().filter_map(Interruption::of).collect();
+        all.order_by_key(|it| std::cmp::Reverse(it.down_ns));
+        (all, warm_at)
+    }
+
+    fn events(&self, scenario: &Scenario) -> Vec<PlanEvent> {
+        let store = &self.fork.swarm().kernel.store;
+        let lines = timeline::lines_since(
+            self.fork.records(),
+            self.first,
+            |it: &Record| self.is_own(it),
+            store,
+            scenario,
+        );
+        lines
+            .iter()
+            .map(|line| PlanEvent {
+                after_ns: line.at.since(self.begun_at),
+                text: line.text.clone(),
+            })
+            .collect()
+    }
+}
+
+fn places(stack: &str, config: &StackConfig) -> FlatMap<String, FileLocation> {
+    let places = config.services.iter().map(|it| {
+        (
+            compose::scoped(stack, &it.name),
+            FileLocation {
+                file: it.file.clone(),
+                line: Some(it.span.line),
+            },
+        )
+    });
+    places.collect()
+}
+
+/// The tasks of a stack without a node, each with whether it had none before.
+fn waiting(before: &Simulation, after: &Simulation, stack: &str) -> Vec<Unplaced> {
+    let waited = unplaced(before.swarm(), Some(stack));
+    let mut waiting = unplaced(after.swarm(), Some(stack));
+    for one in &mut waiting {
+        one.waits_already = waited.iter().any(|other| other.task == one.task);
+    }
+    waiting
+}
+
+/// The risks after a deployment, each with whether it is new.
+fn compared_risks(before: &Simulation, after: &Context, losses: &[Loss], stack: &str) -> Vec<Risk> {
+    let (known_losses, _) = losses::losses(before);
+    let find = |context: &Context, losses| {
+        risks::find(
+            context,
+            &losses::of_interest(&context.store, losses, &known_losses, stack),
+            stack,
+        )
+    };
+    let (mut risks, known) = (
+        find(after, losses),
+        find(&before.swarm().kernel, &known_losses),
+    );
+    for risk in &mut risks {
+        risk.is_new = !known.iter().any(|other| other.is_same(risk));
+    }
+    risks
+}
+
+fn reserves(store: &Store) -> bool {
+    store.services().any(|service| {
+        let reserved = &service.spec.task.resources.reservations;
+        reserved.cpu_nano > 0 || reserved.memory_bytes > 0
+    })
+}
+
+/// Images of a stack that the scenario does not describe.
+fn undescribed_images(context: &Context, stack: &str) -> Vec<String> {
+    let services = context.store.services();
+    let own = services.filter(|service| belongs(&service.spec.annotations.labels, stack));
+    let unknown = own.filter(|service| image_of(&context.settings, &service.spec.task).is_none());
+    let mut images: Vec<String> = unknown
+        .map(|service| service.spec.task.container.image.clone())
+        .collect();
+    images.order();
+    images.dedup();
+    images
+}
+
+/// Adds the changes that would place waiting tasks. Tasks of one service wait for the same reason.
+fn with_remedies(
+    simulation: &Simulation,
+    mut waiting: Vec<Unplaced>,
+    is_guess: bool,
+) -> Vec<Unplaced> {
+    for alike in waiting.chunk_by_mut(|a, b| a.service() == b.service()) {
+        let (remedies, may_fit) = rehearse::remedies(simulation, &alike[0].task, false);
+        for one in alike {
+            one.may_fit = is_guess && may_fit;
+            one.remedies = remedies.iter().map(ToString::to_string).collect();
+            one.messages.clone_from(&remedies);
+        }
+    }
+    waiting
+}
+
+/// The error of the command, if it failed, and its warnings. `told` are the warnings about the files
+/// alone.
+fn said(records: &[Record], told: &str) -> (Option<String>, Vec<String>) {
+    let (mut errors, mut code) = (String::new(), 0);
+    for record in records {
+        match &record.what {
+            RecordKind::Output {
+                is_error: true,
+                text,
+                ..
+            } => errors += text,
+            RecordKind::Exit { code: ended, .. } => code = *ended,
+            _ => {}
+        }
+    }
+    let (warnings, refusal) = match errors.strip_prefix(told) {
+        Some(rest) if code != 0 => (told, Some(rest.trim_end().to_owned())),
+        None if code != 0 => ("", Some(errors.trim_end().to_owned())),
+        _ => (errors.as_str(), None),
+    };
+    let lines = warnings.lines().map(str::trim);
+    let lines = lines.filter(|line| !line.is_empty());
+    (refusal, lines.map(str::to_owned).collect())
+}
+
+/// A line for each job of a stack that has started and not ended. The image decides whether it ever does.
+fn unfinished_jobs(swarm: &Swarm, stack: &str) -> Vec<String> {
+    let own = swarm
+        .kernel
+        .store
+        .services()
+        .filter(|service| belongs(&service.spec.annotations.labels, stack));
+    let unfinished = own.filter(|service| {
+        let status = ServiceStatus::of(swarm, service);
+        status.is_job && status.running > 0
+    });
+    unfinished
+        .map(|job| {
+            format!(
+                "whether the job {} completes: it still runs when the simulation ends",
+                job.name()
+            )
+        })
+        .collect()
+}

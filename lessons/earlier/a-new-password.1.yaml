@@ -1,0 +1,46 @@
+# https://github.com/moby/moby/issues/29882
+version: 1
+title: A new password
+lesson:
+  chapter: 3
+  minutes: 7
+  begins: 20s
+  title: {ko: 새 비밀번호}
+  idea:
+    en: A secret cannot be changed; you create a new one and give it to the service in place of the old one.
+    ko: 시크릿(secret)은 바꿀 수 없으므로, 새 시크릿을 만들어 서비스에서 이전 것과 교체합니다.
+  task:
+    en: "A visitor has seen the password of the database `db`. The password is a secret: the swarm stores it encrypted and gives it to `db` as the file `/run/secrets/db_password`. In the end, this file must contain the new password `new-horse` and nothing else."
+    ko: 데이터베이스 `db`의 비밀번호가 외부에 노출되었습니다. 이 비밀번호는 시크릿(secret)입니다. 스웜이 암호화해 저장하고, `db`에는 `/run/secrets/db_password` 파일로 전달합니다. 마지막에는 이 파일에 새 비밀번호인 `new-horse`만 들어 있어야 합니다.
+  hints:
+  - en: A secret cannot be changed, nor removed while a service uses it. But you can create a second one with another name, and the file in the container can keep its name.
+    ko: 시크릿은 바꿀 수 없고, 서비스가 쓰는 동안에는 삭제할 수도 없습니다. 하지만 다른 이름으로 시크릿을 하나 더 만들 수 있고, 컨테이너 안의 파일 이름은 그대로 둘 수 있습니다.
+  - en: "`printf new-horse | docker secret create db_password_2 -` creates the new secret; the `-` means that its content comes from the command before it. `docker service update` then exchanges the two with `--secret-rm` and `--secret-add`."
+    ko: "`printf new-horse | docker secret create db_password_2 -` 명령으로 새 시크릿을 만듭니다. 끝의 `-` 기호는 앞 명령의 출력을 내용으로 쓴다는 뜻입니다. 그런 다음 `docker service update`의 `--secret-rm`과 `--secret-add`로 두 시크릿을 교체합니다."
+  - en: "Use both options in one update: `--secret-rm db_password --secret-add source=db_password_2,target=db_password`. `source` is the name of the secret, `target` the name of the file."
+    ko: "두 옵션을 한 번의 업데이트에 함께 쓰세요: `--secret-rm db_password --secret-add source=db_password_2,target=db_password`. `source`는 시크릿의 이름, `target`은 파일의 이름입니다."
+  solution: |
+    printf new-horse | docker secret create db_password_2 -
+    docker service update --secret-rm db_password --secret-add source=db_password_2,target=db_password db
+  wrong: |
+    docker secret rm db_password
+    printf new-horse | docker secret create db_password -
+  mistake:
+    en: "Learners expect to replace a secret like a file, and try to remove it and create it again under the same name. Docker refuses both: the old secret is in use, and so its name is taken."
+    ko: 파일을 바꾸듯이 시크릿을 삭제하고 같은 이름으로 다시 만들려고 합니다. 이전 시크릿을 서비스가 쓰고 있어 삭제할 수 없고, 같은 이름이 남아 있어 새로 만들 수도 없습니다.
+cluster:
+  managers: [{name: swarm-manager, address: 192.168.56.10}]
+steps:
+- {at: 1s, run: "printf old-horse | docker secret create db_password -"}
+- {at: 2s, run: "docker service create --detach --name db --secret db_password postgres"}
+until: 1m
+expect:
+- at: end
+  output_of: docker exec $(docker ps -q --filter name=db) cat /run/secrets/db_password
+  equals: new-horse
+  goal:
+    en: "`db` reads the new password"
+    ko: "`db`가 새 비밀번호를 읽음"
+  why:
+    en: The content of the file `/run/secrets/db_password` of `db` is not `new-horse`. `docker secret ls` lists the secrets of the swarm; `docker service inspect --pretty db` shows under Secrets which one the service uses, and for which file.
+    ko: "`db`의 `/run/secrets/db_password` 파일 내용이 `new-horse`가 아닙니다. 스웜의 시크릿은 `docker secret ls`에 나옵니다. 서비스가 어떤 시크릿을 어떤 파일로 쓰는지는 `docker service inspect --pretty db`의 Secrets에 나옵니다."

@@ -1,0 +1,85 @@
+# https://github.com/moby/moby/issues/32901
+version: 1
+title: Maintenance on a node
+lesson:
+  chapter: 4
+  minutes: 7
+  begins: 30s
+  title: {ko: 노드 점검하기}
+  idea:
+    en: "`drain` moves the tasks of a node to other nodes, while `pause` only keeps new tasks away."
+    ko: "`drain`은 노드의 태스크를 다른 노드로 옮기고, `pause`는 새 태스크만 막습니다."
+  task:
+    en: When the simulated clock shows 90 seconds, `swarm-worker2` loses its power; at 2 minutes the power is back. From 80 seconds to 2 minutes, all three replicas of the service `web` must answer, and at least two at any other time. At the end, at 3 minutes, `swarm-worker2` must accept new tasks again. In this simulator, `tick 10s` lets 10 seconds pass.
+    ko: 시뮬레이션 시각 90초에 `swarm-worker2`의 전원이 끊기고, 2분에 다시 들어옵니다. 80초부터 2분까지는 서비스 `web`의 레플리카 세 개가 모두 응답해야 하고, 다른 때에도 항상 두 개 이상 응답해야 합니다. 마지막인 3분에는 `swarm-worker2`가 다시 새 태스크를 받을 수 있어야 합니다. 이 시뮬레이터에서는 `tick 10s`를 실행하면 10초가 지나갑니다.
+  hints:
+  - en: The task on `swarm-worker2` must be replaced on another node before the power goes. Every node has an availability, which says whether it may run tasks; `docker node ls` shows it.
+    ko: "`swarm-worker2`의 태스크는 전원이 끊기기 전에 다른 노드에서 실행되고 있어야 합니다. 노드마다 태스크를 실행해도 되는지 정하는 가용성(availability)이 있고, `docker node ls`에 나옵니다."
+  - en: "`docker node update` changes it with `--availability`. The value `active` lets new tasks in, and `pause` keeps them out. `drain` also keeps them out, and replaces the running ones on other nodes."
+    ko: "`docker node update`의 `--availability` 옵션으로 바꿉니다. `active`는 새 태스크를 받고, `pause`는 받지 않습니다. `drain`은 새 태스크를 받지 않을 뿐 아니라 실행 중인 태스크도 다른 노드로 옮깁니다."
+  - en: Set `swarm-worker2` to `drain` now. Let time pass with `tick 100s`, until the power is back. Then set the node to `active`.
+    ko: 지금 `swarm-worker2`를 `drain`으로 바꾸세요. `tick 100s`로 전원이 다시 들어올 때까지 시간을 보낸 다음 노드를 `active`로 바꾸세요.
+  solution: |
+    docker node update --availability drain swarm-worker2
+    run until 130s
+    docker node update --availability active swarm-worker2
+  wrong: |
+    docker node update --availability pause swarm-worker2
+    run until 130s
+    docker node update --availability active swarm-worker2
+  mistake:
+    en: Learners set the node to `pause`, which sounds right for a short break. It keeps new tasks away, but the running one stays on the node and goes down with it.
+    ko: 노드를 `pause`로 바꿉니다. 잠깐 쉬게 한다는 말처럼 들리기 때문입니다. 새 태스크는 막지만, 실행 중이던 태스크는 그대로 남아 있다가 노드와 함께 꺼집니다.
+  ask:
+    question:
+      en: One of the three replicas of `web` runs on `swarm-worker2`. The swarm moves it to another node. How many replicas answer in the meantime?
+      ko: "`web`의 레플리카 세 개 중 하나가 `swarm-worker2`에 있습니다. 스웜이 이것을 다른 노드로 옮깁니다. 그동안 레플리카가 몇 개 응답할까요?"
+    answers:
+    - text:
+        en: "Always three: the new task starts first"
+        ko: 계속 세 개. 새 태스크가 먼저 시작합니다
+      when: {always: {from: 40s, to: 60s}, service: web, serving: 3}
+    - text:
+        en: "Only two for a moment: the old task stops first"
+        ko: 잠깐 동안 두 개. 이전 태스크가 먼저 멈춥니다
+      when: {eventually: 60s, service: web, serving: 2}
+    steps:
+    - {at: 40s, run: docker node update --availability drain swarm-worker2}
+cluster:
+  managers: [{name: swarm-manager, address: 192.168.56.10}]
+  workers:
+  - {name: swarm-worker1, address: 192.168.56.11}
+  - {name: swarm-worker2, address: 192.168.56.12}
+steps:
+- {at: 1s, run: "docker service create --detach --name web --replicas 3 nginx"}
+- {at: 90s, crash: swarm-worker2}
+- {at: 120s, recover: swarm-worker2}
+until: 3m
+expect:
+- always: {from: 80s, to: 120s}
+  service: web
+  serving: 3
+  goal:
+    en: Three replicas answer during the repair
+    ko: 수리하는 동안 레플리카 세 개가 응답함
+  why:
+    en: Between 80 seconds and 2 minutes, there are not always three replicas of `web` that answer. `docker service ps web` shows the node of each task; none may be on `swarm-worker2` when the power goes.
+    ko: 80초부터 2분까지 응답하는 `web`의 레플리카가 세 개가 아닌 때가 있습니다. `docker service ps web`에 태스크별 노드가 나옵니다. 전원이 끊길 때 `swarm-worker2`에는 태스크가 없어야 합니다.
+- always: {from: begins}
+  service: web
+  serving: {at_least: 2}
+  goal:
+    en: At least two answer at all times
+    ko: 항상 두 개 이상 응답함
+  why:
+    en: For some time, fewer than two replicas of `web` answer. `docker service ps web` shows the node and the state of each task.
+    ko: 응답하는 `web`의 레플리카가 두 개보다 적은 때가 있습니다. `docker service ps web`에 태스크별 노드와 상태가 나옵니다.
+- at: end
+  node: swarm-worker2
+  availability: active
+  goal:
+    en: The node accepts tasks in the end
+    ko: 마지막에 노드가 태스크를 받을 수 있음
+  why:
+    en: At the end, `swarm-worker2` does not accept new tasks. In `docker node ls`, the column AVAILABILITY should read `Active` again after the power is back.
+    ko: 마지막에 `swarm-worker2`가 새 태스크를 받지 않습니다. 전원이 다시 들어온 뒤에는 `docker node ls`의 AVAILABILITY가 다시 `Active`여야 합니다.

@@ -1,0 +1,59 @@
+# https://github.com/docker/docs/issues/9420
+version: 1
+title: More replicas, fewer replicas
+lesson:
+  chapter: 1
+  minutes: 4
+  begins: 20s
+  title: {ko: 레플리카 늘리고 줄이기}
+  idea:
+    en: You change the number of replicas; the swarm starts what is missing and stops what is left over.
+    ko: 레플리카 수를 바꾸면 스웜이 모자란 만큼 시작하고 남는 만큼 멈춥니다.
+  task:
+    en: "The service `web-alb` has two replicas, and a sale is about to begin. Within 100 seconds, five replicas must be running at the same time. Then the sale is over: in the end, exactly three must be running."
+    ko: 서비스 `web-alb`의 레플리카는 두 개인데, 곧 할인 행사가 시작됩니다. 100초 안에 레플리카 다섯 개가 동시에 실행되고 있어야 합니다. 그다음 행사가 끝나면, 마지막에는 정확히 세 개만 실행되고 있어야 합니다.
+  hints:
+  - en: You do not start or stop the containers yourself. Change the number of replicas that the service wants, and the swarm does the rest.
+    ko: 컨테이너를 직접 시작하거나 멈추지 않아도 됩니다. 서비스가 원하는 레플리카 수를 바꾸면 나머지는 스웜이 합니다.
+  - en: "`docker service scale` changes the number. It takes the service and the number as `NAME=NUMBER`, and you need it twice."
+    ko: "`docker service scale`로 개수를 바꿉니다. 서비스와 개수를 `이름=개수`로 쓰고, 두 번 실행해야 합니다."
+  solution: |
+    docker service scale web-alb=5
+    docker service scale web-alb=3
+  also:
+  - |
+    docker service update --replicas 5 web-alb
+    docker service update --replicas 3 web-alb
+  wrong: |
+    docker service scale web-alb=5
+    @swarm-worker1 docker rm -f $(docker ps -q)
+  mistake:
+    en: To get from five to three, learners remove containers by hand, as they are used to from `docker run`. The service still wants five, so the swarm replaces them a few seconds later.
+    ko: "`docker run`을 쓸 때 하던 대로 컨테이너를 직접 삭제해서 다섯 개를 세 개로 줄이려고 합니다. 서비스는 여전히 다섯 개를 원하므로 몇 초 뒤 스웜이 다시 만듭니다."
+cluster:
+  managers: [{name: swarm-manager, address: 192.168.56.10}]
+  workers:
+  - {name: swarm-worker1, address: 192.168.56.11}
+  - {name: swarm-worker2, address: 192.168.56.12}
+steps:
+- {at: 1s, run: "docker service create --detach --name web-alb --replicas 2 nginx"}
+until: 150s
+expect:
+- eventually: {from: begins, to: begins+100s}
+  service: web-alb
+  running: 5
+  goal:
+    en: Five replicas run within 100 seconds
+    ko: 100초 안에 레플리카 다섯 개가 실행됨
+  why:
+    en: In the first 100 seconds, there are never five tasks of `web-alb` running at the same time. `docker service ls` shows under REPLICAS how many are running and how many the service wants.
+    ko: 처음 100초 동안 `web-alb`의 태스크 다섯 개가 동시에 실행되는 때가 없습니다. `docker service ls`의 REPLICAS에 실행 중인 개수와 서비스가 원하는 개수가 나옵니다.
+- at: end
+  service: web-alb
+  running: 3
+  goal:
+    en: Three run in the end
+    ko: 마지막에는 세 개가 실행됨
+  why:
+    en: In the end, `web-alb` does not have exactly three running tasks. In `docker service ls`, the second number under REPLICAS is what the service wants. Until you change it, containers that you remove by hand are replaced.
+    ko: 마지막에 실행 중인 `web-alb`의 태스크가 정확히 세 개가 아닙니다. `docker service ls`의 REPLICAS에서 뒤의 숫자가 서비스가 원하는 개수입니다. 이 숫자를 바꾸지 않으면 컨테이너를 직접 삭제해도 다시 만들어집니다.

@@ -1,0 +1,71 @@
+# https://github.com/moby/moby/issues/41250
+version: 1
+title: The majority is lost
+lesson:
+  chapter: 5
+  minutes: 6
+  begins: 60s
+  title: {ko: 과반수를 잃은 스웜}
+  idea:
+    en: Without a majority of managers everything keeps running, but nothing can be changed until a remaining manager forms a new cluster.
+    ko: 매니저의 과반수를 잃으면 실행 중인 것은 계속 실행되지만, 남은 매니저로 새 클러스터를 만들 때까지 아무것도 바꿀 수 없습니다.
+  task:
+    en: "Two of the three managers are lost for good; only `manager3` is left. The service `web` has four replicas. At the end, exactly six must answer, and until then at least four at every moment. Type at `manager3`: in this simulator, `on manager3` takes you there."
+    ko: 매니저 세 대 중 두 대를 영영 잃었고 `manager3`만 남았습니다. 서비스 `web`의 레플리카는 네 개입니다. 마지막에는 정확히 여섯 개가 응답해야 하고, 그동안에도 항상 네 개 이상 응답해야 합니다. 명령은 `manager3`에서 입력하세요. 이 시뮬레이터에서는 `on manager3`을 실행하면 그 서버로 옮겨 갑니다.
+  hints:
+  - en: Read what `docker node ls` says on `manager3`. It waits for more than half of the managers (the quorum), and the other two will not come back.
+    ko: "`manager3`에서 `docker node ls`를 실행하고 메시지를 읽어 보세요. 매니저의 과반수(쿼럼)를 기다리고 있는데, 나머지 두 대는 돌아오지 않습니다."
+  - en: "`manager3` still knows all services and nodes. `docker swarm init --help` lists an option that creates a new cluster from this state."
+    ko: "`manager3`은 아직 모든 서비스와 노드를 알고 있습니다. `docker swarm init --help`에 이 상태에서 새 클러스터를 만드는 옵션이 나옵니다."
+  - en: Run `docker swarm init --force-new-cluster` on `manager3`. Then scale `web` to six replicas.
+    ko: "`manager3`에서 `docker swarm init --force-new-cluster`를 실행하세요. 그다음 `web`의 레플리카를 여섯 개로 늘리세요."
+  solution: |
+    @manager3 docker swarm init --force-new-cluster
+    @manager3 docker service scale web=6
+  wrong: "@manager3 docker service scale web=6"
+  mistake:
+    en: Learners scale `web` as usual. `manager3` refuses, because one of three managers is not a majority. Some then let it leave the swarm and create a new one, which knows nothing about `web`.
+    ko: 평소처럼 `web`의 레플리카를 늘리려고 합니다. 세 대 중 한 대는 과반수가 아니므로 `manager3`이 거부합니다. 그러면 스웜을 떠나 새로 만들기도 하는데, 새 스웜은 `web`을 전혀 모릅니다.
+  ask:
+    question:
+      en: Two of three managers fail. How many of the four replicas of `web` answer one minute later?
+      ko: 매니저 세 대 중 두 대가 고장 납니다. 1분 뒤에 `web`의 레플리카 네 개 중 몇 개가 응답할까요?
+    answers:
+    - text:
+        en: All four
+        ko: 네 개 모두
+      when: {at: 80s, service: web, serving: 4}
+    - text:
+        en: Some of them
+        ko: 일부만
+      when: {at: 80s, service: web, serving: {at_least: 1, at_most: 3}}
+    - text:
+        en: None
+        ko: 하나도 없습니다
+      when: {at: 80s, service: web, serving: 0}
+    steps: []
+cluster: {managers: 3, workers: 2}
+steps:
+- {at: 1s, run: "docker service create --detach --name web --replicas 4 --constraint node.role==worker nginx"}
+- {at: 20s, crash: manager1}
+- {at: 20s, crash: manager2}
+until: 4m
+expect:
+- at: end
+  service: web
+  serving: 6
+  goal:
+    en: Six replicas answer in the end
+    ko: 마지막에 레플리카 여섯 개가 응답함
+  why:
+    en: At the end, there are not exactly six replicas of `web` that answer. As long as `docker node ls` reports an error on `manager3`, the swarm accepts no changes.
+    ko: 마지막에 응답하는 `web`의 레플리카가 정확히 여섯 개가 아닙니다. `manager3`에서 `docker node ls`가 오류를 내는 동안에는 스웜이 변경을 받아들이지 않습니다.
+- always: {from: 30s}
+  service: web
+  serving: {at_least: 4}
+  goal:
+    en: At least four answer at all times
+    ko: 항상 네 개 이상 응답함
+  why:
+    en: For some time, fewer than four replicas of `web` answer. They keep running without a majority of managers, so there is no need to stop or replace them.
+    ko: 응답하는 `web`의 레플리카가 네 개보다 적은 때가 있습니다. 레플리카는 매니저의 과반수가 없어도 계속 실행되므로 멈추거나 교체할 필요가 없습니다.

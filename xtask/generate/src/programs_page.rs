@@ -1,0 +1,40 @@
+//! The reference page of the shell's commands and programs.
+
+use std::fmt::Write as _;
+
+use swarmlab_core::console::Console;
+use swarmlab_core::scenario::Scenario;
+use swarmlab_core::shell::PROGRAMS;
+
+const INTRODUCTION: &str = "\
+# Programs of the shell
+
+<!-- Written by `cargo xtask generate`. -->
+
+[The shell](../guides/shell.md) describes the language that joins them. The table has their common options. An option that is not
+simulated is refused, unless it [has no effect](ignored.md).
+
+## On machines and in containers
+
+These work in the shell, in the steps of a scenario, and in the commands of containers.
+
+| program | what it does |
+|---|---|
+";
+
+pub(super) fn text() -> String {
+    let mut text = INTRODUCTION.to_owned();
+    for program in PROGRAMS {
+        let usage = format!("{} {}", program.name, program.usage).replace('|', "\\|");
+        let _ = writeln!(text, "| `{}` | {} |", usage.trim_end(), program.about);
+    }
+    let (scenario, _) = Scenario::parse("cluster: {managers: 1}").expect("a valid scenario");
+    let mut console = Console::new(scenario).expect("a cluster that can be simulated");
+    let help = console.type_line("help").text;
+    let commands = help.split("\n\n").next().unwrap_or_default();
+    let _ = writeln!(
+        text,
+        "\n## Only in the shell and the playground\n\n```text\n{commands}\n```"
+    );
+    text
+}
