@@ -26,6 +26,7 @@
 
   let tab = $state<Tab>("console");
   let work: Work | undefined = $state();
+  let main: HTMLElement | undefined = $state();
   let isTable = $state(false);
   let hasHelp = $state(false);
   /** The page is laid out once, with its first picture, unless that takes longer than this. */
@@ -34,6 +35,7 @@
   let isSearching = $state(false);
   /** The first picture does not need these. */
   const noticesPart = settled.then(() => import("./parts/Notices.svelte"));
+  const panesPart = settled.then(() => import("./parts/Panes.svelte"));
   const announcerPart = settled.then(() => import("./parts/Announcer.svelte"));
 
   $effect(() => pair.follow());
@@ -87,7 +89,6 @@
     onlessons={() => opened.list()}
     mine={opened.mine}
     onchoose={(name) => opened.open(name)}
-    share={() => opened.share()}
     onhelp={() => (hasHelp = true)}
   />
   {#if opened.before !== null}
@@ -109,7 +110,7 @@
   {#if player.crash}
     <p class="banner trouble" role="alert">{t.crashed} <span class="mono">{player.crash}</span></p>
   {/if}
-  <main>
+  <main bind:this={main}>
     <section class="cluster" class:two={other !== null} class:watched={watched !== null} aria-label={t.cluster}>
       {#each other ? [player, other] : [player] as part, index (part)}
         <div
@@ -175,6 +176,7 @@
         onplay={(isNew) => opened.part(isNew)}
       />
     </div>
+    {#await panesPart then { default: Panes }}{#if main}<Panes {main} />{/if}{/await}
   </main>
   {#if isSearching || watched}
     {#await import("./parts/Search.svelte") then { default: Search }}
@@ -209,7 +211,7 @@
       <Help fingerprint={active.frame?.fingerprint ?? ""} onclose={() => (hasHelp = false)} />
     {/await}
   {/if}
-  <Drop player={active} ontake={async (files) => work?.take(files)} />
+  <Drop ontake={(brought) => work?.take(brought)} />
   {#await announcerPart then { default: Announcer }}<Announcer player={active} />{/await}
 </div>
 
@@ -238,8 +240,8 @@
     flex: 1;
     min-height: 0;
     display: grid;
-    grid-template-columns: minmax(0, 1fr) clamp(280px, 23vw, 420px);
-    grid-template-rows: minmax(0, 2.1fr) auto minmax(8.5rem, 1fr);
+    grid-template-columns: minmax(0, 1fr) var(--side, clamp(280px, 23vw, 420px));
+    grid-template-rows: minmax(0, 2.5fr) auto var(--work, minmax(8.5rem, 1fr));
     grid-template-areas:
       "cluster side"
       "time side"
@@ -282,7 +284,7 @@
   }
   /* A lesson has room for its task, and events only about a task that is looked at. */
   .learning main {
-    grid-template-columns: minmax(0, 1fr) clamp(320px, 31vw, 500px);
+    grid-template-columns: minmax(0, 1fr) var(--side, clamp(320px, 31vw, 500px));
   }
   .comparison {
     flex: none;
@@ -346,8 +348,8 @@
     .work {
       order: 1;
     }
-    /* Between the task and what is said about the last line. */
-    .learning .work {
+    /* Between the goals and what is said about the last line. */
+    .learning :is(.cluster, .work) {
       order: -3;
     }
     /* A question is answered by the picture. */

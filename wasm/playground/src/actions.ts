@@ -1,5 +1,5 @@
 /** Buttons, and the command lines that they run. */
-import { NODE_FAULTS, type CutView, type NodeView, type ServiceView, type View } from "./core";
+import type { CutView, NodeView, ServiceView, View } from "./core";
 import { t } from "./messages";
 import type { Player } from "./player.svelte";
 
@@ -8,7 +8,7 @@ export interface Action {
   line: string;
 }
 
-const availability = (node: NodeView, word: string) => `docker node update --availability ${word} ${node.name}`;
+export const availability = (node: NodeView, word: string) => `docker node update --availability ${word} ${node.name}`;
 
 /** Whether messages from one node reach another. */
 export const reaches = (cuts: CutView[], from: number, to: number) =>
@@ -22,46 +22,6 @@ export function cutOff(cuts: CutView[], node: number): "whole" | "mute" | null {
   const own = cuts.filter((cut) => cut.from.includes(node));
   if (own.length === 0) return null;
   return own.some((cut) => cut.is_both_ways) ? "whole" : "mute";
-}
-
-type Fault = (typeof NODE_FAULTS)[number];
-
-/** Whether something about a node needs to be reverted, by the word that does it. */
-const NEEDED: Record<Fault["undone_by"], (node: NodeView, cuts: CutView[]) => boolean> = {
-  recover: (node) => !node.is_up,
-  thaw: (node) => node.is_up && node.is_frozen,
-  heal: (node, cuts) => node.is_data_blocked || cutOff(cuts, node.id) !== null,
-};
-
-/** The faults that the core knows, without those that a node has already; and what reverts these. */
-function faults(node: NodeView, cuts: CutView[]): Action[] {
-  const reverts = Object.entries(NEEDED).filter(([, isNeeded]) => isNeeded(node, cuts));
-  // Without an engine only the machine and its network can fail.
-  const isPossible = (fault: Fault) =>
-    !NEEDED[fault.undone_by](node, cuts) && (node.is_up || fault.undone_by === "heal");
-  return [
-    ...reverts.map(([word]) => ({
-      label: t.reverts[word as Fault["undone_by"]],
-      line: word === "heal" ? word : `${word} ${node.name}`,
-    })),
-    ...NODE_FAULTS.filter(isPossible).map(({ word, help }) => ({
-      label: (t.faults as Record<string, string>)[word] ?? help,
-      line: `${word} ${node.name}`,
-    })),
-  ];
-}
-
-export function nodeActions(node: NodeView, cuts: CutView[] = []): Action[] {
-  const actions: Action[] = [];
-  if (node.availability !== "active") actions.push({ label: t.activateShort, line: availability(node, "active") });
-  if (node.availability !== "drain") actions.push({ label: t.drainShort, line: availability(node, "drain") });
-  if (node.availability !== "pause") actions.push({ label: t.pauseNode, line: availability(node, "pause") });
-  actions.push(
-    node.role === "manager"
-      ? { label: t.demote, line: `docker node demote ${node.name}` }
-      : { label: t.promote, line: `docker node promote ${node.name}` },
-  );
-  return [...actions, ...faults(node, cuts)];
 }
 
 export const scale = (service: ServiceView, replicas: number) => `docker service scale ${service.name}=${replicas}`;

@@ -12,6 +12,20 @@ export interface Assumption {
   what: string;
 }
 
+/** A container that can get a request. */
+export interface BackendSight {
+  /** Its address in the network over which it is balanced. */
+  address: string | null;
+  /** Whether it gets new connections. */
+  is_open: boolean;
+  /** Its name; empty if it has been removed since. */
+  name: string;
+  /** The number of its node. */
+  node: number | null;
+  /** The number of its task. */
+  task: number;
+}
+
 /** A value for each of the two runs. */
 export interface Both {
   /** The value of the first run. */
@@ -90,8 +104,19 @@ export interface Difference {
   what: string;
 }
 
+/** The time after which a member campaigns. */
+export interface ElectionTimeout {
+  /** Its start, in nanoseconds. */
+  from_ns: number;
+  /** Its end, in nanoseconds. */
+  until_ns: number;
+}
+
 /** The result of requests at the end of their second. */
 export type Fate = "ok" | "refused" | "reset" | "open";
+
+/** How bad a finding is. */
+export type FindingSeverity = "low" | "medium" | "high" | "critical";
 
 /** A goal of a lesson. */
 export interface Goal {
@@ -135,16 +160,24 @@ export interface Latency {
 export interface LessonView {
   /** The possible answers. */
   answers: string[];
+  /** Why the right answer to the question is right. */
+  because: string;
   /** When the learner begins to type. */
   begins_ns: number;
   /** The number of its chapter in a course. */
   chapter: number | null;
+  /** What it is about, in Docker's terms; read before the task. */
+  concept: string;
   /** What happens then. */
   countdown: string;
   /** When the time is up, if it can be played against the clock. */
   countdown_ns: number | null;
+  /** Commands that show the concept on the cluster of the lesson. */
+  demo: string[];
   /** When its goals are judged; later if the learner types later. */
   ends_ns: number;
+  /** What has happened and why; read once it is solved. */
+  explanation: string;
   /** The goals, in the order in which they are judged. */
   goals: GoalView[];
   /** Hints, each closer to the solution. */
@@ -157,6 +190,8 @@ export interface LessonView {
   mistake: string;
   /** What is asked before the learner begins; often empty. */
   question: string;
+  /** Its revision. */
+  revision: number;
   /** Lines that solve it. */
   solution: string[];
   /** What has to be achieved. */
@@ -181,6 +216,26 @@ export interface Line {
   text: string;
 }
 
+/** What goes on in a swarm at a moment. */
+export interface Mechanism {
+  /** When this changes even without an event, in nanoseconds. */
+  changes_at_ns: number | null;
+  /** The networks of the swarm, without the ingress network. */
+  networks: NetworkSight[];
+  /** The managers. Absent without a swarm. */
+  quorum: QuorumSight | null;
+  /** The numbers of the tasks that run but accept no connections. Empty in a large swarm, as are the next three. */
+  refusing: number[];
+  /** The last request of a program such as `curl`. */
+  request: RequestSight | null;
+  /** The containers that no task manages. */
+  standalones: StandaloneSight[];
+  /** The updates and rollbacks that are running or paused. Empty in a swarm of thousands of tasks. */
+  updates: UpdateSight[];
+  /** The local volumes of all nodes. */
+  volumes: VolumeSight[];
+}
+
 /** What each message is given, by its code. A translation has a text for every one. */
 export interface MessageArgs {
   /** An expectation of the scenario.
@@ -202,16 +257,22 @@ export interface MessageArgs {
    * @example no request of {client} fails because of it */
   "check.answered": { client: string };
   /** What helps against `served`.
-   * @example replicas on several nodes would go on serving */
+   * @example replicas on several nodes would keep serving */
   "check.spread_replicas": Record<never, never>;
+  /** The same for a service whose data is on its node.
+   * @example its data is on one node: another can serve only with storage that both reach, or if the program replicates it */
+  "check.share_data": Record<never, never>;
+  /** The same for a service that has several tasks on one node.
+   * @example its tasks share a node: allow more nodes, and set `max_replicas_per_node` */
+  "check.allow_more_nodes": Record<never, never>;
   /** What helps against `alone`.
-   * @example swarm does not stop what it cannot reach: whatever keeps the data has to refuse the second one */
+   * @example swarm cannot stop a task on an unreachable node, so the storage has to lock out the second one */
   "check.refuse_second": Record<never, never>;
   /** What helps against `updated`.
-   * @example `docker service update` goes on with it; --update-failure-action and --update-max-failure-ratio let it go on by itself */
+   * @example `docker service update` resumes it; --update-failure-action and --update-max-failure-ratio keep it from pausing */
   "check.continue_update": Record<never, never>;
   /** What helps against `answered`.
-   * @example clients that try again, or a load balancer that asks its nodes for life */
+   * @example clients that retry, or a load balancer with health checks for its nodes */
   "check.retry_requests": Record<never, never>;
   /** What helps if an expectation about `running` fails.
    * @example `running` counts as docker does, with tasks on lost nodes; `serving` counts containers that really run */
@@ -232,10 +293,10 @@ export interface MessageArgs {
    * @example nothing */
   "check.nothing": Record<never, never>;
   /** A node has no power.
-   * @example {subjects} loses its power */
+   * @example {subjects} loses power */
   "check.power": { subjects: string[] };
   /** All nodes with a label have no power.
-   * @example every node with {subjects} loses its power */
+   * @example every node with {subjects} loses power */
   "check.zone": { subjects: string[] };
   /** A node reaches no other.
    * @example {subjects} is cut off */
@@ -292,7 +353,7 @@ export interface MessageArgs {
    * @example {managers} {managers?is|are} unreachable: {left} of {total} managers are still a majority, but if one more fails, nothing can be changed */
   "cluster.managers_unreachable_last_majority": { managers: string[]; left: number; total: number };
   /** So many managers are unreachable that the others cannot decide anything.
-   * @example {managers} {managers?is|are} unreachable: {left} of {total} managers are no majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced */
+   * @example {managers} {managers?is|are} unreachable: {left} of {total} managers are not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced */
   "cluster.quorum_lost": { managers: string[]; left: number; total: number };
   /** The only manager is unreachable.
    * @example {manager}, the only manager, is unreachable. Running tasks keep running, but nothing can be changed and tasks that end are not replaced */
@@ -312,7 +373,7 @@ export interface MessageArgs {
   /** A worker is paused.
    * @example {node} is paused: it keeps its tasks and gets no new ones */
   "cluster.node_paused": { node: string };
-  /** What starts a node that has lost its power.
+  /** What starts a node that has lost power.
    * @example {line} starts it again */
   "cluster.start_node": { line: string };
   /** What lets a frozen engine go on.
@@ -388,7 +449,7 @@ export interface MessageArgs {
    * @example created */
   "event.created": Record<never, never>;
   /** A new task that waits for the one before it.
-   * @example created, to be prepared and wait */
+   * @example created; will wait in the state ready */
   "event.created_to_wait": Record<never, never>;
   /** A task is gone from the store.
    * @example deleted */
@@ -469,7 +530,7 @@ export interface MessageArgs {
    * @example manager {manager} leads in term {term} */
   "event.manager_leads": { manager: string; term: number };
   /** A leader found that it is none any more.
-   * @example manager {manager} leads no longer */
+   * @example manager {manager} is no longer the leader */
   "event.manager_steps_down": { manager: string };
   /** How many tasks a service has.
    * @example {count} {count?replica|replicas} */
@@ -487,7 +548,7 @@ export interface MessageArgs {
    * @example service {service} updated */
   "event.service_updated": { service: string };
   /** A job was changed.
-   * @example service {service} updated: the job begins anew */
+   * @example service {service} updated: the job starts again */
   "event.job_updated": { service: string };
   /** A service was removed.
    * @example service {service} removed */
@@ -595,6 +656,12 @@ export interface MessageArgs {
   /** A service does not exist.
    * @example does not exist */
   "expect.is_gone": Record<never, never>;
+  /** A leader reaches a majority of the managers.
+   * @example the managers have a quorum */
+  "expect.quorum": Record<never, never>;
+  /** None does.
+   * @example the managers have no quorum */
+  "expect.no_quorum": Record<never, never>;
   /** A request for a page is answered.
    * @example answers */
   "expect.answers": Record<never, never>;
@@ -611,13 +678,13 @@ export interface MessageArgs {
    * @example {what} {value} */
   "expect.value": { what: string; value: string };
   /** A node crashes.
-   * @example {node} loses its power */
+   * @example {node} loses power */
   "fault.power_lost": { node: string };
   /** A node cannot crash, because it has crashed already.
-   * @example {node} has no power that it could lose */
+   * @example {node} is already off */
   "fault.no_power": { node: string };
   /** A node cannot crash, because the swarm does not know it.
-   * @example {node} is no node of the swarm: it cannot crash */
+   * @example {node} is not a node of the swarm, so it cannot crash */
   "fault.unknown_node": { node: string };
   /** A crashed node boots.
    * @example {node} has power again and boots */
@@ -752,7 +819,7 @@ export interface MessageArgs {
    * @example volumes */
   "placement.filter_volumes": Record<never, never>;
   /** The node is down, paused or drained.
-   * @example the node is {state} and {availability}; it has to be ready and active */
+   * @example the node's state is {state} and its availability is {availability}; it has to be ready and active */
   "placement.not_available": { state: string; availability: string };
   /** Too little CPU is free.
    * @example needs {needs} CPU, {free} free */
@@ -860,7 +927,7 @@ export interface MessageArgs {
    * @example the node that got the task before is still no worse than the next */
   "placement.still_best": Record<never, never>;
   /** All nodes have as many tasks as they should have, and tasks are left.
-   * @example every candidate has had its share, and now they take turns */
+   * @example the candidates are balanced, so they take turns */
   "placement.in_turn": Record<never, never>;
   /** The better nodes are full.
    * @example the nodes before it have no room left */
@@ -884,7 +951,7 @@ export interface MessageArgs {
    * @example {node} cannot take it: {reason} */
   "placement.cannot_take": { node: string; reason: Message };
   /** The spread preferences decide.
-   * @example {node} stands in another branch, which has its share */
+   * @example {node} is in another group of the spread preference, which has enough tasks */
   "placement.other_branch": { node: string };
   /** Recent failures decide.
    * @example it has fewer recent failures of the service ({count}) than {node} ({other_count}) */
@@ -896,10 +963,10 @@ export interface MessageArgs {
    * @example it has fewer tasks ({count}) than {node} ({other_count}) */
   "placement.fewer_tasks": { count: number; node: string; other_count: number };
   /** Equal nodes, and ties that are decided by name.
-   * @example it is as good as {node}, and the names decide */
+   * @example it is as good as {node}, and the tie is broken by name */
   "placement.tie_by_name": { node: string };
   /** Equal nodes, and ties that are decided by the seed.
-   * @example it is as good as {node}, and chance decides */
+   * @example it is as good as {node}, and the tie is broken at random */
   "placement.tie_by_chance": { node: string };
   /** A command of the scenario file failed, or should have failed and did not.
    * @example line {line}: {command}: {error} */
@@ -929,13 +996,13 @@ export interface MessageArgs {
    * @example {what}; {reason} */
   "problem.with_reason": { what: Message; reason: string };
   /** Tasks fail, and so do those that replace them.
-   * @example {service}: {tasks} {tasks?fails|fail} every {every_ns}, without end */
+   * @example {service}: {tasks} {tasks?fails|fail} every {every_ns}, indefinitely */
   "problem.tasks_keep_failing": { service: string; tasks: string[]; every_ns: number };
   /** Nodes reject tasks, and those that replace them.
-   * @example {service}: {tasks} {tasks?is|are} rejected every {every_ns}, without end */
+   * @example {service}: {tasks} {tasks?is|are} rejected every {every_ns}, indefinitely */
   "problem.tasks_keep_being_rejected": { service: string; tasks: string[]; every_ns: number };
   /** Tasks exit without an error, and so do those that replace them.
-   * @example {service}: {tasks} {tasks?exits|exit} every {every_ns}, without end */
+   * @example {service}: {tasks} {tasks?exits|exit} every {every_ns}, indefinitely */
   "problem.tasks_keep_exiting": { service: string; tasks: string[]; every_ns: number };
   /** The same, with the error of the last task.
    * @example {what}: {error} */
@@ -961,6 +1028,9 @@ export interface MessageArgs {
   /** A deployment that its `failure_action` takes back.
    * @example the new version fails, so the update is rolled back */
   "service.deployment_rolled_back": Record<never, never>;
+  /** A restart loop.
+   * @example its tasks keep exiting and restarting */
+  "service.keeps_restarting": Record<never, never>;
   /** An update is paused, though every task is replaced.
    * @example its {update} is paused, and every task is replaced */
   "service.update_paused_at_end": { update: "update" | "rollback" };
@@ -1022,7 +1092,7 @@ export interface MessageArgs {
    * @example {task} ran twice at once: its old process had {grace_ns} to stop, but SwarmKit starts the new task after a minute at the latest */
   "service.two_in_slot": { task: string; grace_ns: number };
   /** A restart policy whose attempts never add up.
-   * @example {tasks} {tasks?is|are} restarted without end: with a restart delay of {delay_ns}, the limit of {attempts} {attempts?attempt|attempts} in {window_ns} is never reached */
+   * @example {tasks} {tasks?is|are} restarted indefinitely: with a restart delay of {delay_ns}, the limit of {attempts} {attempts?attempt|attempts} in {window_ns} is never reached */
   "service.attempts_never_reached": { tasks: string[]; attempts: number; window_ns: number; delay_ns: number };
   /** A failing version that is its own predecessor, because a paused update was resumed.
    * @example a rollback would lead to {image} again, which fails: an update without changes, such as the one that resumes a paused update, makes the present version the previous one */
@@ -1103,7 +1173,7 @@ export interface MessageArgs {
    * @example a {kind} cannot be changed once it exists: give the new one another name (`name: ...-v2` in the stack file), so that services are updated to it */
   "service.data_never_changes": { kind: string };
   /** How to leave a line that waits.
-   * @example Ctrl-C stops waiting; what the line has started goes on */
+   * @example Ctrl-C stops waiting; what the command has started continues */
   "service.interrupt": Record<never, never>;
   /** The first task in a slot.
    * @example created */
@@ -1211,7 +1281,7 @@ export interface MessageArgs {
    * @example {service} had no label with its port */
   "traffic.no_port_label": { service: string };
   /** A request that comes back.
-   * @example the calls went round in a cycle through {service} */
+   * @example the calls formed a cycle through {service} */
   "traffic.cycle": { service: string };
   /** Any other cause at the end of a chain.
    * @example of the calls to {service}, {cause} */
@@ -1223,7 +1293,7 @@ export interface MessageArgs {
    * @example {requests} found no node that answers the load balancer */
   "traffic.no_node": { requests: number };
   /** A service without a task that accepts connections.
-   * @example {requests} came while no task accepted connections */
+   * @example {requests} arrived while no task accepted connections */
   "traffic.no_task": { requests: number };
   /** A port on which the process does not listen.
    * @example {requests} came to a port on which the process does not listen */
@@ -1291,6 +1361,24 @@ export interface MessageArgs {
   /** A task has moved, and its volume has not.
    * @example {what} */
   "risk.data_left_behind": { what: string };
+  /** A service mounts another volume at the same place, or none.
+   * @example starts without its data: the volume {volume} is no longer mounted at {target} */
+  "risk.volume_replaced": { volume: string; target: string };
+  /** A task returns to a node that it has left.
+   * @example finds an older volume {volume} on {new}: what it had last is on {old} */
+  "risk.volume_outdated": { volume: string; new: string; old: string };
+  /** A volume without a name, which no other task gets.
+   * @example starts without its data: each task gets a new volume at {target}, as it has no name */
+  "risk.anonymous_volume": { target: string };
+  /** A service is removed, and nothing takes over its volume.
+   * @example is removed, and no task uses its volume {volume} on {node} any more */
+  "risk.data_pruned": { volume: string; node: string };
+  /** A volume that docker does not update.
+   * @example the volume {volume} exists on {nodes} with another driver or other driver_opts, and keeps them. Give it another name */
+  "risk.volume_kept": { volume: string; nodes: string[] };
+  /** A name that two services answer to.
+   * @example answers to {name} on {network}, as {other} does: callers of that name reach either */
+  "risk.name_taken": { name: string; network: string; other: string };
   /** A network that docker does not update.
    * @example exists already, and the file describes it differently ({keys}): docker does not change it. Remove it first, or choose another name */
   "risk.network_kept": { keys: string[] };
@@ -1325,7 +1413,7 @@ export interface MessageArgs {
    * @example may take {grace_ns} to stop, but SwarmKit starts the next task after a minute at the latest: both run at once, with the same volumes */
   "risk.two_in_slot": { grace_ns: number };
   /** A restart policy whose attempts never add up.
-   * @example a task that fails is restarted without end: with a restart delay of {delay_ns}, the limit of {attempts} {attempts?attempt|attempts} in {window_ns} is never reached */
+   * @example a task that fails is restarted indefinitely: with a restart delay of {delay_ns}, the limit of {attempts} {attempts?attempt|attempts} in {window_ns} is never reached */
   "risk.attempts_never_reached": { attempts: number; window_ns: number; delay_ns: number };
   /** More tasks than nodes with the port.
    * @example host port {port} is available once per node, but there are {replicas} tasks and {nodes} nodes */
@@ -1360,12 +1448,60 @@ export interface MessageArgs {
   /** A manager that runs tasks.
    * @example is a manager and runs {tasks} {tasks?task|tasks}, which compete with it for CPU and memory */
   "risk.busy_manager": { tasks: number };
+  /** A list shows a swarm that is still at work.
+   * @example the clock is paused between commands; `tick 5s` lets time pass, and `run until converged` waits for the services */
+  "tip.clock_stands": Record<never, never>;
+  /** `docker swarm init` on a machine that the scenario has joined.
+   * @example this swarm exists from the start; `swarmlab shell --machines 3` starts with machines that have not joined */
+  "tip.swarm_exists": Record<never, never>;
+  /** A command has failed to reach a host outside of the cluster.
+   * @example {host} is on the internet, which is not simulated; only the machines and their containers answer */
+  "tip.no_internet": { host: string };
+  /** A log has no lines.
+   * @example logs have only what is simulated: the output of shell commands and a few lines of well-known images, not that of other programs or of a ping to the internet */
+  "tip.empty_log": Record<never, never>;
+  /** A command names the configuration file of the engine.
+   * @example the simulated engine does not read /etc/docker/daemon.json */
+  "tip.engine_config": Record<never, never>;
+  /** The name of an image is one slip away from that of an official one.
+   * @example there is no official image {image}; did you mean {meant}? */
+  "tip.misspelled": { image: string; meant: string };
+  /** A database lacks its password.
+   * @example {service} runs {image}, which exits at its first start unless {variable} is set */
+  "tip.needs_variable": { service: string; image: string; variable: string };
+  /** A service publishes other ports than the one of its image.
+   * @example {service} runs {image}, which listens on the unpublished port {port} */
+  "tip.other_port": { service: string; image: string; port: number };
+  /** A service has no mount where its image keeps data.
+   * @example {service} runs {image}, which keeps its data in {path}; without a volume there, each new task starts empty */
+  "tip.unsaved_data": { service: string; image: string; path: string };
+  /** A service has an image that was built and not pushed.
+   * @example {service} runs {image}, which only the node that built it has; `docker push` lets all nodes pull it */
+  "tip.not_pushed": { service: string; image: string };
 }
 
 /** Something to tell a user: in English, and as data for other languages. */
 export type Message = {
   [Code in keyof MessageArgs]: { code: Code; args: MessageArgs[Code]; text: string };
 }[keyof MessageArgs];
+
+/** A task in a network. */
+export interface NetworkMember {
+  /** Its address there. */
+  address: string;
+  /** Its number. */
+  task: number;
+}
+
+/** A network of the swarm. */
+export interface NetworkSight {
+  /** The tasks in it that have not ended. */
+  members: NetworkMember[];
+  /** Its name. */
+  name: string;
+  /** Its first subnet, if it has one. */
+  subnet: string | null;
+}
 
 /** The changes since the last view. */
 export interface News {
@@ -1507,6 +1643,25 @@ export interface Pulse {
   ok: number;
 }
 
+/** The Raft group as it really is, whatever its members believe. */
+export interface QuorumSight {
+  /** The number of running managers in touch with the leader, itself included. Without a leader, the most that any has. */
+  in_touch: number;
+  /** The number of the node that leads a majority, if one does. */
+  leader: number | null;
+  /** The number of managers that make a majority. */
+  needed: number;
+  /** Whether the swarm can be changed. */
+  state: QuorumState;
+  /** The term of that leader, or else the highest. */
+  term: number;
+  /** All members. */
+  voters: VoterSight[];
+}
+
+/** Whether a swarm has a quorum. */
+export type QuorumState = "held" | "electing" | "lost";
+
 /** The Raft state of a manager, from its own point of view. */
 export interface RaftView {
   /** The highest index that it knows to be committed. */
@@ -1523,6 +1678,47 @@ export interface RaftView {
   term: number;
   /** The candidate it voted for in this term. */
   vote: string | null;
+}
+
+/** Something that is wrong with a cluster or a change. */
+export interface RatedFinding {
+  /** Why the team accepts it, if it does. */
+  accepted: string | null;
+  /** Whether it fails the verdict. */
+  fails: boolean;
+  /** The question, the kind and the subject: `check/served/shop_db`. It has no time, number or line. */
+  id: string;
+  /** How bad it is. */
+  severity: FindingSeverity;
+  /** The finding in words. */
+  text: string;
+}
+
+/** How a request has ended, and where. */
+export type RequestEnd = "waiting" | "answered" | "unknown_name" | "no_host" | "port_closed" | "no_backend" | "refused" | "lost" | "unanswered";
+
+/** The way of a request. */
+export interface RequestSight {
+  /** The length of the whole table. */
+  backend_count: number;
+  /** The table of that node, newest first: its beginning and the chosen backend. Empty if nothing was balanced. */
+  backends: BackendSight[];
+  /** When it was sent, in nanoseconds. */
+  began_ns: number;
+  /** How it has ended. */
+  end: RequestEnd;
+  /** When it ended, in nanoseconds. Absent while the client waits. */
+  ended_ns: number | null;
+  /** The number of the node that it was sent to, or that has balanced it for a virtual IP. */
+  entry: number | null;
+  /** The name of the node or container that has sent it. */
+  from: string;
+  /** The container that it was passed to. */
+  receiver: BackendSight | null;
+  /** The HTTP status of the response. */
+  status: number | null;
+  /** Host and port, as they were typed. */
+  to: string;
 }
 
 /** The requests of a client in one second. */
@@ -1565,7 +1761,7 @@ export interface Row {
   of: number;
   /** The index of the way with the worst case. */
   way: number;
-  /** What fails: `worker1 or worker2 loses its power`. */
+  /** What fails: `worker1 or worker2 loses power`. */
   what: string;
   /** What failed in the worst case, and when. */
   when: string;
@@ -1625,6 +1821,38 @@ export interface Sheet {
   verdict: Verdict;
 }
 
+/** When a snapshot of a real cluster was taken. */
+export interface SnapshotDate {
+  /** If not, the import had no `docker info`, and this is the last change that it shows. */
+  is_exact: boolean;
+  /** Seconds since 1970. */
+  unix_s: number;
+}
+
+/** A container that no task manages. */
+export interface StandaloneSight {
+  /** Its image. */
+  image: string;
+  /** Whether it runs. */
+  is_running: boolean;
+  /** Its name. */
+  name: string;
+  /** The number of its node. */
+  node: number;
+}
+
+/** The version of a task during an update. */
+export interface TaskVersion {
+  /** Its image. */
+  image: string;
+  /** Whether its slot is being updated now. */
+  is_in_batch: boolean;
+  /** Whether it differs from the spec of its service, and so is to be replaced. */
+  is_old: boolean;
+  /** Its number. */
+  task: number;
+}
+
 /** The details of a task. */
 export interface TaskView {
   /** Earlier tasks of its slot (of its node for a global service), the newest first. */
@@ -1657,6 +1885,41 @@ export interface TaskView {
   state: string;
 }
 
+/** An update or a rollback that is running or paused. */
+export interface UpdateSight {
+  /** The number of slots whose new task runs. */
+  done: number;
+  /** Whether it has been paused. */
+  is_paused: boolean;
+  /** Whether it is a rollback. Then the new tasks are those with the earlier spec. */
+  is_rollback: boolean;
+  /** The number of slots that are updated at once; 0 for all. */
+  parallelism: number;
+  /** The number of its service. */
+  service: number;
+  /** The number of slots. */
+  slots: number;
+  /** Whether a new task starts before the old one stops. */
+  starts_first: boolean;
+  /** The version of each task. Empty in a large swarm. */
+  tasks: TaskVersion[];
+  /** What it waits for. Empty if it is paused, or if there is no leader. */
+  waits: UpdateWait[];
+}
+
+/** Something that an update waits for. */
+export interface UpdateWait {
+  /** What it is. */
+  kind: UpdateWaitKind;
+  /** The name of the task, if it waits for one. */
+  task: string | null;
+  /** The end of a delay or of the monitoring period, in nanoseconds. */
+  until_ns: number | null;
+}
+
+/** What an update can wait for. */
+export type UpdateWaitKind = "node" | "stop" | "start" | "health" | "delay" | "monitor";
+
 /** Whether a result is good, and what that rests on. */
 export interface Verdict {
   /** What the simulation has taken for granted, one entry for each kind. */
@@ -1665,10 +1928,16 @@ export interface Verdict {
   cut_short: string[];
   /** What has failed. */
   failed: string[];
+  /** What `plan`, `check`, `maintain` or `size` has found, the worst first. */
+  findings: RatedFinding[] | null;
   /** What was asked for and is not simulated. Any of it fails the verdict. */
   not_simulated: string[];
   /** Whether the exit code is 0. Assumptions do not change it. */
   passes: boolean;
+  /** The date of the cluster, if it is imported. */
+  snapshot: SnapshotDate | null;
+  /** The IDs of accepted findings that were not found. */
+  stale: string[] | null;
 }
 
 /** A swarm at a moment. */
@@ -1687,6 +1956,37 @@ export interface View {
   services: ServiceView[];
   /** The title of the scenario. */
   title: string | null;
+}
+
+/** A volume of a node. */
+export interface VolumeSight {
+  /** Whether its data stays here unused, while a container on another node uses a volume of this name. */
+  is_left_behind: boolean;
+  /** Whether a running container has mounted it. */
+  is_used: boolean;
+  /** Its name. */
+  name: string;
+  /** The number of its node. */
+  node: number;
+}
+
+/** The role of a member. */
+export type VoterRole = "leader" | "follower" | "candidate" | "absent";
+
+/** A member of the Raft group. */
+export interface VoterSight {
+  /** The number of its node. */
+  node: number;
+  /** What it takes itself for. */
+  role: VoterRole;
+  /** The latest term that it knows. */
+  term: number;
+  /** Its election timeout, which runs while it hears no leader. */
+  timeout: ElectionTimeout | null;
+  /** The number of the node that it has voted for in this term. */
+  vote: number | null;
+  /** For a candidate: the votes that it has, its own included. */
+  votes: number;
 }
 
 /** Requests with the same path and result. */

@@ -5,22 +5,21 @@ export interface Named {
   text: string;
 }
 
-/** Larger files are not read. */
-const LENGTH_MAX = 1_000_000;
+/** Whether a text begins as YAML does, unlike a command that writes such a file. */
+const isYaml = (text: string) => /^["']?[\w.-]+["']?:(\s|$)/.test(/^(?![ \t]*(#|---|%|$)).*/m.exec(text)?.[0] ?? "");
 
 /** Whether a text is a scenario, and not a stack file, whose `version` is another one. */
 export const isScenario = (text: string) =>
-  !/^services:/m.test(text) && /^["']?(version|cluster|steps)["']?:/m.test(text) && !/^kind:/m.test(text);
+  isYaml(text) && /^["']?(version|cluster|steps)["']?:/m.test(text) && !/^(services|kind):/m.test(text);
 
-export const isStack = (text: string) => /^services:/m.test(text);
+export const isStack = (text: string) => isYaml(text) && /^services:/m.test(text);
 
-/** The texts of files, by names that need no quotes in a line. */
-export async function read(files: Iterable<File>): Promise<Named[]> {
-  const found: Named[] = [];
-  for (const file of files) {
-    if (file.size <= LENGTH_MAX) found.push({ name: file.name.replace(/[^\w.-]+/g, "-"), text: await file.text() });
-  }
-  return found;
+/** A name that none of some files has. */
+export function freeName(wanted: string, files: Named[]): string {
+  const [, stem = wanted, ending = ""] = /^(.*?)(\.\w+)?$/.exec(wanted) ?? [];
+  let name = wanted;
+  for (let number = 2; files.some((file) => file.name === name); number += 1) name = `${stem}-${number}${ending}`;
+  return name;
 }
 
 /** The line that deploys the stack files among some, in their order, with the name to be changed first. */

@@ -2,7 +2,7 @@ import { mount } from "svelte";
 import "./style.css";
 import App from "./App.svelte";
 import { language } from "./messages";
-import { Opened } from "./opened.svelte";
+import { isEmbedded, Opened } from "./opened.svelte";
 import { Pair } from "./pair.svelte";
 import { settled } from "./sim";
 import { begun } from "./start";
@@ -18,7 +18,8 @@ opened.listen();
 
 restoreTheme();
 document.documentElement.lang = language;
-void Promise.race([begun, new Promise((resolve) => setTimeout(resolve, HEAD_START_MS))]).then(() => {
+void Promise.race([begun, new Promise((resolve) => setTimeout(resolve, HEAD_START_MS))]).then(async () => {
+  if (isEmbedded) (await import("./embed")).embed(pair, opened);
   const target = document.getElementById("app");
   if (target) mount(App, { target, props: { pair, opened } });
 });

@@ -8,10 +8,13 @@ import type { Pair } from "./pair.svelte";
 import { address, first, load, OWN, wanted } from "./scenarios";
 import { settled } from "./sim";
 import { t } from "./messages";
-import { keep, keepMoment, takeMoment, works, type Work } from "./works";
+import { keepMoment, takeMoment, works, type Work } from "./works";
 
 /** How long after a change it is saved. */
 const SAVE_MS = 400;
+
+/** Whether the page is a part of another one, and shows only what its address names. */
+export const isEmbedded = new URLSearchParams(location.search).has("embed");
 
 /** What an entry of the browser's history stores. */
 interface Entry {
@@ -39,7 +42,11 @@ export class Opened {
   #pair: Pair;
   /** The work that is being changed; null before the first change. */
   #work: number | null = null;
+  /** What the store held of it when this tab last read or wrote it. */
+  #stored: string | null = null;
   #isUnsaved = false;
+  /** The saves that are on their way, one after the other. */
+  #saving: Promise<void> | null = null;
 
   constructor(pair: Pair) {
     this.#pair = pair;
@@ -55,6 +62,12 @@ export class Opened {
     begin();
     addEventListener("popstate", begin);
     addEventListener("pagehide", () => keepMoment(entryName(), this.#player.now));
+    addEventListener("storage", () => (this.mine = works()));
+    addEventListener("beforeunload", (event) => {
+      // Of a comparison only A is saved, and a lesson is saved as the page is left.
+      const isAtRisk = this.#saving || this.#pair.other?.changes || (this.#isUnsaved && !this.course?.current);
+      if (isAtRisk && !isEmbedded) event.preventDefault();
+    });
   }
 
   async #begin() {
@@ -71,7 +84,7 @@ export class Opened {
       return;
     }
     const named = wanted(location.hash || `#${opened.name ?? ""}`);
-    const last = this.mine[0];
+    const last = isEmbedded ? undefined : this.mine[0];
     if (own && (await this.#restore(own, opened.at))) this.before = null;
     else if (link && (await this.#player.open(link.yaml, opened.at ?? link.at))) {
       this.#work = null;
@@ -126,7 +139,7 @@ export class Opened {
     }
     // A link from another computer names what was solved there.
     if (isList && name) course.take({ solved: name.split("+"), attempts: {} });
-    course.isListed = !isOwn;
+    course.isListed = !isOwn && !isEmbedded;
     return false;
   }
 
@@ -175,6 +188,7 @@ export class Opened {
     this.#player.isPlaying = false;
     if (!(await this.#player.open(own.yaml, at))) return false;
     this.#work = own.id;
+    this.#stored = own.yaml;
     this.name = OWN + own.id;
     return true;
   }
@@ -188,21 +202,32 @@ export class Opened {
 
   /** Saves what was changed. It gets the present entry of the browser's history, unless the browser has left it. */
   async save(isPresent = true) {
+    const startedAt = entryName();
+    while (this.#saving) await this.#saving;
     if (!this.#isUnsaved) return;
     this.#isUnsaved = false;
     // A lesson is no work: it is kept with the progress.
     if (this.course?.current) return this.course.save();
+    if (isEmbedded) return;
+    await (this.#saving = this.#keep(isPresent ? startedAt : null).finally(() => (this.#saving = null)));
+  }
+
+  async #keep(startedAt: string | null) {
     const id = (this.#work ??= Date.now());
-    const startedAt = entryName();
     // Writing a scenario needs the second half of the core.
-    await settled;
+    const [{ keep }] = await Promise.all([import("./keep"), settled]);
     const [title, at] = [this.#player.view?.title ?? t.untitled, this.#player.now];
-    this.mine = keep({ id, title, at, yaml: await this.#player.sim.ask("scenario") });
-    if (this.#work !== id) return;
-    this.name = OWN + id;
-    // A link that was opened meanwhile must keep its address.
-    if (entryName() !== startedAt) return;
-    if (isPresent && entry()?.work !== id) history.replaceState({ work: id }, "", address(this.name));
+    keep({ id, title, at, yaml: await this.#player.sim.ask("scenario") }, this.#stored, (kept) => {
+      this.mine = works();
+      if (this.#work !== id) return;
+      this.#work = kept.id;
+      this.#stored = kept.yaml;
+      this.name = OWN + kept.id;
+      // A link that was opened meanwhile must keep its address.
+      if (entryName() === startedAt && entry()?.work !== kept.id) {
+        history.replaceState({ work: kept.id }, "", address(this.name));
+      }
+    });
   }
 
   /** Saves what is open. What is changed from now on is another work if `isNew`. */
@@ -210,16 +235,5 @@ export class Opened {
     await this.save();
     this.course?.leave();
     if (isNew) this.#work = null;
-  }
-
-  /** A link to what is open: it names a scenario of the project, and contains one that was changed. */
-  async share(): Promise<string> {
-    if (this.course?.current) return location.href;
-    const { active } = this.#pair;
-    const [yaml, at] = [await active.sim.ask("scenario"), Math.round(active.now)];
-    const isNamed = !this.name.startsWith(OWN) && yaml === (await load(this.name));
-    const fragment = isNamed ? `${this.name}@${at / 1e9}` : await (await import("./share")).pack({ yaml, at });
-    history.replaceState(null, "", `#${fragment}`);
-    return location.href;
   }
 }

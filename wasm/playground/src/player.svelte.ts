@@ -12,17 +12,21 @@ export const SPEEDS = [0.25, 0.5, 1, 2, 5, 10, 30, 60] as const;
 const SECOND = 1e9;
 /** How long after the last seek the files of that moment are requested. */
 const FILES_MS = 150;
+/** Lines that only wait for the swarm: the next one is typed meanwhile, as in a second terminal. */
+const ONLY_WAITS = /^(@\S+\s+)?(docker\s+(service|stack|events|logs)|curl|watch)\s[^;&]*$/;
 
-/** A line about the simulation itself, which is not in the trace, with its answer. */
+/** A line as it was typed, with its answer. The trace has it in other words, or not at all. */
 export interface Said {
   id: number;
-  at: number;
+  /** When it began, and when it returned. */
+  from: number;
+  to: number;
   line: string;
   prompt: string;
   text: string;
   isError: boolean;
-  /** When it began, for a line that was typed inside a container. The trace has it as a `docker exec`. */
-  insideFrom: number | null;
+  /** How many lines could be undone afterwards; null if it is no step of the run. */
+  step: number | null;
 }
 
 /** Something that was typed, or a file that was written, so that it can be repeated. */
@@ -67,6 +71,8 @@ export class Player {
   isLesson = $state(false);
   /** In a lesson, when the last line returns: as in a terminal, the next one begins then. */
   returnsAt = 0;
+  /** Answers the words of a lesson, such as `hint`; null for any other line. */
+  guide: ((line: string) => string | null) | null = null;
   /** When it stops playing by itself. */
   stopAt = Infinity;
   said = $state.raw<Said[]>([]);
@@ -77,6 +83,8 @@ export class Player {
   files = $state.raw<Named[]>([]);
   /** Later lines that were dropped, because another one was typed before them. */
   dropped = $state.raw<string[]>([]);
+  /** What a newcomer is told after the last line. */
+  tips = $state.raw<Answer["tips"]>([]);
   /** Everything that was typed since the run was opened. */
   log = $state.raw<Typed[]>([]);
   /** The text that is played. */
@@ -99,7 +107,9 @@ export class Player {
   #filesTimer: ReturnType<typeof setTimeout> | undefined;
   /** The lines that were later than the one typed last. */
   #later: Line[] = [];
-  /** Typed lines wait for this: another scenario is being opened. */
+  /** Up to this moment, lines have been given that the clock has not reached. A line before them would drop them. */
+  #queuedUntil = 0;
+  /** Typed lines wait for this: another scenario is being opened, or another line runs. */
   #change: Promise<unknown> = Promise.resolve();
 
   constructor() {
@@ -150,8 +160,13 @@ export class Player {
   async change<T>(work: () => Promise<T>): Promise<T> {
     this.typing += 1;
     const done = work().finally(() => (this.typing -= 1));
-    this.#change = done.catch(() => undefined);
+    this.#change = Promise.allSettled([this.#change, done]);
     return done;
+  }
+
+  /** Does something after everything that was asked for before. */
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    return this.change(() => this.#change.then(work));
   }
 
   /** Opens a scenario. False if it has errors. */
@@ -165,8 +180,9 @@ export class Player {
     this.ahead = null;
     this.files = [];
     this.dropped = [];
+    this.tips = [];
     this.stopAt = Infinity;
-    this.returnsAt = 0;
+    this.returnsAt = this.#queuedUntil = 0;
     this.log = [];
     this.#later = [];
     this.now = at;
@@ -176,7 +192,7 @@ export class Player {
 
   /** Goes to a moment. */
   seek(at: number) {
-    this.returnsAt = 0;
+    this.returnsAt = this.#queuedUntil = 0;
     this.now = Math.max(0, at);
     this.#wantsJump = true;
     this.#isStale = true;
@@ -241,36 +257,60 @@ export class Player {
     this.isPlaying = at > this.now;
   }
 
-  /** Types a line, now or at another moment, and plays on to show the outcome. */
-  async type(line: string, wanted?: number): Promise<Answer | null> {
+  /** Puts a line among those that the arrow keys bring back. */
+  remember(line: string) {
+    if (this.typed.at(-1) !== line) this.typed = [...this.typed, line];
+  }
+
+  /** Shows a line that the page has answered itself. */
+  say(line: string, text: string, isError = false) {
+    const { now = 0, prompt = "" } = this.frame ?? {};
+    this.said = [...this.said, { id: this.#id++, from: now, to: now, line, prompt, text, isError, step: null }];
+  }
+
+  /** Types a line, now or at another moment, and plays on to show the outcome. The next one waits for a pasted one. */
+  async type(line: string, wanted?: number, isPasted = false): Promise<Answer | null> {
     const trimmed = line.trim();
     if (!trimmed) return null;
-    if (this.typed.at(-1) !== trimmed) this.typed = [...this.typed, trimmed];
-    this.typing += 1;
-    await this.#change;
+    this.remember(trimmed);
+    return this.#inTurn(() => this.#type(trimmed, wanted, isPasted));
+  }
+
+  async #type(line: string, wanted: number | undefined, isPasted: boolean): Promise<Answer> {
+    const word = line.split(/\s/)[0] ?? "";
+    const isMove = ["undo", "redo", "goto", "tick", "run", "seed"].includes(word);
     const wasPlaying = this.isPlaying;
     this.isPlaying = false;
-    const at = wanted ?? (wasPlaying ? Math.max(this.now, this.returnsAt) : this.now);
-    const prompt = this.frame?.prompt ?? "";
+    // Ctrl-C does not wait for what it is to end.
+    if (word === "interrupt") this.#queuedUntil = 0;
+    const at = Math.max(wanted ?? Math.max(this.now, wasPlaying ? this.returnsAt : 0), this.#queuedUntil);
     this.dropped = [];
-    const { answer, isTraced, frame } = await this.#sim.ask("type", trimmed, at).finally(() => (this.typing -= 1));
-    // Lines that are typed at a node are in the trace, with their output.
-    const isInside = /#\s*$/.test(prompt);
-    const isTold = isTraced && !isInside && /^(@\S+\s+)?(docker|curl|cat|echo)(\s|$)/.test(trimmed);
-    if (!isTold) {
-      const text = answer.request === "load" ? t.loadHere : answer.text;
-      const isError = answer.exitCode !== 0;
-      const insideFrom = isTraced && isInside ? answer.from : null;
-      this.said = [...this.said, { id: this.#id++, at: answer.to, line: trimmed, prompt, text, isError, insideFrom }];
-    }
+    const { answer, isTraced, prompt, frame } = await this.#sim.ask("type", line, at);
+    const isStep = isTraced && !isMove;
+    // A lesson has its own patience with a line that does not return.
+    this.#queuedUntil = isMove ? 0 : this.isLesson || (!isPasted && ONLY_WAITS.test(line)) ? at : answer.to;
+    // Outside of a lesson the clock runs on after a line.
+    this.tips = answer.tips.filter((tip) => this.isLesson || tip.code !== "tip.clock_stands");
+    this.said = [
+      // Without the steps that were taken back or replaced.
+      ...this.said.filter(({ step, from }) => step === null || (step <= frame.undoCount && !(isStep && from > at))),
+      {
+        id: this.#id++,
+        from: isStep ? answer.from : answer.to,
+        to: answer.to,
+        line,
+        prompt,
+        text: answer.request === "load" ? t.loadHere : answer.text,
+        isError: answer.exitCode !== 0,
+        step: isStep ? frame.undoCount : null,
+      },
+    ];
     // The rest of the run changes, and is not computed yet.
     if (this.ahead && (isTraced || answer.from !== answer.to)) this.ahead = { ...this.ahead, complete: false };
-    const word = trimmed.split(/\s/)[0];
-    this.log = [...this.log, { at, to: answer.to, line: trimmed, undoCount: frame.undoCount }];
+    this.log = [...this.log, { at, to: answer.to, line, undoCount: frame.undoCount }];
     this.changes += 1;
-    const isMove = ["undo", "redo", "goto", "tick", "run", "seed"].includes(word ?? "");
-    this.#later = isMove || !isTraced ? [] : this.lines.filter((line) => line.kind === "command" && line.at_ns > at);
-    if (isTraced && !isMove) {
+    this.#later = isStep ? this.lines.filter((one) => one.kind === "command" && one.at_ns > at) : [];
+    if (isStep) {
       // The line has run to its end; the page plays it from its beginning.
       this.playFrom(answer.from);
     } else {
@@ -282,18 +322,19 @@ export class Player {
     return answer;
   }
 
-  /** Writes a file at the present moment, in place of what it held. */
-  async write({ name, text }: Named) {
-    this.typing += 1;
-    await this.#change;
-    const at = this.now;
-    const frame = await this.#sim.ask("write", name, text, at).finally(() => (this.typing -= 1));
-    if (this.ahead) this.ahead = { ...this.ahead, complete: false };
-    this.log = [...this.log, { at, to: frame.now, line: name, text, undoCount: frame.undoCount }];
-    this.changes += 1;
-    this.now = frame.now;
-    this.#show(frame, "jump");
-    await this.#askFiles();
+  /** Writes a file at the present moment, in place of what it held. False if the node refuses it. */
+  write({ name, text }: Named): Promise<boolean> {
+    return this.#inTurn(async () => {
+      const at = Math.max(this.now, this.#queuedUntil);
+      const frame = await this.#sim.ask("write", name, text, at);
+      if (this.ahead) this.ahead = { ...this.ahead, complete: false };
+      this.log = [...this.log, { at, to: frame.now, line: name, text, undoCount: frame.undoCount }];
+      this.changes += 1;
+      this.now = frame.now;
+      this.#show(frame, "jump");
+      await this.#askFiles();
+      return frame.isWritten;
+    });
   }
 
   /** Types again what was typed in this run before. */
@@ -306,21 +347,12 @@ export class Player {
     this.typed = log.filter((one) => one.text === undefined).map((one) => one.line);
   }
 
-  /** A name that no file has yet. */
-  freeName(wanted: string): string {
-    const [, stem = wanted, ending = ""] = /^(.*?)(\.\w+)?$/.exec(wanted) ?? [];
-    const isTaken = (name: string) => this.files.some((file) => file.name === name);
-    let name = wanted;
-    for (let number = 2; isTaken(name); number += 1) name = `${stem}-${number}${ending}`;
-    return name;
-  }
-
   async #askFiles() {
     clearTimeout(this.#filesTimer);
     // Files need the second half of the core, and nothing waits for them.
     await settled;
     if (this.#isClosed) return;
-    const files = await this.#sim.ask("files", this.now);
+    const files = await this.#sim.ask("files", Math.max(this.now, this.#queuedUntil));
     if (files) this.files = files.map(([name, text]) => ({ name, text }));
   }
 

@@ -4,6 +4,7 @@ import type {
   PossibleGoal,
   Goal,
   LessonView,
+  Message,
   Line,
   News,
   Prediction,
@@ -35,6 +36,8 @@ export interface Frame {
   requests: Requests[] | null;
   /** Rows of numbers, see `tasks.ts`; null as above. */
   tasks: Uint32Array | null;
+  /** The JSON of a `Mechanism`, as text because most frames have the same; null until the whole core is there. */
+  mechanism: string | null;
   /** Terminals whose line has not returned, with what they show. */
   screens: { terminal: number; text: string }[];
   prompt: string;
@@ -76,6 +79,8 @@ export interface Answer {
   request: string | null;
   path: string | null;
   content: string | null;
+  /** What a newcomer is told after it. */
+  tips: Message[];
 }
 
 export interface Completions {
@@ -105,16 +110,20 @@ export interface Questions {
   check(yaml: string): Diagnostic[];
   frame(at: number): Frame;
   /** Types a line at a moment. What leaves a trace is shown from there. */
-  type(line: string, at: number): { answer: Answer; isTraced: boolean; frame: Frame };
+  type(line: string, at: number): { answer: Answer; isTraced: boolean; prompt: string; frame: Frame };
+  /** What a line would print. It runs in a copy, and leaves no trace. */
+  peek(line: string, at: number): string;
   complete(line: string, cursor: number): Completions;
   /** The commands in a pasted text, and what has to be finished. */
   paste(text: string): Paste;
   /** The files at the node where lines are typed, with their names; null if they are as they were. */
   files(at: number): [string, string][] | null;
   /** Writes a file there, at a moment. */
-  write(name: string, text: string, at: number): Frame;
+  write(name: string, text: string, at: number): Frame & { isWritten: boolean };
   task(id: number): TaskView | null;
   why(id: number, at: number): Why | null;
+  /** What a frame of that moment has under this name. */
+  mechanism(at: number): string | null;
   /** The cluster at a moment as an SVG file. */
   picture(at: number): string;
   /** The whole history as a scenario file. */
@@ -139,6 +148,8 @@ export interface Questions {
   prediction(yaml: string): Prediction | null;
   /** Which goals of the lesson will be reached if nothing more is typed after a moment. */
   goals(language: string, at: number): Goal[];
+  /** Whether a solution of the lesson still solves it from a moment on. */
+  isRepairable(at: number): boolean;
   /** Everything typed up to a moment as a scenario file. */
   session(at: number): string;
   /** What has changed between two moments, as possible goals of a lesson. */

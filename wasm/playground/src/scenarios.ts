@@ -12,7 +12,7 @@ export const first = { name: "playground", yaml: start, at: 5_500_000_000 };
 /** The groups of the menu, in order. */
 const TOPICS = {
   start:
-    "playground first-cluster course scaling load-balancing visualizer rolling-update drain-and-return stack-deploy node-management",
+    "playground machines first-cluster course scaling load-balancing visualizer rolling-update drain-and-return stack-deploy node-management",
   nodes:
     "node-lost node-returns lost-for-good zone-lost engine-lost pause database-moves lost-disk slow-link certificate-ended",
   placement:

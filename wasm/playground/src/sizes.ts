@@ -3,25 +3,33 @@
 interface Size {
   /** Of the letters; everything else on a card is measured in them. */
   scale: number;
-  /** Of a card, in letters. */
+  /** Of a card, in letters; 0 for as wide as its row allows. */
   width: number;
-  /** Whether tasks have names, or only signs. */
-  hasRows: boolean;
+  /** Whether each task has a row with its state, only its name, or only its sign. */
+  tasks: "rows" | "names" | "signs";
 }
+
+const sizes = (scales: number[], width: number, tasks: Size["tasks"]) =>
+  scales.map((scale) => ({ scale, width, tasks }));
 
 /** From the largest on. */
 const SIZES: Size[] = [
-  ...[2.1, 1.92, 1.75, 1.6, 1.46, 1.34, 1.23, 1.13].map((scale) => ({ scale, width: 19.5, hasRows: true })),
-  ...[1.04, 0.96, 0.9].map((scale) => ({ scale, width: 17.5, hasRows: true })),
-  ...[1.1, 1, 0.9].map((scale) => ({ scale, width: 14.5, hasRows: false })),
-  ...[0.95, 0.88].map((scale) => ({ scale, width: 11.5, hasRows: false })),
+  ...sizes([2.1, 1.92, 1.75, 1.6, 1.46, 1.34, 1.23, 1.13], 19.5, "rows"),
+  ...sizes([1.04, 0.96, 0.9], 17.5, "rows"),
+  ...sizes([1.04, 0.96, 0.88], 0, "names"),
+  ...sizes([1.1, 1, 0.9], 14.5, "signs"),
+  ...sizes([0.95, 0.88], 11.5, "signs"),
 ];
+/** The limits of a card that is as wide as its row allows. */
+const [WIDTH_MIN, WIDTH_MAX] = [17.5, 38];
 /** Narrower cards show the state of their node by sign and colour alone. */
 const WORDS_WIDTH_MIN = 14;
 const PLAIN = 8;
 const SMALLEST = SIZES.length - 1;
+/** The size of letters at scale 1, in pixels. */
+const LETTER = 12.5;
 /** The height of a task with its name, at scale 1. */
-const ROW = 1.75 * 12.5;
+const ROW = 1.75 * LETTER;
 /** More nodes than this are small where the page scrolls. */
 const PLAIN_COUNT_MAX = 10;
 
@@ -73,17 +81,30 @@ export class Sizes {
   }
 
   #fits(size: number, spareRows: number): boolean {
-    const { hasRows, scale } = this.#take(size);
-    return this.content.offsetHeight + (hasRows ? spareRows * ROW * scale : 0) <= this.stage.clientHeight;
+    const { tasks, scale } = this.#take(size);
+    return this.content.offsetHeight + (tasks === "rows" ? spareRows * ROW * scale : 0) <= this.stage.clientHeight;
+  }
+
+  /** How wide cards can be, in letters, without one more row of them. */
+  #widest(scale: number): number {
+    const count = (selector: string) => this.content.querySelectorAll(selector).length;
+    // Clients and waiting tasks stand beside the managers.
+    const beside = count("[data-client], .tray > *") > 0 ? 1 : 0;
+    const columns = Math.max(count(".top .row > *") + beside, count(":scope > .row > *"));
+    // The padding of the map and the gaps between the cards.
+    const width = (this.stage.clientWidth / (LETTER * scale) - 4) / columns - 2;
+    return Math.max(WIDTH_MIN, Math.min(WIDTH_MAX, width));
   }
 
   #take(size: number): Size {
     this.#size = size;
-    const it = SIZES[size] ?? { scale: 1, width: 17.5, hasRows: true };
+    const it = SIZES[size] ?? { scale: 1, width: 17.5, tasks: "rows" };
+    const width = it.width || this.#widest(it.scale);
     this.map.style.setProperty("--scale", String(it.scale));
-    this.map.style.setProperty("--card", `${it.width}em`);
-    this.map.dataset["signs"] = String(!it.hasRows);
-    this.map.dataset["small"] = String(it.width < WORDS_WIDTH_MIN);
+    this.map.style.setProperty("--card", `${width}em`);
+    this.map.dataset["signs"] = String(it.tasks === "signs");
+    this.map.dataset["rows"] = String(it.tasks === "rows");
+    this.map.dataset["small"] = String(width < WORDS_WIDTH_MIN);
     return it;
   }
 }

@@ -7,7 +7,7 @@
 import { start } from "../../load.mjs";
 import restUrl from "../../pkg/rest.wasm?url";
 import { Console, Search, check, compare, lesson, prediction } from "../../pkg/swarmlab_wasm_bg.js";
-import type { Line, News, Pulse, Requests } from "./core";
+import type { Line, Mechanism, Message, News, Pulse, Requests } from "./core";
 import type { Ahead, Diagnostic, Frame, Method, Questions, Reply, Request, Series } from "./protocol";
 
 /** How long a step of the computation may take, in milliseconds, before requests are answered. */
@@ -30,10 +30,14 @@ let runs: Search | null = null;
 let source: string | null = null;
 let lastRequests = "";
 let lastFiles = "";
+/** The last facts about the mechanism, and for which events and moments they hold. */
+let known: { text: string; events: bigint; from: bigint; until: number } | null = null;
 /** How far the run has been computed, and how far it should be. */
 let farthest = 0n;
 let limit = 0n;
 let isLooking = false;
+/** Whether the second half of the core is there. */
+let isWhole = false;
 /** Incremented whenever the rest of the run changes. */
 let epoch = 0;
 
@@ -59,7 +63,18 @@ function diagnostics(yaml: string): Diagnostic[] {
 /** Makes the next frame a complete one. */
 function forgetFrame() {
   lastRequests = "";
+  known = null;
   need().lookAnew();
+}
+
+function mechanism(it: Console): string | null {
+  if (!isWhole) return null;
+  const { eventCount: events, nowNs: now } = it;
+  if (known?.events !== events || now < known.from || now >= known.until) {
+    const text = it.mechanism();
+    known = { text, events, from: now, until: (JSON.parse(text) as Mechanism).changes_at_ns ?? Infinity };
+  }
+  return known.text;
 }
 
 function frame(): Frame {
@@ -78,6 +93,7 @@ function frame(): Frame {
     news: news === undefined ? null : (JSON.parse(news) as News),
     requests,
     tasks: it.tasks() ?? null,
+    mechanism: mechanism(it),
     screens: Array.from(it.waiting(), (terminal, index) => ({ terminal, text: screens[index] ?? "" })),
     prompt: it.prompt(),
     undoCount: it.undoCount,
@@ -191,6 +207,7 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
     const it = need();
     it.standAtNs(moment(at));
     const before = it.fingerprint();
+    const prompt = it.prompt();
     const said = it.typeLine(line);
     const answer = {
       text: said.text,
@@ -200,6 +217,8 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
       request: said.request ?? null,
       path: said.path ?? null,
       content: said.content ?? null,
+      // No line waits for the second half of the core because of its tips.
+      tips: isWhole ? (JSON.parse(it.takeTips()) as Message[]) : [],
     };
     said.free();
     const isTraced = it.fingerprint() !== before;
@@ -209,7 +228,15 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
     forgetFrame();
     const after = frame();
     forgetFrame();
-    return { answer, isTraced, frame: after };
+    return { answer, isTraced, prompt, frame: after };
+  },
+  peek(line, at) {
+    const copy = standing(at).fork();
+    const said = copy.typeLine(line);
+    const { text } = said;
+    said.free();
+    copy.free();
+    return text;
   },
   paste(text) {
     const found = need().paste(text);
@@ -228,10 +255,10 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
   write(name, text, at) {
     const it = need();
     it.standAtNs(moment(at));
-    it.writeFile(name, text);
+    const isWritten = it.writeFile(name, text);
     newFuture(it.nowNs);
     source = null;
-    return frame();
+    return { ...frame(), isWritten };
   },
   complete(line, cursor) {
     const found = need().complete(line, cursor);
@@ -248,6 +275,7 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
     const text = need().why(id);
     return text === undefined ? null : JSON.parse(text);
   },
+  mechanism: (at) => mechanism(standing(at)),
   picture(at) {
     need().standAtNs(moment(at));
     return need().picture();
@@ -289,6 +317,7 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
   lesson: (yaml, language) => JSON.parse(lesson(yaml, language)),
   prediction: (yaml) => JSON.parse(prediction(yaml)),
   goals: (language, at) => JSON.parse(standing(at).goals(language)),
+  isRepairable: (at) => standing(at).isRepairable(),
   session: (at) => standing(at).scenario(),
   differences: (begins, at) => JSON.parse(standing(at).differences(moment(begins))),
   makeLesson: (draft, at) => standing(at).makeLesson(JSON.stringify(draft)),
@@ -304,6 +333,7 @@ function fetchRest(): WebAssembly.Module {
   request.responseType = "arraybuffer";
   try {
     request.send();
+    isWhole = true;
     return new WebAssembly.Module(request.response as ArrayBuffer);
   } catch (why) {
     reportError(why);
@@ -320,7 +350,11 @@ self.onmessage = async (event: MessageEvent<Request | Core>) => {
     post({ ready: true });
     return begin(event.data.first);
   }
-  if ("rest" in event.data) return (await ready).add(event.data.rest);
+  if ("rest" in event.data) {
+    (await ready).add(event.data.rest);
+    isWhole = true;
+    return;
+  }
   const { id, method, args } = event.data;
   try {
     await ready;

@@ -10,8 +10,7 @@ export interface Work extends Shared {
   title: string;
 }
 
-const KEEP = "swarmlab.works";
-const COUNT_MAX = 12;
+export const KEEP = "swarmlab.works";
 
 const isWork = (one: unknown): one is Work => {
   const { id, title, yaml, at } = (one ?? {}) as Partial<Record<keyof Work, unknown>>;
@@ -26,20 +25,6 @@ export function works(): Work[] {
   } catch {
     return [];
   }
-}
-
-/** Keeps a work, in the place of its earlier state. The oldest make room if there is none. */
-export function keep(work: Work): Work[] {
-  const all = [work, ...works().filter((one) => one.id !== work.id)].slice(0, COUNT_MAX);
-  for (; all.length > 0; all.pop()) {
-    try {
-      localStorage.setItem(KEEP, JSON.stringify(all));
-      return all;
-    } catch {
-      // A full store takes fewer, a closed one none; nothing else is lost.
-    }
-  }
-  return works();
 }
 
 const MOMENT = "swarmlab.moment";

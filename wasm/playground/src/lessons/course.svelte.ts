@@ -5,8 +5,12 @@
 import type { Goal, LessonView, Prediction } from "../core";
 import { language } from "../messages";
 import type { Player } from "../player.svelte";
+import { saveText } from "../save";
+import { digest, store } from "../storage";
+import { texts as common } from "../texts";
 import { files } from "./files";
-import { keep, kept, merge, type Attempt, type Progress } from "./progress";
+import { KEEP, kept, merge, type Attempt, type Progress } from "./progress";
+import { texts } from "./texts";
 
 /** How long the swarm is watched after a line that changed it, and after any other. Then the clock stands. */
 const WATCH_NS = 5e9;
@@ -27,6 +31,9 @@ interface Guess extends Prediction {
   chosen: number;
 }
 
+/** Under which name its attempt is kept. A teacher's lesson has none but its text. */
+const keyOf = ({ name, yaml }: Lesson) => name || `own:${digest(yaml)}`;
+
 export class Course {
   lessons = $state.raw<Lesson[]>([]);
   progress = $state.raw<Progress>(kept());
@@ -38,10 +45,14 @@ export class Course {
   current = $state.raw<Lesson | null>(null);
   /** Whether the question before the lesson has to be answered first. */
   isAsking = $state(false);
+  /** Whether the demonstration is shown. Nothing of it is judged or kept. */
+  isShowing = $state(false);
   guess = $state.raw<Guess | null>(null);
   /** As things are; null before the first line. */
   goals = $state.raw<Goal[] | null>(null);
   isSolved = $state(false);
+  /** Whether no solution of the lesson works any more, although no goal is lost. */
+  isAstray = $state(false);
   hintCount = $state(0);
   /** A game against the clock, which runs while the learner types; `over` once it is won or lost. */
   race = $state<"off" | "running" | "over">("off");
@@ -53,10 +64,15 @@ export class Course {
   #hopeAt = 0;
   #judgedAt = 0;
   #judgement = 0;
+  /** The attempts that the store has not taken yet. */
+  #unkept: Record<string, Attempt> = {};
+  /** The player's count of changes when the attempt was opened or last saved. */
+  #changes = 0;
 
   constructor(player: () => Player) {
     this.#player = player;
     addEventListener("pagehide", () => this.save());
+    addEventListener("storage", () => this.#refresh());
   }
 
   /** Reads the lessons, once. */
@@ -88,24 +104,43 @@ export class Course {
 
   /** Opens a lesson where it was left. False if there is none with this name. */
   async open(name: string): Promise<boolean> {
-    const lesson = this.lessons.find((one) => one.name === name);
-    if (!lesson) return false;
+    const newest = this.lessons.find((one) => one.name === name);
+    if (!newest) return false;
     const attempt = this.progress.attempts[name];
+    const lesson = attempt?.log.length ? await this.#revision(newest, attempt.revision ?? 1) : newest;
     if (!(await this.#begin(lesson))) return false;
     this.isAsking = lesson.question !== "" && !attempt?.isAnswered;
     this.hintCount = attempt?.hints ?? 0;
     if (!attempt || attempt.log.length === 0) return true;
-    const player = this.#player();
-    await player.repeat(attempt.log);
-    player.seek(attempt.at);
+    await this.#resume(attempt);
     return true;
+  }
+
+  /** Types an attempt again, and goes to where it was left. */
+  async #resume({ log, at }: Attempt) {
+    await this.#player().repeat(log);
+    this.#player().seek(at);
+    // A lesson panel that was there already has judged the log before the clock was set.
+    await this.#judge(this.moment);
+  }
+
+  /** Work goes on in the revision in which it was begun. */
+  async #revision(newest: Lesson, revision: number): Promise<Lesson> {
+    if (revision === newest.revision) return newest;
+    const yaml = (await import("./earlier")).earlier(newest.name, revision);
+    return yaml ? { name: newest.name, yaml, ...(await this.#player().sim.ask("lesson", yaml, language)) } : newest;
   }
 
   /** Opens a lesson of a teacher. */
   async openText(yaml: string): Promise<boolean> {
     const view = await this.#player().sim.ask("lesson", yaml, language);
-    if (!(await this.#begin({ name: "", yaml, ...view }))) return false;
-    this.isAsking = view.question !== "";
+    const lesson = { name: "", yaml, ...view };
+    const attempt = this.progress.attempts[keyOf(lesson)];
+    if (!(await this.#begin(lesson))) return false;
+    this.isAsking = view.question !== "" && !attempt?.isAnswered;
+    this.hintCount = attempt?.hints ?? 0;
+    if (!attempt?.log.length) return true;
+    await this.#resume(attempt);
     return true;
   }
 
@@ -115,15 +150,34 @@ export class Course {
     player.isLesson = true;
     if (!(await player.open(lesson.yaml, lesson.begins_ns))) return false;
     player.speed = 1;
+    player.guide = (line) => this.#guide(line);
+    this.#changes = player.changes;
     this.current = lesson;
     this.guess = null;
     this.goals = null;
-    this.isSolved = false;
+    this.isSolved = this.isAstray = this.isShowing = false;
     this.hintCount = 0;
     this.race = "off";
     this.#hopeAt = this.#judgedAt = lesson.begins_ns;
     this.#judgement += 1;
     return true;
+  }
+
+  /** Answers the words that `swarmlab learn` has, too. */
+  #guide(line: string): string | null {
+    const lesson = this.current;
+    if (!lesson) return null;
+    if (line === "goal") return lesson.task;
+    if (line === "solution") return lesson.solution.join("\n");
+    if (line === "reset") {
+      this.restart();
+      return "";
+    }
+    if (line !== "hint") return null;
+    const hint = lesson.hints[this.hintCount];
+    if (hint === undefined) return texts.noMoreHints;
+    this.hintCount += 1;
+    return `${texts.hintOf(this.hintCount, lesson.hints.length)}: ${hint}`;
   }
 
   /** The swarm of the page becomes the start of a new lesson. */
@@ -138,13 +192,28 @@ export class Course {
     this.#player().isLesson = false;
     this.current = null;
     this.race = "off";
-    this.isAsking = false;
+    this.isAsking = this.isShowing = false;
   }
 
-  /** From the beginning, without what was typed. */
+  /** Types the demonstration, each line when the one before it has returned, and plays it. */
+  async show() {
+    const [lesson, player] = [this.current, this.#player()];
+    if (!lesson) return;
+    this.isShowing = true;
+    let at = lesson.begins_ns;
+    for (const line of lesson.demo) {
+      if (!this.isShowing) return;
+      at = (await player.type(line, at))?.to ?? at;
+    }
+    if (!this.isShowing) return;
+    player.playFrom(lesson.begins_ns);
+    player.playUntil(at + REST_NS, SHOW_SECONDS);
+  }
+
+  /** From the beginning of the newest revision, without what was typed. */
   restart() {
-    const lesson = this.current;
-    if (lesson) void this.#player().change(() => this.#begin(lesson).then(() => this.save()));
+    const lesson = this.lessons.find((one) => one.name === this.current?.name) ?? this.current;
+    if (lesson) void this.#player().change(() => this.#begin(lesson).then(() => this.save(true)));
   }
 
   /** From the beginning, against the clock. */
@@ -193,7 +262,7 @@ export class Course {
   async judgeLine() {
     const player = this.#player();
     const [last, before] = player.log.toReversed();
-    if (!this.current || !last || this.isAsking) return;
+    if (!this.current || !last || this.isAsking || this.isShowing) return;
     const hasChanged = last.undoCount !== (before?.undoCount ?? 0);
     if (player.isPlaying) player.returnsAt = this.moment;
     if (player.isPlaying && this.race !== "running") {
@@ -210,14 +279,19 @@ export class Course {
   }
 
   async #judge(at: number) {
-    if (this.isSolved || !this.current) return;
+    if (this.isSolved || this.isShowing || !this.current) return;
     const mine = ++this.#judgement;
     const goals = await this.#player().sim.ask("goals", language, at);
     if (mine !== this.#judgement) return;
     this.goals = goals;
     this.#judgedAt = at;
     if (this.missed?.state !== "lost") this.#hopeAt = at;
-    if (this.missed === null) this.#solve(at);
+    this.isAstray = false;
+    if (this.missed === null) return this.#solve(at);
+    // In a race, the next line must not wait for this.
+    if (this.missed.state === "lost" || this.race === "running" || !this.#player().log.at(-1)?.undoCount) return;
+    const isRepairable = await this.#player().sim.ask("isRepairable", at);
+    if (mine === this.#judgement) this.isAstray = !isRepairable;
   }
 
   #solve(at: number) {
@@ -247,21 +321,43 @@ export class Course {
     await this.#judge(this.#hopeAt);
   }
 
-  /** Keeps the progress in the browser. */
-  save() {
+  /** Keeps the progress in the browser. `isNew` if the lesson was begun again. */
+  save(isNew = false) {
     const lesson = this.current;
-    const player = this.#player();
-    if (lesson?.name && !this.isAsking) {
-      const attempt: Attempt = { log: player.log, at: this.moment, hints: this.hintCount, isAnswered: true };
-      this.progress = { ...this.progress, attempts: { ...this.progress.attempts, [lesson.name]: attempt } };
+    const { log, changes } = this.#player();
+    if (lesson && !this.isAsking && !this.isShowing) {
+      const [key, { revision }] = [keyOf(lesson), lesson];
+      const stored = kept().attempts[key]?.log ?? log;
+      // A tab in which nothing was typed must not take back what another one has done.
+      if (isNew || changes !== this.#changes || JSON.stringify(stored) === JSON.stringify(log)) {
+        this.#unkept[key] = { log, at: this.moment, hints: this.hintCount, isAnswered: true, revision };
+      }
+      this.#changes = changes;
     }
-    keep(this.progress);
+    this.#keep();
+  }
+
+  /** Adds what other tabs have stored. */
+  #refresh() {
+    this.progress = merge({ solved: this.progress.solved, attempts: this.#unkept }, kept());
+  }
+
+  #keep() {
+    this.#refresh();
+    const choices = () => [{ label: common.saveToFile, act: () => this.download() }];
+    if (store(KEEP, this.progress, choices)) this.#unkept = {};
+  }
+
+  download() {
+    saveText("swarmlab-progress.json", JSON.stringify(this.progress));
   }
 
   /** Adds the progress of another browser. */
   take(other: Progress) {
     const solved = other.solved.filter((name) => this.lessons.some((one) => one.name === name));
+    this.#refresh();
     this.progress = merge(this.progress, { ...other, solved });
-    keep(this.progress);
+    this.#unkept = { ...this.progress.attempts };
+    this.#keep();
   }
 }

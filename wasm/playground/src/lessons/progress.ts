@@ -11,6 +11,8 @@ export interface Attempt {
   hints: number;
   /** Whether the question before it was answered. */
   isAnswered: boolean;
+  /** The revision of the lesson in which it was typed; absent for the first. */
+  revision?: number;
 }
 
 export interface Progress {
@@ -19,7 +21,7 @@ export interface Progress {
   attempts: Record<string, Attempt>;
 }
 
-const KEEP = "swarmlab.lessons";
+export const KEEP = "swarmlab.lessons";
 
 const isObject = (one: unknown): one is Record<string, unknown> => typeof one === "object" && one !== null;
 
@@ -36,7 +38,8 @@ const isAttempt = (one: unknown): one is Attempt =>
   Array.isArray(one["log"]) &&
   one["log"].every(isTyped) &&
   typeof one["at"] === "number" &&
-  typeof one["hints"] === "number";
+  typeof one["hints"] === "number" &&
+  ["number", "undefined"].includes(typeof one["revision"]);
 
 /** Reads what was written here or on another computer; null if it is something else. */
 export function read(text: string): Progress | null {
@@ -60,14 +63,6 @@ export function kept(): Progress {
     return read(localStorage.getItem(KEEP) ?? "") ?? { solved: [], attempts: {} };
   } catch {
     return { solved: [], attempts: {} };
-  }
-}
-
-export function keep(progress: Progress) {
-  try {
-    localStorage.setItem(KEEP, JSON.stringify(progress));
-  } catch {
-    // A closed or full store keeps nothing; the lesson goes on.
   }
 }
 

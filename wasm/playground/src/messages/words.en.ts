@@ -5,6 +5,7 @@ const PLAINER: Partial<Record<Message["code"], string>> = {
   "event.created_to_wait": "created, waits for its turn",
   "event.may_start": "cleared to start",
   "expect.none_may_fail": "no request may fail",
+  "tip.swarm_exists": "This swarm exists from the start.",
 };
 
 const isMessage = (value: unknown): value is Message => typeof value === "object" && value !== null && "code" in value;

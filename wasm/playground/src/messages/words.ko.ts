@@ -234,6 +234,8 @@ export const ko: Wording = {
   "expect.page": ({ address }) => `${address}의 페이지`,
   "expect.exists": () => "있음",
   "expect.is_gone": () => "없음",
+  "expect.quorum": () => "매니저가 쿼럼을 이룸",
+  "expect.no_quorum": () => "매니저가 쿼럼을 이루지 못함",
   "expect.answers": () => "응답함",
   "expect.requests": ({ client }) => `${client}의 요청`,
   "expect.requests_on": ({ client, node }) => `${josa(node, "이/가")} 응답한 ${client}의 요청`,
@@ -252,6 +254,7 @@ export const ko: Wording = {
         ? `출력에 ${value} 없음`
         : `${VALUES[what] ?? what} ${value}`,
 
+  "service.keeps_restarting": () => "태스크가 끝없이 종료되고 다시 시작됩니다",
   "service.deployment_rolled_back": () => "새 버전이 실패하여 업데이트가 롤백됩니다",
   "service.update_waits_for_removed_task": ({ update }) =>
     `${josa(kind(update), "이/가")} 실행되기 전에 삭제된 태스크를 기다립니다`,
@@ -411,6 +414,17 @@ export const ko: Wording = {
   "risk.attempts_never_reached": ({ attempts, window_ns, delay_ns }) =>
     `실패한 태스크가 끝없이 재시작됩니다. 재시작 지연이 ${duration(delay_ns)}이면 ${duration(window_ns)} 안에 ${attempts}번이라는 한도에 닿지 않습니다`,
   "risk.data_left_behind": ({ what }) => what,
+  "risk.volume_replaced": ({ volume, target }) =>
+    `데이터 없이 시작합니다. 볼륨 ${volume}이(가) 더 이상 ${target}에 마운트되지 않습니다`,
+  "risk.volume_outdated": (it) =>
+    `${it.new}에서 예전 볼륨 ${it.volume}을(를) 씁니다. 최근 데이터는 ${it.old}에 있습니다`,
+  "risk.anonymous_volume": ({ target }) =>
+    `데이터 없이 시작합니다. ${target}의 볼륨에 이름이 없어 태스크마다 새 볼륨을 받습니다`,
+  "risk.data_pruned": ({ volume, node }) => `삭제되며 ${node}의 볼륨 ${volume}을(를) 쓰는 태스크가 없어집니다`,
+  "risk.volume_kept": ({ volume, nodes }) =>
+    `${list(nodes)}의 볼륨 ${volume}은(는) 기존 드라이버와 driver_opts를 유지합니다. 다른 이름을 쓰세요`,
+  "risk.name_taken": ({ name, network, other }) =>
+    `${network}에서 ${other}와(과) 같은 이름 ${name}을(를) 씁니다. 요청이 어느 쪽으로든 갑니다`,
   "risk.port_change": ({ nodes }) =>
     `공개 포트가 바뀌면 Docker 29.7 이전 노드 ${nodes}개의 라우팅 메시가 새 태스크를 놓칩니다. 이후 \`docker service update --force\`를 실행하세요`,
   "risk.network_kept": ({ keys }) =>
@@ -543,6 +557,10 @@ export const ko: Wording = {
   "check.recovers": ({ service }) => `${josa(service, "이/가")} 결국 다시 실행됩니다`,
   "check.updated": ({ service }) => `${service} 업데이트가 끝까지 진행됩니다`,
   "check.answered": ({ client }) => `${client}의 요청이 장애 때문에 실패하지 않습니다`,
+  "check.share_data": () =>
+    "데이터가 한 노드에 있습니다. 공유 스토리지나 프로그램 자체의 복제가 있어야 다른 노드가 서비스할 수 있습니다",
+  "check.allow_more_nodes": () =>
+    "태스크가 한 노드에 모여 있습니다. 노드를 더 허용하고 `max_replicas_per_node`를 설정하세요",
   "check.spread_replicas": () => "레플리카를 여러 노드에 두면 서비스가 계속됩니다",
   "check.refuse_second": () =>
     "스웜은 닿지 않는 태스크를 멈추지 못합니다. 데이터를 보관하는 쪽에서 두 번째 태스크를 거부해야 합니다",
@@ -566,6 +584,22 @@ export const ko: Wording = {
   "check.data": ({ subjects }) => `${anyOf(subjects)}의 데이터 경로가 차단됩니다`,
   "check.gossip": ({ subjects }) => `${anyOf(subjects)}의 gossip이 차단됩니다`,
   "check.unhealthy": ({ subjects }) => `${anyOf(subjects)}의 헬스 체크가 실패합니다`,
+  "tip.clock_stands": () =>
+    "명령 사이에는 시간이 멈춰 있습니다. `tick 5s`로 시간을 보내거나 `run until converged`로 서비스를 기다리세요",
+  "tip.swarm_exists": () => "이 스웜은 처음부터 만들어져 있습니다.",
+  "tip.no_internet": ({ host }) => `${host}: 인터넷은 시뮬레이션하지 않습니다. 클러스터의 머신과 컨테이너만 응답합니다`,
+  "tip.empty_log": () =>
+    "로그에는 셸 명령의 출력과 잘 알려진 이미지의 몇 줄만 나옵니다. 다른 프로그램이나 인터넷으로 보내는 ping의 출력은 시뮬레이션하지 않습니다",
+  "tip.engine_config": () => "시뮬레이션된 엔진은 /etc/docker/daemon.json을 읽지 않습니다",
+  "tip.misspelled": ({ image, meant }) => `${josa(image, "이라는/라는")} 공식 이미지는 없습니다. ${meant} 아닌가요?`,
+  "tip.needs_variable": ({ service, image, variable }) =>
+    `${service}: ${variable} 변수가 없으면 ${josa(image, "은/는")} 처음 시작할 때 종료됩니다`,
+  "tip.other_port": ({ service, image, port }) =>
+    `${service}: ${josa(image, "은/는")} ${port}번 포트를 쓰는데, 이 포트는 공개되지 않았습니다`,
+  "tip.unsaved_data": ({ service, image, path }) =>
+    `${service}: ${josa(image, "은/는")} 데이터를 ${path}에 저장합니다. 여기에 볼륨이 없으면 새 태스크는 빈 상태로 시작합니다`,
+  "tip.not_pushed": ({ service, image }) =>
+    `${service}: ${josa(image, "은/는")} 레지스트리에 없어서 빌드한 노드에서만 실행됩니다. \`docker push\`를 하면 모든 노드가 받을 수 있습니다`,
   "check.failures": ({ first, others }) => `${say(first)}, ${say(others)}`,
   "check.at": ({ at }) => `${at}에`,
   "check.subject_at": ({ subject, at }) => `${subject}, ${at}에`,

@@ -5,6 +5,9 @@
   import type { Course } from "../lessons/course.svelte";
   import { t, words } from "../messages";
   import type { Player } from "../player.svelte";
+  import { guard } from "../storage";
+  import { valuesIn } from "../link";
+  import { texts as common } from "../texts";
 
   let { course, player }: { course: Course; player: Player } = $props();
 
@@ -14,10 +17,17 @@
   let found = $state.raw<PossibleGoal[] | null>(null);
   let title = $state("");
   let task = $state("");
+  /** One in each line. */
+  let hints = $state("");
   let chosen = $state<boolean[]>([]);
   let whys = $state<string[]>([]);
+  /** The variables and secrets whose values the lesson holds. */
+  let values = $state.raw<string[]>([]);
   let told = $state("");
   let isWhole = $derived(title.trim() !== "" && task.trim() !== "" && chosen.some(Boolean));
+
+  // What a teacher has written is in no store.
+  $effect(() => guard(() => title + task + hints !== ""));
 
   const moment = () => Math.round(Math.max(player.now, player.log.at(-1)?.to ?? 0));
 
@@ -32,13 +42,16 @@
     found = await player.sim.ask("differences", begins ?? 0, end);
     chosen = found.map((_, index) => index === 0);
     whys = found.map(() => "");
+    values = valuesIn(await player.sim.ask("session", end));
   }
 
-  function write(): Promise<string> {
+  async function write(): Promise<string> {
     const goals = chosen.flatMap((isChosen, index): [number, string][] =>
       isChosen ? [[index, whys[index]?.trim() ?? ""]] : [],
     );
-    return player.sim.ask("makeLesson", { begins_ns: begins ?? 0, title, task, goals }, end);
+    const yaml = await player.sim.ask("makeLesson", { begins_ns: begins ?? 0, title, task, goals }, end);
+    const lines = hints.split("\n").flatMap((one) => (one.trim() ? `  - ${JSON.stringify(one.trim())}\n` : []));
+    return lines.length === 0 ? yaml : yaml.replace(/^lesson:\n/m, (key) => `${key}  hints:\n${lines.join("")}`);
   }
 
   async function save() {
@@ -79,6 +92,7 @@
     <h1>{texts.make}</h1>
     <label>{texts.makeTitle}<input bind:value={title} /></label>
     <label>{texts.makeTask}<textarea rows="3" bind:value={task}></textarea></label>
+    <label>{texts.makeHints}<textarea rows="2" bind:value={hints}></textarea></label>
     <h2>{texts.makeDifferences}</h2>
     {#each found as goal, index (index)}
       <label class="goal">
@@ -91,6 +105,7 @@
     {:else}
       <p>{texts.makeNothing}</p>
     {/each}
+    {#if values.length > 0}<p role="note">{common.holdsValues(values)}</p>{/if}
     <p class="tools">
       <button class="primary" disabled={!isWhole} onclick={attempt}>{texts.makeTry}</button>
       <button class="outlined" disabled={!isWhole} onclick={save}>{texts.makeSave}</button>

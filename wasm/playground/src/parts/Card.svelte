@@ -1,14 +1,14 @@
 <script lang="ts">
   import type { NodeView } from "../core";
   import type { Player } from "../player.svelte";
-  import { cutOff, nodeActions } from "../actions";
+  import { cutOff } from "../actions";
   import { bytes, cpus } from "../format";
-  import { menu } from "../menu";
+  import type { Shown } from "../mechanism";
   import { nodeState, t } from "../messages";
   import { colour } from "../palette";
   import { isOver, look, RUNNING, stateName, type Task } from "../tasks";
   import Glyph from "./Glyph.svelte";
-  import Name, { LENGTH_MAX } from "./Name.svelte";
+  import Name from "./Name.svelte";
 
   interface Props {
     player: Player;
@@ -17,15 +17,18 @@
     /** Whether there are several managers. */
     hasOthers: boolean;
     nameOf: (task: Task) => string;
+    more: Shown | null;
+    /** Whether the map has too many tasks to name all. */
+    isCrowded: boolean;
     /** How many requests tasks answer in a second. */
     rates: Map<number, number>;
     run: (line: string) => void;
     isOpen: boolean;
     onmenu: () => void;
   }
-  let { player, node, tasks, hasOthers, nameOf, rates, run, isOpen, onmenu }: Props = $props();
+  let { player, node, tasks, hasOthers, nameOf, more, isCrowded, rates, run, isOpen, onmenu }: Props = $props();
 
-  /** More tasks than this are drawn as signs alone. */
+  /** More tasks than this stand side by side, without the words for their states. */
   const ROW_COUNT_MAX = 8;
 
   /** What the sign beside a state looks like. */
@@ -43,6 +46,7 @@
     isLost ? t.lastSeen(stateName(task)) : look(task) === "leaving" ? t.stopping : stateName(task);
 
   let isTight = $derived(tasks.length > ROW_COUNT_MAX);
+  let hasNames = $derived(!isTight || !isCrowded);
   let card: HTMLElement | undefined = $state();
   let cuts = $derived(player.view?.cuts ?? []);
   let cut = $derived(cutOff(cuts, node.id));
@@ -73,14 +77,6 @@
     kind === "drain" || kind === "pause" ? node.availability : (node.is_up && faults[0]) || nodeState(node),
   );
   let last = "";
-
-  /** A menu stands beside its node, within the page. */
-  function place(element: HTMLElement) {
-    const own = element.getBoundingClientRect();
-    const from = card?.getBoundingClientRect() ?? own;
-    element.style.left = `${Math.max(8, Math.min(from.right - own.width, innerWidth - own.width - 8))}px`;
-    element.style.top = `${Math.max(8, Math.min(from.top + 32, innerHeight - own.height - 8))}px`;
-  }
 
   // A node that changes is highlighted for a moment.
   $effect(() => {
@@ -129,7 +125,7 @@
   </header>
   {#if node.role === "manager"}
     <p title={hasOthers && node.raft ? t.raft(node.raft.role, node.raft.term, node.raft.last_index) : undefined}>
-      {rank}
+      {more?.sight.rank(node.id) ?? rank}
     </p>
   {/if}
   {#if node.message && isTroubled}<p class="message">{node.message}</p>{/if}
@@ -144,43 +140,37 @@
     {#each tasks as task (task.id)}
       {@const it = look(task)}
       {@const name = nameOf(task)}
+      {@const mark = more?.sight.marks.get(task.id)}
+      {@const state = mark?.how ?? how(task)}
       <li>
         <button
-          class="task {it}"
+          class="task {it} {mark?.kinds ?? ''}"
           class:over={isOver(task)}
           class:lost={isLost}
           data-task={task.id}
           aria-pressed={player.selected === task.id}
           onclick={() => (player.selected = player.selected === task.id ? null : task.id)}
-          title="{name} {t.looks[it]}"
-          aria-label={isTight || name.length > LENGTH_MAX ? `${name} ${how(task)}` : undefined}
+          title="{name} {mark?.how ?? t.looks[it]}"
+          aria-label="{name} {state}{mark?.tag ? ` ${mark.tag}` : ''}"
         >
           <Glyph look={it} colour={colour(task.service)} />
-          {#if !isTight}
-            <span class="name"><Name text={name} /></span>
+          {#if hasNames}
+            <span class="name"><Name text={name} isCramped={mark !== undefined} /></span>
             {#if rates.has(task.id) && task.state === RUNNING}
-              <span class="rate" aria-hidden="true">{t.perSecond(rates.get(task.id) ?? 0)}</span>
+              <span class="rate" data-rate={t.perSecond(rates.get(task.id) ?? 0)}></span>
             {/if}
-            <span class="how">{how(task)}</span>
+            <span class="how">{state}</span>
+            {#if mark?.tag}<span class="tag">{mark.tag}</span>{/if}
           {/if}
         </button>
       </li>
     {/each}
   </ul>
-  {#if isOpen}
-    <div class="menu" role="menu" tabindex="-1" aria-label={t.actions(node.name)} use:place use:menu={onmenu}>
-      {#each nodeActions(node, cuts) as action (action.line)}
-        <button
-          role="menuitem"
-          onclick={() => {
-            onmenu();
-            run(action.line);
-          }}
-        >
-          {action.label}<span class="mono muted">{action.line}</span>
-        </button>
-      {/each}
-    </div>
+  {#if more}<more.Facts sight={more.sight} {node} />{/if}
+  {#if isOpen && card}
+    {#await import("./NodeMenu.svelte") then { default: NodeMenu }}
+      <NodeMenu {node} {cuts} {card} {run} onclose={onmenu} />
+    {/await}
   {/if}
 </article>
 
@@ -229,6 +219,7 @@
   /* Where there is no room for both, the sign is enough. */
   .badge {
     flex: 0 1 auto;
+    margin-left: auto;
     overflow: hidden;
     display: inline-flex;
     align-items: center;
@@ -314,7 +305,7 @@
     padding: 0;
   }
   .tight,
-  :global([data-signs="true"]) ul {
+  :global([data-rows="false"]) ul {
     display: flex;
     flex-wrap: wrap;
     min-height: 1.7em;
@@ -333,13 +324,19 @@
     transition: opacity 0.6s;
   }
   .tight .task,
-  :global([data-signs="true"]) .task {
+  :global([data-rows="false"]) .task {
+    gap: 0.25em;
     padding: 0 0.2em;
     margin: 0;
     width: auto;
   }
-  :global([data-signs="true"]) :is(.name, .rate, .how) {
+  .tight :is(.rate, .how),
+  :global([data-rows="false"]) :is(.rate, .how),
+  :global([data-signs="true"]) .name {
     display: none;
+  }
+  li {
+    min-width: 0;
   }
   .task.over {
     opacity: 0.72;
@@ -355,12 +352,17 @@
     min-width: 0;
     font-family: var(--mono);
     font-size: 0.96em;
+    white-space: nowrap;
   }
   .rate {
     color: var(--muted);
     font-size: 0.88em;
     font-variant-numeric: tabular-nums;
     white-space: nowrap;
+  }
+  /* No text of the button, whose name would else change every second. */
+  .rate::after {
+    content: attr(data-rate);
   }
   .how {
     font-size: 0.92em;
@@ -383,25 +385,6 @@
   }
   .lost .how {
     color: var(--muted);
-  }
-  .menu {
-    position: fixed;
-    z-index: 10;
-    width: max-content;
-    max-width: calc(100vw - 16px);
-    background: var(--raised);
-    border: 1px solid var(--line-strong);
-    border-radius: 8px;
-    padding: 0.25rem;
-    display: grid;
-    font-size: 12.5px;
-  }
-  .menu button {
-    display: grid;
-    text-align: left;
-  }
-  .menu .mono {
-    font-size: 11px;
   }
   @media (max-width: 640px) {
     .card {

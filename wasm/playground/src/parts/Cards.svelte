@@ -2,9 +2,9 @@
   import type { NodeView } from "../core";
   import type { Player } from "../player.svelte";
   import { reaches } from "../actions";
-  import { colour } from "../palette";
+  import type { Shown } from "../mechanism";
   import { t } from "../messages";
-  import { box, places, signs, type Places } from "../places";
+  import { places, type Places } from "../places";
   import { settled } from "../sim";
   import { Sizes } from "../sizes";
   import { isShown, isWanted, renewed, taskName, type Task } from "../tasks";
@@ -12,7 +12,7 @@
   import Clients from "./Clients.svelte";
   import Waiting from "./Waiting.svelte";
 
-  let { player, run }: { player: Player; run: (line: string) => void } = $props();
+  let { player, run, more }: { player: Player; run: (line: string) => void; more: Shown | null } = $props();
 
   type Point = { x: number; y: number };
   /** What arrives over a link: all, nothing, or what goes one of the ways. */
@@ -24,19 +24,17 @@
   const CALM_MS = 1_500;
   /** With more tasks, trying other sizes would drop frames: cards grow when the clock stands. */
   const GROW_COUNT_MAX = 60;
+  /** With more tasks on the cards, a full card has no names. */
+  const NAME_COUNT_MAX = 60;
   /** With more tasks on the cards, their icons are not animated. */
   const ANIMATED_COUNT_MAX = 32;
-  /** More moving tasks than these are not animated. */
-  const FLIGHT_COUNT_MAX = 24;
 
   /** Requests begin to move when the first picture is there. */
   const requestsPart = settled.then(() => import("./Requests.svelte"));
 
   let map: HTMLElement | undefined = $state();
-  let overlay: HTMLElement | undefined = $state();
   let content: HTMLElement | undefined = $state();
   let stand = $state.raw<Places>({ cards: new Map(), clients: [], width: 0, height: 0, fontSize: 0 });
-  let before = new Map<number, number | null>();
   let menu = $state<number | null>(null);
   /** How many requests a dot stands for. */
   let worth = $state(0);
@@ -121,6 +119,11 @@
       const own = cut(hubNode?.id ?? node.id, node.id);
       if (!found || (nodes.length > LINK_COUNT_MAX && isUp && own === "")) return [];
       const [from, to] = found;
+      const corners = hubNode && more?.detour(stand, hubNode.id, node.id, found);
+      if (corners) {
+        const path = `M${corners.map(({ x, y }) => `${x} ${y}`).join("L")}`;
+        return [{ id: node.id, path, isUp, cut: own, middle: corners.at(-2) ?? to }];
+      }
       // Beside each other the link is only seen between the cards.
       const isBeside = from.y === to.y;
       const middle = {
@@ -178,69 +181,6 @@
       observer.disconnect();
     };
   });
-
-  /** Shows from where to where tasks went since the last frame, along the links. */
-  $effect(() => {
-    const known = player.tasks;
-    const after = new Map<number, number | null>();
-    const moved: Task[] = [];
-    for (const task of known) {
-      after.set(task.id, task.node);
-      if (task.node !== null && before.get(task.id) === null) moved.push(task);
-      // Created and placed within one frame.
-      if (task.node !== null && !before.has(task.id) && before.size > 0 && task.slot !== 0) moved.push(task);
-    }
-    const isFlow = player.motion === "flow";
-    before = after;
-    // After a jump no task is moving.
-    if (!isFlow) overlay?.replaceChildren();
-    if (!isFlow || moved.length === 0 || moved.length > FLIGHT_COUNT_MAX) return;
-    if (matchMedia("(prefers-reduced-motion: reduce)").matches) return;
-    requestAnimationFrame(() => fly(moved, known));
-  });
-
-  function fly(moved: Task[], known: Task[]) {
-    if (!map || !overlay) return;
-    const found = signs(map);
-    const centre = (task: number) => {
-      const sign = found.get(task);
-      const it = map && sign && box(map, sign);
-      return it ? `${it.left + it.width / 2} ${it.top + it.height / 2}` : null;
-    };
-    const flights = moved.flatMap((task) => {
-      const [end, way] = [centre(task.id), task.node === null ? null : ends(task.node)];
-      if (!end || !way) return [];
-      const [hub, leaf] = way;
-      const old = known.findLast(
-        (one) =>
-          one.service === task.service &&
-          one.slot === task.slot &&
-          one.id < task.id &&
-          one.node !== null &&
-          one.node !== task.node,
-      );
-      const start = old ? centre(old.id) : null;
-      const from = old?.node != null ? ends(old.node) : null;
-      let path = `M${hub.x} ${hub.y}`;
-      if (start && from) path = `M${start}L${from[1].x} ${from[1].y}C${curve(from[1], from[0])}L${hub.x} ${hub.y}`;
-      if (task.node !== hubNode?.id) path += `C${curve(hub, leaf)}`;
-      return [{ task, path: `${path}L${end}` }];
-    });
-    flights.forEach(({ task, path }, index) => {
-      const dot = document.createElement("i");
-      dot.style.background = colour(task.service);
-      dot.style.offsetPath = `path("${path}")`;
-      overlay?.append(dot);
-      const duration = 900 / Math.max(1, Math.sqrt(player.speed));
-      const delay = index * 60;
-      const options = { duration, delay, easing: "cubic-bezier(.45,.05,.35,1)", fill: "both" as const };
-      const done = () => dot.remove();
-      dot.animate([{ offsetDistance: "0%" }, { offsetDistance: "100%" }], options).finished.then(done, done);
-      if (placed.size > ANIMATED_COUNT_MAX) return;
-      const chip = found.get(task.id)?.parentElement;
-      chip?.animate([{ opacity: 0.1 }, { opacity: 0.1, offset: 0.92 }, { opacity: 1 }], { duration: duration + delay });
-    });
-  }
 </script>
 
 {#snippet card(node: NodeView)}
@@ -250,6 +190,8 @@
     tasks={byNode.get(node.id) ?? []}
     hasOthers={managers.length > 1}
     {nameOf}
+    {more}
+    isCrowded={placed.size > NAME_COUNT_MAX}
     {rates}
     {run}
     isOpen={menu === node.id}
@@ -302,7 +244,10 @@
       <Requests {player} {map} places={stand} tasks={placed} bind:worth />
     {/await}
   {/if}
-  <div class="flights" bind:this={overlay} aria-hidden="true"></div>
+  {#if more && map}
+    <more.Flights {player} {map} hub={hubNode?.id} {ends} {curve} isAnimated={placed.size <= ANIMATED_COUNT_MAX} />
+    {#if more.sight.request}<more.Hops request={more.sight.request} {map} places={stand} tasks={placed} />{/if}
+  {/if}
 </div>
 
 <style>
@@ -315,24 +260,12 @@
     padding: 1em 1.4em 0.7em;
   }
   /* As large as the map, and never the reason for a scroll bar. */
-  .links,
-  .flights {
+  .links {
     position: absolute;
     inset: 0;
     width: 100%;
     height: 100%;
     pointer-events: none;
-  }
-  .flights {
-    z-index: 4;
-    overflow: hidden;
-  }
-  .flights :global(i) {
-    position: absolute;
-    width: 0.95em;
-    height: 0.95em;
-    border-radius: 50%;
-    offset-rotate: 0deg;
   }
   .links path {
     fill: none;

@@ -3,8 +3,10 @@
   import { ask, at, create, proposal, remove, scale, update } from "../actions";
   import type { ServiceView } from "../core";
   import { clock } from "../format";
+  import type { Shown } from "../mechanism";
   import { t } from "../messages";
   import { colour } from "../palette";
+  import { settled } from "../sim";
   import { isShown, isWanted } from "../tasks";
   import Cards from "./Cards.svelte";
   import Clients from "./Clients.svelte";
@@ -35,6 +37,10 @@
   /** More nodes than this are drawn as cells. */
   const CARD_COUNT_MAX = 20;
 
+  /** The first picture does not need it. */
+  let more = $state.raw<Shown | null>(null);
+  void settled.then(() => import("../mechanism")).then((it) => (more = it.shown(player)));
+
   let nodes = $derived(player.view?.nodes ?? []);
   let services = $derived(player.view?.services ?? []);
   let isDense = $derived(nodes.length > CARD_COUNT_MAX);
@@ -64,6 +70,12 @@
     removed = { name: service.name, after: player.changes };
   }
 
+  /** Puts a line into the console, which the whole screen would hide. */
+  function edit(line: string, select: string) {
+    more?.projector.show(false);
+    prefill(line, select);
+  }
+
   function run(line: string) {
     void player.type(at(line, player.manager, here));
   }
@@ -88,7 +100,11 @@
     <button class="muted" aria-pressed={isTable} onclick={() => (isTable = !isTable)} aria-keyshortcuts="t">
       {isTable ? t.picture : t.table}
     </button>
+    {#if !label}<span class="tools">
+        {#if more}<more.Tools sight={more.sight} />{/if}
+      </span>{/if}
   </div>
+  {#if more}<more.Strips sight={more.sight} />{/if}
   <div class="stage">
     {#if !player.view}
       <p class="muted wait">{t.loading}</p>
@@ -97,7 +113,7 @@
     {:else if isDense}
       {#await import("./Cells.svelte") then { default: Cells }}<Cells {player} />{/await}
     {:else}
-      <Cards {player} {run} />
+      <Cards {player} {run} {more} />
     {/if}
   </div>
   <div class="legend">
@@ -142,7 +158,7 @@
             <button
               onclick={() => {
                 const it = update(service);
-                prefill(it.line, it.select);
+                edit(it.line, it.select);
               }}
               aria-label={t.updateService(service.name)}
               title={update(service).line}
@@ -181,7 +197,7 @@
         </li>
       {/if}
       <li>
-        <button class="new" onclick={() => prefill(create.line, create.select)} title={create.line}>
+        <button class="new" onclick={() => edit(create.line, create.select)} title={create.line}>
           + {t.createService}
         </button>
       </li>
@@ -218,6 +234,14 @@
   }
   .space {
     flex: 1;
+  }
+  /* They come later, and nothing moves for them. */
+  .tools {
+    flex: none;
+    display: flex;
+    justify-content: end;
+    min-width: 6.2rem;
+    margin-left: -0.7rem;
   }
   .head > span,
   .head > button {
@@ -314,6 +338,9 @@
     .head {
       flex-wrap: wrap;
       padding-inline: 1.25rem;
+    }
+    .tools {
+      min-width: 4.2rem;
     }
     .legend {
       max-height: none;

@@ -2,52 +2,46 @@
   import { tick } from "svelte";
   import type { Player } from "../player.svelte";
   import { clock } from "../format";
-  import type { Answer } from "../protocol";
-  import { t } from "../messages";
-  import { isStack } from "../files";
-  import { entries, type Entry } from "../terminal";
+  import type { Input } from "../console/input.svelte";
+  import { t, words as worded } from "../messages";
+  import { painted } from "../sim";
+  import { cleared, entries, host, transcript, type Entry } from "../terminal";
+  import Prose from "./Prose.svelte";
   interface Props {
     player: Player;
     /** A file is to be edited. */
     onedit: (name: string) => void;
+    /** The text of a scenario or a stack file was pasted. */
+    onfile: (text: string) => void;
   }
-  let { player, onedit }: Props = $props();
+  let { player, onedit, onfile }: Props = $props();
 
   /** Only the last so many entries are written out. */
   const COUNT_MAX = 150;
 
   let line = $state("");
-  let input: HTMLTextAreaElement | undefined = $state();
+  let field: HTMLTextAreaElement | undefined = $state();
   let log: HTMLElement | undefined = $state();
-  let words = $state.raw<string[]>([]);
-  let chosen = $state(0);
-  let range = { start: 0, end: 0 };
-  /** Where the arrows are in what was typed; its length is the line that is being written. */
-  let place = $state(-1);
-  let draft = "";
-  /** Lines run one after the other; the next one can be typed at once. */
-  let before: Promise<unknown> = Promise.resolve();
+  let input = $state.raw<Input>();
+  let words = $derived(input?.words ?? []);
 
-  /** Of the prompt only where it is: the moment stands elsewhere. */
-  const host = (prompt: string) => prompt.replace(/^\[[^\]]*\]\s*/, "").trim();
-  /** Lines that were typed inside a container are shown as they were typed, not as the trace has them. */
-  const isShownInside = (one: Entry) =>
-    one.line.startsWith("docker exec ") &&
-    player.said.some(({ insideFrom, at }) => insideFrom !== null && insideFrom <= one.at && one.at <= at);
-  let spoken = $derived(entries(player.lines).filter((one) => !isShownInside(one)));
-  /** Lines about the simulation itself. */
-  let asked = $derived(
-    player.said.map(({ id, at, insideFrom, line, prompt, text, isError }): Entry => {
-      const kind = isError ? "error" : "output";
-      const said: Entry["said"] = text ? [{ at, kind, text: text.trimEnd() }] : [];
-      return { key: `s${id}`, at: insideFrom ?? at, line, prompt: host(prompt), said, terminal: null };
-    }),
-  );
-  /** All of them in the order in which they were typed. */
-  let all = $derived([...spoken, ...asked].sort((a, b) => a.at - b.at));
+  /** The first picture does not need what keys and pastes do. */
+  const inputPart = painted.then(async () => {
+    const { Input } = await import("../console/input.svelte");
+    return (input = new Input(player, { text: () => line, fill, field: () => field, onedit, onfile }));
+  });
+
+  /** What is done before that has come is done then, in the same order. */
+  function use(act: (input: Input) => void) {
+    if (input) return act(input);
+    player.typing += 1;
+    void inputPart.then(act).finally(() => (player.typing -= 1));
+  }
+
+  let all = $derived(transcript(entries(player.lines), player.said));
   let now = $derived(player.frame?.now ?? 0);
   let past = $derived(all.findLastIndex((one) => one.at <= now + 0.5) + 1);
-  let shown = $derived(all.slice(Math.max(0, past - COUNT_MAX), past));
+  let shown = $derived(cleared(all.slice(Math.max(0, past - COUNT_MAX), past), now + 0.5));
   let screens = $derived(new Map((player.frame?.screens ?? []).map((one) => [one.terminal, one.text])));
   let prompt = $derived(host(player.frame?.prompt ?? ""));
   /** The node of the console; empty inside a container. */
@@ -66,154 +60,55 @@
   });
 
   export function focus() {
-    void tick().then(() => input?.focus());
+    void tick().then(() => field?.focus());
+  }
+
+  function fill(text: string, start = text.length, end = start) {
+    line = text;
+    void tick().then(() => line === text && field?.setSelectionRange(start, end));
   }
 
   /** Fills in a line to be edited. */
-  export function prefill(text: string, select?: string) {
-    line = text;
-    void tick().then(() => {
-      input?.focus();
-      const at = select ? text.lastIndexOf(select) : -1;
-      if (at >= 0) input?.setSelectionRange(at, at + (select?.length ?? 0));
-    });
+  export function prefill(text: string, select = "") {
+    const at = text.includes(select) ? text.lastIndexOf(select) : text.length;
+    focus();
+    fill(text, at, at + select.length);
   }
 
-  function enter() {
-    const typed = line;
-    if (!typed.trim()) return;
-    line = "";
-    words = [];
-    place = -1;
-    put(typed);
-  }
-
-  const put = (typed: string) => (before = before.then(() => carryOut(typed)).catch(() => {}));
-
-  async function carryOut(typed: string, at?: number): Promise<Answer | null> {
-    const file = /^(?:sudo\s+)?(?:vi|vim|nano|edit)\s+([^\s;&|]+)$/.exec(typed.trim())?.[1];
-    if (file) {
-      onedit(file);
-      return null;
-    }
-    const answer = await player.type(typed, at);
-    if (answer?.request === "save") {
-      const { saveText } = await import("../save");
-      saveText(answer.path?.replace(/^.*\//, "") || "scenario.yaml", answer.content ?? "");
-    }
-    return answer;
-  }
-
-  /** Runs each line when the one before it has returned, as a terminal does, and plays all of it from the beginning. */
-  async function carryOutAll(lines: string[]) {
-    const answers: Answer[] = [];
-    for (const one of lines) {
-      const answer = await carryOut(one, answers.at(-1)?.to);
-      if (answer) answers.push(answer);
-    }
-    const first = answers[0];
-    if (first && lines.length > 1) player.playFrom(first.from);
-  }
+  export const paste = (text: string) => use((it) => it.paste(text));
 
   /** Ctrl-C where a line has been typed that has not returned. */
   function leave(entry: Entry | undefined) {
     if (entry) void player.type(`interrupt ${entry.prompt.replace(/\$$/, "")}`, player.now);
   }
 
-  async function complete() {
-    const cursor = input?.selectionStart ?? line.length;
-    const asked = line;
-    const found = await player.sim.ask("complete", asked, cursor);
-    if (asked !== line) return;
-    range = { start: found.start, end: found.end };
-    if (found.words.length === 1) return take(found.words[0] ?? "");
-    const common = found.words.reduce((a, b) => {
-      let length = 0;
-      while (length < a.length && a[length] === b[length]) length += 1;
-      return a.slice(0, length);
-    }, found.words[0] ?? "");
-    if (common.length > range.end - range.start) take(common, true);
-    words = found.words;
-    chosen = 0;
-  }
-
-  function take(word: string, isPart = false) {
-    const space = isPart || word.endsWith("=") ? "" : " ";
-    line = line.slice(0, range.start) + word + space + line.slice(range.end);
-    const at = range.start + word.length + space.length;
-    range = { start: range.start, end: range.start + word.length };
-    if (!isPart) words = [];
-    void tick().then(() => input?.setSelectionRange(at, at));
-  }
-
-  /**
-   * What is copied from a page or a terminal: whole commands run one after the other, without the prompt that
-   * stood before them; the last one is left to be finished if its line has no end.
-   */
-  async function onpaste(event: ClipboardEvent) {
-    const text = event.clipboardData?.getData("text/plain") ?? "";
+  function onpaste(event: ClipboardEvent) {
+    const text = event.clipboardData?.getData("text/plain");
     // The page takes files.
-    if (!text || event.clipboardData?.files.length || isStack(text)) return;
+    if (!text || event.clipboardData?.files.length) return;
     event.preventDefault();
-    const { commands, rest } = await player.sim.ask("paste", text);
-    const isWhole = /\n\s*$/.test(text);
-    const left = rest || (isWhole ? "" : (commands.pop() ?? ""));
-    before = before.then(() => carryOutAll(commands)).catch(() => {});
-    const [start, end] = [input?.selectionStart ?? line.length, input?.selectionEnd ?? line.length];
-    line = line.slice(0, start) + left + line.slice(end);
-    await tick();
-    input?.setSelectionRange(start + left.length, start + left.length);
+    paste(text);
   }
 
   function onkeydown(event: KeyboardEvent) {
     // Letters of Korean, Japanese or Chinese are being put together.
     if (event.isComposing) return;
-    if (words.length > 0) {
-      if (event.key === "Escape") {
-        words = [];
-        return event.preventDefault();
-      }
-      if (event.key === "ArrowDown" || (event.key === "Tab" && !event.shiftKey)) {
-        chosen = (chosen + 1) % words.length;
-        return event.preventDefault();
-      }
-      if (event.key === "ArrowUp") {
-        chosen = (chosen + words.length - 1) % words.length;
-        return event.preventDefault();
-      }
-      if (event.key === "Enter") {
-        take(words[chosen] ?? "");
-        return event.preventDefault();
-      }
-    }
-    const isInside = line.includes("\n");
-    if (event.key === "Enter") {
-      // A line that ends with a backslash goes on.
-      if (event.shiftKey || line.endsWith("\\")) return;
-      event.preventDefault();
-      enter();
-    } else if (event.key === "Tab" && !event.shiftKey && line.trim()) {
-      event.preventDefault();
-      void complete();
-    } else if ((event.key === "ArrowUp" || event.key === "ArrowDown") && !isInside) {
-      event.preventDefault();
-      const all = player.typed;
-      if (place < 0) draft = line;
-      const from = place < 0 ? all.length : place;
-      const to = Math.min(all.length, Math.max(0, from + (event.key === "ArrowUp" ? -1 : 1)));
-      place = to === all.length ? -1 : to;
-      line = place < 0 ? draft : (all[to] ?? "");
-    } else if (event.code === "KeyC" && event.ctrlKey && input?.selectionStart === input?.selectionEnd) {
+    const { key, code, shiftKey, ctrlKey } = event;
+    // A line that ends with a backslash goes on.
+    if (key === "Enter" && words.length === 0 && !shiftKey && !line.endsWith("\\")) {
+      const typed = line;
+      line = "";
+      use((it) => it.enter(typed));
+    } else if (key === "Tab" && words.length === 0 && !shiftKey && line.trim()) use((it) => void it.complete());
+    else if (code === "KeyC" && ctrlKey && field?.selectionStart === field?.selectionEnd) {
       leave(shown.findLast((entry) => entry.prompt === prompt && screens.has(entry.terminal ?? -1)));
-    } else if (event.code === "KeyL" && event.ctrlKey) {
-      event.preventDefault();
-      log?.scrollTo({ top: log.scrollHeight });
-    }
+    } else if (!input?.press(event)) return;
+    event.preventDefault();
   }
 </script>
 
 <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
-<div class="console" onclick={(event) => event.target === log && input?.focus()}>
+<div class="console" onclick={(event) => event.target === log && field?.focus()}>
   <label class="tools muted">
     {t.typeAt}
     <select value={node} onchange={(event) => player.type(`on ${event.currentTarget.value}`)}>
@@ -237,6 +132,13 @@
       </div>
     {/each}
   </div>
+  {#each player.tips as tip (tip.text)}
+    <p class="tip" role="note">
+      <Prose text={worded(tip.text, tip)} />
+      {#if tip.code === "tip.swarm_exists"}<a href="#machines">{t.withoutSwarm}</a>{/if}
+    </p>
+  {/each}
+  {#if input?.note}<p class="tip" role="status"><Prose text={input.note} /></p>{/if}
   {#if player.dropped.length > 0}
     <p class="dropped" role="status">
       {t.dropped(player.dropped.length)} <span class="mono">{player.dropped[0]}</span>
@@ -246,21 +148,18 @@
   <div class="line mono">
     <span class="muted">{prompt}</span>
     <textarea
-      bind:this={input}
+      bind:this={field}
       bind:value={line}
       rows={Math.min(6, line.split("\n").length)}
       {onkeydown}
       {onpaste}
-      oninput={() => {
-        words = [];
-        place = -1;
-      }}
-      onblur={() => (words = [])}
+      oninput={() => input?.edited()}
+      onblur={() => input?.close()}
       placeholder={t.consoleHint}
       aria-label={t.consoleInput}
       aria-controls="completions"
       aria-autocomplete="list"
-      aria-activedescendant={words.length > 0 ? `completion-${chosen}` : undefined}
+      aria-activedescendant={words.length > 0 ? `completion-${input?.chosen}` : undefined}
       autocomplete="off"
       autocapitalize="off"
       spellcheck="false"></textarea>
@@ -270,10 +169,10 @@
           id="completion-{index}"
           role="option"
           tabindex="-1"
-          aria-selected={index === chosen}
+          aria-selected={index === input?.chosen}
           onmousedown={(event) => {
             event.preventDefault();
-            take(word);
+            input?.take(word);
           }}
         >
           {word}
@@ -297,6 +196,15 @@
   }
   .tools select {
     padding-block: 0;
+  }
+  .tip {
+    margin: 0;
+    padding: 0.3rem 0.8rem;
+    font-size: 13px;
+    color: var(--muted);
+  }
+  .tip a {
+    color: var(--accent);
   }
   .dropped {
     margin: 0.3rem 1.25rem 0;

@@ -1,39 +1,39 @@
 <script lang="ts">
-  /** Takes files that are pasted or dropped anywhere on the page. */
-  import { isScenario, isStack, read, type Named } from "../files";
+  /** Takes files and texts that are pasted or dropped anywhere on the page. */
+  import type { Brought } from "../intake";
   import { t } from "../messages";
-  import type { Player } from "../player.svelte";
 
-  let { player, ontake }: { player: Player; ontake: (files: Named[]) => Promise<void> } = $props();
+  let { ontake }: { ontake: (brought: Brought) => void } = $props();
 
   let isDropping = $state(false);
 
-  async function onpaste(event: ClipboardEvent) {
-    const target = event.composedPath()[0] as HTMLElement;
-    const text = event.clipboardData?.getData("text/plain") ?? "";
-    const files = [...(event.clipboardData?.files ?? [])];
-    const isInField = target.isContentEditable || ["INPUT", "TEXTAREA"].includes(target.tagName);
-    if (files.length > 0) {
-      event.preventDefault();
-      await ontake(await read(files));
-    } else if (isStack(text) && !target.isContentEditable) {
-      event.preventDefault();
-      await ontake([{ name: player.freeName("compose.yml"), text }]);
-    } else if (!isInField && isScenario(text)) await ontake([{ name: "scenario.yaml", text }]);
+  function take(event: Event, data: DataTransfer | null, text = "") {
+    isDropping = false;
+    // The browser gives these only during the event.
+    const files = [...(data?.items ?? [])].flatMap((one) => {
+      const entry = one.webkitGetAsEntry();
+      return (entry?.isDirectory ? entry : one.getAsFile()) ?? [];
+    });
+    if (files.length === 0 && !text) return;
+    event.preventDefault();
+    ontake(files.length > 0 ? files : text);
   }
 
-  async function ondrop(event: DragEvent) {
-    isDropping = false;
-    const files = [...(event.dataTransfer?.files ?? [])];
-    if (files.length === 0) return;
-    event.preventDefault();
-    await ontake(await read(files));
+  function onpaste(event: ClipboardEvent) {
+    const isInField = (event.composedPath()[0] as Element).closest?.(
+      "input:not([type=range]), textarea, dialog, [contenteditable]",
+    );
+    take(
+      event,
+      event.clipboardData,
+      isInField || event.defaultPrevented ? "" : event.clipboardData?.getData("text/plain"),
+    );
   }
 </script>
 
 <svelte:window
   {onpaste}
-  {ondrop}
+  ondrop={(event) => take(event, event.dataTransfer)}
   ondragover={(event) => {
     if (!event.dataTransfer?.types.includes("Files")) return;
     event.preventDefault();

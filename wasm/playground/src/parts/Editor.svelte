@@ -1,17 +1,23 @@
+<script lang="ts" module>
+  export { drafts } from "../drafts.svelte";
+</script>
+
 <script lang="ts">
   import { untrack } from "svelte";
   import type { Player } from "../player.svelte";
   import type { Diagnostic } from "../protocol";
   import type { Handle } from "../editor";
-  import { read, type Named } from "../files";
+  import { drafts, keepDraft } from "../drafts.svelte";
   import { t } from "../messages";
+  import { digest } from "../storage";
+  import { texts } from "../texts";
   interface Props {
     player: Player;
     /** The editor is large: it comes when it is looked at. */
     isOpen: boolean;
     onplay: (isNew: boolean) => Promise<void>;
     /** Files were chosen, scenarios and others. */
-    onfiles: (files: Named[]) => Promise<void>;
+    onfiles: (files: File[]) => Promise<void>;
   }
   let { player, isOpen, onplay, onfiles }: Props = $props();
 
@@ -24,6 +30,13 @@
   let isChanged = $derived(text !== "" && text !== player.yaml);
   /** Whether the text came from a file, and is no other state of what was there. */
   let isOther = false;
+  /** The text that the edit began with, which names its draft. */
+  let base = $state("");
+  let key = $derived(`#${digest(base)}`);
+  /** The edit of a scenario that is no longer open. */
+  let stray = $derived(Object.keys(drafts).find((one) => one.startsWith("#") && one !== key));
+  /** While files are read, the text is still that of the scenario which one of them may replace. */
+  let isOpening = $state(false);
   let file: HTMLInputElement | undefined = $state();
 
   $effect(() => {
@@ -36,7 +49,10 @@
         text,
         label: t.editorLabel,
         check: async (yaml) => (found = await player.sim.ask("check", yaml)),
-        change: (yaml) => (text = yaml),
+        change(yaml) {
+          text = yaml;
+          keepDraft(key, yaml === base ? null : yaml);
+        },
         play: () => void player.change(play),
       });
     });
@@ -48,9 +64,20 @@
     untrack(() => show(yaml));
   });
 
+  /** Shows a scenario, with the edit that was left in it. */
   function show(yaml: string) {
-    text = yaml;
-    if (handle && handle.text() !== yaml) handle.replace(yaml);
+    base = yaml;
+    text = drafts[key] ?? yaml;
+    isOther = false;
+    if (handle && handle.text() !== text) handle.replace(text);
+  }
+
+  function bringBack(other: string) {
+    const yaml = drafts[other] ?? "";
+    // An edit of this scenario takes the place of the other, to be brought back in turn.
+    keepDraft(other, drafts[key] ?? null);
+    isOther = true;
+    handle?.replace(yaml);
   }
 
   /** Puts the text of a file there, to be run. */
@@ -61,13 +88,16 @@
 
   async function play() {
     const yaml = handle?.text() ?? text;
-    await onplay(isOther);
-    isOther = false;
+    const played = key;
+    // The text lacks the lines that were typed since it was opened: the work that has them stays.
+    await onplay(isOther || player.log.length > 0);
     if (!(await player.open(yaml))) {
       found = player.diagnostics;
       handle?.show(found);
       return;
     }
+    keepDraft(played, null);
+    show(yaml);
     player.changes += 1;
     player.isPlaying = true;
   }
@@ -76,9 +106,10 @@
 <div class="editor">
   <div class="tools">
     <span class="state" class:errors={errors > 0}>
-      {errors ? t.wrong(errors) : warnings ? t.warned(warnings) : isChanged ? t.changed : t.applied}
+      {errors ? texts.wrong(errors) : warnings ? texts.warned(warnings) : isChanged ? texts.changed : texts.applied}
     </span>
-    <button onclick={() => file?.click()}>{t.openFile}</button>
+    {#if key in drafts}<button onclick={() => handle?.replace(base)}>{texts.discard}</button>{/if}
+    <button onclick={() => file?.click()}>{texts.openFile}</button>
     <input
       type="file"
       multiple
@@ -87,21 +118,30 @@
       onchange={async (event) => {
         const chosen = [...(event.currentTarget.files ?? [])];
         event.currentTarget.value = "";
-        await onfiles(await read(chosen));
+        isOpening = true;
+        await onfiles(chosen).finally(() => (isOpening = false));
       }}
     />
     <button
       class:primary={isChanged && !errors}
       class:outlined={!isChanged || errors > 0}
-      disabled={errors > 0}
+      disabled={errors > 0 || isOpening}
       onclick={() => void player.change(play)}
-      aria-label={t.applyAbout}
+      aria-label={texts.applyAbout}
     >
-      {t.apply}
+      {texts.apply}
     </button>
   </div>
+  {#if stray && handle}
+    {@const other = stray}
+    <p class="stray">
+      {texts.strayEdit}
+      <button class="outlined" onclick={() => bringBack(other)}>{texts.bringBack}</button>
+      <button onclick={() => keepDraft(other, null)}>{texts.discardIt}</button>
+    </p>
+  {/if}
   <div class="host" bind:this={host}>
-    {#if !handle}<p class="muted">{t.editorLoading}</p>{/if}
+    {#if !handle}<p class="muted">{texts.editorLoading}</p>{/if}
   </div>
   {#if found.length > 0}
     <ul class="found" aria-live="polite">
@@ -155,6 +195,16 @@
   }
   .host p {
     padding: 0 1.1rem;
+  }
+  .stray {
+    margin: 0;
+    padding: 0.2rem 1.25rem;
+    font-size: 12.5px;
+    color: var(--drain);
+  }
+  .stray button {
+    padding-block: 0;
+    color: var(--ink);
   }
   .found {
     margin: 0;

@@ -1,22 +1,31 @@
 <script lang="ts">
+  import { untrack } from "svelte";
   import type { Player } from "../player.svelte";
   import type { Handle } from "../editor";
-  import { isStack, type Named } from "../files";
+  import { alert, withdraw } from "../alerts.svelte";
+  import { drafts, keepDraft } from "../drafts.svelte";
+  import { deployLine, isStack } from "../files";
   import { t } from "../messages";
+  import { filePath } from "../paths";
+  import { texts } from "../texts";
   interface Props {
     player: Player;
     /** A file of the node that is typed at. It need not be there yet. */
     name: string;
     onclose: () => void;
-    ondeploy: (file: Named) => void;
+    prefill: (line: string, select: string) => void;
   }
-  let { player, name, onclose, ondeploy }: Props = $props();
+  let { player, name, onclose, prefill }: Props = $props();
 
   let host: HTMLElement | undefined = $state();
   let handle = $state.raw<Handle | null>(null);
-  let text = $state("");
   let kept = $derived(player.files.find((one) => one.name === name)?.text);
+  let key = $derived(`/${name}`);
+  let text = $derived(drafts[key] ?? kept ?? "");
   let isChanged = $derived(text !== (kept ?? ""));
+
+  /** The editor knows only one kind of line end. */
+  const same = (a: string, b: string) => a.replace(/\r\n?/g, "\n") === b.replace(/\r\n?/g, "\n");
 
   $effect(() => {
     const element = host;
@@ -24,30 +33,40 @@
     let isGone = false;
     void import("../editor").then(({ create }) => {
       if (isGone) return;
-      text = kept ?? "";
-      handle = create(element, { text, label: name, change: (now) => (text = now), play: () => void save() });
+      const change = (now: string) => keepDraft(key, same(now, kept ?? "") ? null : now);
+      handle = create(element, { text, label: name, change, play: () => void save() });
       handle.focus();
     });
     return () => (isGone = true);
   });
 
-  const save = () => player.write({ name, text });
+  // Without an edit it shows what the file holds, also after a command or the clock has changed that.
+  $effect(() => {
+    const [editor, now] = [handle, text];
+    untrack(() => editor && !same(editor.text(), now) && editor.replace(now));
+  });
+
+  async function save(): Promise<boolean> {
+    const [draft, saved, file] = [key, text, name];
+    const isWritten = await player.write({ name: await filePath(player, file), text: saved });
+    if (!isWritten) alert("edit", texts.notWritten(file));
+    else withdraw("edit");
+    if (isWritten && drafts[draft] === saved) keepDraft(draft, null);
+    return isWritten;
+  }
+
+  async function deploy() {
+    if (isChanged && !(await save())) return;
+    const line = deployLine([{ name: await filePath(player, name), text }]);
+    if (line) prefill(line.text, line.select);
+  }
 </script>
 
 <div class="tools">
-  {#if isChanged || kept !== undefined}<span class="muted">{isChanged ? t.changed : t.saved}</span>{/if}
-  {#if isStack(text)}
-    <button
-      class="outlined"
-      onclick={async () => {
-        if (isChanged) await save();
-        ondeploy({ name, text });
-      }}
-    >
-      {t.deploy}
-    </button>
-  {/if}
-  <button class:primary={isChanged} class="outlined" disabled={!isChanged} onclick={save}>{t.saveFile}</button>
+  {#if isChanged || kept !== undefined}<span class="muted">{isChanged ? texts.changed : texts.saved}</span>{/if}
+  {#if key in drafts}<button onclick={() => keepDraft(key, null)}>{texts.discard}</button>{/if}
+  {#if isStack(text)}<button class="outlined" onclick={deploy}>{texts.deploy}</button>{/if}
+  <button class:primary={isChanged} class="outlined" disabled={!isChanged} onclick={save}>{texts.saveFile}</button>
   <button onclick={onclose} aria-label={t.dismiss} title={t.dismiss}>×</button>
 </div>
 <div class="host" bind:this={host}></div>

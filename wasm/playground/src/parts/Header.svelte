@@ -16,15 +16,13 @@
     /** What was made here before. */
     mine: Work[];
     onchoose: (name: string) => void;
-    share: () => Promise<string>;
     onhelp: () => void;
     /** Whether two swarms stand beside each other, and which one is typed at. */
     isComparing: boolean;
     part: string;
     oncompare: () => void;
   }
-  let { player, scenario, title, onlessons, mine, onchoose, share, onhelp, isComparing, part, oncompare }: Props =
-    $props();
+  let { player, scenario, title, onlessons, mine, onchoose, onhelp, isComparing, part, oncompare }: Props = $props();
 
   /** The time of today, the day of all before. */
   function when(moment: number): string {
@@ -34,8 +32,8 @@
       : date.toLocaleDateString(language, { month: "short", day: "numeric" });
   }
 
-  /** Some programs cut longer links off. */
-  const LINK_LENGTH_MAX = 8_000;
+  /** So many works stand before the scenarios of the project, and older ones after them. */
+  const RECENT_COUNT = 12;
 
   /** A closed menu shows one entry, but the browser lays out all: the others come after the first picture. */
   let isWhole = $state(false);
@@ -46,20 +44,9 @@
       .filter((one) => one.entries.length > 0),
   );
 
-  let said = $state("");
   let isSaving = $state(false);
-
-  async function copy() {
-    const link = await share();
-    try {
-      await navigator.clipboard.writeText(link);
-      if (link.includes("#lesson")) said = t.course.copied;
-      else said = link.length > LINK_LENGTH_MAX ? t.shareLong(link.length) : t.shareCopied;
-    } catch {
-      said = t.shareFailed;
-    }
-    setTimeout(() => (said = ""), 8000);
-  }
+  /** Counts the clicks on Share; 0 while nothing is shared. */
+  let shares = $state(0);
 
   function switchTheme() {
     const root = document.documentElement;
@@ -84,6 +71,14 @@
   }}
 />
 
+{#snippet works(some: Work[])}
+  {#if some.length > 0}
+    <optgroup label={t.ownScenario}>
+      {#each some as own (own.id)}<option value={OWN + own.id}>{shownTitle(own.title)}, {when(own.id)}</option>{/each}
+    </optgroup>
+  {/if}
+{/snippet}
+
 <header>
   <h1>{t.name}</h1>
   <label>
@@ -93,18 +88,13 @@
       onchange={(event) => event.currentTarget.value !== OWN && onchoose(event.currentTarget.value)}
     >
       {#if scenario === OWN}<option value={OWN}>{title || t.ownScenario}</option>{/if}
-      {#if mine.length > 0}
-        <optgroup label={t.ownScenario}>
-          {#each mine as own (own.id)}<option value={OWN + own.id}>
-              {shownTitle(own.title)}, {when(own.id)}
-            </option>{/each}
-        </optgroup>
-      {/if}
+      {@render works(mine.slice(0, RECENT_COUNT))}
       {#each topics as { topic, entries } (topic)}
         <optgroup label={t.topics[topic]}>
           {#each entries as entry (entry.name)}<option value={entry.name}>{entry.title}</option>{/each}
         </optgroup>
       {/each}
+      {@render works(mine.slice(RECENT_COUNT))}
     </select>
   </label>
   <button class="lessons" onclick={onlessons} title={t.course.about}>{t.course.name}</button>
@@ -121,7 +111,12 @@
       {isComparing ? t.keepOne(part) : t.compare}
     </button>
   {/if}
-  <button onclick={copy}>{t.share}</button>
+  <button onclick={() => (shares += 1)}>{t.share}</button>
+  {#if shares > 0}
+    {#await import("./Share.svelte") then { default: Share }}
+      {#key shares}<Share {player} {scenario} onclose={() => (shares = 0)} />{/key}
+    {/await}
+  {/if}
   <span class="menu">
     <button aria-haspopup="menu" aria-expanded={isSaving} onclick={() => (isSaving = !isSaving)}>{t.keep}</button>
     {#if isSaving}
@@ -157,7 +152,6 @@
     {t.language}
   </button>
   <button class="sign" onclick={onhelp} aria-label={t.help} title={t.help}>?</button>
-  {#if said}<p role="status">{said}</p>{/if}
 </header>
 
 <style>
@@ -218,18 +212,6 @@
   }
   [role="menuitem"] {
     text-align: left;
-  }
-  p {
-    position: absolute;
-    right: 1rem;
-    top: calc(100% + 0.5rem);
-    z-index: 20;
-    margin: 0;
-    padding: 0.5rem 0.8rem;
-    background: var(--raised);
-    border: 1px solid var(--line-strong);
-    border-radius: 7px;
-    max-width: min(28rem, 90vw);
   }
   @media (max-width: 640px) {
     header {

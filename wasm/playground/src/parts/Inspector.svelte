@@ -1,10 +1,12 @@
 <script lang="ts">
-  import { onDestroy } from "svelte";
+  import { onDestroy, untrack } from "svelte";
   import type { Player } from "../player.svelte";
   import type { TaskView, Why } from "../core";
   import { at } from "../actions";
   import { clock } from "../format";
+  import { reasons } from "../mechanism/reasons.svelte";
   import { t, words } from "../messages";
+  import { texts } from "../messages/selection";
   import { look, stateName } from "../tasks";
   import { colour } from "../palette";
   import Glyph from "./Glyph.svelte";
@@ -17,6 +19,7 @@
   let row = $derived(player.tasks.find((one) => one.id === id));
   /** What a question to the core depends on. */
   let version = $derived(row ? `${row.state} ${row.desired} ${row.node}` : "");
+  let exists = $derived(row !== undefined);
   let waits = $derived(row !== undefined && row.node === null);
 
   /** An answer can come after this is closed, when `id` can no longer be read. */
@@ -31,19 +34,26 @@
     });
   });
   $effect(() => {
-    void waits;
+    // A decision that was made stays. For a task that waits, the reasons change with the nodes and services.
+    void [waits && [player.view, version], exists];
     const asked = id;
     isAsking = true;
-    void player.sim.ask("why", asked, player.now).then((found) => {
+    // Asking in every frame would fill the worker's queue faster than it answers.
+    const now = untrack(() => player.frame?.now ?? 0);
+    void player.sim.ask("why", asked, now).then((found) => {
       if (!isOpen || asked !== id) return;
       why = found;
       isAsking = false;
     });
   });
+  $effect(() => {
+    reasons.shown = why && { player, why };
+    return () => (reasons.shown = null);
+  });
 </script>
 
 <div class="inspector">
-  <button class="back" onclick={() => (player.selected = null)}>← {t.back}</button>
+  <button class="back" onclick={() => (player.selected = null)}>← {texts.back}</button>
   {#if task}
     <div class="name">
       {#if row}<Glyph look={look(row)} colour={colour(row.service)} />{/if}
@@ -51,8 +61,8 @@
       <span class="muted">{row ? stateName(row) : task.state}</span>
     </div>
     <p class="muted">
-      {task.node ? t.onNode(task.node) : t.nowhere} · <span class="mono">{task.image}</span> · {t.since}
-      {clock(task.since_ns, 2)}{task.exit_code === null ? "" : ` · ${t.exited(task.exit_code)}`}
+      {task.node ? texts.onNode(task.node) : t.nowhere} · <span class="mono">{task.image}</span> · {texts.since}
+      {clock(task.since_ns, 2)}{task.exit_code === null ? "" : ` · ${texts.exited(task.exit_code)}`}
     </p>
     {#if task.err && (!why || why.node !== null)}<p class="err mono">{task.err}</p>{/if}
   {/if}
@@ -60,15 +70,17 @@
   {#if why}
     {#if why.node !== null}
       <p class="verdict">
-        <strong>{t.placedOn(why.node, clock(why.at_ns, 2))}</strong>, {t.becauseOf(words(why.verdict, why.message))}
+        <strong>{texts.placedOn(why.node, clock(why.at_ns, 2))}</strong>, {texts.becauseOf(
+          words(why.verdict, why.message),
+        )}
       </p>
     {:else}
-      <p class="verdict">{t.unplaced}</p>
+      <p class="verdict">{texts.unplaced}</p>
       <p class="err mono">{words(why.verdict, why.message)}</p>
     {/if}
 
     {#if why.remedies.length > 0}
-      <h3>{t.remediesTitle}</h3>
+      <h3>{texts.remediesTitle}</h3>
       <ul class="remedies">
         {#each why.remedies as remedy (remedy.text)}
           {@const line = remedy.line}
@@ -82,7 +94,7 @@
       </ul>
     {/if}
 
-    <h3>{t.filtersTitle}</h3>
+    <h3>{texts.filtersTitle}</h3>
     <table>
       <thead>
         <tr>
@@ -99,8 +111,8 @@
           <tr>
             <th scope="row">{node.name}</th>
             {#each findings as failed, index (index)}
-              <td class:counted={node.counted_under === index} title={failed.join("; ") || t.passes}>
-                {#if failed.length === 0}<span class="good" aria-label={t.passes}>✓</span>{:else}<span
+              <td class:counted={node.counted_under === index} title={failed.join("; ") || texts.passes}>
+                {#if failed.length === 0}<span class="good" aria-label={texts.passes}>✓</span>{:else}<span
                     class="bad"
                     aria-label={failed.join("; ")}
                   >
@@ -117,21 +129,21 @@
     </table>
 
     {#if why.branches.length > 0}
-      <h3>{t.branchesTitle}</h3>
+      <h3>{texts.branchesTitle}</h3>
       <ul class="branches">
         {#each why.branches as branch, index (index)}
           <li class="level{Math.min(3, branch.level)}" class:here={branch.has_task}>
-            {t.branch(branch.value, branch.tasks, branch.target, branch.asked, branch.took)}
+            {texts.branch(branch.value, branch.tasks, branch.target, branch.asked, branch.took)}
           </li>
         {/each}
       </ul>
     {/if}
 
     {#if why.ranking.length > 0}
-      <h3>{t.rankingTitle}</h3>
+      <h3>{texts.rankingTitle}</h3>
       <table>
         <thead>
-          <tr><th>{t.rankNode}</th><th>{t.rankService}</th><th>{t.rankAll}</th><th></th></tr>
+          <tr><th>{texts.rankNode}</th><th>{texts.rankService}</th><th>{texts.rankAll}</th><th></th></tr>
         </thead>
         <tbody>
           {#each why.ranking.slice(0, 40) as ranked (ranked.name)}
@@ -140,8 +152,8 @@
               <td>{ranked.service_tasks}</td>
               <td>{ranked.active_tasks}</td>
               <td class="muted">
-                {ranked.is_chosen ? t.chosen : ranked.is_candidate ? "" : t.other}{ranked.failures
-                  ? `, ${ranked.failures} ${t.rankFailures}`
+                {ranked.is_chosen ? texts.chosen : ranked.is_candidate ? "" : texts.other}{ranked.failures
+                  ? `, ${ranked.failures} ${texts.rankFailures}`
                   : ""}
               </td>
             </tr>
@@ -150,14 +162,14 @@
       </table>
     {/if}
   {:else}
-    <p class="muted">{isAsking ? t.asking : t.undecided}</p>
+    <p class="muted">{isAsking ? texts.asking : texts.undecided}</p>
   {/if}
 
   {#if task && task.before.length > 0}
-    <h3>{t.beforeTitle}</h3>
+    <h3>{texts.beforeTitle}</h3>
     <ul>
       {#each task.before as other (other.id)}
-        <li>{other.state} {other.node ? t.onNode(other.node) : ""}{other.err ? `: ${other.err}` : ""}</li>
+        <li>{other.state} {other.node ? texts.onNode(other.node) : ""}{other.err ? `: ${other.err}` : ""}</li>
       {/each}
     </ul>
   {/if}

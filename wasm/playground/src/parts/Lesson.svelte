@@ -62,7 +62,16 @@
         {/if}
       </p>
       <h1>{lesson.title}</h1>
-      {#if course.isAsking}
+      {#if lesson.concept}
+        <p class="concept"><Commands text={lesson.concept} {prefill} /></p>
+      {/if}
+      {#if lesson.demo.length > 0 && player.log.length === 0 && !course.isShowing && !course.guess && course.race === "off"}
+        <button class="outlined" onclick={() => course.show()}>{texts.show}</button>
+      {/if}
+      {#if course.isShowing}
+        <p class="muted">{texts.showing}</p>
+        <button class="primary" onclick={() => course.restart()}>{texts.shown}</button>
+      {:else if course.isAsking}
         {#if !course.guess}<p class="muted">{texts.question}</p>{/if}
         <p><Commands text={lesson.question} {prefill} /></p>
         <div class="answers">
@@ -88,6 +97,7 @@
               <p>
                 {course.guess.right.includes(course.guess.chosen) ? texts.guessedRight : texts.guessedWrong}
               </p>
+              {#if lesson.because}<p><Commands text={lesson.because} {prefill} /></p>{/if}
               <button class="primary" onclick={() => course.learn()}>{texts.begin}</button>
             {:else}
               <p>{texts.watching}</p>
@@ -101,12 +111,13 @@
         {#if lesson.countdown_ns}<Countdown {course} {player} {lesson} onstart={() => prefill("")} />{/if}
       {/if}
     </div>
-    {#if !course.isAsking}
+    {#if !course.isAsking && !course.isShowing}
       <div class="said" bind:this={said}>
         <div role="status" class="verdict" class:solved={course.isSolved} class:lost={missed?.state === "lost"}>
           {#if course.isSolved}
             <h2>✓ {texts.solved}</h2>
             {#if lesson.idea}<p><Commands text={lesson.idea} {prefill} /></p>{/if}
+            {#if lesson.explanation}<p><Commands text={lesson.explanation} {prefill} /></p>{/if}
             {#if course.next}
               {@const next = course.next}
               <button class="primary" onclick={() => onopen(next.name)}>{texts.next(next.title)}</button>
@@ -119,6 +130,9 @@
             {#if missed.state === "lost"}
               <p class="muted">{texts.lostAbout}</p>
               <button class="primary" onclick={() => course.undo()}>{texts.undo}</button>
+            {:else if course.isAstray}
+              <p class="muted">{texts.astray}</p>
+              <button class="outlined" onclick={() => player.type("undo")}>{texts.undo}</button>
             {/if}
           {:else if course.race === "off"}
             <p class="muted">{texts.clock}</p>
@@ -134,7 +148,7 @@
           <div class="hint">
             <h2>{texts.solutionTitle}</h2>
             {#each lesson.solution as line, index (index)}
-              <p><Commands text={`\`${line}\``} {prefill} /></p>
+              <p class="line"><Commands text={`\`${line}\``} {prefill} /></p>
             {/each}
           </div>
         {/if}
@@ -185,6 +199,9 @@
   p {
     margin: 0.5rem 0;
     overflow-wrap: anywhere;
+  }
+  .concept {
+    color: var(--muted);
   }
   .answers {
     display: grid;
@@ -238,6 +255,9 @@
     font-size: 13.5px;
     letter-spacing: 0;
     text-transform: none;
+  }
+  .line {
+    white-space: pre-wrap;
   }
   .tools {
     display: flex;

@@ -23,11 +23,6 @@
     onopen(lesson);
   }
 
-  async function save() {
-    const { saveText } = await import("../save");
-    saveText("swarmlab-progress.json", JSON.stringify(course.progress));
-  }
-
   async function copy() {
     const address = new URL(location.href);
     address.hash = `lessons=${course.progress.solved.join("+")}`;
@@ -82,7 +77,7 @@
   </div>
   <footer>
     <span class="muted">{texts.progress}</span>
-    <button class="outlined" onclick={save}>{texts.saveProgress}</button>
+    <button class="outlined" onclick={() => course.download()}>{texts.saveProgress}</button>
     <button class="outlined" onclick={copy}>{texts.copyProgress}</button>
     <label class="outlined">
       {texts.openProgress}

@@ -25,10 +25,11 @@
     {/if}
     <section>
       <h3>{lesson.title} <span class="muted">{texts.minutes(lesson.minutes ?? 0)}, #lesson={lesson.name}</span></h3>
+      <p><Prose text={lesson.concept} /></p>
       <p><Prose text={lesson.task} /></p>
       <dl>
         <dt>{texts.idea}</dt>
-        <dd><Prose text={lesson.idea} /></dd>
+        <dd><Prose text={`${lesson.idea} ${lesson.explanation}`} /></dd>
         <dt>{texts.solutionTitle}</dt>
         <dd class="mono">{lesson.solution.join("\n")}</dd>
         {#if lesson.wrong.length > 0}

@@ -6,7 +6,8 @@
 <script lang="ts">
   /** The console, the scenario, and the files at the node of the console, as tabs. */
   import { tick } from "svelte";
-  import { deployLine, isScenario, type Named } from "../files";
+  import type { Drafts } from "../drafts.svelte";
+  import type { Brought } from "../intake";
   import { t } from "../messages";
   import type { Player } from "../player.svelte";
   import { settled } from "../sim";
@@ -25,14 +26,20 @@
   let { player, tab = $bindable(), isNarrow, isLesson, onplay }: Props = $props();
 
   let panel = $derived((tab === "events" && !isNarrow) || (tab === "scenario" && isLesson) ? "console" : tab);
-  /** The file that is being edited has a tab before it is first saved. */
-  let names = $derived(
-    new Set([...player.files.map((file) => file.name), ...(panel.startsWith("/") ? [panel.slice(1)] : [])]),
-  );
   let terminal: Console | undefined = $state();
   let editor: Editor | undefined = $state();
+  /** The texts that are edited and not saved, by their tabs. */
+  let drafts = $state.raw<Drafts>({});
   /** The first picture does not need it. */
   const editorPart = settled.then(() => import("./Editor.svelte"));
+  void editorPart.then((part) => (drafts = part.drafts));
+  /** A file that is being edited has a tab before it is first saved. */
+  let names = $derived(
+    new Set([
+      ...player.files.map((file) => file.name),
+      ...[...Object.keys(drafts), panel].filter((one) => one.startsWith("/")).map((one) => one.slice(1)),
+    ]),
+  );
 
   export function focus() {
     tab = "console";
@@ -45,24 +52,35 @@
     void tick().then(() => terminal?.prefill(line, select));
   }
 
-  function deploy(files: Named[]) {
-    const line = deployLine(files);
-    tab = "console";
-    if (line) prefill(line.text, line.select);
+  export async function take(brought: Brought) {
+    const taker = player;
+    taker.typing += 1;
+    try {
+      await (
+        await import("../intake")
+      ).take(taker, brought, {
+        leave: () => onplay(true),
+        prefill,
+        paste(text) {
+          focus();
+          terminal?.paste(text);
+        },
+        async edit(yaml) {
+          tab = "scenario";
+          await editorPart;
+          await tick();
+          editor?.write(yaml);
+        },
+      });
+    } finally {
+      taker.typing -= 1;
+    }
   }
 
-  /** Opens a scenario; all other files are written to the node of the console. */
-  export async function take(files: Named[]) {
-    const found = files.find((one) => isScenario(one.text));
-    if (found) {
-      tab = "scenario";
-      await editorPart;
-      await tick();
-      editor?.write(found.text);
-    }
-    const others = files.filter((one) => one !== found);
-    for (const file of others) await player.write(file);
-    if (!found && others.length > 0) deploy(others);
+  /** A scenario that is chosen in the editor is shown there. */
+  function choose(files: File[]) {
+    tab = "scenario";
+    return take(files);
   }
 </script>
 
@@ -74,7 +92,7 @@
   {/each}
   {#each names as name (name)}
     <button role="tab" aria-selected={panel === `/${name}`} class="mono" onclick={() => (tab = `/${name}`)}>
-      {name}
+      {name}{`/${name}` in drafts ? " •" : ""}
     </button>
   {/each}
 </div>
@@ -90,11 +108,11 @@
 {/if}
 {#key player}
   <section class:current={panel === "console"} class:short={isLesson} aria-label={t.console}>
-    <Console {player} bind:this={terminal} onedit={(name) => (tab = `/${name}`)} />
+    <Console {player} bind:this={terminal} onedit={(name) => (tab = `/${name}`)} onfile={take} />
   </section>
   <section class="editor" class:current={panel === "scenario"} aria-label={t.scenario}>
     {#await editorPart then { default: Editor }}
-      <Editor {player} bind:this={editor} isOpen={panel === "scenario"} onfiles={take} {onplay} />
+      <Editor {player} bind:this={editor} isOpen={panel === "scenario"} onfiles={choose} {onplay} />
     {/await}
   </section>
   {#if panel.startsWith("/")}
@@ -102,7 +120,7 @@
     <section class="current editor" aria-label={name}>
       {#key name}
         {#await import("./FileEditor.svelte") then { default: FileEditor }}
-          <FileEditor {player} {name} onclose={focus} ondeploy={(file) => deploy([file])} />
+          <FileEditor {player} {name} onclose={focus} {prefill} />
         {/await}
       {/key}
     </section>

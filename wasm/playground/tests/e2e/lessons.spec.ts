@@ -57,8 +57,9 @@ test("a question is answered by the run", async ({ page }) => {
   await expect(page.locator(".work")).toHaveAttribute("inert", "");
   await page.getByRole("button", { name: "Two", exact: true }).click();
   await page.getByRole("button", { name: "Show the result now" }).click();
-  await expect(page.getByText("It went differently.")).toBeVisible();
+  await expect(page.getByText("Not quite.")).toBeVisible();
   await expect(page.getByRole("button", { name: /^Three.*came true/ })).toBeVisible();
+  await expect(page.getByText("The desired state was still three replicas")).toBeVisible();
   await page.getByRole("button", { name: "Begin the lesson" }).click();
   await expect(page.getByText("is no longer needed")).toBeVisible();
   await expect(state(page)).toHaveAttribute("data-at", "20000000000");
@@ -112,5 +113,45 @@ test("against the clock, a lesson is lost when the time is up and won before", a
   await expect(page.getByRole("timer")).toBeVisible();
   await type(page, "docker swarm join-token --rotate worker");
   await expect(page.getByText(/You had \d+ s to spare/)).toBeVisible();
-  await expect(goals.getByRole("img", { name: "reached", exact: true })).toHaveCount(3);
+  await expect(goals.getByRole("img", { name: "reached", exact: true })).toHaveCount(4);
+});
+
+test("a lesson shows its concept first, offers a way back, and explains the result", async ({ page }) => {
+  await begin(page, "first-service");
+  await expect(page.locator(".lesson")).toContainText("desired state");
+  await page.getByRole("button", { name: "Show me" }).click();
+  await expect(terminal(page)).toContainText("--name hello httpd");
+  await page.getByRole("button", { name: "Back to the lesson" }).click();
+  await expect(terminal(page)).not.toContainText("hello");
+  await type(page, "docker service create --detach --name web ngnix");
+  await expect(page.getByRole("note")).toContainText("did you mean nginx?");
+  await expect(verdict(page)).toContainText("The solution no longer works from here");
+  await verdict(page).getByRole("button", { name: "Undo" }).click();
+  await type(page, "docker service create --detach --name web --replicas 2 nginx");
+  await expect(verdict(page)).toContainText("The scheduler spread them");
+});
+
+test("work from an earlier revision goes on in that revision", async ({ page }) => {
+  const typed = "docker service create --detach --name web --replicas 2 redis";
+  const attempt = { log: [{ at: 1e9, to: 1e9, line: typed, undoCount: 1 }], at: 2e9, hints: 0, isAnswered: true };
+  const kept = JSON.stringify({ solved: [], attempts: { "first-service": attempt } });
+  await page.addInitScript((text) => localStorage.setItem("swarmlab.lessons", text), kept);
+  await begin(page, "first-service");
+  await expect(verdict(page)).toContainText("Solved");
+  await page.getByRole("button", { name: "Start over" }).click();
+  await expect(page.getByRole("button", { name: "Show me" })).toBeVisible();
+  await type(page, typed);
+  await expect(verdict(page)).toContainText("must run the image nginx");
+});
+
+test("a tutorial that begins with swarm init is one click away", async ({ page }) => {
+  await open(page);
+  await type(page, "docker swarm init");
+  await page.getByRole("link", { name: "Start with machines that have not joined" }).click();
+  await expect(page).toHaveTitle(/Three machines/);
+  await type(page, "docker swarm init --advertise-addr $(hostname -i)");
+  await expect(terminal(page)).toContainText("Swarm initialized");
+  await type(page, "ssh node2");
+  await type(page, "echo I am $HOSTNAME");
+  await expect(terminal(page)).toContainText("I am node2");
 });

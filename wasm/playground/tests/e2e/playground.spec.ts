@@ -220,7 +220,7 @@ test("another scenario ends a comparison, and what was done in it is kept", asyn
   await page.getByRole("combobox", { name: "Scenario" }).selectOption("database-moves");
   await expect(page.getByRole("article")).toHaveCount(3);
   await expect(page.getByRole("button", { name: "A | B" })).toBeVisible();
-  expect(await kept(page)).toContain("web-alb=7");
+  await expect.poll(() => kept(page)).toContain("web-alb=7");
 });
 
 test("everything goes wrong once, and what breaks can be watched", async ({ page }) => {
@@ -230,7 +230,7 @@ test("everything goes wrong once, and what breaks can be watched", async ({ page
   await expect(found).toContainText("web-alb is served at every moment");
   await expect(found).toContainText("with one failure that lasts");
   await found
-    .getByRole("button", { name: /loses its power/ })
+    .getByRole("button", { name: /loses power/ })
     .first()
     .click();
   await expect(found).toHaveCount(0);
@@ -238,7 +238,7 @@ test("everything goes wrong once, and what breaks can be watched", async ({ page
   await expect(page.getByRole("article")).toHaveCount(6);
   await page.getByRole("combobox", { name: "Speed" }).selectOption("10×");
   await expect(page.getByRole("article", { name: /no power/ })).toHaveCount(1);
-  await expect(page.getByText(/In B .* loses its power at .* A is the same swarm/)).toBeVisible();
+  await expect(page.getByText(/In B .* loses power at .* A is the same swarm/)).toBeVisible();
   const comparison = page.getByRole("region", { name: "A and B" });
   await expect(comparison.getByRole("row", { name: /failed requests/ })).toBeVisible();
   // What was found is still there, and what is watched next stands beside the same A.
@@ -366,7 +366,7 @@ test("output stands below its line, however late it comes", async ({ page }) => 
 
 test("a task that waits is placed by the change that is proposed", async ({ page }) => {
   await open(page);
-  await type(page, "docker service create --name db --constraint node.labels.disk==ssd postgres");
+  await type(page, "docker service create --name db --constraint node.labels.disk==ssd redis");
   // The line waits for what will not happen; time does not run away with it.
   await expect(state(page)).toHaveAttribute("data-known", "true");
   await expect(page.locator(".chart text").last()).not.toHaveText(/[mh]/);
@@ -421,7 +421,7 @@ test("a link opened again is the same run, and keeps the user's own work", async
 test("work is kept, and no other scenario takes its place", async ({ page }) => {
   await open(page);
   await type(page, "docker service scale --detach web-alb=2");
-  await page.getByRole("combobox", { name: "Scenario" }).selectOption("A node loses its power");
+  await page.getByRole("combobox", { name: "Scenario" }).selectOption("A node loses power");
   await type(page, "docker service scale --detach web=1");
   await expect.poll(() => kept(page)).toContain("web=1");
   // Each line went to the scenario that it was typed for.

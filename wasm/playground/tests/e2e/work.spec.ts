@@ -1,19 +1,11 @@
 /** Bringing work to the page and finding it again: files, pasted text, links, the browser's history. */
 import { expect, test, type Page } from "@playwright/test";
+import { paste } from "./bring";
 import { line, open, pause, seek, state, type, watch } from "./page";
 
 watch(test);
 
 const terminal = (page: Page) => page.getByRole("log");
-
-/** Pastes a text into the focused element, as the browser does. */
-const paste = (page: Page, text: string) =>
-  page.evaluate((pasted) => {
-    const data = new DataTransfer();
-    data.setData("text/plain", pasted);
-    const event = new ClipboardEvent("paste", { clipboardData: data, bubbles: true, cancelable: true, composed: true });
-    (document.activeElement ?? document.body).dispatchEvent(event);
-  }, text);
 
 const STACK = `version: "3.8"
 services:
@@ -113,19 +105,19 @@ test("reloading and the way back show what was open", async ({ page, context }) 
   await open(page);
   await page.getByRole("combobox", { name: "Scenario" }).selectOption("node-lost");
   await expect(page).toHaveURL(/#node-lost$/);
-  await expect(page).toHaveTitle(/A node loses its power/);
+  await expect(page).toHaveTitle(/A node loses power/);
   await pause(page);
   await seek(page, 12);
   await page.reload();
   await expect(state(page)).toHaveAttribute("data-at", "12000000000");
-  await expect(page).toHaveTitle(/A node loses its power/);
+  await expect(page).toHaveTitle(/A node loses power/);
   // A link to a scenario of the project names it.
   await page.getByRole("button", { name: "Share" }).click();
   await expect(page).toHaveURL(/#node-lost@12$/);
   await page.goBack();
   await expect(page).toHaveTitle(/One manager, two workers/);
   await page.goForward();
-  await expect(page).toHaveTitle(/A node loses its power/);
+  await expect(page).toHaveTitle(/A node loses power/);
   // What was changed comes back, too.
   await type(page, "docker service scale --detach web=1");
   await expect(page).toHaveURL(/\/$/);

@@ -8,6 +8,8 @@ import { offers, path } from "../../src/schema";
 import { en } from "../../src/messages/en";
 import { descriptions } from "../../src/messages/descriptions.ko";
 import { ko } from "../../src/messages/ko";
+import { ko as mechanism } from "../../src/mechanism/texts";
+import { ko as selection } from "../../src/messages/selection";
 import { notes } from "../../src/messages/notes.ko";
 import { josa, ko as words } from "../../src/messages/words.ko";
 import { deployLine, isScenario, isStack } from "../../src/files";
@@ -17,7 +19,8 @@ import { menu } from "../../src/scenarios";
 import { Dots, way, type Stream } from "../../src/stream";
 import { renew } from "../../src/news";
 import { isShown, look, read, type Task } from "../../src/tasks";
-import { entries } from "../../src/terminal";
+import { cleared, entries } from "../../src/terminal";
+import { ko as texts } from "../../src/texts";
 
 const place = (state: string) => TASK_STATES.indexOf(state as (typeof TASK_STATES)[number]);
 const task = (state: string, desired = "running"): Task => ({
@@ -110,7 +113,8 @@ describe("terminals", () => {
       line(2, 1, "output", "\u001b[H\u001b[2J\u001b[3J"),
       line(3, 2, "command", "m1$ pwd"),
     ]);
-    expect(told.map((one) => one.line)).toEqual(["pwd"]);
+    expect(cleared(told, 3e9).map((one) => one.line)).toEqual(["pwd"]);
+    expect(cleared(told.slice(0, 1), 1e9).map((one) => one.line)).toEqual(["ls"]);
   });
 });
 
@@ -174,7 +178,7 @@ describe("the Korean texts", () => {
       else if (Array.isArray(value)) value.forEach(([key, about]) => check(`${name} ${key}`, about));
       else for (const [key, inner] of Object.entries(value as object)) check(`${name}.${key}`, inner);
     };
-    for (const [key, inner] of Object.entries({ ...ko, lessons })) check(key, inner);
+    for (const [key, inner] of Object.entries({ ...ko, lessons, texts, mechanism, selection })) check(key, inner);
     expect(Object.keys(ko)).toEqual(Object.keys(en));
     expect(Object.keys(ko.titles).sort()).toEqual(menu.flatMap(({ entries }) => entries.map((one) => one.name)).sort());
     expect(Object.keys(descriptions).sort()).toEqual(Object.keys(ko.titles).sort());

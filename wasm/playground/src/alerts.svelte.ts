@@ -1,0 +1,28 @@
+/** Warnings about the user's own work. They stay until they are closed or no longer true. */
+import { mount } from "svelte";
+import Alerts from "./parts/Alerts.svelte";
+
+export interface Choice {
+  label: string;
+  act: () => void;
+}
+
+export interface Alert {
+  /** What it is about: a newer one about the same takes its place. */
+  about: string;
+  text: string;
+  choices: Choice[];
+}
+
+const shown = $state<{ all: Alert[] }>({ all: [] });
+let isMounted = false;
+
+export function withdraw(about: string) {
+  shown.all = shown.all.filter((one) => one.about !== about);
+}
+
+export function alert(about: string, text: string, choices: Choice[] = []) {
+  shown.all = [...shown.all.filter((one) => one.about !== about), { about, text, choices }];
+  if (!isMounted) mount(Alerts, { target: document.body, props: { shown, onclose: withdraw } });
+  isMounted = true;
+}

@@ -1,0 +1,34 @@
+/**
+ * Edits that are not saved or run yet: of a file under `/NAME`, of a scenario under `#DIGEST`. They belong to the
+ * browser's tab, and outlast its reload.
+ */
+import { guard } from "./storage";
+
+const KEEP = "swarmlab.drafts";
+
+export type Drafts = Partial<Record<string, string>>;
+
+function kept(): Drafts {
+  try {
+    const found = Object.entries(JSON.parse(sessionStorage.getItem(KEEP) ?? "{}") as object);
+    return Object.fromEntries(found.filter(([, text]) => typeof text === "string"));
+  } catch {
+    return {};
+  }
+}
+
+export const drafts = $state(kept());
+
+// Closing the tab would end them, and so would a reload if the store is full.
+guard(() => Object.keys(drafts).length > 0);
+
+/** Null forgets it. */
+export function keepDraft(key: string, text: string | null) {
+  if (text === null) Reflect.deleteProperty(drafts, key);
+  else drafts[key] = text;
+  try {
+    sessionStorage.setItem(KEEP, JSON.stringify(drafts));
+  } catch {
+    // The page still has them, and the browser asks before it is left.
+  }
+}

@@ -1,0 +1,47 @@
+/** Links that would pass behind another card go around it, through the gaps between the cards. */
+import type { Box, Places } from "../places";
+import type { Point } from "../stream";
+
+/** The distance from the edges of cards. Requests keep a larger one. */
+const MARGIN = 5;
+/** A curve is tested at so many points. */
+const SAMPLE_COUNT = 40;
+
+const right = (box: Box) => box.left + box.width;
+const bottom = (box: Box) => box.top + box.height;
+const covers = (box: Box, { x, y }: Point) => box.left < x && x < right(box) && box.top < y && y < bottom(box);
+
+/** Points of the direct link: a curve that leaves and arrives vertically. */
+function direct(from: Point, to: Point): Point[] {
+  return Array.from({ length: SAMPLE_COUNT }, (_, index) => {
+    const t = index / SAMPLE_COUNT;
+    const [across, down] = [t * t * (3 - 2 * t), 1.5 * t * (1 - t) + t ** 3];
+    return { x: from.x + (to.x - from.x) * across, y: from.y + (to.y - from.y) * down };
+  });
+}
+
+/** The corners of a link between two nodes that avoids all cards; null if the direct one does. */
+export function detour({ cards }: Places, hub: number, leaf: number, [from, to]: [Point, Point]): Point[] | null {
+  const [first, last] = [cards.get(hub), cards.get(leaf)];
+  if (!first || !last) return null;
+  const all = [...cards.values()];
+  const others = all.filter((card) => card !== first && card !== last);
+  const isBeside = first.top === last.top;
+  // Managers are linked side to side, which only works within a row.
+  const isAskew = !isBeside && to.y !== last.top;
+  if (!isAskew && !direct(from, to).some((point) => others.some((card) => covers(card, point)))) return null;
+
+  const top = (card: Box) => ({ x: card.left + card.width / 2, y: card.top });
+  const above = (card: Box) => ({ x: top(card).x, y: card.top - MARGIN });
+  if (isBeside) return [top(first), above(first), above(last), top(last)];
+  const [upper, lower] = first.top < last.top ? [first, last] : [last, first];
+  const start = { x: top(upper).x, y: bottom(upper) };
+  const y = Math.max(...all.filter((card) => card.top === upper.top).map(bottom)) + MARGIN;
+  const between = all.filter((card) => upper.top < card.top && card.top < lower.top);
+  const length = (x: number) => Math.abs(x - start.x) + Math.abs(x - top(lower).x);
+  const [x = start.x] = [start.x, ...between.flatMap((card) => [card.left - MARGIN, right(card) + MARGIN])]
+    .filter((x) => between.every((card) => x < card.left || right(card) < x))
+    .sort((a, b) => length(a) - length(b));
+  const corners = [start, { x: start.x, y }, { x, y }, { x, y: above(lower).y }, above(lower), top(lower)];
+  return upper === first ? corners : corners.reverse();
+}

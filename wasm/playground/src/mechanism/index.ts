@@ -1,0 +1,26 @@
+/** What the picture shows of the mechanism. The first picture needs none of it, so it comes in one later file. */
+import type { Player } from "../player.svelte";
+import { detour } from "./detour";
+import Facts from "./Facts.svelte";
+import Flights from "./Flights.svelte";
+import Hops from "./Hops.svelte";
+import { projector } from "./projector.svelte";
+import { Sight } from "./sight.svelte";
+import Strips from "./Strips.svelte";
+import Tools from "./Tools.svelte";
+import "./lesson.css";
+import "./marks.css";
+
+/** The facts about a swarm, and the parts that draw them. */
+export const shown = (player: Player) => ({
+  sight: new Sight(player),
+  detour,
+  projector,
+  Facts,
+  Flights,
+  Hops,
+  Strips,
+  Tools,
+});
+
+export type Shown = ReturnType<typeof shown>;

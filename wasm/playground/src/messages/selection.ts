@@ -1,0 +1,93 @@
+/** The texts of the menu of a node and of the inspector of a task. A first visit does not wait for them. */
+import { language } from "../messages";
+
+const en = {
+  drainShort: "Drain",
+  activateShort: "Activate",
+  pauseNode: "Pause",
+  promote: "Make it a manager",
+  demote: "Make it a worker",
+  /** The faults of nodes, by the word of the console. One without a text is shown with the core's. */
+  faults: {
+    crash: "Cut its power",
+    "kill-engine": "Kill its engine",
+    "stop-engine": "Stop its engine",
+    freeze: "Freeze its engine",
+    partition: "Cut it off the network",
+    "block-data": "Drop its overlay traffic",
+    "block-gossip": "Drop its gossip",
+    stall: "Freeze its agent",
+    mute: "Block what it sends",
+  },
+  reverts: { recover: "Start it again", thaw: "Resume its engine", heal: "Repair the network" },
+
+  back: "Back to the events",
+  asking: "Asking the scheduler…",
+  undecided: "The scheduler has not decided about this task.",
+  placedOn: (node: string, when: string) => `Placed on ${node} at ${when}`,
+  unplaced: "No node can run it. SwarmKit says:",
+  becauseOf: (verdict: string) => `because ${verdict.replace(/^the best/, "it was the best")}.`,
+  filtersTitle: "Filters, node by node",
+  passes: "passes",
+  rankingTitle: "Nodes that pass, best first",
+  rankNode: "node",
+  rankService: "of the service",
+  rankAll: "in all",
+  rankFailures: "failures",
+  chosen: "chosen",
+  other: "in another branch, or beyond the group",
+  branchesTitle: "How the spread preferences divided the tasks",
+  branch: (value: string, tasks: number, target: number, asked: number, took: number) =>
+    `${value || "(no label)"}: had ${tasks} of ${target}, asked for ${asked}, took ${took}`,
+  remediesTitle: "Any of these would place it",
+  beforeTitle: "Earlier tasks in this slot",
+  onNode: (node: string) => `on ${node}`,
+  since: "since",
+  exited: (code: number) => `exit code ${code}`,
+};
+
+export const ko: typeof en = {
+  drainShort: "드레인",
+  activateShort: "활성화",
+  pauseNode: "일시 중지",
+  promote: "매니저로 승격",
+  demote: "워커로 강등",
+  faults: {
+    crash: "전원 끄기",
+    "kill-engine": "엔진 강제 종료",
+    "stop-engine": "엔진 정상 종료",
+    freeze: "엔진 멈추기",
+    partition: "네트워크 분리",
+    "block-data": "오버레이 트래픽 차단",
+    "block-gossip": "gossip 차단",
+    stall: "에이전트 멈추기",
+    mute: "송신만 차단",
+  },
+  reverts: { recover: "다시 시작", thaw: "엔진 재개", heal: "네트워크 복구" },
+
+  back: "이벤트로 돌아가기",
+  asking: "스케줄러에 묻는 중…",
+  undecided: "스케줄러가 아직 이 태스크의 노드를 정하지 않았습니다.",
+  placedOn: (node, when) => `${when}에 ${node}에 배치됨`,
+  unplaced: "배치할 수 있는 노드가 없습니다. SwarmKit 메시지:",
+  becauseOf: (verdict) => `이유: ${verdict}.`,
+  filtersTitle: "노드별 필터 결과",
+  passes: "통과",
+  rankingTitle: "통과한 노드 (우선순위 순)",
+  rankNode: "노드",
+  rankService: "이 서비스",
+  rankAll: "전체",
+  rankFailures: "실패",
+  chosen: "선택됨",
+  other: "다른 그룹이거나 대상 아님",
+  branchesTitle: "spread 설정에 따른 그룹별 배분",
+  branch: (value, tasks, target, asked, took) =>
+    `${value || "(레이블 없음)"}: 기존 ${tasks}/${target}개, 배정 요청 ${asked}개 중 ${took}개 배정`,
+  remediesTitle: "다음 중 하나면 배치됩니다",
+  beforeTitle: "이 슬롯의 이전 태스크",
+  onNode: (node) => `노드 ${node}`,
+  since: "시작 시점",
+  exited: (code) => `종료 코드 ${code}`,
+};
+
+export const texts = language === "ko" ? ko : en;

@@ -1,0 +1,102 @@
+<script lang="ts">
+  /** What stands in place of the header inside another page, and the layout for a frame of 720 by 480. */
+  import { addressOf, link } from "../link";
+  import { t } from "../messages";
+  import type { Opened } from "../opened.svelte";
+  import type { Pair } from "../pair.svelte";
+  import { OWN, shownTitle } from "../scenarios";
+  import { texts } from "../texts";
+
+  let { pair, opened }: { pair: Pair; opened: Opened } = $props();
+  let { active } = $derived(pair);
+
+  let hasEvents = $state(false);
+
+  // The column on the right is only there when it is needed.
+  $effect(() => {
+    const isNeeded = hasEvents || active.selected !== null || active.isLesson || pair.other !== null;
+    document.documentElement.classList.toggle("aside", isNeeded);
+  });
+
+  /** Nothing is saved here, so the whole page gets what the reader has typed. */
+  async function openWhole(event: MouseEvent) {
+    if (active.changes === 0) return;
+    event.preventDefault();
+    open(addressOf((await link(active, OWN)).fragment), "_blank", "noopener");
+  }
+</script>
+
+<header>
+  <h1>{opened.course?.current?.title ?? shownTitle(active.view?.title ?? t.name)}</h1>
+  <button disabled={!active.frame?.undoCount} onclick={() => active.type("undo")}>{t.undo}</button>
+  {#if !active.isLesson}
+    <button aria-pressed={hasEvents} onclick={() => (hasEvents = !hasEvents)}>{t.events}</button>
+  {/if}
+  <a href={addressOf(location.hash)} target="_blank" rel="noopener" onclick={openWhole}>{texts.openWhole}</a>
+</header>
+
+<style>
+  header {
+    display: flex;
+    align-items: center;
+    gap: 0.6rem;
+    height: 1.8rem;
+    padding: 0 0.9rem 0 1.25rem;
+    border-bottom: 1px solid var(--line);
+    font-size: 12.5px;
+    white-space: nowrap;
+  }
+  h1 {
+    flex: 1;
+    margin: 0;
+    font-size: inherit;
+    overflow: hidden;
+    text-overflow: ellipsis;
+  }
+  button {
+    padding-block: 0;
+  }
+  a {
+    color: var(--accent);
+  }
+  /* The ID makes these rules stronger than those of the parts. */
+  :global {
+    .embedded {
+      font-size: 12px;
+      overflow: hidden;
+    }
+    .embedded #app {
+      height: calc(100% - 1.8rem);
+      overflow: auto;
+      .page > header,
+      .head code,
+      .legend .image {
+        display: none;
+      }
+    }
+    @media (min-width: 520.1px) {
+      .embedded #app {
+        main {
+          grid-template-columns: minmax(0, 1fr) auto;
+          grid-template-rows: minmax(0, 1fr) auto 26%;
+        }
+        .right {
+          width: 31vw;
+        }
+        .head {
+          padding-block: 0.2rem 0;
+        }
+        .lesson {
+          padding: 0.4rem 0.8rem;
+          font-size: 12px;
+        }
+        .lesson .place {
+          display: none;
+        }
+      }
+      .embedded:not(.aside) #app .right {
+        display: none;
+      }
+    }
+  }
+</style>

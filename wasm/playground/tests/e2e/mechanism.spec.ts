@@ -1,0 +1,268 @@
+/** What the picture shows of updates, Raft, requests and the scheduler, and the room that it has for that. */
+import { expect, test, type Locator, type Page } from "@playwright/test";
+import axe from "axe-core";
+import { line, open, pause, seek, state, type, watch } from "./page";
+
+watch(test);
+
+const doing = (page: Page) => page.getByRole("group", { name: "What the swarm is doing" });
+const way = (page: Page) => page.getByRole("group", { name: "The way of the request" });
+const card = (page: Page, name: string) => page.getByRole("article", { name: new RegExp(`^${name},`) });
+const task = (within: Page | Locator, name: string | RegExp) => within.getByRole("button", { name, exact: true });
+
+/** Opens a scenario with the clock standing at a moment. */
+async function stand(page: Page, scenario: string, seconds: number) {
+  await open(page, `#${scenario}@${seconds}`);
+  await pause(page);
+  await seek(page, seconds);
+}
+
+/** Types lines at a second, and stands some seconds later: the clock of the page runs on after a line. */
+async function act(page: Page, at: number, text: string, later: number) {
+  await pause(page);
+  await seek(page, at);
+  await type(page, text);
+  await pause(page);
+  await expect(state(page)).toHaveAttribute("data-known", "true");
+  await seek(page, later);
+}
+
+async function violations(page: Page) {
+  await page.evaluate(axe.source);
+  return page.evaluate(async () => {
+    const { violations } = await (globalThis as unknown as { axe: typeof axe }).axe.run(document);
+    return violations
+      .filter((one) => one.impact === "serious" || one.impact === "critical")
+      .map((one) => `${one.id}: ${one.nodes.map((node) => node.html).join("; ")}`);
+  });
+}
+
+test("the first sight shows no mechanism", async ({ page }) => {
+  await stand(page, "playground", 10);
+  await expect(page.getByRole("button", { name: "Details" })).toBeVisible();
+  await expect(doing(page)).toHaveText("");
+  await expect(card(page, "swarm-worker1")).not.toContainText("192.168");
+  await page.getByRole("button", { name: "Details" }).click();
+  await expect(card(page, "swarm-worker1")).toContainText(/192\.168\.56\.11.*CPU 0 \/ 4.*memory 0 B \/ 8 GiB/s);
+});
+
+test("an update shows old and new tasks, its batch, and what it waits for", async ({ page }) => {
+  await stand(page, "rolling-update", 22);
+  await expect(doing(page)).toContainText(/old\s+6\.0-alpine →\s+new\s+6\.2\.5-alpine/);
+  await expect(doing(page)).toContainText("1 of 3 new · 1 at a time, stop first");
+  await expect(doing(page)).toContainText("Waits out the delay: 5 s");
+  await expect(task(page, "my-database.1 running new")).toBeVisible();
+  await expect(task(page, /running old$/)).toHaveCount(2);
+  await seek(page, 28);
+  await expect(doing(page)).toContainText("Waits for the old my-database.2 to stop");
+  await expect(page.locator(".in-batch")).toHaveText([/my-database\.2.*old/s, /my-database\.2.*new/s]);
+  await seek(page, 53);
+  await expect(doing(page)).toContainText("Monitors the new tasks");
+  await seek(page, 10);
+  await expect(doing(page)).toHaveText("");
+});
+
+test("an update waits for a health check, or is paused", async ({ page }) => {
+  await stand(page, "playground", 10);
+  const update = "docker service update -d --image nginx:1.27 --health-cmd true --health-interval 20s web-alb";
+  await act(page, 10, update, 20);
+  await expect(doing(page)).toContainText(/Waits for the health check of web-alb\.\d/);
+  await expect(task(page, /starting new 1\.27$/)).toHaveCount(1);
+  await expect(task(page, /running old latest$/)).toHaveCount(3);
+  await act(page, 9, "docker service update -d --image nginx:typo web-alb", 30);
+  await expect(doing(page)).toContainText("Paused");
+});
+
+test("managers show their leader, their timers and their votes", async ({ page }) => {
+  await stand(page, "leader-lost", 5);
+  await expect(doing(page)).toContainText("3 managers in touch, 2 of 3 needed · manager1 leads in term 2");
+  await expect(card(page, "manager1")).toContainText("leader · term 2");
+  await seek(page, 15);
+  await expect(doing(page)).toContainText("No leader");
+  await expect(card(page, "manager2")).toContainText("campaigns in 9 s");
+  await seek(page, 20);
+  await expect(card(page, "manager2")).toContainText("campaigns in 4 s");
+  await seek(page, 24);
+  await expect(doing(page)).toContainText("2 managers in touch, 2 of 3 needed · manager2 leads in term 3");
+  await expect(card(page, "manager3")).toContainText("voted for manager2");
+});
+
+test("a lost quorum is said, also when the only manager is lost", async ({ page }) => {
+  await stand(page, "quorum-lost", 75);
+  await expect(doing(page)).toContainText(/Quorum lost.*1 manager in touch, 2 of 3 needed/s);
+  await expect(card(page, "manager3")).toContainText(/candidate.*1 vote, 2 needed/s);
+  await page.goto("about:blank");
+  await stand(page, "playground", 10);
+  await act(page, 10, "crash swarm-manager", 12);
+  await expect(doing(page)).toContainText(/Quorum lost.*1 of 1 needed/s);
+});
+
+test("a request is drawn hop by hop", async ({ page }) => {
+  await stand(page, "playground", 10);
+  await page.getByRole("button", { name: "Send a request to web-alb" }).click();
+  await expect(page.getByRole("log")).toContainText("Welcome to nginx!");
+  await pause(page);
+  await seek(page, 11);
+  await expect(way(page)).toContainText("enters at swarm-manager");
+  await expect(way(page).locator(".backend")).toHaveText(Array(4).fill(/web-alb\.\d\s+10\.0\.0\.\d/));
+  const name = /web-alb\.\d/.exec(await way(page).locator("[aria-current=true]").innerText())?.[0] ?? "?";
+  await expect(way(page)).toContainText(new RegExp(`${name} on swarm-worker\\d\\s+answers 200`));
+  await expect(page.locator(".has-answered")).toContainText(name);
+  await expect(page.locator(".hops text")).toHaveText(["1", "3"]);
+  await expect(card(page, "swarm-manager")).toContainText("192.168.56.10");
+  await seek(page, 25);
+  await expect(way(page)).toHaveCount(0);
+  await seek(page, 12);
+  await page.getByRole("button", { name: "Hide the way of the request" }).click();
+  await expect(page.locator(".hops")).toHaveCount(0);
+});
+
+test("a request shows where it fails, and a task that refuses is not green", async ({ page }) => {
+  await stand(page, "playground", 10);
+  await act(page, 10, "docker service create -d --name mute -p 82:80 alpine sleep 1d", 20);
+  await expect(task(page, "mute.1 refuses requests")).toBeVisible();
+  await act(page, 20, "curl swarm-worker2:82", 21);
+  await expect(way(page)).toContainText(/mute\.1 on swarm-manager\s+refuses the connection/);
+  await expect(page.locator(".hops text")).toHaveText(["1", "✗"]);
+  await act(page, 21, "curl swarm-worker2:83", 22);
+  await expect(way(page)).toContainText("nothing listens on this port");
+  await expect(page.locator(".hops text")).toHaveText(["✗"]);
+});
+
+test("each card says what the scheduler made of it for the selected task", async ({ page }) => {
+  await stand(page, "playground", 10);
+  const create = "docker service create -d --name big --reserve-memory 5G --constraint node.role==worker --replicas 3";
+  await act(page, 10, `${create} redis`, 20);
+  await expect(card(page, "swarm-worker1")).toContainText("memory 5 GiB / 8 GiB");
+  await task(page, "big.3").click();
+  await expect(card(page, "swarm-manager")).toContainText(/✗ constraints:\s+node\.role==worker/);
+  await expect(card(page, "swarm-worker1")).toContainText(/✗ resources:\s+needs 5 GiB of memory, 3 GiB free/);
+  await task(page, "web-alb.2 running").click();
+  await expect(card(page, "swarm-worker2")).toContainText("✓ Chosen");
+  await expect(card(page, "swarm-worker1")).toContainText(/Passed, rank 2:\s+had 1 of this service/);
+  await page.getByRole("button", { name: "Back to the events" }).click();
+  await expect(page.locator(".decision")).toHaveCount(0);
+});
+
+test("volumes, networks and standalone containers are seen", async ({ page }) => {
+  await stand(page, "database-moves", 55);
+  await expect(card(page, "worker1")).toContainText(/volume\s+shop_data\s+data left behind/);
+  await expect(card(page, "worker2")).toContainText(/volume\s+shop_data\s*$/);
+  await page.getByRole("button", { name: "shop_default 10.0.1.0/24" }).click();
+  await expect(task(card(page, "worker2"), /shop_db\.1 running 10\.0\.1\.\d+/)).toBeVisible();
+  await act(page, 55, "@manager1 docker run -d --name solo nginx", 59);
+  await expect(card(page, "manager1")).toContainText(/container\s+solo/);
+});
+
+for (const width of [1280, 390]) {
+  test(`no link passes behind a card (${width})`, async ({ page }) => {
+    await page.setViewportSize({ width, height: 720 });
+    await stand(page, "zone-lost-five-managers", 5);
+    const hidden = () =>
+      page.evaluate(() => {
+        const base = document.querySelector(".links")?.getBoundingClientRect() ?? new DOMRect();
+        const cards = [...document.querySelectorAll(".card")].map((one) => one.getBoundingClientRect());
+        const links = [...document.querySelectorAll<SVGPathElement>(".links > path")];
+        const isHidden = (link: SVGPathElement) =>
+          Array.from({ length: 200 }, (_, at) => link.getPointAtLength((link.getTotalLength() * at) / 200)).some(
+            (point) => {
+              const [x, y] = [base.left + point.x, base.top + point.y];
+              return cards.some((it) => it.left + 2 < x && x < it.right - 2 && it.top + 2 < y && y < it.bottom - 2);
+            },
+          );
+        return links.length > 3 ? links.filter(isHidden).length : -1;
+      });
+    await expect.poll(hidden).toBe(0);
+  });
+}
+
+test("many tasks on three nodes keep their names", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await stand(page, "playground", 10);
+  for (const count of [11, 16, 30]) {
+    await act(page, 10, `docker service scale -d web-alb=${count}`, 20);
+    await expect(page.locator(".task > .name:visible")).toHaveCount(count);
+    await expect.poll(() => page.locator(".stage").evaluate((it) => it.scrollHeight <= it.clientHeight + 1)).toBe(true);
+    await expect(page.locator(".task > .name:visible")).toHaveCount(count);
+  }
+});
+
+test("panes are resized by pointer and by keys, and stay so", async ({ page }) => {
+  await stand(page, "playground", 10);
+  const size = async () => (await page.locator(".stage").boundingBox()) ?? { width: 0, height: 0 };
+  const before = await size();
+  await page.getByRole("separator", { name: "Width of the events" }).hover();
+  await page.mouse.down();
+  await page.mouse.move(800, 400);
+  await page.mouse.up();
+  await expect.poll(async () => Math.round((await size()).width)).toBe(800);
+  const edge = page.getByRole("separator", { name: "Height of the console" });
+  const { height } = await size();
+  await edge.press("ArrowDown");
+  await expect.poll(async () => (await size()).height).toBeGreaterThan(height + 10);
+  await page.getByRole("separator", { name: "Width of the events" }).press("ArrowLeft");
+  await expect(state(page)).toHaveAttribute("data-at", String(10e9));
+  await page.reload();
+  await expect.poll(async () => Math.round((await size()).width)).toBe(762);
+  await page.getByRole("separator", { name: "Width of the events" }).dblclick();
+  await expect.poll(async () => (await size()).width).toBe(before.width);
+});
+
+test("the picture takes the whole screen, with the clock", async ({ page }) => {
+  await stand(page, "playground", 10);
+  await page.getByRole("button", { name: "Full screen" }).click();
+  await expect(line(page)).toBeHidden();
+  await expect(page.getByRole("button", { name: "Play", exact: true })).toBeVisible();
+  const share = () =>
+    page.locator(".stage").evaluate((it) => (it.clientWidth * it.clientHeight) / (innerWidth * innerHeight));
+  await expect.poll(share).toBeGreaterThan(0.7);
+  await page.keyboard.press("Escape");
+  await expect(line(page)).toBeVisible();
+  // A line that has to be edited brings the console back.
+  await page.getByRole("button", { name: "Full screen" }).click();
+  await page.getByRole("button", { name: "Update web-alb" }).click();
+  await expect(line(page)).toBeFocused();
+});
+
+test("on a phone a lesson shows goals, picture and input together", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await open(page, "#lesson=one-port");
+  await expect(page.getByRole("list", { name: "Goals" })).toBeVisible();
+  await expect(page.getByRole("button", { name: "Details" })).toBeVisible();
+  await type(page, "docker service scale -d web-alb=4");
+  await expect(page.locator(".verdict")).toContainText("Not solved yet");
+  const cards = await page.getByRole("article").all();
+  for (const part of [page.getByRole("list", { name: "Goals" }), ...cards, line(page)]) {
+    await expect(part).toBeInViewport({ ratio: 0.99 });
+  }
+});
+
+for (const [colorScheme, width, height] of [
+  ["light", 1280, 720],
+  ["dark", 1280, 720],
+  ["light", 390, 844],
+  ["dark", 390, 844],
+] as const) {
+  test(`axe-core accepts the mechanism (${colorScheme}, ${width})`, async ({ page }) => {
+    await page.emulateMedia({ colorScheme });
+    await page.setViewportSize({ width, height });
+    for (const [scenario, at, text] of [
+      ["rolling-update", 28, "Waits for"],
+      ["leader-lost", 15, "No leader"],
+      ["quorum-lost", 75, "Quorum lost"],
+      ["database-moves", 55, "Networks"],
+    ] as const) {
+      await page.goto("about:blank");
+      await stand(page, scenario, at);
+      await expect(doing(page)).toContainText(text);
+      expect(await violations(page), scenario).toEqual([]);
+    }
+    await page.goto("about:blank");
+    await stand(page, "playground", 10);
+    await act(page, 10, "curl swarm-manager:8081", 11);
+    await task(page, "web-alb.2 running").click();
+    await expect(page.locator(".decision")).toHaveCount(3);
+    expect(await violations(page)).toEqual([]);
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
+  });
+}

@@ -1,0 +1,37 @@
+/** What the page recognises in texts that users bring. */
+import { expect, test } from "vitest";
+import { isCommands, placeholder } from "../../src/console/lines";
+import { freeName, isScenario, isStack } from "../../src/files";
+import { valuesIn } from "../../src/link";
+
+test("a command that writes a file is not that file", () => {
+  expect(isStack("# mine\n\n---\nservices:\r\n  a: {}\n")).toBe(true);
+  expect(isStack("cat > s.yml <<EOF\nservices:\nEOF\n")).toBe(false);
+  expect(isStack("echo 'version: 3\nservices:\n' > s.yml\n")).toBe(false);
+  expect(isScenario("cat > a <<EOF\nversion: 1\nEOF\n")).toBe(false);
+  expect(freeName("a.yml", [{ name: "a.yml", text: "" }])).toBe("a-2.yml");
+});
+
+test("placeholders are told from redirections and quoted text", () => {
+  expect(placeholder("docker cp a <worker 1>:/b")).toEqual({ at: 12, text: "<worker 1>" });
+  for (const text of ['echo "<h1>" > a', "sort < a > b", "cat <<E\n<x>\nE", "# <x>"])
+    expect(placeholder(text)).toBeNull();
+});
+
+test("commands are told from words", () => {
+  expect(["docker ps", "$ ls", "ls\npwd"].map(isCommands)).toEqual([true, true, true]);
+  expect(["node2\n", "SWMTKN-1-a", "--replicas 2"].map(isCommands)).toEqual([false, false, false]);
+});
+
+test.each([
+  ["run: docker service create -e a=1 --env=b=2 --env-add 'c=3' --label d=4 -e E nginx", ["a", "b", "c"]],
+  ["run: docker service scale web=3 --constraint node.role==worker; T=$(date)", []],
+  ["run: |-\n    printf %s 'user=me\n    PASS=x\n    ' > .env", ["user", "PASS"]],
+  ["    web:\n      environment:\n      - a=1\n      - b\n      image: x\n", ["a"]],
+  ["    web:\n      environment:\n        a: 1\n\n        b: 2\n      image: x\n", ["a", "b"]],
+  ["  web: {environment: {a: 1, b: 2}, image: x}\n  db: {image: y}", ["a", "b"]],
+  ['run: "printf %s \'s:\\r\\n  environment:\\r\\n    a: \\"1\\"\\r\\n  image: x\' > a"', ["a"]],
+  ["run: echo x | docker secret create pw -", ["pw"]],
+])("the values in %j", (yaml, names) => {
+  expect(valuesIn(yaml)).toEqual(names);
+});
