@@ -1,4 +1,4 @@
-/** Keys that work wherever no text is typed. `t.keys` lists them. */
+/** Keys that work wherever no text is typed. `messages/help.ts` lists them. */
 import type { Pair } from "./pair.svelte";
 
 const JUMP_NS = 10e9;

@@ -12,9 +12,7 @@ type Like<T> = T extends string
   ? string
   : T extends (...parts: infer P) => string
     ? (...parts: P) => string
-    : T extends readonly (readonly [string, string])[]
-      ? readonly (readonly [string, string])[]
-      : { readonly [K in keyof T]: Like<T[K]> };
+    : { readonly [K in keyof T]: Like<T[K]> };
 
 export type Messages = Like<typeof en>;
 

@@ -90,7 +90,7 @@ export class Sizes {
     const count = (selector: string) => this.content.querySelectorAll(selector).length;
     // Clients and waiting tasks stand beside the managers.
     const beside = count("[data-client], .tray > *") > 0 ? 1 : 0;
-    const columns = Math.max(count(".top .row > *") + beside, count(":scope > .row > *"));
+    const columns = Math.max(count(".top .row > *") + beside, count(":scope > .row > *, .members > *"));
     // The padding of the map and the gaps between the cards.
     const width = (this.stage.clientWidth / (LETTER * scale) - 4) / columns - 2;
     return Math.max(WIDTH_MIN, Math.min(WIDTH_MAX, width));

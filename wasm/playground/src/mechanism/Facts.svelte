@@ -6,7 +6,8 @@
   import { left, texts } from "./texts";
   import Verdict from "./Verdict.svelte";
 
-  let { sight, node }: { sight: Sight; node: NodeView } = $props();
+  /** `isBrief` leaves the meters to those who ask for details. */
+  let { sight, node, isBrief }: { sight: Sight; node: NodeView; isBrief: boolean } = $props();
 
   /** More volumes or containers than this are only counted. */
   const THING_COUNT_MAX = 3;
@@ -56,7 +57,7 @@
   <p class="thing" title="{name}: {image}">{texts.container} <code>{name}</code> {is_running ? "" : texts.exited}</p>
 {/each}
 {@render more(containers.length)}
-{#if sight.hasDetails || sight.hasReservations}
+{#if sight.knowsFree && (sight.hasDetails || (sight.hasReservations && !isBrief))}
   <p class="reserved">
     {texts.reserved}
     {@render meter("CPU", node.cpu_nano, node.cpu_free_nano, cpus)}

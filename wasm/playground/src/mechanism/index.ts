@@ -22,5 +22,3 @@ export const shown = (player: Player) => ({
   Strips,
   Tools,
 });
-
-export type Shown = ReturnType<typeof shown>;

@@ -49,6 +49,11 @@ export class Sight {
     this.hasReservations = $derived(player.view?.nodes.some(reserves) ?? false);
   }
 
+  /** Reservations are counted by the leader's scheduler. Without one, the core reports every node as empty. */
+  get knowsFree() {
+    return this.facts.quorum?.state === "held";
+  }
+
   get why() {
     return reasons.shown?.player === this.player ? reasons.shown.why : null;
   }

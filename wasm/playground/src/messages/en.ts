@@ -67,11 +67,6 @@ export const en = {
   differs: (when: string) => `different since ${when}`,
 
   compared: "A and B",
-  comparedSame: "Both are the same. Change something in one of them, and the outcome appears here.",
-  comparedFirst: "The first differences",
-  comparedPlaced: (task: string) => `Why ${task} goes elsewhere:`,
-  comparedNothing: "No difference in the outcome.",
-  comparedResults: (until: string) => `Outcome by ${until}`,
 
   cluster: "Cluster",
   picture: "Picture",
@@ -99,7 +94,6 @@ export const en = {
   beginsAt: (when: string) => `from ${when}`,
   answered: (count: number) => `${count}/s answered`,
   unanswered: (count: number) => `${count} wait`,
-  answeredInAll: (count: number) => `${count} answered`,
   fates: {
     refused: (count: number) => `${count} refused`,
     reset: (count: number) => `${count} cut off`,
@@ -109,16 +103,11 @@ export const en = {
   },
   worth: (count: number) => `a dot is ${count} requests`,
   perSecond: (count: number) => `${count}/s`,
-  requests: "Requests",
   requestsAt: (ok: number, failed: number) => `requests a second: ${ok} answered, ${failed} failed`,
   ask: "Send a request",
   askService: (service: string) => `Send a request to ${service}`,
 
-  squares: "a square is a task",
-  heat: "the stronger, the more tasks",
-
   services: "Services",
-  signs: "Signs",
   createService: "Create a service…",
   createFirst: "Create a service",
   removed: (service: string) => `${service} was removed.`,
@@ -145,9 +134,6 @@ export const en = {
   failing: (count: number) => (count === 1 ? "1 expectation fails" : `${count} expectations fail`),
   quietFrom: "Nothing more happens by itself.",
   tooLarge: "A large run: only its beginning is computed ahead.",
-  fingerprint: "Fingerprint",
-  fingerprintAbout:
-    "The name of everything that has happened so far. The same scenario and the same lines give the same one.",
   zoomIn: "Zoom in",
   zoomOut: "Zoom out",
   lanes: { tasks: "tasks", requests: "requests" },
@@ -172,23 +158,6 @@ export const en = {
   requestsOf: (client: string, what: string) => `Requests from ${client} in the last second: ${what}`,
   moreNotices: (count: number) => `and ${count} more`,
   nowhere: "no node",
-
-  columns: {
-    node: "Node",
-    role: "Role",
-    state: "State",
-    availability: "Availability",
-    tasks: "Tasks",
-    task: "Task",
-    desired: "Wanted",
-    error: "Error",
-    client: "Client",
-    to: "To",
-    ok: "Answered",
-    failed: "Failed",
-    inAll: "Since the beginning",
-    answers: "Answers",
-  },
 
   stopping: "stopping",
   lastSeen: (state: string) => `was ${state}`,
@@ -218,21 +187,4 @@ export const en = {
     copied: "The link to this lesson is in your clipboard.",
     typeIt: "Put it into the console",
   },
-
-  keys: [
-    ["Space", "play or pause"],
-    ["← →", "previous and next event"],
-    ["Shift + ← →", "ten seconds"],
-    ["Home, End", "beginning and end"],
-    ["[ ]", "slower, faster"],
-    ["u, r", "undo, redo"],
-    ["c", "into the console"],
-    ["t", "picture or table"],
-    ["a", "the other of A and B"],
-    ["?", "this list"],
-    ["Tab", "in the console: complete"],
-    ["Ctrl-C", "in the console: leave a line that waits"],
-    ["↑ ↓", "in the console: earlier lines"],
-  ] as const,
-  keysTitle: "Keys",
 } as const;

@@ -3,8 +3,8 @@
   import type { Player } from "../player.svelte";
   import { cutOff } from "../actions";
   import { bytes, cpus } from "../format";
-  import type { Shown } from "../mechanism";
   import { nodeState, t } from "../messages";
+  import type { Shown } from "../overview";
   import { colour } from "../palette";
   import { isOver, look, RUNNING, stateName, type Task } from "../tasks";
   import Glyph from "./Glyph.svelte";
@@ -76,6 +76,12 @@
   let badge = $derived(
     kind === "drain" || kind === "pause" ? node.availability : (node.is_up && faults[0]) || nodeState(node),
   );
+  /** Without the one that stands above its group. */
+  let labels = $derived(
+    Object.entries(node.labels)
+      .flatMap(([key, value]) => (`node.labels.${key}` === more?.overview.key ? [] : `${key}=${value}`))
+      .join(" "),
+  );
   let last = "";
 
   // A node that changes is highlighted for a moment.
@@ -129,13 +135,7 @@
     </p>
   {/if}
   {#if node.message && isTroubled}<p class="message">{node.message}</p>{/if}
-  {#if Object.keys(node.labels).length > 0}
-    <p class="labels">
-      {Object.entries(node.labels)
-        .map(([key, value]) => `${key}=${value}`)
-        .join(" ")}
-    </p>
-  {/if}
+  {#if labels}<p class="labels">{labels}</p>{/if}
   <ul class:tight={isTight}>
     {#each tasks as task (task.id)}
       {@const it = look(task)}
@@ -144,7 +144,7 @@
       {@const state = mark?.how ?? how(task)}
       <li>
         <button
-          class="task {it} {mark?.kinds ?? ''}"
+          class="task {it} {mark?.kinds ?? ''} {more?.overview.emphasis(task.service)}"
           class:over={isOver(task)}
           class:lost={isLost}
           data-task={task.id}
@@ -166,7 +166,10 @@
       </li>
     {/each}
   </ul>
-  {#if more}<more.Facts sight={more.sight} {node} />{/if}
+  {#if more}
+    <more.Free overview={more.overview} {node} />
+    <more.Facts sight={more.sight} {node} isBrief={more.overview.isLarge} />
+  {/if}
   {#if isOpen && card}
     {#await import("./NodeMenu.svelte") then { default: NodeMenu }}
       <NodeMenu {node} {cuts} {card} {run} onclose={onmenu} />

@@ -2,8 +2,8 @@
   import type { NodeView } from "../core";
   import type { Player } from "../player.svelte";
   import { reaches } from "../actions";
-  import type { Shown } from "../mechanism";
   import { t } from "../messages";
+  import type { Shown } from "../overview";
   import { places, type Places } from "../places";
   import { settled } from "../sim";
   import { Sizes } from "../sizes";
@@ -18,7 +18,7 @@
   /** What arrives over a link: all, nothing, or what goes one of the ways. */
   type Cut = "" | "both" | "down" | "up";
 
-  /** Among more nodes only broken links are worth a line. */
+  /** Among more nodes, and between groups, only broken links are worth a line. */
   const LINK_COUNT_MAX = 10;
   /** Cards grow when nothing on them has changed for so long. */
   const CALM_MS = 1_500;
@@ -41,8 +41,13 @@
 
   let now = $derived(player.fadeMs);
   let nodes = $derived(player.view?.nodes ?? []);
-  /** Which cards there are, and in which row. */
-  let rows = $derived(nodes.map((node) => `${node.id} ${node.role}`).join());
+  let groups = $derived(more?.overview.groups);
+  /** Which cards there are, and in which row or group. */
+  let rows = $derived(
+    [{ title: "", nodes }, ...(groups ?? [])]
+      .map((group) => group.title + group.nodes.map((node) => node.id + node.role))
+      .join(),
+  );
   let clientCount = $derived(player.requests.length);
   let managers = $derived(nodes.filter((node) => node.role === "manager"));
   /** Where the links come from: the manager that leads, or the first while none does. */
@@ -117,7 +122,7 @@
       const found = node.id === hubNode?.id ? null : ends(node.id);
       const isUp = node.is_up && node.state === "ready" && hubNode?.is_up === true;
       const own = cut(hubNode?.id ?? node.id, node.id);
-      if (!found || (nodes.length > LINK_COUNT_MAX && isUp && own === "")) return [];
+      if (!found || ((groups || nodes.length > LINK_COUNT_MAX) && isUp && own === "")) return [];
       const [from, to] = found;
       const corners = hubNode && more?.detour(stand, hubNode.id, node.id, found);
       if (corners) {
@@ -220,14 +225,15 @@
     <div class="top">
       <div class="clients"><Clients {player} {worth} /></div>
       <div class="row">
-        {#each managers as node (node.id)}
+        {#each groups ? [] : managers as node (node.id)}
           {@render card(node)}
         {/each}
       </div>
       <div class="tray"><Waiting {player} /></div>
     </div>
+    {#if more && groups}<more.Groups overview={more.overview} {card} />{/if}
     <div class="row">
-      {#each workers as node (node.id)}
+      {#each groups ? [] : workers as node (node.id)}
         {@render card(node)}
       {/each}
       {#each player.view?.machines ?? [] as machine (machine)}

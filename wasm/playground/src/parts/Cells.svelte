@@ -1,29 +1,49 @@
 <script lang="ts">
   import type { Player } from "../player.svelte";
-  import { draw, layout, type Spot } from "../cells";
-  import { t } from "../messages";
-  let { player }: { player: Player } = $props();
+  import { draw, find, layout } from "../cells";
+  import { nodeState, t } from "../messages";
+  import Heading from "../overview/Heading.svelte";
+  import type { Overview } from "../overview/overview.svelte";
+  import { texts } from "../overview/texts";
+  import { freeOn } from "../overview/words";
+  import { isShown, stateName } from "../tasks";
+  let { player, overview }: { player: Player; overview: Overview | undefined } = $props();
 
   let canvas: HTMLCanvasElement | undefined = $state();
   let width = $state(0);
   let height = $state(0);
-  let spot = $state.raw<Spot | null>(null);
+  let pointer = $state.raw<[x: number, y: number] | null>(null);
 
-  let now = $derived(player.fadeMs);
-  let plan = $derived(layout(player.view?.nodes.length ?? 0, width, height));
+  let groups = $derived(overview?.groups);
+  let nodes = $derived(groups?.flatMap((group) => group.nodes) ?? player.view?.nodes ?? []);
+  let tasks = $derived(player.tasks.filter((task) => isShown(task, player.fadeMs)));
+  let scene = $derived({ nodes, tasks, marked: overview?.marked ?? null });
+  let sizes = $derived(groups?.map((group) => group.nodes.length));
+  let plan = $derived(layout(nodes.length, width, height, sizes));
+  let spot = $derived(pointer && find(plan, scene, ...pointer));
+  let caption = $derived.by(() => {
+    if (!spot) return plan.pitch === 0 ? texts.heat : texts.squares;
+    const { node, task, count } = spot;
+    if (task) {
+      const service = player.serviceNames.get(task.service ?? -1) ?? "?";
+      return `${node.name}: ${service}.${task.slot || node.name} ${stateName(task)}`;
+    }
+    const free = overview?.sight.knowsFree ? `, ${freeOn(node)}` : "";
+    return `${node.name}: ${nodeState(node)}, ${node.availability}, ${t.tasks(count)}${free}`;
+  });
 
   $effect(() => {
     const context = canvas?.getContext("2d");
     if (!canvas || !context || !player.view || width === 0) return;
     const ratio = devicePixelRatio || 1;
-    if (canvas.width !== Math.round(width * ratio) || canvas.height !== Math.round(height * ratio)) {
+    if (canvas.width !== Math.round(width * ratio) || canvas.height !== Math.round(plan.height * ratio)) {
       canvas.width = Math.round(width * ratio);
-      canvas.height = Math.round(height * ratio);
+      canvas.height = Math.round(plan.height * ratio);
     }
     context.setTransform(ratio, 0, 0, ratio, 0, 0);
     const style = getComputedStyle(canvas);
     const paint = (name: string) => style.getPropertyValue(name);
-    draw(context, plan, player.view, player.tasks, now, {
+    draw(context, plan, scene, {
       paper: paint("--paper"),
       ink: paint("--ink"),
       muted: paint("--muted"),
@@ -33,43 +53,69 @@
       trouble: paint("--trouble"),
     });
   });
-
-  function find(event: MouseEvent): Spot | null {
-    return player.view ? plan.find(event.offsetX, event.offsetY, player.view, player.tasks, now) : null;
-  }
 </script>
 
-<div class="cells" bind:clientWidth={width} bind:clientHeight={height}>
+<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+<div
+  class="cells"
+  class:grouped={groups}
+  tabindex={groups ? 0 : undefined}
+  bind:clientWidth={width}
+  bind:clientHeight={height}
+>
   <!-- The table is the way for those who do not point. -->
   <!-- svelte-ignore a11y_no_interactive_element_to_noninteractive_role -->
   <canvas
     bind:this={canvas}
     style:width="{width}px"
-    style:height="{height}px"
+    style:height="{plan.height}px"
     role="img"
     aria-label="{t.nodes(player.view?.nodes.length ?? 0)}. {t.table}: t"
-    onmousemove={(event) => (spot = find(event))}
-    onmouseleave={() => (spot = null)}
+    onmousemove={(event) => (pointer = [event.offsetX, event.offsetY])}
+    onmouseleave={() => (pointer = null)}
     onclick={(event) => {
-      const found = find(event);
-      if (found?.task != null) player.selected = found.task;
+      const found = find(plan, scene, event.offsetX, event.offsetY);
+      if (found?.task) player.selected = found.task.id;
     }}
   ></canvas>
-  <p class:mono={spot}>{spot ? spot.text : plan.pitch === 0 ? t.heat : t.squares}</p>
+  {#each groups ?? [] as group, index (group.title)}
+    {#if overview}<h2 style:top="{plan.headings[index]}px"><Heading {overview} {group} /></h2>{/if}
+  {/each}
 </div>
+<p class:mono={spot}>{caption}</p>
 
 <style>
   .cells {
     position: absolute;
     inset: 0.2rem 1.25rem 1.7rem;
   }
+  .grouped {
+    overflow: hidden auto;
+    scrollbar-gutter: stable;
+  }
+  h2 {
+    position: absolute;
+    max-width: 100%;
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+    font-size: 11.5px;
+    letter-spacing: 0;
+    text-transform: none;
+  }
+  /* A narrow page is as high as its content, and a canvas has no height of its own. */
+  @media (max-width: 1000px) {
+    :global(.cluster .stage):has(> .cells) {
+      min-height: 24rem;
+    }
+  }
   canvas {
     position: absolute;
   }
   p {
     position: absolute;
-    left: 0;
-    bottom: -1.5rem;
+    left: 1.25rem;
+    bottom: 0.2rem;
     margin: 0;
     color: var(--muted);
     font-size: 12px;

@@ -3,8 +3,8 @@
   import { ask, at, create, proposal, remove, scale, update } from "../actions";
   import type { ServiceView } from "../core";
   import { clock } from "../format";
-  import type { Shown } from "../mechanism";
   import { t } from "../messages";
+  import type { Shown } from "../overview";
   import { colour } from "../palette";
   import { settled } from "../sim";
   import { isShown, isWanted } from "../tasks";
@@ -39,10 +39,11 @@
 
   /** The first picture does not need it. */
   let more = $state.raw<Shown | null>(null);
-  void settled.then(() => import("../mechanism")).then((it) => (more = it.shown(player)));
+  void settled.then(() => import("../overview")).then((it) => (more = it.shown(player)));
 
   let nodes = $derived(player.view?.nodes ?? []);
-  let services = $derived(player.view?.services ?? []);
+  let overview = $derived(more?.overview);
+  let services = $derived(overview?.found ?? player.view?.services ?? []);
   let isDense = $derived(nodes.length > CARD_COUNT_MAX);
   let here = $derived((player.frame?.prompt ?? "").replace(/^\[[^\]]*\]\s*/, "").replace(/\$\s*$/, ""));
   let now = $derived(player.fadeMs);
@@ -81,7 +82,7 @@
   }
 </script>
 
-<div class="cluster" class:beside={label}>
+<div class="cluster" class:beside={label} class:listed={overview?.hasList}>
   <div class="head">
     {#if label}
       <h2 class="label" class:active={isActive}>{label}</h2>
@@ -104,14 +105,14 @@
         {#if more}<more.Tools sight={more.sight} />{/if}
       </span>{/if}
   </div>
-  {#if more}<more.Strips sight={more.sight} />{/if}
+  {#if more}<more.Strips sight={more.sight} /><more.Bar overview={more.overview} />{/if}
   <div class="stage">
     {#if !player.view}
       <p class="muted wait">{t.loading}</p>
     {:else if isTable}
-      {#await import("./Tables.svelte") then { default: Tables }}<Tables {player} />{/await}
+      {#await import("./Tables.svelte") then { default: Tables }}<Tables {player} {overview} />{/await}
     {:else if isDense}
-      {#await import("./Cells.svelte") then { default: Cells }}<Cells {player} />{/await}
+      {#await import("./Cells.svelte") then { default: Cells }}<Cells {player} {overview} />{/await}
     {:else}
       <Cards {player} {run} {more} />
     {/if}
@@ -121,16 +122,26 @@
       <div class="clients"><Clients {player} /></div>
       <div class="clients"><Waiting {player} count={10} /></div>
     {/if}
+    {#if more}<more.Finder overview={more.overview} />{/if}
     <ul class="services" aria-label={t.services}>
       {#each services as service (service.id)}
-        <li>
-          <svg width="11" height="11" viewBox="0 0 16 16" aria-hidden="true">
-            <circle cx="8" cy="8" r="7" fill={colour(service.id)} />
-          </svg>
-          <strong title={service.constraints.join(", ") || service.mode}>{service.name}</strong>
+        {@const isSelected = overview?.selected?.id === service.id}
+        {@const wanted = service.replicas ?? service.wanted}
+        <li class:selected={isSelected}>
+          <button
+            class="pick"
+            aria-pressed={isSelected}
+            title={overview?.hint}
+            onclick={() => overview?.toggle(service)}
+          >
+            <svg width="11" height="11" viewBox="0 0 16 16" aria-hidden="true">
+              <circle cx="8" cy="8" r="7" fill={colour(service.id)} />
+            </svg>
+            <strong title={service.constraints.join(", ") || service.mode}>{service.name}</strong>
+          </button>
           <span class="muted mono image">{service.image.replace(/@.*$/, "")}</span>
-          <span class:short={service.alive < (service.replicas ?? service.wanted)} class="count">
-            {t.runningOf(service.alive, service.replicas ?? service.wanted)}
+          <span class:short={service.alive < wanted} class="count" data-short="{service.alive}/{wanted}">
+            {t.runningOf(service.alive, wanted)}
           </span>
           <span class="acts">
             {#if service.replicas !== null}
@@ -188,6 +199,7 @@
               </span>
             {/if}
           </span>
+          {#if more && isSelected}<more.Where overview={more.overview} />{/if}
         </li>
       {/each}
       {#if removed && removed.after === player.changes}
@@ -290,6 +302,16 @@
     align-items: center;
     gap: 0 0.5rem;
     min-height: 1.75rem;
+  }
+  .pick {
+    display: flex;
+    align-items: center;
+    gap: 0.5rem;
+    padding: 0.1rem 0.3rem;
+    margin: 0 -0.3rem;
+  }
+  svg {
+    flex: none;
   }
   .rest {
     display: contents;

@@ -3,6 +3,7 @@
   import type { ComparisonView, PartLine } from "../core";
   import { clock } from "../format";
   import { eventText, t, words } from "../messages";
+  import { texts } from "../messages/comparison";
   import type { Player } from "../player.svelte";
   import type { Ahead } from "../protocol";
   import { Sim } from "../sim";
@@ -74,9 +75,9 @@
   {#if failure}
     <p class="trouble" role="alert">{failure}</p>
   {:else if isSame}
-    <p class="muted">{t.comparedSame}</p>
+    <p class="muted">{texts.comparedSame}</p>
   {:else}
-    <ol aria-label={t.comparedFirst}>
+    <ol aria-label={texts.comparedFirst}>
       {#each lines as one, index (index)}
         <li>
           <span class="part">{one.part}</span>
@@ -87,7 +88,7 @@
     </ol>
     {#if view?.placement}
       {@const { task, a, b } = view.placement}
-      <p>{t.comparedPlaced(task)}</p>
+      <p>{texts.comparedPlaced(task)}</p>
       <ol>
         {#each [["A", a], ["B", b]] as const as [part, decision] (part)}
           <li>
@@ -100,10 +101,10 @@
       </ol>
     {/if}
     {#if results.length === 0}
-      <p class="muted">{t.comparedNothing}</p>
+      <p class="muted">{texts.comparedNothing}</p>
     {:else}
       <table>
-        <caption>{t.comparedResults(clock(until, 0))}</caption>
+        <caption>{texts.comparedResults(clock(until, 0))}</caption>
         <thead>
           <tr><td class="what"></td><th scope="col">A</th><th scope="col">B</th></tr>
         </thead>

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { t } from "../messages";
+  import { texts } from "../messages/help";
   import Signs from "./Signs.svelte";
   let { fingerprint, onclose }: { fingerprint: string; onclose: () => void } = $props();
 
@@ -9,19 +10,19 @@
 </script>
 
 <dialog use:open {onclose} aria-label={t.help}>
-  <h2>{t.keysTitle}</h2>
+  <h2>{texts.keysTitle}</h2>
   <dl>
-    {#each t.keys as [key, about] (key)}
+    {#each texts.keys as [key, about] (key)}
       <div>
         <dt class="mono">{key}</dt>
         <dd>{about}</dd>
       </div>
     {/each}
   </dl>
-  <h2>{t.signs}</h2>
+  <h2>{texts.signs}</h2>
   <Signs />
-  <h2>{t.fingerprint}</h2>
-  <p><span class="mono print">{fingerprint}</span><br /><span class="muted">{t.fingerprintAbout}</span></p>
+  <h2>{texts.fingerprint}</h2>
+  <p><span class="mono print">{fingerprint}</span><br /><span class="muted">{texts.fingerprintAbout}</span></p>
   <button class="outlined" onclick={onclose}>{t.dismiss}</button>
 </dialog>
 

@@ -1,10 +1,15 @@
 <script lang="ts">
   import type { Player } from "../player.svelte";
   import { cutOff } from "../actions";
-  import { TASK_STATES, type Counts } from "../core";
+  import { TASK_STATES, type Counts, type NodeView } from "../core";
+  import { bytes, cpus } from "../format";
   import { failures, nodeState, t } from "../messages";
+  import { takesTasks } from "../overview/capacity";
+  import Heading from "../overview/Heading.svelte";
+  import type { Overview } from "../overview/overview.svelte";
+  import { texts } from "../overview/texts";
   import { isShown, stateName, type Task } from "../tasks";
-  let { player }: { player: Player } = $props();
+  let { player, overview }: { player: Player; overview: Overview | undefined } = $props();
 
   const ROW_COUNT_MAX = 500;
   const words = (counts: Counts) =>
@@ -14,6 +19,17 @@
 
   let now = $derived(player.fadeMs);
   let tasks = $derived(player.tasks.filter((task) => isShown(task, now)));
+  let nodeCount = $derived(player.view?.nodes.length ?? 0);
+  let marked = $derived(overview?.marked);
+  /** Marked tasks come first, where the end of the table cannot cut them off. */
+  let sorted = $derived(
+    marked ? tasks.toSorted((a, b) => Number(marked.has(b.service)) - Number(marked.has(a.service))) : tasks,
+  );
+  let hasFree = $derived(overview?.hasCapacity && overview.sight.knowsFree);
+  let groups = $derived(overview?.groups ?? [{ title: "", nodes: player.view?.nodes ?? [] }]);
+  /** The groups share the rows. */
+  let share = $derived(nodeCount > ROW_COUNT_MAX ? Math.ceil(ROW_COUNT_MAX / groups.length) : ROW_COUNT_MAX);
+  let columnCount = $derived(5 + (marked ? 1 : 0) + (hasFree ? 2 : 0));
   let services = $derived(player.serviceNames);
   let nodes = $derived(new Map((player.view?.nodes ?? []).map((one) => [one.id, one.name])));
   let counts = $derived.by(() => {
@@ -23,6 +39,7 @@
   });
   let rates = $derived(player.requests.flatMap((one) => one.ways));
   const rate = (task: Task) => rates.filter((one) => one.task === task.id).reduce((sum, one) => sum + one.count, 0);
+  const markedOn = (node: NodeView) => overview?.markedCounts.get(node.id) ?? 0;
   const cut = (node: number) => cutOff(player.view?.cuts ?? [], node);
   const nodeName = (task: Task) => (task.node === null ? t.nowhere : (nodes.get(task.node) ?? "?"));
   const name = (task: Task) => {
@@ -31,36 +48,56 @@
   };
 </script>
 
+{#snippet rest(count: number, columns: number)}
+  {#if count > 0}<tr><td class="muted" colspan={columns}>{texts.others(count)}</td></tr>{/if}
+{/snippet}
+
 <div class="tables">
   <table>
     <thead>
       <tr>
-        <th>{t.columns.node}</th><th>{t.columns.role}</th><th>{t.columns.state}</th><th>
-          {t.columns.availability}
-        </th><th>{t.columns.tasks}</th>
+        <th>{texts.columns.node}</th><th>{texts.columns.role}</th><th>{texts.columns.state}</th><th>
+          {texts.columns.availability}
+        </th><th>{texts.columns.tasks}</th>
+        {#if marked}<th>{texts.columns.marked}</th>{/if}
+        {#if hasFree}<th>{texts.columns.cpu}</th><th>{texts.columns.memory}</th>{/if}
       </tr>
     </thead>
-    <tbody>
-      {#each (player.view?.nodes ?? []).slice(0, ROW_COUNT_MAX) as node (node.id)}
-        <tr>
-          <th scope="row">{node.name}</th><td>{node.manager ?? node.role}</td><td>
-            {[
-              nodeState(node),
-              ...(node.is_frozen ? [t.frozen] : []),
-              ...(cut(node.id) ? [cut(node.id) === "whole" ? t.isCut : t.isMute] : []),
-              ...(node.is_data_blocked ? [t.isDataBlocked] : []),
-            ].join(", ")}
-          </td><td>{node.availability}</td><td>{counts.get(node.id) ?? 0}</td>
-        </tr>
-      {/each}
-    </tbody>
+    {#each groups as group (group.title)}
+      <tbody>
+        {#if overview?.groups}
+          <tr><th class="group" scope="rowgroup" colspan={columnCount}><Heading {overview} {group} /></th></tr>
+        {/if}
+        {#each group.nodes.slice(0, share) as node (node.id)}
+          <tr class={marked && (markedOn(node) > 0 ? "marked" : "dimmed")}>
+            <th scope="row">{node.name}</th><td>{node.manager ?? node.role}</td><td>
+              {[
+                nodeState(node),
+                ...(node.is_frozen ? [t.frozen] : []),
+                ...(cut(node.id) ? [cut(node.id) === "whole" ? t.isCut : t.isMute] : []),
+                ...(node.is_data_blocked ? [t.isDataBlocked] : []),
+              ].join(", ")}
+            </td><td>{node.availability}</td><td>{counts.get(node.id) ?? 0}</td>
+            {#if marked}<td>{markedOn(node)}</td>{/if}
+            {#if hasFree && takesTasks(node)}
+              <td>{cpus(node.cpu_free_nano)}</td><td>{bytes(node.memory_free_bytes)}</td>
+            {:else if hasFree}
+              <td class="muted" colspan="2">{texts.closed}</td>
+            {/if}
+          </tr>
+        {/each}
+        {@render rest(group.nodes.length - share, columnCount)}
+      </tbody>
+    {/each}
   </table>
   {#if player.requests.length > 0}
     <table>
       <thead>
         <tr>
-          <th>{t.columns.client}</th><th>{t.columns.to}</th><th>{t.columns.ok}</th><th>{t.columns.failed}</th><th>
-            {t.columns.inAll}
+          <th>{texts.columns.client}</th><th>{texts.columns.to}</th><th>{texts.columns.ok}</th><th>
+            {texts.columns.failed}
+          </th><th>
+            {texts.columns.inAll}
           </th>
         </tr>
       </thead>
@@ -69,7 +106,7 @@
           <tr>
             <th scope="row">{one.client}</th><td>{one.to}</td><td>{t.perSecond(one.counts.ok)}</td><td>
               {words(one.counts) || 0}
-            </td><td>{[t.answeredInAll(one.total.ok), words(one.total)].filter(Boolean).join(", ")}</td>
+            </td><td>{[texts.answeredInAll(one.total.ok), words(one.total)].filter(Boolean).join(", ")}</td>
           </tr>
         {/each}
       </tbody>
@@ -78,14 +115,14 @@
   <table>
     <thead>
       <tr>
-        <th>{t.columns.task}</th><th>{t.columns.node}</th><th>{t.columns.state}</th><th>
-          {t.columns.desired}
-        </th>{#if player.requests.length > 0}<th>{t.columns.answers}</th>{/if}
+        <th>{texts.columns.task}</th><th>{texts.columns.node}</th><th>{texts.columns.state}</th><th>
+          {texts.columns.desired}
+        </th>{#if player.requests.length > 0}<th>{texts.columns.answers}</th>{/if}
       </tr>
     </thead>
     <tbody>
-      {#each tasks.slice(0, ROW_COUNT_MAX) as task (task.id)}
-        <tr>
+      {#each sorted.slice(0, ROW_COUNT_MAX) as task (task.id)}
+        <tr class={overview?.emphasis(task.service)}>
           <th scope="row"><button onclick={() => (player.selected = task.id)}>{name(task)}</button></th><td>
             {nodeName(task)}
           </td><td>{stateName(task)}</td><td>{TASK_STATES[task.desired] ?? ""}</td>{#if player.requests.length > 0}<td>
@@ -93,6 +130,7 @@
             </td>{/if}
         </tr>
       {/each}
+      {@render rest(tasks.length - ROW_COUNT_MAX, 4)}
     </tbody>
   </table>
 </div>
@@ -123,6 +161,18 @@
   tbody th {
     font-family: var(--mono);
     font-size: 12px;
+  }
+  .group {
+    padding-top: 0.7rem;
+  }
+  .marked {
+    background: color-mix(in srgb, var(--accent) 9%, transparent);
+  }
+  .marked th {
+    font-weight: 600;
+  }
+  .dimmed {
+    color: var(--muted);
   }
   button {
     font: inherit;

@@ -9,6 +9,9 @@ import { en } from "../../src/messages/en";
 import { descriptions } from "../../src/messages/descriptions.ko";
 import { ko } from "../../src/messages/ko";
 import { ko as mechanism } from "../../src/mechanism/texts";
+import { ko as comparison } from "../../src/messages/comparison";
+import * as help from "../../src/messages/help";
+import { ko as overview } from "../../src/overview/texts";
 import { ko as selection } from "../../src/messages/selection";
 import { notes } from "../../src/messages/notes.ko";
 import { josa, ko as words } from "../../src/messages/words.ko";
@@ -178,11 +181,13 @@ describe("the Korean texts", () => {
       else if (Array.isArray(value)) value.forEach(([key, about]) => check(`${name} ${key}`, about));
       else for (const [key, inner] of Object.entries(value as object)) check(`${name}.${key}`, inner);
     };
-    for (const [key, inner] of Object.entries({ ...ko, lessons, texts, mechanism, selection })) check(key, inner);
+    const later = { lessons, texts, mechanism, selection, overview, comparison, help: help.ko };
+    for (const [key, inner] of Object.entries(ko)) check(key, inner);
+    for (const [key, inner] of Object.entries(later)) check(key, inner);
     expect(Object.keys(ko)).toEqual(Object.keys(en));
     expect(Object.keys(ko.titles).sort()).toEqual(menu.flatMap(({ entries }) => entries.map((one) => one.name)).sort());
     expect(Object.keys(descriptions).sort()).toEqual(Object.keys(ko.titles).sort());
-    expect(ko.keys.map(([key]) => key)).toEqual(en.keys.map(([key]) => key));
+    expect(help.ko.keys.map(([key]) => key)).toEqual(help.en.keys.map(([key]) => key));
   });
 });
 

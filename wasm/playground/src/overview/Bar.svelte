@@ -1,0 +1,99 @@
+<script lang="ts">
+  /** The lines above the picture: how nodes are grouped, what is free, and what is not shown. */
+  import { untrack } from "svelte";
+  import { bytes, cpus } from "../format";
+  import { capacity } from "./capacity";
+  import { labelOf, ROLE } from "./groups";
+  import type { Overview } from "./overview.svelte";
+  import { texts } from "./texts";
+  import { largest } from "./words";
+
+  let { overview }: { overview: Overview } = $props();
+
+  /** The limits of the core's `run/report/mechanism`, which does not report when it leaves something out. */
+  const NODE_COUNT_MAX = 20;
+  const TASK_COUNT_MAX = 1_000;
+  const UPDATE_TASK_COUNT_MAX = 3_000;
+
+  let { player, sight, nodes, keys } = $derived(overview);
+  let sum = $derived(capacity(nodes));
+  let remarks = $derived([
+    sum.closedCount > 0 && texts.notCounted(sum.closedCount),
+    !sight.hasReservations && texts.unreserved,
+    largest(sum),
+  ]);
+  let taskCount = $derived(player.tasks.length);
+
+  // A search that was meant for one scenario would hide the services of the next.
+  $effect(() => {
+    void player.yaml;
+    untrack(() => overview.search(""));
+  });
+
+  /** Menus, dialogs and other fields have their own use for the key. */
+  function onkeydown({ key, target }: KeyboardEvent) {
+    const others = "dialog, [role=menu], textarea, input:not([type=range]), [contenteditable]";
+    if (key === "Escape" && !(target instanceof Element && target.closest(others))) overview.back();
+  }
+</script>
+
+<svelte:window {onkeydown} />
+
+{#if keys.length > 0 || overview.hasCapacity}
+  <div class="overview bar">
+    {#if keys.length > 0}
+      <label>
+        <span class="muted">{texts.groupBy}</span>
+        <select value={overview.key} onchange={(it) => (overview.wanted = it.currentTarget.value)}>
+          <option value="">{texts.ungrouped}</option>
+          {#each keys as key (key)}<option value={key}>{key === ROLE ? texts.role : labelOf(key)}</option>{/each}
+        </select>
+      </label>
+    {/if}
+    {#if overview.hasCapacity}
+      <p class="capacity" title={texts.freeAbout}>
+        <span class="muted">{texts.freeTitle}</span>
+        {#if !sight.knowsFree}
+          {texts.unknown}
+        {:else if sum.openCount === 0}
+          {texts.noneOpen}
+        {:else}
+          {texts.freeOf(cpus(sum.cpu.free), cpus(sum.cpu.all))} CPU,
+          {texts.freeOf(bytes(sum.memory.free), bytes(sum.memory.all))}
+          <span class="muted">{["", ...remarks.filter(Boolean)].join(" · ")}</span>
+        {/if}
+      </p>
+    {/if}
+  </div>
+{/if}
+{#if nodes.length > NODE_COUNT_MAX || taskCount > TASK_COUNT_MAX}
+  <p class="overview muted" title={texts.leftOutAbout(NODE_COUNT_MAX, TASK_COUNT_MAX, UPDATE_TASK_COUNT_MAX)}>
+    {taskCount > UPDATE_TASK_COUNT_MAX ? texts.updatesLeftOut : texts.marksLeftOut}
+  </p>
+{/if}
+
+<style>
+  .overview {
+    margin: 0;
+    padding: 0.15rem 0.9rem 0.1rem 1.25rem;
+    font-size: 12px;
+    font-variant-numeric: tabular-nums;
+  }
+  .bar {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: baseline;
+    gap: 0 1rem;
+  }
+  label {
+    white-space: nowrap;
+  }
+  select {
+    max-width: 11rem;
+    padding-block: 0.15rem;
+  }
+  .capacity {
+    flex: 1 1 20rem;
+    margin: 0;
+  }
+</style>
