@@ -31,9 +31,9 @@ export interface Plan {
   /** The distance of the squares of tasks; 0 for a heat map. */
   pitch: number;
   hasNames: boolean;
-  /** The top left corner of each cell, and the top of each group's heading. */
+  /** The top left corner of each cell, and the top of each group's first row. */
   corners: [x: number, y: number][];
-  headings: number[];
+  tops: number[];
   /** Of everything. Many groups can need more than there is. */
   height: number;
 }
@@ -54,8 +54,8 @@ const HEAT_FROM = 300;
 const ASPECT = 1.5;
 const GAP = 4;
 const NAME = 13;
-/** The height of the heading of a group. */
-const HEADING = 20;
+/** The height of the heading of a group, which takes two lines on a narrow canvas. */
+const headingAt = (width: number) => (width < 520 ? 36 : 20);
 /** Groups scroll rather than make their cells lower: a name with a row of tasks, or a spot of the heat map. */
 const [GROUPED_HEIGHT_MIN, HEAT_HEIGHT_MIN] = [32, 10];
 /** The opacity of tasks that are not marked. */
@@ -63,9 +63,13 @@ const DIMMED = 0.25;
 
 /** `groups` has the sizes of the groups, each of which begins a row. */
 export function layout(count: number, width: number, height: number, groups?: number[]): Plan {
-  const room = Math.max(1, groups ? Math.max(height / 2, height - groups.length * HEADING) : height);
+  const room = Math.max(1, groups ? Math.max(height / 2, height - groups.length * headingAt(width)) : height);
   const sizes = groups ?? [count];
-  const rowsAt = (columns: number) => Math.max(1, sizes.reduce((sum, size) => sum + Math.ceil(size / columns), 0));
+  const rowsAt = (columns: number) =>
+    Math.max(
+      1,
+      sizes.reduce((sum, size) => sum + Math.ceil(size / columns), 0),
+    );
   let columns = Math.max(1, Math.round(Math.sqrt((count * width) / room / ASPECT)));
   if (groups) {
     // Groups leave rows unfinished, so the shape of the cells has to be tried out.
@@ -79,12 +83,12 @@ export function layout(count: number, width: number, height: number, groups?: nu
   const cellWidth = width / columns;
   const cellHeight = Math.max(room / rows, !groups ? 0 : isHeat ? HEAT_HEIGHT_MIN : GROUPED_HEIGHT_MIN);
   const corners: Plan["corners"] = [];
-  const headings: number[] = [];
+  const tops: number[] = [];
   let top = 0;
   for (const size of sizes) {
     if (groups) {
-      headings.push(top);
-      top += HEADING;
+      top += headingAt(width);
+      tops.push(top);
     }
     for (let index = 0; index < size; index++) {
       corners.push([(index % columns) * cellWidth, top + Math.floor(index / columns) * cellHeight]);
@@ -93,7 +97,7 @@ export function layout(count: number, width: number, height: number, groups?: nu
   }
   const hasNames = cellWidth > 58 && cellHeight > 30;
   const pitch = isHeat ? 0 : Math.max(4, Math.min(9, cellWidth / 9));
-  return { columns, rows, cellWidth, cellHeight, hasNames, pitch, corners, headings, height: Math.round(top) };
+  return { columns, rows, cellWidth, cellHeight, hasNames, pitch, corners, tops, height: Math.round(top) };
 }
 
 /** What is at a point. */

@@ -37,16 +37,25 @@
   onMount(() => line?.parentElement?.scrollIntoView({ block: "nearest" }));
 </script>
 
+<!-- A line would else break at the hyphen in a name. -->
+{#snippet words(text: string)}
+  {#each text.split(" ") as word, index (index)}<span class="word">{`${word} `}</span>{/each}
+{/snippet}
+
 <span class="where" bind:this={line}>
-  {running ? texts.runsOn(running) : texts.runsNowhere}
-  {#if starting}{texts.startsOn(starting)}{/if}
-  {#if lost}<span class="trouble">{texts.lastSeenOn(lost)}</span>{/if}
+  {@render words(running ? texts.runsOn(running) : texts.runsNowhere)}
+  {#if starting}{@render words(texts.startsOn(starting))}{/if}
+  {#if lost}<span class="trouble">{@render words(texts.lastSeenOn(lost))}</span>{/if}
   {#if waiting > 0}<span class="trouble">{texts.waiting(waiting)}</span>{/if}
 </span>
 
 <style>
   .where {
     font-size: 12px;
+  }
+  .word {
+    display: inline-block;
+    white-space: pre-wrap;
   }
   .trouble {
     color: var(--trouble);

@@ -82,16 +82,8 @@
       .flatMap(([key, value]) => (`node.labels.${key}` === more?.overview.key ? [] : `${key}=${value}`))
       .join(" "),
   );
-  let last = "";
 
-  // A node that changes is highlighted for a moment.
-  $effect(() => {
-    const state = `${node.is_up} ${node.state} ${node.availability} ${faults.join()}`;
-    const isChange = last !== "" && last !== state;
-    last = state;
-    if (!isChange || player.motion !== "flow" || matchMedia("(prefers-reduced-motion: reduce)").matches) return;
-    card?.animate([{ boxShadow: "0 0 0 3px var(--accent)" }, { boxShadow: "0 0 0 3px transparent" }], 1200);
-  });
+  $effect(() => card && more?.flash(card, `${node.is_up} ${node.state} ${node.availability} ${faults}`, player.motion));
 </script>
 
 <article

@@ -1,7 +1,6 @@
 <script lang="ts">
   import type { NodeView } from "../core";
   import type { Player } from "../player.svelte";
-  import { reaches } from "../actions";
   import { t } from "../messages";
   import type { Shown } from "../overview";
   import { places, type Places } from "../places";
@@ -15,8 +14,6 @@
   let { player, run, more }: { player: Player; run: (line: string) => void; more: Shown | null } = $props();
 
   type Point = { x: number; y: number };
-  /** What arrives over a link: all, nothing, or what goes one of the ways. */
-  type Cut = "" | "both" | "down" | "up";
 
   /** Among more nodes, and between groups, only broken links are worth a line. */
   const LINK_COUNT_MAX = 10;
@@ -104,25 +101,12 @@
     return `${from.x} ${middle} ${to.x} ${middle} ${to.x} ${to.y}`;
   }
 
-  function cut(hub: number, node: number): Cut {
-    const cuts = player.view?.cuts ?? [];
-    const [down, up] = [reaches(cuts, hub, node), reaches(cuts, node, hub)];
-    return down && up ? "" : !down && !up ? "both" : down ? "up" : "down";
-  }
-
-  /** Two strokes across a link that is cut; an arrow where one of the ways is open. */
-  const CUT_SIGNS: Record<Exclude<Cut, "">, string> = {
-    both: "M-7 4 3-6M-3 6 7-4",
-    down: "M-5 0H5M0-6V-1M-3-3.5 0-7 3-3.5",
-    up: "M-5 0H5M0 6V1M-3 3.5 0 7 3 3.5",
-  };
-
   let links = $derived(
     nodes.flatMap((node) => {
       const found = node.id === hubNode?.id ? null : ends(node.id);
       const isUp = node.is_up && node.state === "ready" && hubNode?.is_up === true;
-      const own = cut(hubNode?.id ?? node.id, node.id);
-      if (!found || ((groups || nodes.length > LINK_COUNT_MAX) && isUp && own === "")) return [];
+      const own = more?.cut(player.view?.cuts ?? [], hubNode?.id ?? node.id, node.id);
+      if (!found || ((groups || nodes.length > LINK_COUNT_MAX) && isUp && !own)) return [];
       const [from, to] = found;
       const corners = hubNode && more?.detour(stand, hubNode.id, node.id, found);
       if (corners) {
@@ -213,12 +197,8 @@
 <div class="map" class:animated={placed.size <= ANIMATED_COUNT_MAX} bind:this={map}>
   <svg class="links" aria-hidden="true">
     {#each links as link (link.id)}
-      <path d={link.path} class:down={!link.isUp || link.cut !== ""} />
-      {#if link.cut !== ""}
-        <g class="cut" transform="translate({link.middle.x} {link.middle.y})">
-          <circle r="10" /><path d={CUT_SIGNS[link.cut]} />
-        </g>
-      {/if}
+      <path d={link.path} class:down={!link.isUp || link.cut} />
+      {#if more && link.cut}<more.CutSign cut={link.cut} at={link.middle} />{/if}
     {/each}
   </svg>
   <div class="content" bind:this={content}>
@@ -281,15 +261,6 @@
   .links .down {
     stroke-dasharray: 2 5;
     stroke: var(--trouble);
-  }
-  .links .cut circle {
-    fill: var(--paper);
-  }
-  .links .cut path {
-    stroke: var(--trouble);
-    stroke-width: 1.8;
-    stroke-linecap: round;
-    stroke-linejoin: round;
   }
   .row {
     display: flex;

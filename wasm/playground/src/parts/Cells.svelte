@@ -79,7 +79,7 @@
     }}
   ></canvas>
   {#each groups ?? [] as group, index (group.title)}
-    {#if overview}<h2 style:top="{plan.headings[index]}px"><Heading {overview} {group} /></h2>{/if}
+    {#if overview}<h2 style:top="{plan.tops[index]}px"><Heading {overview} {group} /></h2>{/if}
   {/each}
 </div>
 <p class:mono={spot}>{caption}</p>
@@ -96,9 +96,10 @@
   h2 {
     position: absolute;
     max-width: 100%;
+    max-height: 2lh;
     overflow: hidden;
-    text-overflow: ellipsis;
-    white-space: nowrap;
+    translate: 0 calc(-100% - 2px);
+    line-height: 1.3;
     font-size: 11.5px;
     letter-spacing: 0;
     text-transform: none;

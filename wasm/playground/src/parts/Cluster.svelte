@@ -137,7 +137,7 @@
             <svg width="11" height="11" viewBox="0 0 16 16" aria-hidden="true">
               <circle cx="8" cy="8" r="7" fill={colour(service.id)} />
             </svg>
-            <strong title={service.constraints.join(", ") || service.mode}>{service.name}</strong>
+            <strong title="{service.name}: {service.constraints.join(', ') || service.mode}">{service.name}</strong>
           </button>
           <span class="muted mono image">{service.image.replace(/@.*$/, "")}</span>
           <span class:short={service.alive < wanted} class="count" data-short="{service.alive}/{wanted}">
@@ -279,13 +279,6 @@
     border-top: 1px solid var(--line);
     max-height: 6.4rem;
     overflow: auto;
-  }
-  .clients {
-    display: flex;
-    flex-wrap: wrap;
-    align-items: center;
-    gap: 0.1rem 0.5rem;
-    font-size: 12px;
   }
   .services {
     list-style: none;

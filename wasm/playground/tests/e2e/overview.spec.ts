@@ -98,6 +98,7 @@ test("services are found and selected, on the cards and in the table", async ({ 
   await expect(page.locator("tr.marked th")).toHaveText(["a1", "b2", "shop_web.1", "shop_web.2", "shop_web.3"]);
   await seek(page, 31);
   await expect(services(page)).toContainText("Runs on a1 ×2. Last seen on b2.");
+  expect(await violations(page)).toEqual([]);
   await page.keyboard.press("Escape");
   await expect(service(page, "shop_web")).toHaveAttribute("aria-pressed", "false");
   await expect(field(page)).toHaveValue("web shop");
@@ -129,7 +130,7 @@ test("the canvas marks and groups, and says what it leaves out", async ({ page }
   await page.emulateMedia({ colorScheme: "dark" });
   await page.setViewportSize({ width: 390, height: 844 });
   await bring(page, cluster(8));
-  await expect(page.getByText("Too large to show: marks on tasks")).toBeVisible();
+  await expect(page.getByText("Left out at this size: networks")).toBeVisible();
   await groupBy(page).selectOption("zone");
   await expect(page.getByRole("heading", { name: /^zone=a 8 nodes/ })).toBeVisible();
   /** Whether anything has the colour of the second service. */
@@ -157,5 +158,5 @@ cluster: {managers: 1, workers: 24}
 steps: [{at: 0s, run: docker service create --detach --replicas 3001 --name many nginx}, {at: 20s, crash: worker1}]
 `,
   );
-  await expect(page.getByText("Too large to show: the progress of updates")).toBeVisible();
+  await expect(page.getByText("Left out at this size: the progress of updates")).toBeVisible();
 });
