@@ -15,8 +15,12 @@ type Files<'a> = &'a [(&'a str, &'a str)];
 
 /// Runs the program with 1 GB and a minute of processor time. Returns both streams and the exit code.
 fn run_capped(name: &str, arguments: &str, files: Files<'_>) -> (String, i32) {
+    run_under(CAP, name, arguments, files)
+}
+
+fn run_under(cap: &str, name: &str, arguments: &str, files: Files<'_>) -> (String, i32) {
     let folder = directory(&format!("limit-{}", name.replace(' ', "-")), files);
-    let line = format!("{CAP}; exec \"$0\" {arguments} 2>&1");
+    let line = format!("{cap}; exec \"$0\" {arguments} 2>&1");
     let ended = Command::new("sh")
         .args(["-c", &line, env!("CARGO_BIN_EXE_swarmlab")])
         .current_dir(&folder)
@@ -325,16 +329,9 @@ fn large_inputs_are_refused() {
         ),
         ("depth of a search", "check f --depth 9", &[("f", one)]),
     ];
-    let words = [
-        "limit",
-        "maximum",
-        "more than",
-        "stopped",
-        "is not in",
-        "excessive",
-    ];
+    let words = ["limit", "maximum", "more than", "stopped", "is not in"];
     expect![[r#"
-        stack text: yaml: line 2: document contains excessive aliasing
+        stack text: yaml: line 2: the file contains more than 16 MiB of text, counting aliases
         stack variables: ! the variables that the stack file takes in are over the limit of 16 MiB
         stack files: ! the files that the stack file takes in are over the limit of 16 MiB
         file in a session: big is not read: it is over the limit of 1 MiB for a file in a session
@@ -441,6 +438,57 @@ fn sessions_stop_at_their_limits() {
         hops: curl: (22) The requested URL returned error: 508
     "#]]
     .assert_eq(&all.map(try_one).concat());
+}
+
+#[test]
+fn a_line_stops_after_a_million_events() {
+    // Without optimisation they take about 20 s.
+    let cap = "ulimit -v 1000000; ulimit -t 180";
+    let lines = "while true; do sleep 0.0007; done\necho goes on\n";
+    let (text, _) = run_under(cap, "events", "shell --nodes 1+0 <f", &[("f", lines)]);
+    expect![[r#"
+        [0s] swarm-manager$ while true; do sleep 0.0007; done
+        (Ctrl-C: the command would keep waiting; the limit is an hour or 1000000 events)
+        [699.999s] swarm-manager$ echo goes on
+        goes on
+    "#]]
+    .assert_eq(&text);
+}
+
+#[test]
+fn a_file_that_a_line_names_too_late_is_not_just_missing() {
+    let pauses =
+        |count: u32, last: &str| format!("for i in $(seq {count}); do sleep 1; done; {last}\n");
+    let names: Vec<String> = (1..=101).map(|it| format!("n{it}")).collect();
+    let all = [
+        ("in time", pauses(199, "cat a")),
+        ("read", pauses(200, "cat a")),
+        ("tested", pauses(200, "[ -f a ] || true")),
+        (
+            "call in time",
+            pauses(199, "docker config create c a >out && echo found it"),
+        ),
+        ("call", pauses(200, "docker config create c a")),
+        (
+            "missing all along",
+            format!("[ -f b ]; {}", pauses(200, "[ -f b ] || echo found none")),
+        ),
+        ("many", format!("cat {} >out\n", names.join(" "))),
+    ];
+    let try_one = |(name, line): (&str, String)| {
+        let mut files = vec![("f", line.as_str()), ("a", "found\n")];
+        files.extend(names.iter().map(|it| (it.as_str(), "")));
+        lines_with(&["limit", "found"], name, "shell --nodes 1+0 <f", &files)
+    };
+    expect![[r#"
+        in time: found
+        read: (a was not looked for on your disk: the limit is the first 200 calls and pauses of a line, and 100 files between two; split the line)
+        tested: (a was not looked for on your disk: the limit is the first 200 calls and pauses of a line, and 100 files between two; split the line)
+        call in time: found it
+        call: (a was not looked for on your disk: the limit is the first 200 calls and pauses of a line, and 100 files between two; split the line)
+        missing all along: found none
+        many: (n101 was not looked for on your disk: the limit is the first 200 calls and pauses of a line, and 100 files between two; split the line)
+    "#]].assert_eq(&all.map(try_one).concat());
 }
 
 #[test]

@@ -31,7 +31,7 @@ pub use parse::{SyntaxError, parse};
 pub use paste::{Paste, paste};
 pub(crate) use pattern::matches as matches_pattern;
 pub use process::{Call, Printed, Process, ProcessStep};
-pub(crate) use process::{Reads, Snag};
+pub(crate) use process::{Reads, SOUGHT_FILES_MAX, Snag};
 pub(crate) use programs::out_of_scope;
 pub use programs::{Outside, PROGRAMS, Program, find, not_found};
 pub use state::Shell;

@@ -137,6 +137,25 @@ impl Shell {
         self.variables == other.variables && self.directory == other.directory
     }
 
+    /// The state after a line that began with `before` and has ended with `after`. What other lines have changed
+    /// meanwhile stays, unless this one has changed it too.
+    pub(crate) fn with_changes(&self, before: &Self, mut after: Self) -> Self {
+        if after.directory == before.directory {
+            after.directory = Arc::clone(&self.directory);
+        }
+        if after.options == before.options {
+            after.options = self.options;
+        }
+        if !Arc::ptr_eq(&self.variables, &before.variables) {
+            for name in self.variables.keys().chain(before.variables.keys()) {
+                if after.variables.get(name) == before.variables.get(name) {
+                    after.put_back(name.clone(), self.variable(name));
+                }
+            }
+        }
+        after
+    }
+
     /// The state that a new shell inherits.
     pub(crate) fn inherited(&self, arguments: Vec<String>) -> Self {
         let mut variables = Arc::clone(&self.variables);

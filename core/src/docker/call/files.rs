@@ -15,11 +15,9 @@ use crate::docker::cli::service::ServiceCommand;
 use crate::docker::cli::stack::StackCommand;
 use crate::docker::compose;
 use crate::shell::{
-    Files, HostShells, Line, Process, ProcessStep, WORKING_DIRECTORY, absolute, below,
+    Files, HostShells, Line, Process, ProcessStep, SOUGHT_FILES_MAX, WORKING_DIRECTORY, absolute,
+    below,
 };
-
-/// The maximum number of calls and pauses in the dry run that finds the files of a line.
-const STEPS_MAX: usize = 200;
 
 /// The files that a line reads, named relative to the directory in which shells begin. Files that a stack file
 /// refers to are found once the client has the stack file. A name that ends with a slash is a folder that the
@@ -39,6 +37,9 @@ pub(crate) struct DryRun {
 }
 
 impl DryRun {
+    /// The maximum number of calls and pauses of a line that it follows.
+    pub(crate) const STEPS_MAX: usize = 200;
+
     /// Continues after these names were provided.
     pub(crate) fn after<'n>(names: impl Iterator<Item = &'n String>) -> Self {
         Self {
@@ -55,9 +56,9 @@ impl DryRun {
         let mut files = client.files().clone();
         let mut process = Process::new(Arc::clone(script), client.shell().clone()).noting_files();
         let mut names = Vec::new();
-        for _ in 0..STEPS_MAX {
+        for _ in 0..Self::STEPS_MAX {
             let step = process.next_within(&mut files, 0, &mut self.meter);
-            for (directory, name) in process.take_sought() {
+            for (directory, name) in process.take_sought().into_iter().take(SOUGHT_FILES_MAX) {
                 if !name.ends_with('/') || !files.is_directory(&absolute(&directory, &name)) {
                     names.extend(self.on_disk(&directory, &name));
                 }

@@ -232,7 +232,10 @@ impl ComposeParser<'_> {
         } else if self.nodes > NODES_MAX {
             format!("the file contains more than {NODES_MAX} values, counting aliases")
         } else if self.text_bytes > TEXT_BYTES_MAX {
-            "document contains excessive aliasing".to_owned()
+            format!(
+                "the file contains more than {} MiB of text, counting aliases",
+                TEXT_BYTES_MAX >> 20
+            )
         } else {
             return Ok(());
         };

@@ -185,6 +185,7 @@ impl LessonFile {
             because: because.unwrap_or_default(),
             any_of: self.any_of.clone(),
             exempt: self.exempt.clone(),
+            ..Teaching::default()
         }
     }
 

@@ -282,7 +282,9 @@ impl Scenario {
 
     /// Like [`Self::parse`], with all keys of `lesson`.
     pub(crate) fn parse_taught(text: &str) -> Result<(Self, Teaching, Diagnostics), Diagnostics> {
-        let (scenario, (_, teaching), warnings) = Self::parse_all(text, &[], &BTreeMap::new())?;
+        let (scenario, (operations, mut teaching), warnings) =
+            Self::parse_all(text, &[], &BTreeMap::new())?;
+        teaching.operations = operations;
         Ok((scenario, teaching, warnings))
     }
 
@@ -342,6 +344,7 @@ impl Scenario {
         let lesson = self.lesson.as_ref();
         let file = ScenarioFile {
             lesson: lesson.map(|it| lesson::raise(it, &teaching, self.first_manager())),
+            operations: teaching.operations.raise(),
             ..raise(self)
         };
         serde_yaml::to_string(&file).expect("plain data always serializes")

@@ -192,7 +192,7 @@ pub(super) struct OperationsFile {
 }
 
 /// The key `operations` of a scenario file. It is no part of [`Scenario`], which callers build field by field.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct OperationFilter {
     only: Option<Vec<(Operation, Span)>>,
     except: Vec<(Operation, Span)>,

@@ -14,6 +14,7 @@ mod redirect;
 mod stdin;
 
 pub(crate) use advance::{Reads, Snag};
+pub(crate) use noted::SOUGHT_FILES_MAX;
 pub(super) use noted::{NotedFiles, note, note_sought};
 
 use std::sync::Arc;

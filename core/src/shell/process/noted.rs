@@ -5,8 +5,10 @@ use std::sync::Arc;
 use super::Process;
 use crate::shell::{WORKING_DIRECTORY, below};
 
-/// The maximum number of files that are noted between two calls.
-const NOTED_FILES_MAX: usize = 100;
+/// The maximum number of files between two calls that are looked for on the disk.
+pub(crate) const SOUGHT_FILES_MAX: usize = 100;
+/// More are noted, so that a run can tell that it is over that limit.
+const NOTED_FILES_MAX: usize = 2 * SOUGHT_FILES_MAX;
 
 /// The files that a script has named by relative paths.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -42,7 +44,7 @@ pub(in crate::shell) fn note(noted: &mut Option<NotedFiles>, directory: &Arc<str
     note_sought(noted, directory, name);
     if let Some(NotedFiles { read, .. }) = noted
         && !name.starts_with('/')
-        && read.len() < NOTED_FILES_MAX
+        && read.len() < SOUGHT_FILES_MAX
         && !read.iter().any(|known| known == name)
     {
         read.push(name.to_owned());

@@ -182,3 +182,36 @@ fn a_file_is_written_over_what_was_there_and_taken_back() {
         "another machine has its own files"
     );
 }
+
+#[test]
+fn a_line_that_returns_keeps_what_others_have_changed_meanwhile() {
+    let text = "cluster: {managers: 1}\nsteps:\n\
+        - run: mkdir d; GONE=1; BOTH=1; ENDED=1\n\
+        - {at: 1s, run: sleep 5; OWN=2; BOTH=2; unset ENDED}\n";
+    let (scenario, _) = crate::run::scenario::Scenario::parse(text).expect("a scenario");
+    let mut console = Console::new(scenario).expect("a console");
+    for line in [
+        "tick 3s",
+        "cd d; NEW=3; BOTH=3; unset GONE; set -o pipefail",
+        "tick 9s",
+    ] {
+        console.type_line(line);
+    }
+    let answer = console.type_line("pwd; false | true || echo $NEW $OWN $BOTH [$GONE$ENDED]");
+    assert_eq!(answer.text, "/root/d\n3 2 2 []\n");
+}
+
+#[test]
+fn a_session_saves_the_operations_of_its_scenario() {
+    let mut console = console();
+    console.load(
+        "cluster: {managers: 1}\noperations: {only: [outage]}\n",
+        "a.yaml",
+    );
+    console.type_line("docker service create -d nginx");
+    assert!(
+        console
+            .to_yaml()
+            .contains("operations:\n  only:\n  - outage\n")
+    );
+}

@@ -5,6 +5,7 @@ mod clients;
 mod engines;
 mod faults;
 mod handlers;
+mod late_files;
 mod pending_lines;
 mod planes;
 mod scripts;

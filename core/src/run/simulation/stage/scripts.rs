@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use super::late_files::LateFiles;
 use super::terminals::Terminal;
 use super::{Launch, Stage};
 use crate::base::ids::{NodeId, TaskId};
@@ -33,6 +34,9 @@ pub(super) struct RunningScript {
     pub(super) text: Arc<str>,
     /// The shell on the machine, followed by the shells in containers that it waits for.
     shells: Vec<RunningShell>,
+    /// The shell of the machine when the script began.
+    began_with: Shell,
+    late_files: LateFiles,
     /// The last program that was called.
     called: Option<ParsedCall>,
     /// When that was.
@@ -130,6 +134,8 @@ impl Stage {
         let line = RunningScript {
             machine,
             text: Arc::clone(text),
+            began_with: client.shell().clone(),
+            late_files: LateFiles::default(),
             shells: vec![shell],
             called: None,
             called_revision: 0,
@@ -242,6 +248,8 @@ impl Stage {
                 shell.resume(&mut files, &it.stdout, &it.stderr, it.exit_code);
             }
             let step = shell.advance(&mut files, context.now.0, &mut context.meter);
+            line.late_files
+                .see_step(shell.take_sought(), &files, step.is_ok());
             if !files.is_same(context.client.files()) {
                 context.edit_count += 1;
                 context.client.set_files(files);
@@ -261,13 +269,16 @@ impl Stage {
             line.printed.failure = Failure::Mistake;
             line.printed.error.clear();
         }
-        let printed = shell.take_printed();
+        let (printed, late) = (shell.take_printed(), line.late_files.take_warning());
         if line.is_seen(line.shells.len() - 1) {
             for (is_error, text) in printed {
                 self.print(process, is_error, &text);
             }
         } else {
             line.shells.last_mut()?.keep(printed);
+        }
+        if let Some(warning) = late {
+            self.print(process, true, &warning);
         }
         Some((step, container))
     }
@@ -285,8 +296,9 @@ impl Stage {
         if let Some(call) = called.filter(|_| outcome.exit_code != 0) {
             if outcome.failure == Failure::Mistake {
                 let hostname = &self.machines.setup(line.machine).name;
-                line.missing_files
-                    .extend(call.missing_files(&self.swarm.kernel.client, hostname));
+                let missing = call.missing_files(&self.swarm.kernel.client, hostname);
+                line.late_files.see_call(&missing);
+                line.missing_files.extend(missing);
             }
             // `|| true` covers for the state of the cluster, but not for a command that is wrong anywhere.
             let is_invalid =
@@ -323,6 +335,7 @@ impl Stage {
                     .filter(|name| client.read(name).is_err())
                     .cloned(),
             );
+            let shell = client.shell().with_changes(&line.began_with, shell);
             self.swarm.kernel.edit_count += u64::from(!client.shell().has_same_state(&shell));
             client.keep_shell(shell);
             self.scripts.remove(&process);
