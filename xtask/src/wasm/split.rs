@@ -5,14 +5,21 @@
 //! tables and globals, and call each other through a separate table. A call to a function that is
 //! not loaded yet waits for it, so the behaviour does not change. Constants go with the code
 //! that can reach them.
+//!
+//! Most functions of the second file are only called through pointers. Their slots in the table of pointers
+//! share one stub for each signature, until the second file puts the functions there.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Context as _;
-use walrus::ir::{Value, Visitor, dfs_in_order};
+use walrus::ir::{
+    Const, GlobalGet, GlobalSet, Instr, InstrSeq, Value, Visitor, VisitorMut, dfs_in_order,
+    dfs_pre_order_mut,
+};
 use walrus::{
     ConstExpr, DataKind, ElementItems, ElementKind, ExportItem, FunctionBuilder, FunctionId,
-    FunctionKind, GlobalKind, ImportKind, Module, RefType, TableId, ValType,
+    FunctionKind, GlobalId, GlobalKind, ImportKind, LocalFunction, Module, RefType, TableId,
+    TypeId, ValType,
 };
 
 use super::constants::Constants;
@@ -60,7 +67,7 @@ pub(super) fn split(
 ) -> anyhow::Result<Halves> {
     let mut first = Module::from_buffer(module)?;
     let mut rest = Module::from_buffer(module)?;
-    let border = Border::of(&first, seen);
+    let border = Border::of(&mut first, seen)?;
     border.close_first(&mut first)?;
     border.close_rest(&mut rest)?;
     let memory = rest.get_memory_id()?;
@@ -87,6 +94,42 @@ struct Border {
     from_first: Vec<usize>,
     /// Functions in the first file, and imported ones, that the second one calls.
     from_rest: Vec<usize>,
+    /// The slots in the table of pointers whose functions are in the second file, with these.
+    late_slots: Vec<(usize, usize)>,
+}
+
+/// The table of function pointers, the slot of its first function, and its functions.
+fn pointers(module: &mut Module) -> anyhow::Result<(TableId, usize, &mut Vec<FunctionId>)> {
+    let mut elements = module.elements.iter_mut();
+    let (Some(element), None) = (elements.next(), elements.next()) else {
+        anyhow::bail!("the module should have one list of function pointers");
+    };
+    match (&element.kind, &mut element.items) {
+        (
+            &ElementKind::Active {
+                table,
+                offset: ConstExpr::Value(Value::I32(start)),
+            },
+            ElementItems::Functions(functions),
+        ) => Ok((table, usize::try_from(start)?, functions)),
+        _ => anyhow::bail!("the function pointers have no fixed slots"),
+    }
+}
+
+/// Makes each call through a pointer leave its slot in a global, for the stub that may be there.
+struct SlotKeeper(GlobalId);
+
+impl VisitorMut for SlotKeeper {
+    fn start_instr_seq_mut(&mut self, sequence: &mut InstrSeq) {
+        let global = self.0;
+        for (instruction, place) in std::mem::take(&mut sequence.instrs) {
+            if matches!(instruction, Instr::CallIndirect(_)) {
+                let keep: [Instr; 2] = [GlobalSet { global }.into(), GlobalGet { global }.into()];
+                sequence.instrs.extend(keep.map(|it| (it, place)));
+            }
+            sequence.instrs.push((instruction, place));
+        }
+    }
 }
 
 /// Collects the functions that a function calls or takes the address of.
@@ -100,16 +143,11 @@ impl Visitor<'_> for Callees {
 }
 
 impl Border {
-    fn of(module: &Module, seen: &BTreeSet<usize>) -> Self {
+    fn of(module: &mut Module, seen: &BTreeSet<usize>) -> anyhow::Result<Self> {
         let (mut by_first, mut by_rest) = (Callees::default(), Callees::default());
         for export in module.exports.iter() {
             if let ExportItem::Function(function) = export.item {
                 by_first.0.insert(function);
-            }
-        }
-        for element in module.elements.iter() {
-            if let ElementItems::Functions(functions) = &element.items {
-                by_first.0.extend(functions);
             }
         }
         by_first.0.extend(module.start);
@@ -134,10 +172,15 @@ impl Border {
                 .map(|(place, _)| place)
                 .collect()
         };
-        Self {
-            from_first: called(&by_first, false),
-            from_rest: called(&by_rest, true),
-        }
+        let (from_first, from_rest) = (called(&by_first, false), called(&by_rest, true));
+        let places: BTreeMap<FunctionId, usize> = functions(module).into_iter().zip(0..).collect();
+        let (_, start, pointed) = pointers(module)?;
+        let slots = (start..).zip(pointed.iter().map(|id| places[id]));
+        Ok(Self {
+            from_first,
+            from_rest,
+            late_slots: slots.filter(|&(_, place)| !is_first[place]).collect(),
+        })
     }
 
     fn far_count(&self) -> u64 {
@@ -150,6 +193,12 @@ impl Border {
         for (name, item) in shared(module) {
             module.exports.add(&name, item);
         }
+        let zero = ConstExpr::Value(Value::I32(0));
+        let is_whole = module.globals.add_local(ValType::I32, true, false, zero);
+        module.exports.add(IS_WHOLE, is_whole);
+        let door = door(module, is_whole);
+        self.share_stubs(module, door, &functions)?;
+
         let size = self.far_count();
         let far = module
             .tables
@@ -162,23 +211,6 @@ impl Border {
             &self.from_rest,
             &functions,
         )?;
-
-        let zero = ConstExpr::Value(Value::I32(0));
-        let is_whole = module.globals.add_local(ValType::I32, true, false, zero);
-        module.exports.add(IS_WHOLE, is_whole);
-        let nothing = module.types.add(&[], &[]);
-        let (fetch, _) = module.add_import_func(REST, FETCH, nothing);
-        let mut door = FunctionBuilder::new(&mut module.types, &[], &[]);
-        let mut body = door.func_body();
-        body.global_get(is_whole);
-        body.if_else(
-            None,
-            |_| {},
-            |missing| {
-                missing.call(fetch);
-            },
-        );
-        let door = door.finish(Vec::new(), &mut module.funcs);
         for (slot, &place) in self.from_first.iter().enumerate() {
             call_far(module, functions[place], far, slot, Some(door))?;
         }
@@ -186,9 +218,39 @@ impl Border {
         Ok(())
     }
 
+    /// Puts stubs into the late slots. One loads the second file, which fills its slot, and repeats the call.
+    fn share_stubs(
+        &self,
+        module: &mut Module,
+        door: FunctionId,
+        functions: &[FunctionId],
+    ) -> anyhow::Result<()> {
+        let zero = ConstExpr::Value(Value::I32(0));
+        let called = module.globals.add_local(ValType::I32, true, false, zero);
+        for (_, function) in module.funcs.iter_local_mut() {
+            let entry = function.entry_block();
+            dfs_pre_order_mut(&mut SlotKeeper(called), function, entry);
+        }
+        let (table, start, _) = pointers(module)?;
+        let mut stubs = BTreeMap::new();
+        for &(slot, place) in &self.late_slots {
+            let ty = module.funcs.get(functions[place]).ty();
+            let stub = *stubs.entry(ty).or_insert_with(|| {
+                let slot = GlobalGet { global: called }.into();
+                let stub = stub(module, ty, table, slot, Some(door));
+                let id = module.funcs.add_local(stub);
+                module.funcs.get_mut(id).name = Some(STUB.to_owned());
+                id
+            });
+            pointers(module)?.2[slot - start] = stub;
+        }
+        Ok(())
+    }
+
     /// Reduces the module to the second file, which imports all shared items.
     fn close_rest(&self, module: &mut Module) -> anyhow::Result<()> {
         let functions = functions(module);
+        let (table, ..) = pointers(module)?;
         empty(module);
         for (name, item) in shared(module) {
             match item {
@@ -215,6 +277,10 @@ impl Border {
         let (far, _) =
             module.add_import_table(FIRST, FAR, false, size, Some(size), RefType::FUNCREF);
         fill(module, far, 0, &self.from_first, &functions)?;
+        for run in self.late_slots.chunk_by(|a, b| a.0 + 1 == b.0) {
+            let places: Vec<usize> = run.iter().map(|it| it.1).collect();
+            fill(module, table, run[0].0, &places, &functions)?;
+        }
         for (index, &place) in self.from_rest.iter().enumerate() {
             let slot = self.from_first.len() + index;
             call_far(module, functions[place], far, slot, None)?;
@@ -227,6 +293,23 @@ impl Border {
         walrus::passes::gc::run(module);
         Ok(())
     }
+}
+
+/// Adds the function that loads the second file, unless it is there.
+fn door(module: &mut Module, is_whole: GlobalId) -> FunctionId {
+    let nothing = module.types.add(&[], &[]);
+    let (fetch, _) = module.add_import_func(REST, FETCH, nothing);
+    let mut door = FunctionBuilder::new(&mut module.types, &[], &[]);
+    let mut body = door.func_body();
+    body.global_get(is_whole);
+    body.if_else(
+        None,
+        |_| {},
+        |missing| {
+            missing.call(fetch);
+        },
+    );
+    door.finish(Vec::new(), &mut module.funcs)
 }
 
 /// Removes all exports, and the initial contents of memory and tables.
@@ -281,6 +364,25 @@ fn call_far(
     door: Option<FunctionId>,
 ) -> anyhow::Result<()> {
     let ty = module.funcs.get(id).ty();
+    let value = Value::I32(i32::try_from(slot).context("too many functions")?);
+    let stub = stub(module, ty, table, Const { value }.into(), door);
+    let function = module.funcs.get_mut(id);
+    if let FunctionKind::Import(import) = &function.kind {
+        module.imports.delete(import.import);
+    }
+    function.kind = FunctionKind::Local(stub);
+    function.name = Some(STUB.to_owned());
+    Ok(())
+}
+
+/// A function that passes its arguments on to the slot that an instruction gives.
+fn stub(
+    module: &mut Module,
+    ty: TypeId,
+    table: TableId,
+    slot: Instr,
+    door: Option<FunctionId>,
+) -> LocalFunction {
     let (params, results) = module.types.params_results(ty);
     let (params, results) = (params.to_vec(), results.to_vec());
     let arguments: Vec<_> = params.iter().map(|ty| module.locals.add(*ty)).collect();
@@ -292,13 +394,6 @@ fn call_far(
     for &argument in &arguments {
         body.local_get(argument);
     }
-    let slot = i32::try_from(slot).context("too many functions")?;
-    body.i32_const(slot).call_indirect(ty, table);
-    let function = module.funcs.get_mut(id);
-    if let FunctionKind::Import(import) = &function.kind {
-        module.imports.delete(import.import);
-    }
-    function.kind = FunctionKind::Local(stub.local_func(arguments));
-    function.name = Some(STUB.to_owned());
-    Ok(())
+    body.instr(slot).call_indirect(ty, table);
+    stub.local_func(arguments)
 }
