@@ -42,11 +42,11 @@ impl Console {
         text(&author::differences(&self.console, SimTime(begins_ns))[..])
     }
 
-    /// Makes a lesson from the session and the JSON of a `Draft`. Returns its file.
+    /// Makes a lesson from the session and a JSON object with the keys of `Draft` and `DraftTexts`. Returns its file.
     #[wasm_bindgen(js_name = makeLesson)]
     pub fn make_lesson(&self, draft: &str) -> Result<String, JsError> {
-        let draft = serde_json::from_str(draft)?;
-        Ok(author::write(&self.console, &draft).to_yaml())
+        let (draft, texts) = (serde_json::from_str(draft)?, serde_json::from_str(draft)?);
+        Ok(author::write_with(&self.console, &draft, &texts).to_yaml())
     }
 }
 

@@ -3,11 +3,13 @@
 //! Times are nanoseconds since the start, as `BigInt`. An invalid scenario is thrown as an `Error`
 //! with the diagnostics as its message; once a simulation exists, its methods cannot fail.
 
+pub mod cluster;
 pub mod compare;
 mod console;
 pub mod course;
 pub mod play;
 mod search;
+mod stories;
 
 use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::lab::Outcome;

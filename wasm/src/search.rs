@@ -3,7 +3,7 @@
 
 use swarmlab_core::explore::check::{Check, CheckPlayer, Search as Wanted, Violations};
 use swarmlab_core::explore::findings::Findings;
-use swarmlab_core::explore::summary::Sheet;
+use swarmlab_core::explore::summary::{CauseView, Sheet};
 use swarmlab_core::scenario::Scenario;
 use swarmlab_core::simulation::Options;
 use wasm_bindgen::prelude::*;
@@ -29,12 +29,16 @@ pub struct Search {
 
 #[wasm_bindgen]
 impl Search {
-    /// Prepares the search for a scenario.
+    /// Prepares the search for a scenario. With `only_when_settled`, failures come only after its last change.
     #[wasm_bindgen(constructor)]
-    pub fn new(yaml: &str) -> Result<Self, JsError> {
+    pub fn new(yaml: &str, only_when_settled: Option<bool>) -> Result<Self, JsError> {
         let wanted = Wanted {
             run_count_max: RUN_COUNT_MAX,
-            moment_count_max: MOMENT_COUNT_MAX,
+            // The last moment is always among them.
+            moment_count_max: match only_when_settled {
+                Some(true) => 1,
+                _ => MOMENT_COUNT_MAX,
+            },
             ..Wanted::default()
         };
         let check = Scenario::parse(yaml)
@@ -72,6 +76,16 @@ impl Search {
             self.findings = Some(check.findings(verdicts));
         }
         text(&self.findings.as_ref().map(Sheet::of))
+    }
+
+    /// After `sheet`: what fails, the worst first, as the JSON of an array of `CauseView`.
+    pub fn causes(&self) -> String {
+        text(
+            &self
+                .findings
+                .as_ref()
+                .map_or_else(Vec::new, CauseView::ranked),
+        )
     }
 
     /// The run in which a `way` broke a `promise`, as a scenario.

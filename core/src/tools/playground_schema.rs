@@ -3,11 +3,12 @@
 use schemars::generate::SchemaSettings;
 use serde_json::{Value, json};
 
-use crate::run::report::{incremental, mechanism, reasons, requests, timeline, view};
+use crate::run::report::{document, incremental, mechanism, reasons, requests, timeline, view};
 use crate::run::scenario::Verb;
 use crate::state::message;
 use crate::tools::course::{self, author};
-use crate::tools::explore::{compare, summary};
+use crate::tools::explore::{compare, sequences, summary};
+use crate::tools::import::ImportView;
 
 /// The JSON Schema of every type that is sent to a page, by name. Also every message with the types of its
 /// parameters, for translations, the faults of nodes, and the task states.
@@ -21,6 +22,11 @@ pub fn json_schema() -> Value {
     generator.subschema_for::<requests::Requests>();
     generator.subschema_for::<requests::Pulse>();
     generator.subschema_for::<summary::Sheet>();
+    generator.subschema_for::<summary::CauseView>();
+    generator.subschema_for::<sequences::StoriesView>();
+    generator.subschema_for::<sequences::RemedyView>();
+    generator.subschema_for::<ImportView>();
+    generator.subschema_for::<document::DocumentView>();
     generator.subschema_for::<compare::ComparisonView>();
     generator.subschema_for::<course::LessonView>();
     generator.subschema_for::<course::Goal>();

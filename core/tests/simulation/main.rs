@@ -32,6 +32,7 @@ mod moments;
 mod names;
 mod network_cases;
 mod networks;
+mod own_cluster;
 mod pages;
 mod pipes;
 mod pitfalls;

@@ -140,7 +140,17 @@ fn plain(kind: &str, schema: &Value) -> String {
     match kind {
         "integer" | "number" => "number".to_owned(),
         "string" | "boolean" | "null" => kind.to_owned(),
-        "array" => format!("{}[]", type_of(&schema["items"])),
+        "array" => match type_of(&schema["items"]) {
+            union if union.contains(" | ") => format!("({union})[]"),
+            item => format!("{item}[]"),
+        },
+        // A variant of an enum.
+        "object" if schema["properties"].is_object() => {
+            let mut text = "{\n".to_owned();
+            let properties = schema["properties"].as_object().cloned();
+            write_properties(&mut text, schema, &properties.unwrap_or_default());
+            text + "}"
+        }
         "object" => format!(
             "Record<string, {}>",
             type_of(&schema["additionalProperties"])

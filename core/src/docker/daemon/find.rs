@@ -143,7 +143,7 @@ pub(crate) fn task(context: &Context, text: &str) -> Result<Arc<Task>, Refusal> 
 }
 
 /// Finds a network of the swarm, including the predefined ones.
-pub(super) fn network(context: &Context, text: &str) -> Result<Arc<Network>, Refusal> {
+pub(crate) fn network(context: &Context, text: &str) -> Result<Arc<Network>, Refusal> {
     let id = |network: &&Arc<Network>| context.ids.text(network.id);
     let mut named = (context.store.networks_by_name(text)).filter(|it| it.name() == text);
     if let (Some(network), None) = (named.next(), named.next())

@@ -120,6 +120,14 @@ impl Console {
             .collect()
     }
 
+    /// The files and the shell of the current node.
+    pub(crate) fn host(&self) -> HostShells {
+        let mut client = self.state.host(&self.state.node);
+        client.keep_shell(self.shell().clone());
+        client.stand_at(&self.state.node);
+        client
+    }
+
     /// The content of a file at the current node, by its name there.
     pub fn read_file(&self, name: &str) -> Option<Arc<str>> {
         let client = self.state.host(&self.state.node);

@@ -245,9 +245,26 @@ pub(super) fn sights(simulation: &Simulation) -> Vec<Sight> {
         has_power: swarm.has_power(node.id),
         is_frozen: swarm.is_frozen(node.id),
         is_data_blocked: swarm.kernel.network.is_data_blocked(node.id),
-        free: known(node.id).map(|info| (info.available_cpu_nano, info.available_memory_bytes)),
+        free: known(node.id)
+            .map(|info| (info.available_cpu_nano, info.available_memory_bytes))
+            .or_else(|| free_by_tasks(&swarm.kernel.store, node)),
     });
     nodes.collect()
+}
+
+/// The free CPU and memory of a node while there is no leader, whose scheduler counts them.
+fn free_by_tasks(store: &Store, node: &Node) -> Option<(i64, i64)> {
+    let all = node.description.as_ref()?.resources.as_ref()?;
+    let tasks = store.tasks_of_node(node.id);
+    let reserved = tasks
+        .filter(|task| task.status.state <= TaskState::Running)
+        .map(|task| &task.spec.resources.reservations);
+    Some(reserved.fold((all.cpu_nano, all.memory_bytes), |free, it| {
+        (
+            free.0.saturating_sub(it.cpu_nano),
+            free.1.saturating_sub(it.memory_bytes),
+        )
+    }))
 }
 
 impl Sight {

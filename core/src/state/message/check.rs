@@ -77,6 +77,11 @@ messages! {
     /// Several failures in one run.
     failures(first: Message, others: Message) = "{first}, {others}";
 
+    /// A node fails in any way.
+    node_fails(node: &str) = "{node} fails";
+    /// The process of any task ends.
+    any_process_ends() = "the process of a task ends";
+
     /// When the failure came.
     at(at: &str) = "at {at}";
     /// What failed, and when.

@@ -22,6 +22,15 @@ messages! {
     /// An observed value is empty: a task without a node or an error, a command without output.
     nothing(what: &str) = "{what} (nothing)";
 
+    /// A goal about a label, a variable, a secret, a config or a network of a service or a node.
+    has(subject: &str, kind: &str, name: &str) = "{subject} has the {kind} {name}";
+    /// Its opposite.
+    has_no(subject: &str, kind: &str, name: &str) = "{subject} has no {kind} {name}";
+    /// A goal about a secret, a config or a network of the swarm.
+    object_exists(kind: &str, name: &str) = "the {kind} {name} exists";
+    /// Its opposite.
+    object_is_gone(kind: &str, name: &str) = "the {kind} {name} is gone";
+
     /// What should be seen.
     claim(subject: Message, parts: Vec<Message>) = "{subject}: {parts}";
     /// A service, a node or a task.

@@ -2,11 +2,11 @@
 
 use std::fmt::Write as _;
 
-use super::check::Case as Run;
-use super::fault::{Kind, Mishap, Target};
-use super::findings::{Finding, Findings, Way};
-use super::requirement::{Cost, Requirement};
-use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use super::causes::{EffectGroup, FailingPart, FaultEffect, groups};
+use super::fault::{Kind, Mishap};
+use super::findings::{Finding, Findings};
+use super::requirement::Requirement;
+use crate::base::collections::FlatSet;
 use crate::base::time::{briefly, format_duration};
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, TestCase,
@@ -41,34 +41,7 @@ impl Extent {
     };
 }
 
-/// What fails. The processes of all tasks are one cause: a restart is the same on every node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum FailingPart<'f> {
-    Nothing,
-    Node(&'f str),
-    Zone(&'f str),
-    Process,
-    Several(&'f [Mishap]),
-    /// The second after the repair of the first.
-    InARow(&'f Mishap, &'f Mishap),
-}
-
-impl<'f> FailingPart<'f> {
-    fn of(way: &'f Way) -> Self {
-        match &way.mishaps[..] {
-            [first, second] if matches!(&way.worst.faults[..], [a, b] if a.until_ns < b.at_ns) => {
-                Self::InARow(first, second)
-            }
-            [] => Self::Nothing,
-            [mishap] => match mishap.kind.target() {
-                Target::Node => Self::Node(&mishap.subject),
-                Target::Zone => Self::Zone(&mishap.subject),
-                Target::Task => Self::Process,
-            },
-            several => Self::Several(several),
-        }
-    }
-
+impl FailingPart<'_> {
     fn text(self) -> String {
         match self {
             Self::Nothing => "Without any failure".to_owned(),
@@ -84,23 +57,7 @@ impl<'f> FailingPart<'f> {
     }
 }
 
-/// What one cause does to one requirement.
-struct FaultEffect<'f> {
-    promise: &'f Requirement,
-    /// The worst case.
-    cost: &'f Cost,
-    worst: &'f Run,
-    kinds: FlatSet<Kind>,
-}
-
-impl<'f> FaultEffect<'f> {
-    fn add(&mut self, way: &'f Way) {
-        self.kinds.extend(way.mishaps.iter().map(|one| one.kind));
-        if way.cost.size > self.cost.size {
-            (self.cost, self.worst) = (&way.cost, &way.worst);
-        }
-    }
-
+impl FaultEffect<'_> {
     /// The effect within a list of effects of the same kind.
     fn text(&self) -> String {
         let lasting = || format_duration(briefly(self.cost.size));
@@ -129,30 +86,7 @@ fn heading(promise: &Requirement) -> String {
     }
 }
 
-/// A cause with its effects, the worst first.
-struct EffectGroup<'f> {
-    cause: FailingPart<'f>,
-    effects: Vec<FaultEffect<'f>>,
-}
-
 impl EffectGroup<'_> {
-    /// The greater, the worse: what does not end by itself counts first, then how long the rest lasts.
-    fn harm(&self) -> (bool, usize, u64, usize) {
-        let is_lasting = |effect: &&FaultEffect<'_>| match effect.promise {
-            Requirement::Recovers { .. } | Requirement::Updated { .. } => true,
-            Requirement::Expected { .. } => effect.cost.size == 0,
-            _ => false,
-        };
-        let lasting = self.effects.iter().filter(is_lasting).count();
-        let durations = self
-            .effects
-            .iter()
-            .filter(|effect| !matches!(effect.promise, Requirement::Answered { .. }));
-        let sum_ns = durations.map(|effect| effect.cost.size).sum();
-        let is_calm = self.cause == FailingPart::Nothing;
-        (is_calm, lasting, sum_ns, self.effects.len())
-    }
-
     /// A line for each kind of effect, with the kinds of faults that cause it.
     fn details(&self) -> Vec<String> {
         let mut lines = Vec::new();
@@ -179,37 +113,6 @@ impl EffectGroup<'_> {
         }
         lines
     }
-}
-
-/// The violations by cause, the worst first.
-fn groups(findings: &Findings) -> Vec<EffectGroup<'_>> {
-    let mut groups: FlatMap<FailingPart<'_>, FlatMap<usize, FaultEffect<'_>>> = FlatMap::new();
-    for (number, finding) in findings.promises.iter().enumerate() {
-        // What is violated without any failure is not the fault of one.
-        let calm = finding.ways.iter().find(|way| way.mishaps.is_empty());
-        let ways = match calm {
-            Some(calm) => std::slice::from_ref(calm),
-            None => &finding.ways[..],
-        };
-        for way in ways {
-            let effects = groups.entry(FailingPart::of(way)).or_default();
-            let effect = effects.entry(number).or_insert_with(|| FaultEffect {
-                promise: &finding.promise,
-                cost: &way.cost,
-                worst: &way.worst,
-                kinds: FlatSet::new(),
-            });
-            effect.add(way);
-        }
-    }
-    let groups = groups.into_iter().map(|(cause, effects)| {
-        let mut effects: Vec<FaultEffect<'_>> = effects.into_values().collect();
-        effects.order_by(|a, b| b.cost.size.cmp(&a.cost.size));
-        EffectGroup { cause, effects }
-    });
-    let mut groups: Vec<EffectGroup<'_>> = groups.collect();
-    groups.order_by(|a, b| b.harm().cmp(&a.harm()));
-    groups
 }
 
 /// The findings as a document. `file` is the path of the scenario.

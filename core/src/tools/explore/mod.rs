@@ -10,6 +10,7 @@
 
 pub(crate) mod batch;
 mod cases;
+mod causes;
 pub(crate) mod check;
 pub mod check_batch;
 mod clients;

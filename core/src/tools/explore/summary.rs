@@ -2,10 +2,12 @@
 
 use serde::Serialize;
 
+use super::causes::{FailingPart, groups};
+use super::fault::Mishap;
 use super::findings::{FindingRow, Findings};
 use crate::run::report::problems::Problem;
 use crate::run::report::verdict::Verdict;
-use crate::state::message::Message;
+use crate::state::message::{Message, check as message, joined};
 
 /// The findings of a search, in words.
 #[derive(Clone, Debug, Serialize)]
@@ -67,5 +69,58 @@ impl Sheet {
             problem_messages: problems.map(Problem::message).collect(),
             promises: promises.collect(),
         }
+    }
+}
+
+/// Something that fails, with all that it breaks.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct CauseView {
+    /// What fails: a node, a zone or a process.
+    pub what: Message,
+    /// What it breaks, the worst first.
+    pub effects: Vec<EffectView>,
+}
+
+/// The worst that one cause does to one requirement.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct EffectView {
+    /// The index of the requirement in the [`Sheet`].
+    pub promise: usize,
+    /// The index of its way with that case.
+    pub way: usize,
+    /// The failure in that case.
+    pub fault: Message,
+    /// The effect.
+    pub cost: Message,
+}
+
+impl CauseView {
+    /// The causes in the order of `swarmlab check`: the worst first.
+    pub fn ranked(findings: &Findings) -> Vec<Self> {
+        let fault = |(promise, way): (usize, usize)| {
+            let mishaps = findings.promises[promise].ways[way].mishaps.iter();
+            joined(mishaps.map(Mishap::message), message::failures).unwrap_or_else(message::nothing)
+        };
+        let causes = groups(findings).into_iter().map(|group| {
+            let effects = group.effects.iter().map(|it| EffectView {
+                promise: it.worst.0,
+                way: it.worst.1,
+                fault: fault(it.worst),
+                cost: it.cost.message.clone(),
+            });
+            Self {
+                what: match group.cause {
+                    FailingPart::Node(name) => message::node_fails(name),
+                    FailingPart::Process => message::any_process_ends(),
+                    _ => fault(group.effects[0].worst),
+                },
+                effects: effects.collect(),
+            }
+        });
+        causes.collect()
     }
 }

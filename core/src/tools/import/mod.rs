@@ -20,8 +20,10 @@ mod tags;
 mod task;
 #[cfg(test)]
 mod tests;
+mod view;
 
 pub use summary::{ImportSummary, holds_secrets, shows_credentials};
+pub use view::ImportView;
 
 use crate::base::diagnostic::Diagnostics;
 use crate::run::scenario::Scenario;

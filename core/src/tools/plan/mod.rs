@@ -23,6 +23,7 @@ mod play;
 mod rehearsal;
 mod requests;
 mod risks;
+mod session;
 mod values;
 mod variables;
 
@@ -39,6 +40,7 @@ pub use losses::Loss;
 pub use rehearsal::{rehearsal, rehearsal_with};
 pub(crate) use risks::possible_nodes;
 pub use risks::{Risk, RiskKind};
+pub use session::{likely_stack, plan_in_session};
 pub use variables::override_variables;
 
 use crate::base::collections::FlatMap;

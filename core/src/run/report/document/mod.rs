@@ -9,6 +9,7 @@ mod chart;
 mod html;
 mod markdown;
 mod text;
+mod view;
 
 pub use annotations::annotations;
 pub use chart::{Chart, ChartRow};
@@ -16,6 +17,7 @@ pub use html::html;
 pub use markdown::markdown;
 pub(crate) use text::wrap;
 pub use text::{text, wrapped};
+pub use view::{DocumentView, ItemView, PartView};
 
 /// Whether a result is good.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

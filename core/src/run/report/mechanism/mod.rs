@@ -46,6 +46,10 @@ pub struct Mechanism {
     pub volumes: Vec<VolumeSight>,
     /// The containers that no task manages.
     pub standalones: Vec<StandaloneSight>,
+    /// Whether the swarm is too large for `refusing` and the next three.
+    pub lacks_details: bool,
+    /// Whether it is too large for `updates`.
+    pub lacks_updates: bool,
     /// When this changes even without an event, in nanoseconds.
     pub changes_at_ns: Option<u64>,
 }
@@ -56,10 +60,13 @@ pub fn of(simulation: &Simulation) -> Mechanism {
     let store = &swarm.kernel.store;
     let is_small =
         store.task_count() <= TASK_COUNT_MAX && store.nodes().nth(NODE_COUNT_MAX).is_none();
+    let lacks_updates = store.task_count() > UPDATE_TASK_COUNT_MAX;
     let mut mechanism = Mechanism {
+        lacks_details: !is_small,
+        lacks_updates,
         updates: store
             .services()
-            .filter(|_| store.task_count() <= UPDATE_TASK_COUNT_MAX)
+            .filter(|_| !lacks_updates)
             .filter_map(|service| update::of(swarm, service, is_small))
             .collect(),
         quorum: quorum::of(swarm),

@@ -1,9 +1,12 @@
 //! Claims that may describe a solved lesson. The simulation decides which of them do.
 
+use super::entries;
 use crate::base::units::{Bytes, Cpus};
 use crate::run::scenario::{
     Claim, Count, NodeClaim, PageClaim, Reserved, Roles, Scenario, ServiceClaim, TrafficClaim,
 };
+use crate::state::context::Context;
+use crate::state::message::Message;
 use crate::state::model::{Service, TaskState};
 use crate::state::registry::familiar;
 use crate::state::store::Store;
@@ -11,8 +14,27 @@ use crate::state::store::Store;
 /// In larger clusters, the nodes of a service's tasks are not offered as goals.
 const PLACES_MAX: usize = 10;
 
+/// A claim that may become a goal.
+pub(super) struct GoalFact {
+    pub(super) claim: Claim,
+    /// What a learner reads, where the claim itself would give a command away.
+    pub(super) title: Option<Message>,
+}
+
 /// The candidates, from the final states with and without the solution.
-pub(super) fn of(scenario: &Scenario, solved: &Store, unsolved: &Store) -> Vec<Claim> {
+pub(super) fn of(scenario: &Scenario, solved: &Context, unsolved: &Context) -> Vec<GoalFact> {
+    let untitled = |claim| GoalFact { claim, title: None };
+    let claims = claims(scenario, &solved.store, &unsolved.store);
+    let mut facts: Vec<GoalFact> = claims.into_iter().map(untitled).collect();
+    facts.extend(entries::of(scenario.first_manager(), solved, unsolved));
+    if scenario.nodes.len() <= PLACES_MAX {
+        let services = solved.store.services();
+        facts.extend(services.flat_map(|it| places(scenario, it)).map(untitled));
+    }
+    facts
+}
+
+fn claims(scenario: &Scenario, solved: &Store, unsolved: &Store) -> Vec<Claim> {
     let mut claims = Vec::new();
     for service in solved.services() {
         claims.extend(of_service(solved, service).map(Claim::Service));
@@ -41,13 +63,6 @@ pub(super) fn of(scenario: &Scenario, solved: &Store, unsolved: &Store) -> Vec<C
             ..TrafficClaim::default()
         })
     }));
-    if scenario.nodes.len() <= PLACES_MAX {
-        claims.extend(
-            solved
-                .services()
-                .flat_map(|service| places(scenario, service)),
-        );
-    }
     claims
 }
 

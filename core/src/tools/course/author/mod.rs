@@ -1,6 +1,7 @@
 //! Makes a lesson from a session: what a teacher built up to a moment is the start, what was typed since is
 //! the solution, and the goals are chosen from what it changed.
 
+mod entries;
 mod facts;
 #[cfg(test)]
 mod tests;
@@ -12,6 +13,7 @@ use crate::run::console::Console;
 use crate::run::scenario::{Action, Claim, Expectation, Lesson, Scenario, Step, Translated, When};
 use crate::run::simulation::{ExpectationOutcome, Options, Simulation};
 use crate::state::message::Message;
+use facts::GoalFact;
 
 /// How long after the last line the goals are judged.
 const AFTER_LAST_LINE_NS: u64 = 30 * SECOND;
@@ -29,6 +31,17 @@ pub struct Draft {
     pub goals: Vec<(usize, String)>,
 }
 
+/// The texts of a new lesson that [`Draft`] lacks.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct DraftTexts {
+    /// What a learner can ask for, one after the other.
+    pub hints: Vec<String>,
+    /// The differences in the teacher's language, by position. A goal that has a title of its own takes it from here.
+    pub titles: Vec<String>,
+}
+
 /// A difference that a session has made, as a possible goal.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -41,10 +54,12 @@ pub struct PossibleGoal {
 
 /// What has changed in a session since a moment.
 pub fn differences(console: &Console, begins: SimTime) -> Vec<PossibleGoal> {
-    let claims = claims(console, begins);
-    let differences = claims.iter().map(|claim| PossibleGoal {
-        text: claim.to_string(),
-        message: claim.message(),
+    let differences = facts(console, begins).into_iter().map(|fact| {
+        let message = fact.title.unwrap_or_else(|| fact.claim.message());
+        PossibleGoal {
+            text: message.to_string(),
+            message,
+        }
     });
     differences.collect()
 }
@@ -98,17 +113,35 @@ fn at_end(claim: Claim, why: &str) -> Expectation {
 
 /// Writes the lesson.
 pub fn write(console: &Console, draft: &Draft) -> Scenario {
+    write_with(console, draft, &DraftTexts::default())
+}
+
+/// Like [`write()`], with further texts.
+pub fn write_with(console: &Console, draft: &Draft, texts: &DraftTexts) -> Scenario {
     let begins = SimTime(draft.begins_ns);
     let (mut scenario, solution) = unsolved(console, begins);
-    let claims = claims(console, begins);
-    let goals = draft.goals.iter();
-    let goals = goals.filter_map(|(index, why)| Some(at_end(claims.get(*index)?.clone(), why)));
+    let facts = facts(console, begins);
+    let goals = draft.goals.iter().filter_map(|(index, why)| {
+        let GoalFact { claim, title } = facts.get(*index)?;
+        let own = texts.titles.get(*index).cloned();
+        let title = title
+            .as_ref()
+            .map(|it| own.unwrap_or_else(|| it.to_string()));
+        let title = title.unwrap_or_default();
+        // Without a reason, a learner would be shown the command of the claim.
+        let why = if why.is_empty() { &title } else { why };
+        Some(Expectation {
+            goal: translated(&title),
+            ..at_end(claim.clone(), why)
+        })
+    });
     scenario.expectations = goals.collect();
     scenario.title = Some(draft.title.clone());
     scenario.description = None;
     scenario.lesson = Some(Lesson {
         begins,
         task: translated(&draft.task),
+        hints: texts.hints.iter().map(|it| translated(it)).collect(),
         solution: solution.join("\n"),
         ..Lesson::default()
     });
@@ -125,18 +158,21 @@ fn translated(text: &str) -> Translated {
 
 /// What holds at the end with the teacher's solution, and does not without it. So any choice of these goals
 /// can be reached, and not by waiting.
-fn claims(console: &Console, begins: SimTime) -> Vec<Claim> {
+fn facts(console: &Console, begins: SimTime) -> Vec<GoalFact> {
     let mut scenarios = [solved(console), unsolved(console, begins).0];
     let [Some(with), Some(without)] = scenarios.each_ref().map(play) else {
         return Vec::new();
     };
     let facts = facts::of(
         console.script(),
-        &with.swarm().kernel.store,
-        &without.swarm().kernel.store,
+        &with.swarm().kernel,
+        &without.swarm().kernel,
     );
     for scenario in &mut scenarios {
-        scenario.expectations = facts.iter().map(|fact| at_end(fact.clone(), "")).collect();
+        scenario.expectations = facts
+            .iter()
+            .map(|fact| at_end(fact.claim.clone(), ""))
+            .collect();
     }
     let [Some(with), Some(without)] = scenarios.each_ref().map(play) else {
         return Vec::new();

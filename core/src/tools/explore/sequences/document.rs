@@ -18,44 +18,36 @@ use crate::tools::explore::requirement::Requirement;
 impl SequenceFindings {
     /// The report. `file` is the path of the scenario.
     pub fn document(&self, file: &str, extent: Extent) -> Document {
-        let mut broken: Vec<_> = self
-            .requirements
-            .iter()
-            .filter_map(|it| Some((it, it.counterexample.as_ref()?)))
-            .collect();
-        // What one operation breaks is the least surprising.
-        broken.order_by_key(|(it, story)| {
-            (
-                !matches!(it.requirement, Requirement::Expected { .. }),
-                story.operations().count() == 1,
-            )
-        });
+        let broken = self.ranked();
         let failures = self
             .verdict
             .failed
             .iter()
             .chain(&self.verdict.not_simulated);
         let problems = failures
-            .filter(|text| broken.iter().all(|(it, _)| it.text != **text))
+            .filter(|text| broken.iter().all(|(_, it, _)| it.text != **text))
             .map(|it| ListItem::judged(Rating::Bad, it));
-        let stories = broken.iter().enumerate().map(|(place, (finding, story))| {
-            if extent.has_details && place < extent.failure_count_max {
-                ListItem::judged(Rating::Bad, &finding.text).with(details(finding))
-            } else {
-                ListItem::judged(
-                    Rating::Bad,
-                    format!(
-                        "{} ({})",
-                        finding.text,
-                        story
-                            .scenario
-                            .title
-                            .as_deref()
-                            .unwrap_or("without any operation")
-                    ),
-                )
-            }
-        });
+        let stories = broken
+            .iter()
+            .enumerate()
+            .map(|(place, (_, finding, story))| {
+                if extent.has_details && place < extent.failure_count_max {
+                    ListItem::judged(Rating::Bad, &finding.text).with(details(finding))
+                } else {
+                    ListItem::judged(
+                        Rating::Bad,
+                        format!(
+                            "{} ({})",
+                            finding.text,
+                            story
+                                .scenario
+                                .title
+                                .as_deref()
+                                .unwrap_or("without any operation")
+                        ),
+                    )
+                }
+            });
         let items: Vec<ListItem> = problems.chain(stories).collect();
         let list = (!items.is_empty()).then_some(DocumentPart::List(items));
         let title = "sequences of operations";

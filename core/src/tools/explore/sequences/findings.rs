@@ -8,6 +8,7 @@ use super::batch::SequenceBatch;
 use super::remedy::RemedyTrial;
 use super::space::{SequencePlayer, SequenceResult};
 use super::story::Counterexample;
+use crate::base::collections::StableSort as _;
 use crate::run::report::json::SCHEMA_VERSION;
 use crate::run::report::verdict::{AssumptionText, Verdict};
 use crate::run::scenario::Operation;
@@ -86,6 +87,22 @@ impl SequenceFindings {
     /// Whether no sequence breaks anything, and the search was not interrupted.
     pub const fn hold(&self) -> bool {
         self.verdict.passes
+    }
+
+    /// The requirements that break, with their indexes, in the order of reports.
+    pub(super) fn ranked(&self) -> Vec<(usize, &SequenceFinding, &Counterexample)> {
+        let all = self.requirements.iter().enumerate();
+        let mut broken: Vec<_> = all
+            .filter_map(|(index, it)| Some((index, it, it.counterexample.as_ref()?)))
+            .collect();
+        // What one operation breaks is the least surprising.
+        broken.order_by_key(|(_, it, story)| {
+            (
+                !matches!(it.requirement, Requirement::Expected { .. }),
+                story.operations().count() == 1,
+            )
+        });
+        broken
     }
 }
 

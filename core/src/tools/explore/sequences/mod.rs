@@ -16,6 +16,7 @@ mod space;
 mod state;
 pub(crate) mod story;
 mod tree;
+mod view;
 
 use serde::Serialize;
 
@@ -27,6 +28,7 @@ pub use findings::{Coverage, SequenceFinding, SequenceFindings};
 pub use remedy::{RemedyTrial, TestedRemedy};
 pub use space::{SequencePlayer, SequenceResult};
 pub use story::{Counterexample, StoryStep};
+pub use view::{RemedyView, StoriesView, StorySearch, StoryStepView, StoryView};
 
 /// The limits of a search for sequences.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

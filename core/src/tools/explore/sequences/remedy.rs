@@ -12,8 +12,8 @@ use super::perform::next_second;
 use super::space::{SearchSpace, SequenceBranch, SequencePath, SequencePlayer, SequenceResult};
 use super::story::Counterexample;
 use super::tree::SequenceTree;
-use crate::base::time::MINUTE;
-use crate::run::scenario::{NodeSetup, Operation, When};
+use crate::base::time::{MINUTE, SimTime};
+use crate::run::scenario::{NodeSetup, Operation, Scenario, Step, When};
 use crate::run::simulation::Simulation;
 use crate::tools::explore::requirement::{Judged, Requirement};
 
@@ -43,6 +43,24 @@ pub struct TestedRemedy {
     pub stack_line: Option<String>,
     /// What was searched with it.
     pub coverage: Coverage,
+    /// The step that makes it, and the machine that it needs. None if it has to be repeated.
+    #[serde(skip)]
+    step: Option<(Step, Option<NodeSetup>)>,
+}
+
+impl TestedRemedy {
+    /// The scenario that was searched, with the change as its last step. None for a change that has to be repeated
+    /// after each maintenance.
+    pub(super) fn applied_to(&self, scenario: &Scenario) -> Option<(Scenario, SimTime)> {
+        let (step, node) = self.step.clone()?;
+        let (mut scenario, at) = (scenario.clone(), step.at);
+        scenario.nodes.extend(node);
+        // The search has left out what comes after the end.
+        scenario.steps.retain(|it| it.at < at);
+        scenario.steps.push(step);
+        scenario.until = scenario.until.map(|until| until.max(at + MINUTE));
+        Some((scenario, at))
+    }
 }
 
 /// Says whether a sequence of some length has a result that rules a remedy out.
@@ -57,15 +75,26 @@ impl SequenceBatch {
         index: usize,
         go_on: GoOn<'_>,
     ) -> Option<RemedyTrial> {
-        let story = findings.requirements.get(index)?.counterexample.as_ref()?;
-        if story.steps.len() == 1 || findings.is_interrupted || !self.space.search.tries_remedies {
-            return None;
-        }
         let stories = findings
             .requirements
             .iter()
             .flat_map(|it| &it.counterexample);
-        let mut runs_left = self.space.search.run_count_max / stories.count();
+        let runs = self.space.search.run_count_max / stories.count().max(1);
+        self.remedy_within(findings, index, runs, go_on)
+    }
+
+    /// The same with so many runs for this finding.
+    pub(super) fn remedy_within(
+        &self,
+        findings: &SequenceFindings,
+        index: usize,
+        mut runs_left: usize,
+        go_on: GoOn<'_>,
+    ) -> Option<RemedyTrial> {
+        let story = findings.requirements.get(index)?.counterexample.as_ref()?;
+        if story.steps.len() == 1 || findings.is_interrupted || !self.space.search.tries_remedies {
+            return None;
+        }
         let (broken, start) = (
             &self.space.requirements[index],
             self.space.start(story.seed),
@@ -100,11 +129,14 @@ impl SequenceBatch {
             } else {
                 match search_again(&space, &is_worse, go_on) {
                     Ok(coverage) => {
+                        let step = space.scenario.steps.get(self.space.scenario.steps.len());
+                        let node = space.scenario.nodes.get(self.space.scenario.nodes.len());
                         trial.found = Some(TestedRemedy {
                             what: change.what(),
                             command: change.command(),
                             stack_line: change.stack_line(),
                             coverage,
+                            step: step.map(|it| (it.clone(), node.cloned())),
                         });
                         break;
                     }

@@ -10,6 +10,7 @@ use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
 use crate::base::time::SimTime;
 use crate::run::scenario::{Operation, Scenario, Step, When};
 use crate::run::simulation::{Budget, Halt, Options, RunLimit, Simulation};
+use crate::state::message::Message;
 use crate::swarm::Swarm;
 use crate::tools::explore::requirement::{Cost, Judged};
 
@@ -30,6 +31,12 @@ pub struct Counterexample {
     /// The same run as a scenario, which [`Scenario::to_yaml`] turns into a file.
     #[serde(skip)]
     pub scenario: Scenario,
+    /// When each operation begins in that run.
+    #[serde(skip)]
+    pub(super) begins: Vec<SimTime>,
+    /// The effect as data.
+    #[serde(skip)]
+    pub(super) cost: Option<Message>,
 }
 
 /// An operation, and where the tasks are after it.
@@ -96,6 +103,8 @@ impl Counterexample {
             steps,
             effect,
             scenario,
+            begins: Vec::new(),
+            cost: None,
         }
     }
 
@@ -183,12 +192,12 @@ impl SearchSpace {
     ) -> Counterexample {
         let path = self.shortened(player, seed, path, requirement);
         let operations: Vec<&Operation> = path.iter().map(|&it| &self.operations[it]).collect();
+        let mut firsts = Vec::new();
         let mut steps: Vec<StoryStep> = (0..=path.len())
             .map(|count| {
-                StoryStep::of(
-                    player.reach(self, seed, &path[..count]).run.swarm(),
-                    operations[..count].last().copied(),
-                )
+                let branch = player.reach(self, seed, &path[..count]);
+                firsts.push(branch.steps.len());
+                StoryStep::of(branch.run.swarm(), operations[..count].last().copied())
             })
             .collect();
         let (judged, branch) = (
@@ -231,13 +240,18 @@ impl SearchSpace {
                     .retain(|name, _| named.contains(&name.as_str()));
             }
         }
-        let effect = match (cost, path.len(), judged.expectation.when) {
+        let effect = match (&cost, path.len(), judged.expectation.when) {
             (None, ..) => "the scenario of these operations does not show it again".to_owned(),
             (Some(cost), 0, _) => format!("without any operation: {}", cost.text),
             (Some(cost), last, When::End) => format!("after step {last}: {}", cost.text),
             (Some(cost), last, _) => format!("during step {last}: {}", cost.text),
         };
-        Counterexample::new(steps, &named, effect, scenario)
+        let firsts = firsts.into_iter().filter_map(|it| branch.steps.get(it));
+        Counterexample {
+            begins: firsts.map(|step| step.at).collect(),
+            cost: cost.map(|it| it.message),
+            ..Counterexample::new(steps, &named, effect, scenario)
+        }
     }
 }
 

@@ -1,0 +1,118 @@
+//! Documents as data, for a page that draws them itself.
+
+use serde::Serialize;
+
+use super::{Document, DocumentPart, Rating, html};
+
+/// The width of a chart in characters.
+const CHART_WIDTH: usize = 80;
+
+/// A document as data.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct DocumentView {
+    /// The answer in one sentence.
+    pub headline: String,
+    /// `✓`, `!` or `✗`.
+    pub mark: String,
+    /// The details, in reading order.
+    pub parts: Vec<PartView>,
+    /// The whole document as an HTML file.
+    pub html: String,
+}
+
+/// A part of a document.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(tag = "kind", rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum PartView {
+    /// A heading for the parts up to the next one.
+    Heading {
+        /// Its text.
+        text: String,
+    },
+    /// A paragraph.
+    Paragraph {
+        /// Its text.
+        text: String,
+    },
+    /// Commands or a chart.
+    Lines {
+        /// Text in letters of equal width.
+        text: String,
+    },
+    /// A list.
+    List {
+        /// Its items.
+        items: Vec<ItemView>,
+    },
+    /// A table.
+    Table {
+        /// The headings of the columns.
+        columns: Vec<String>,
+        /// The cells of each row.
+        rows: Vec<Vec<String>>,
+    },
+    /// A drawing.
+    Picture {
+        /// An SVG file.
+        svg: String,
+        /// What it shows.
+        caption: String,
+    },
+}
+
+/// An item of a list.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct ItemView {
+    /// `✓`, `!`, `✗` or nothing.
+    pub mark: String,
+    /// The item.
+    pub text: String,
+    /// More about it, a line each.
+    pub details: Vec<String>,
+}
+
+impl DocumentView {
+    /// A document as data.
+    pub fn of(document: Document) -> Self {
+        Self {
+            html: html(&document),
+            headline: document.headline,
+            mark: document.verdict.mark().into(),
+            parts: document.parts.into_iter().map(part).collect(),
+        }
+    }
+}
+
+fn part(part: DocumentPart) -> PartView {
+    match part {
+        DocumentPart::Heading(text) => PartView::Heading { text },
+        DocumentPart::Paragraph(text) => PartView::Paragraph { text },
+        DocumentPart::Commands(lines) => PartView::Lines {
+            text: lines.join("\n"),
+        },
+        DocumentPart::Chart(chart) => PartView::Lines {
+            text: chart.text(CHART_WIDTH),
+        },
+        DocumentPart::List(items) => {
+            let items = items.into_iter().map(|it| ItemView {
+                mark: it.verdict.map(Rating::mark).into_iter().collect(),
+                text: it.text,
+                details: it.details,
+            });
+            PartView::List {
+                items: items.collect(),
+            }
+        }
+        DocumentPart::Table(table) => PartView::Table {
+            columns: table.columns.into_iter().map(|it| it.0).collect(),
+            rows: table.rows,
+        },
+        DocumentPart::Picture { svg, caption } => PartView::Picture { svg, caption },
+    }
+}

@@ -1,0 +1,106 @@
+//! The findings of `check` by what fails, the worst first.
+
+use super::fault::{Kind, Mishap, Target};
+use super::findings::{Findings, Way};
+use super::requirement::{Cost, Requirement};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+
+/// What fails. The processes of all tasks are one cause: a restart is the same on every node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum FailingPart<'f> {
+    Nothing,
+    Node(&'f str),
+    Zone(&'f str),
+    Process,
+    Several(&'f [Mishap]),
+    /// The second after the repair of the first.
+    InARow(&'f Mishap, &'f Mishap),
+}
+
+impl<'f> FailingPart<'f> {
+    fn of(way: &'f Way) -> Self {
+        match &way.mishaps[..] {
+            [first, second] if matches!(&way.worst.faults[..], [a, b] if a.until_ns < b.at_ns) => {
+                Self::InARow(first, second)
+            }
+            [] => Self::Nothing,
+            [mishap] => match mishap.kind.target() {
+                Target::Node => Self::Node(&mishap.subject),
+                Target::Zone => Self::Zone(&mishap.subject),
+                Target::Task => Self::Process,
+            },
+            several => Self::Several(several),
+        }
+    }
+}
+
+/// What one cause does to one requirement.
+pub(super) struct FaultEffect<'f> {
+    pub(super) promise: &'f Requirement,
+    /// The indexes of the requirement and of its way with the worst case.
+    pub(super) worst: (usize, usize),
+    pub(super) cost: &'f Cost,
+    pub(super) kinds: FlatSet<Kind>,
+}
+
+impl<'f> FaultEffect<'f> {
+    fn add(&mut self, index: usize, way: &'f Way) {
+        self.kinds.extend(way.mishaps.iter().map(|one| one.kind));
+        if way.cost.size > self.cost.size {
+            (self.cost, self.worst.1) = (&way.cost, index);
+        }
+    }
+}
+
+/// A cause with its effects, the worst first.
+pub(super) struct EffectGroup<'f> {
+    pub(super) cause: FailingPart<'f>,
+    pub(super) effects: Vec<FaultEffect<'f>>,
+}
+
+impl EffectGroup<'_> {
+    /// The greater, the worse: what does not end by itself counts first, then how long the rest lasts.
+    fn harm(&self) -> (bool, usize, u64, usize) {
+        let is_lasting = |effect: &&FaultEffect<'_>| match effect.promise {
+            Requirement::Recovers { .. } | Requirement::Updated { .. } => true,
+            Requirement::Expected { .. } => effect.cost.size == 0,
+            _ => false,
+        };
+        let lasting = self.effects.iter().filter(is_lasting).count();
+        let durations = self
+            .effects
+            .iter()
+            .filter(|effect| !matches!(effect.promise, Requirement::Answered { .. }));
+        let sum_ns = durations.map(|effect| effect.cost.size).sum();
+        let is_calm = self.cause == FailingPart::Nothing;
+        (is_calm, lasting, sum_ns, self.effects.len())
+    }
+}
+
+/// The violations by cause, the worst first.
+pub(super) fn groups(findings: &Findings) -> Vec<EffectGroup<'_>> {
+    let mut groups: FlatMap<FailingPart<'_>, FlatMap<usize, FaultEffect<'_>>> = FlatMap::new();
+    for (number, finding) in findings.promises.iter().enumerate() {
+        // What is violated without any failure is not the fault of one.
+        let is_calm = finding.ways.iter().any(|way| way.mishaps.is_empty());
+        let ways = finding.ways.iter().enumerate();
+        for (index, way) in ways.filter(|(_, way)| !is_calm || way.mishaps.is_empty()) {
+            let effects = groups.entry(FailingPart::of(way)).or_default();
+            let effect = effects.entry(number).or_insert_with(|| FaultEffect {
+                promise: &finding.promise,
+                cost: &way.cost,
+                worst: (number, index),
+                kinds: FlatSet::new(),
+            });
+            effect.add(index, way);
+        }
+    }
+    let groups = groups.into_iter().map(|(cause, effects)| {
+        let mut effects: Vec<FaultEffect<'_>> = effects.into_values().collect();
+        effects.order_by(|a, b| b.cost.size.cmp(&a.cost.size));
+        EffectGroup { cause, effects }
+    });
+    let mut groups: Vec<EffectGroup<'_>> = groups.collect();
+    groups.order_by(|a, b| b.harm().cmp(&a.harm()));
+    groups
+}

@@ -1,0 +1,171 @@
+//! A search for sequences as the playground makes and shows it: run by run, and remedies on request.
+
+use serde::Serialize;
+
+use super::{
+    Counterexample, Coverage, RemedyTrial, SequenceBatch, SequenceFindings, SequencePlayer,
+    SequenceResult, SequenceSearch,
+};
+use crate::base::collections::BTreeMap;
+use crate::base::diagnostic::Diagnostics;
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::Scenario;
+use crate::state::message::Message;
+use crate::tools::explore::batch::{Batch as _, BatchInput};
+
+/// A search in progress.
+#[derive(Debug)]
+pub struct StorySearch {
+    scenario: Scenario,
+    batch: SequenceBatch,
+    player: SequencePlayer,
+    results: Vec<SequenceResult>,
+    findings: Option<SequenceFindings>,
+}
+
+/// What a search has found.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct StoriesView {
+    /// What breaks, the most surprising first.
+    pub stories: Vec<StoryView>,
+    /// What was searched.
+    pub coverage: Coverage,
+    /// Whether it passes, and what that rests on.
+    pub verdict: Verdict,
+}
+
+/// The shortest sequence that breaks a requirement.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct StoryView {
+    /// The index of the requirement.
+    pub index: usize,
+    /// The requirement.
+    pub promise: Message,
+    /// The start, and then each operation.
+    pub steps: Vec<StoryStepView>,
+    /// The effect; none if the run of the story does not show it again.
+    pub cost: Option<Message>,
+}
+
+/// An operation, and where the tasks are after it.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct StoryStepView {
+    /// The word of the operation, such as `maintain`; empty for the start.
+    pub kind: String,
+    /// Its node, zone, service or command.
+    pub subject: String,
+    /// When it begins.
+    pub at_ns: u64,
+    /// By service, the node of each task; none while it waits for one.
+    pub placement: BTreeMap<String, Vec<Option<String>>>,
+}
+
+/// The changes that were tried against a story.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct RemedyView {
+    /// What helps and what does not.
+    pub trial: RemedyTrial,
+    /// The scenario with the change that helps, unless that has to be repeated.
+    pub yaml: Option<String>,
+    /// When that scenario makes the change.
+    pub at_ns: u64,
+}
+
+impl StorySearch {
+    /// Lists the runs for the text of a scenario, and plays all but the longest.
+    pub fn new(text: &str, search: &SequenceSearch) -> Result<Self, Diagnostics> {
+        let (scenario, _) = Scenario::parse(text)?;
+        let input = BatchInput {
+            text: text.to_owned(),
+            ..BatchInput::default()
+        };
+        Ok(Self {
+            batch: SequenceBatch::new(&input, &scenario, search, &|_, _| true)?,
+            scenario,
+            player: SequencePlayer::default(),
+            results: Vec::new(),
+            findings: None,
+        })
+    }
+
+    /// The number of runs.
+    pub fn run_count(&self) -> usize {
+        self.batch.run_count()
+    }
+
+    /// Plays the next run. Returns how many are complete.
+    pub fn play(&mut self) -> usize {
+        if self.results.len() < self.run_count() {
+            let result = self.batch.result(&mut self.player, self.results.len());
+            self.results.push(result);
+        }
+        self.results.len()
+    }
+
+    /// The findings of the runs so far.
+    pub fn finish(&mut self) -> StoriesView {
+        let findings = self.findings.insert(self.batch.findings(&self.results));
+        let stories = findings.ranked().into_iter();
+        let stories = stories.map(|(index, finding, story)| StoryView {
+            index,
+            promise: finding.requirement.message(),
+            steps: steps(story),
+            cost: story.cost.clone(),
+        });
+        StoriesView {
+            stories: stories.collect(),
+            coverage: findings.coverage,
+            verdict: findings.verdict.clone(),
+        }
+    }
+
+    /// After [`Self::finish`]: the run of the story about a requirement.
+    pub fn scenario(&self, index: usize) -> Option<&Scenario> {
+        let finding = self.findings.as_ref()?.requirements.get(index)?;
+        Some(&finding.counterexample.as_ref()?.scenario)
+    }
+
+    /// After [`Self::finish`]: tries remedies for a requirement, with as many runs as the search may have.
+    pub fn remedy(&self, index: usize) -> Option<RemedyView> {
+        let (findings, runs) = (
+            self.findings.as_ref()?,
+            self.batch.space.search.run_count_max,
+        );
+        let trial = self
+            .batch
+            .remedy_within(findings, index, runs, &|_, _| true)?;
+        let applied = trial
+            .found
+            .as_ref()
+            .and_then(|it| it.applied_to(&self.scenario));
+        Some(RemedyView {
+            yaml: applied
+                .as_ref()
+                .map(|it| it.0.to_yaml_with(&self.batch.space.filter)),
+            at_ns: applied.map_or(0, |it| it.1.as_nanos()),
+            trial,
+        })
+    }
+}
+
+fn steps(story: &Counterexample) -> Vec<StoryStepView> {
+    let moments = std::iter::once(0).chain(story.begins.iter().map(|it| it.as_nanos()));
+    let steps = story.steps.iter().zip(moments).map(|(step, at_ns)| {
+        let operation = step.operation.as_ref();
+        StoryStepView {
+            kind: operation.map_or("", |it| it.kind.as_str()).to_owned(),
+            subject: operation.map(|it| it.subject.clone()).unwrap_or_default(),
+            at_ns,
+            placement: step.placement.clone(),
+        }
+    });
+    steps.collect()
+}

@@ -1,0 +1,63 @@
+//! An import as the playground shows it.
+
+use serde::Serialize;
+
+use super::{ImportSummary, InspectOutput, import};
+use crate::base::diagnostic::Severity;
+
+/// The result of an import, with its diagnostics in words.
+#[derive(Clone, Debug, Default, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct ImportView {
+    /// The cluster as a scenario file; none if there are errors.
+    pub yaml: Option<String>,
+    /// The number of nodes.
+    pub nodes: usize,
+    /// The number of services.
+    pub services: usize,
+    /// The number of tasks with a known node; none if the inputs have no tasks.
+    pub tasks: Option<usize>,
+    /// The variables whose values look like passwords, with their services.
+    pub passwords: Vec<String>,
+    /// The errors, one line each.
+    pub errors: Vec<String>,
+    /// What was left out or guessed, one line each.
+    pub warnings: Vec<String>,
+}
+
+impl ImportView {
+    /// Imports texts, each with its name. See [`import`].
+    pub fn of(sources: &[(String, String)], redact: bool) -> Self {
+        let inputs = sources.iter().map(|(_, text)| InspectOutput { text });
+        let imported = import(&inputs.collect::<Vec<_>>(), redact);
+        let mut view = Self::default();
+        for ((name, _), diagnostics) in sources.iter().zip(&imported.diagnostics) {
+            for it in diagnostics {
+                let help = it.help.as_ref().map(|help| format!("; {help}"));
+                let (line, message, help) = (it.span.line, &it.message, help.unwrap_or_default());
+                match it.severity {
+                    Severity::Error => &mut view.errors,
+                    Severity::Warning => &mut view.warnings,
+                }
+                .push(format!("{name}:{line}: {message}{help}"));
+            }
+        }
+        let Some(scenario) = imported.scenario else {
+            return view;
+        };
+        let summary = ImportSummary::of(&scenario);
+        Self {
+            yaml: Some(scenario.to_yaml()),
+            nodes: summary.managers + summary.workers,
+            services: summary.services,
+            tasks: summary.tasks,
+            passwords: if redact {
+                Vec::new()
+            } else {
+                summary.passwords
+            },
+            ..view
+        }
+    }
+}

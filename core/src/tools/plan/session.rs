@@ -1,0 +1,69 @@
+//! The plan for stack files that are on a machine of a console.
+
+use super::{Deployment, DeploymentPlan, assume_unread, override_variables, plan};
+use crate::base::diagnostic::Diagnostics;
+use crate::base::time::{SECOND, SimTime};
+use crate::docker::cli::stack::LABEL_NAMESPACE;
+use crate::docker::compose::{self, Purpose};
+use crate::run::console::Console;
+use crate::run::simulation::{Options, Simulation};
+use crate::shell::{WORKING_DIRECTORY, absolute};
+
+/// The plan deploys at the first manager, which gets a copy of the console's files here.
+const COPIES: &str = "/stack-files";
+
+/// Plans a deployment once the swarm of a session has come to rest, without the steps that its scenario has later.
+/// The files are named as in [`Console::files`].
+pub fn plan_in_session(
+    console: &Console,
+    question: &Deployment,
+) -> Result<DeploymentPlan, Diagnostics> {
+    let (mut scenario, now) = (console.scenario(), console.simulation().moment().time);
+    scenario.expectations.clear();
+    scenario.steps.retain(|step| step.at <= now);
+    (scenario.until, scenario.lesson) = (None, None);
+    let mut client = console.host();
+    for (name, text) in console.files() {
+        let path = absolute(COPIES, &name);
+        client.give(&path, &*text);
+        scenario.files.insert(path, text.to_string());
+    }
+    let files = question.files.iter().map(|it| absolute(COPIES, it));
+    let mut question = Deployment {
+        files: files.collect(),
+        ..question.clone()
+    };
+    question.assumed = assume_unread(&mut scenario, &client, &question.files);
+    let budget = console.simulation().budget();
+    let mut simulation = Simulation::within(&scenario, Options::default(), budget)?;
+    simulation.run_to_end();
+    // Otherwise the milliseconds that typed lines take would show in the durations of the plan.
+    let rested_at = simulation.moment().time.as_nanos();
+    simulation.run_until(SimTime(rested_at.next_multiple_of(SECOND)));
+    override_variables(&mut simulation, &mut scenario, &question, &client);
+    let mut plan = plan(&simulation, &scenario, &question);
+    plan.relative_to(COPIES);
+    Ok(plan)
+}
+
+/// The stack of a session that stack files most likely are a new version of: the one with most of their services.
+pub fn likely_stack(console: &Console, files: &[String]) -> Option<String> {
+    let files: Vec<String> = files
+        .iter()
+        .map(|it| absolute(WORKING_DIRECTORY, it))
+        .collect();
+    let config = compose::load(&console.host(), &files, Purpose::Deploy).ok()?;
+    let store = &console.simulation().swarm().kernel.store;
+    let stacks = store.services().filter_map(|service| {
+        let stack = service.spec.annotations.labels.get(LABEL_NAMESPACE)?;
+        let name = service.name().strip_prefix(&**stack)?.strip_prefix('_')?;
+        config
+            .services
+            .iter()
+            .any(|it| it.name == name)
+            .then_some(stack)
+    });
+    let stacks: Vec<&String> = stacks.collect();
+    let size = |stack: &&&String| stacks.iter().filter(|it| it == stack).count();
+    stacks.iter().rev().max_by_key(size).map(|it| (*it).clone())
+}
