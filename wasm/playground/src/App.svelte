@@ -99,10 +99,12 @@
     </p>
   {/if}
   {#if watched}
-    {@const { what, at } = watched}
+    {@const { what, at, story } = watched}
     {@const fault = other?.lines.find((line) => line.kind === "fault" && line.at_ns >= at)}
     <p class="banner" role="status">
-      {t.watched(words(what, fault?.message), clock(at, 2))}
+      {#if story}
+        {#await import("./search/Told.svelte") then { default: Told }}<Told {story} player={active} />{/await}
+      {:else}{t.watched(words(what, fault?.message), clock(at, 2))}{/if}
       <button class="outlined" onclick={() => pair.leave()}>{t.watchedBack}</button>
       <button class="outlined" onclick={() => (isSearching = true)}>{t.watchedMore}</button>
     </p>
@@ -179,16 +181,8 @@
     {#await panesPart then { default: Panes }}{#if main}<Panes {main} />{/if}{/await}
   </main>
   {#if isSearching || watched}
-    {#await import("./parts/Search.svelte") then { default: Search }}
-      <Search
-        isOpen={isSearching}
-        yaml={() => active.sim.ask("scenario")}
-        onwatch={(yaml, at) => {
-          isSearching = false;
-          void pair.watch(yaml, at);
-        }}
-        onclose={() => (isSearching = false)}
-      />
+    {#await import("./search/Search.svelte") then { default: Search }}
+      <Search {pair} bind:isOpen={isSearching} leave={() => opened.part(true)} />
     {/await}
   {/if}
   {#if opened.course}

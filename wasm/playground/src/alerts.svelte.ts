@@ -1,4 +1,4 @@
-/** Warnings about the user's own work. They stay until they are closed or no longer true. */
+/** Warnings and news about the user's own work. They stay until they are closed or no longer true. */
 import { mount } from "svelte";
 import Alerts from "./parts/Alerts.svelte";
 
@@ -12,6 +12,10 @@ export interface Alert {
   about: string;
   text: string;
   choices: Choice[];
+  /** Whether it is only news. */
+  isNews: boolean;
+  /** Lines of the core about it. */
+  details: string[];
 }
 
 const shown = $state<{ all: Alert[] }>({ all: [] });
@@ -22,7 +26,11 @@ export function withdraw(about: string) {
 }
 
 export function alert(about: string, text: string, choices: Choice[] = []) {
-  shown.all = [...shown.all.filter((one) => one.about !== about), { about, text, choices }];
+  show({ about, text, choices, isNews: false, details: [] });
+}
+
+export function show(one: Alert) {
+  shown.all = [...shown.all.filter(({ about }) => about !== one.about), one];
   if (!isMounted) mount(Alerts, { target: document.body, props: { shown, onclose: withdraw } });
   isMounted = true;
 }

@@ -34,6 +34,14 @@ export interface Both {
   b: Message;
 }
 
+/** Something that fails, with all that it breaks. */
+export interface CauseView {
+  /** What it breaks, the worst first. */
+  effects: EffectView[];
+  /** What fails: a node, a zone or a process. */
+  what: Message;
+}
+
 /** How two runs differ, in words. */
 export interface ComparisonView {
   /** Commands and faults that only one run has. */
@@ -64,6 +72,18 @@ export interface Counts {
   timed_out: number;
   /** Requests whose service name could not be resolved. */
   unresolved: number;
+}
+
+/** How much of all sequences a search has covered. */
+export interface Coverage {
+  /** How many of them were played, or equal one that was. */
+  covered: number;
+  /** The greatest number of operations. A search ends early once every requirement is broken. */
+  depth: number;
+  /** The number of runs: one operation each, and the start. */
+  runs: number;
+  /** The number of sequences up to that length, for all seeds. */
+  sequences: number;
 }
 
 /** A network partition: messages from some nodes do not reach others. */
@@ -104,6 +124,30 @@ export interface Difference {
   what: string;
 }
 
+/** A document as data. */
+export interface DocumentView {
+  /** The answer in one sentence. */
+  headline: string;
+  /** The whole document as an HTML file. */
+  html: string;
+  /** `✓`, `!` or `✗`. */
+  mark: string;
+  /** The details, in reading order. */
+  parts: PartView[];
+}
+
+/** The worst that one cause does to one requirement. */
+export interface EffectView {
+  /** The effect. */
+  cost: Message;
+  /** The failure in that case. */
+  fault: Message;
+  /** The index of the requirement in the [`Sheet`]. */
+  promise: number;
+  /** The index of its way with that case. */
+  way: number;
+}
+
 /** The time after which a member campaigns. */
 export interface ElectionTimeout {
   /** Its start, in nanoseconds. */
@@ -138,6 +182,34 @@ export interface GoalView {
   /** The claim as data, for translations; absent if the lesson names the goal. */
   message: Message | null;
   /** The name that the lesson gives it, or else the claim in English. */
+  text: string;
+}
+
+/** The result of an import, with its diagnostics in words. */
+export interface ImportView {
+  /** The errors, one line each. */
+  errors: string[];
+  /** The number of nodes. */
+  nodes: number;
+  /** The variables whose values look like passwords, with their services. */
+  passwords: string[];
+  /** The number of services. */
+  services: number;
+  /** The number of tasks with a known node; none if the inputs have no tasks. */
+  tasks: number | null;
+  /** What was left out or guessed, one line each. */
+  warnings: string[];
+  /** The cluster as a scenario file; none if there are errors. */
+  yaml: string | null;
+}
+
+/** An item of a list. */
+export interface ItemView {
+  /** More about it, a line each. */
+  details: string[];
+  /** `✓`, `!`, `✗` or nothing. */
+  mark: string;
+  /** The item. */
   text: string;
 }
 
@@ -220,6 +292,10 @@ export interface Line {
 export interface Mechanism {
   /** When this changes even without an event, in nanoseconds. */
   changes_at_ns: number | null;
+  /** Whether the swarm is too large for `refusing` and the next three. */
+  lacks_details: boolean;
+  /** Whether it is too large for `updates`. */
+  lacks_updates: boolean;
   /** The networks of the swarm, without the ingress network. */
   networks: NetworkSight[];
   /** The managers. Absent without a swarm. */
@@ -325,6 +401,12 @@ export interface MessageArgs {
   /** Several failures in one run.
    * @example {first}, {others} */
   "check.failures": { first: Message; others: Message };
+  /** A node fails in any way.
+   * @example {node} fails */
+  "check.node_fails": { node: string };
+  /** The process of any task ends.
+   * @example the process of a task ends */
+  "check.any_process_ends": Record<never, never>;
   /** When the failure came.
    * @example at {at} */
   "check.at": { at: string };
@@ -599,6 +681,18 @@ export interface MessageArgs {
   /** An observed value is empty: a task without a node or an error, a command without output.
    * @example {what} (nothing) */
   "expect.nothing": { what: string };
+  /** A goal about a label, a variable, a secret, a config or a network of a service or a node.
+   * @example {subject} has the {kind} {name} */
+  "expect.has": { subject: string; kind: string; name: string };
+  /** Its opposite.
+   * @example {subject} has no {kind} {name} */
+  "expect.has_no": { subject: string; kind: string; name: string };
+  /** A goal about a secret, a config or a network of the swarm.
+   * @example the {kind} {name} exists */
+  "expect.object_exists": { kind: string; name: string };
+  /** Its opposite.
+   * @example the {kind} {name} is gone */
+  "expect.object_is_gone": { kind: string; name: string };
   /** What should be seen.
    * @example {subject}: {parts} */
   "expect.claim": { subject: Message; parts: Message[] };
@@ -1575,6 +1669,37 @@ export interface PartLine {
   part: string;
 }
 
+/** A part of a document. */
+export type PartView = {
+  kind: "heading";
+  /** Its text. */
+  text: string;
+} | {
+  kind: "paragraph";
+  /** Its text. */
+  text: string;
+} | {
+  kind: "lines";
+  /** Text in letters of equal width. */
+  text: string;
+} | {
+  /** Its items. */
+  items: ItemView[];
+  kind: "list";
+} | {
+  /** The headings of the columns. */
+  columns: string[];
+  kind: "table";
+  /** The cells of each row. */
+  rows: string[][];
+} | {
+  /** What it shows. */
+  caption: string;
+  kind: "picture";
+  /** An SVG file. */
+  svg: string;
+};
+
 /** A task that the scheduler places differently in two runs. */
 export interface Placement {
   /** The value of the first run. */
@@ -1692,6 +1817,26 @@ export interface RatedFinding {
   severity: FindingSeverity;
   /** The finding in words. */
   text: string;
+}
+
+/** The changes that were tried against a finding. */
+export interface RemedyTrial {
+  /** The smallest change that removes the finding and adds none. */
+  found: TestedRemedy | null;
+  /** The changes that do not. */
+  rejected: string[];
+  /** The changes for which no run was left. */
+  untried: string[];
+}
+
+/** The changes that were tried against a story. */
+export interface RemedyView {
+  /** When that scenario makes the change. */
+  at_ns: number;
+  /** What helps and what does not. */
+  trial: RemedyTrial;
+  /** The scenario with the change that helps, unless that has to be repeated. */
+  yaml: string | null;
 }
 
 /** How a request has ended, and where. */
@@ -1841,6 +1986,40 @@ export interface StandaloneSight {
   node: number;
 }
 
+/** What a search has found. */
+export interface StoriesView {
+  /** What was searched. */
+  coverage: Coverage;
+  /** What breaks, the most surprising first. */
+  stories: StoryView[];
+  /** Whether it passes, and what that rests on. */
+  verdict: Verdict;
+}
+
+/** An operation, and where the tasks are after it. */
+export interface StoryStepView {
+  /** When it begins. */
+  at_ns: number;
+  /** The word of the operation, such as `maintain`; empty for the start. */
+  kind: string;
+  /** By service, the node of each task; none while it waits for one. */
+  placement: Record<string, (string | null)[]>;
+  /** Its node, zone, service or command. */
+  subject: string;
+}
+
+/** The shortest sequence that breaks a requirement. */
+export interface StoryView {
+  /** The effect; none if the run of the story does not show it again. */
+  cost: Message | null;
+  /** The index of the requirement. */
+  index: number;
+  /** The requirement. */
+  promise: Message;
+  /** The start, and then each operation. */
+  steps: StoryStepView[];
+}
+
 /** The version of a task during an update. */
 export interface TaskVersion {
   /** Its image. */
@@ -1883,6 +2062,18 @@ export interface TaskView {
   since_ns: number;
   /** Its state. */
   state: string;
+}
+
+/** A change with which a requirement holds. */
+export interface TestedRemedy {
+  /** The command that makes it; none for a new node. */
+  command: string | null;
+  /** What was searched with it. */
+  coverage: Coverage;
+  /** The same in the service's entry of a stack file. */
+  stack_line: string | null;
+  /** The change in words. */
+  what: string;
 }
 
 /** An update or a rollback that is running or paused. */

@@ -14,6 +14,20 @@ export const isScenario = (text: string) =>
 
 export const isStack = (text: string) => isYaml(text) && /^services:/m.test(text);
 
+/** Whether a text is what `docker inspect` or `docker info` prints as JSON, and not a command that holds such a text. */
+export function isInspected(text: string): boolean {
+  const start = text.search(/^\s*[[{]\s*[{"]/m);
+  return (
+    start >= 0 &&
+    !/<<|['"\\]\s*$/.test(text.slice(0, start)) &&
+    /"I[Dd]"\s*:/.test(text) &&
+    /"(Spec|Swarm|IPAM)"\s*:/.test(text)
+  );
+}
+
+/** Whether a pasted text is a file of its own, and not lines for the console. */
+export const isFile = (text: string) => isStack(text) || isScenario(text) || isInspected(text);
+
 /** A name that none of some files has. */
 export function freeName(wanted: string, files: Named[]): string {
   const [, stem = wanted, ending = ""] = /^(.*?)(\.\w+)?$/.exec(wanted) ?? [];
@@ -22,11 +36,14 @@ export function freeName(wanted: string, files: Named[]): string {
   return name;
 }
 
-/** The line that deploys the stack files among some, in their order, with the name to be changed first. */
-export function deployLine(files: Named[]): { text: string; select: string } | null {
+/**
+ * The line that deploys the stack files among some, in their order, with the name to be changed first: that of the
+ * `running` stack, if they are a new version of one.
+ */
+export function deployLine(files: Named[], running?: string): { text: string; select: string } | null {
   const stacks = files.filter((one) => isStack(one.text));
   if (stacks.length === 0) return null;
   const own = stacks.map((one) => /^name:\s*["']?([\w-]+)/m.exec(one.text)?.[1]).find(Boolean);
-  const select = own ?? "app";
+  const select = running ?? own ?? "app";
   return { text: `docker stack deploy ${stacks.map((one) => `-c ${one.name}`).join(" ")} ${select}`, select };
 }

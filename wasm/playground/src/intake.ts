@@ -1,6 +1,11 @@
-/** Takes what is dropped, pasted or chosen: a scenario is opened, other files are written to the node of the console. */
+/**
+ * Takes what is dropped, pasted or chosen: a scenario is opened, the output of `docker inspect` is imported, and other
+ * files are written to the node of the console.
+ */
 import { alert, withdraw } from "./alerts.svelte";
-import { deployLine, freeName, isScenario, isStack, type Named } from "./files";
+import { importCluster } from "./cluster/import";
+import { offerPlan, runningStack } from "./cluster/plan";
+import { deployLine, freeName, isFile, isInspected, isScenario, isStack, type Named } from "./files";
 import type { Player } from "./player.svelte";
 import { texts } from "./texts";
 
@@ -9,10 +14,10 @@ export type Brought = (File | FileSystemEntry)[] | string;
 
 export interface Page {
   /** Called before another scenario is opened. */
-  leave(): Promise<void>;
+  leave: () => Promise<void>;
   /** Shows a scenario with its mistakes. */
   edit(yaml: string): Promise<void>;
-  prefill(line: string, select: string): void;
+  prefill: (line: string, select: string) => void;
   /** Hands a text to the console. */
   paste(text: string): void;
 }
@@ -21,6 +26,8 @@ export interface Page {
 const BYTES_MAX = 1_000_000;
 const TOTAL_BYTES_MAX = 3_000_000;
 const COUNT_MAX = 200;
+/** The output of `docker inspect` is not kept, and has much that an import leaves out. */
+const INSPECTED_BYTES_MAX = 20_000_000;
 /** The folders of tools, which hold nothing that a tutorial reads. */
 const SKIPPED = [".git", "node_modules"];
 /** So many refused files are named. */
@@ -46,25 +53,36 @@ async function* walk(one: File | FileSystemEntry): AsyncGenerator<[string, File 
   }
 }
 
+/** The text of a file; none if it cannot be read. `>` in Windows PowerShell writes UTF-16. */
+async function decode(file: File): Promise<string | undefined> {
+  const bytes = await file.arrayBuffer().catch(() => undefined);
+  if (!bytes) return undefined;
+  const mark = new Uint8Array(bytes.slice(0, 2)).join();
+  return new TextDecoder({ "255,254": "utf-16le", "254,255": "utf-16be" }[mark]).decode(bytes);
+}
+
 /** The texts of files, by names that need no quotes in a line. Why a file is missing is added to `refused`. */
 async function read(brought: (File | FileSystemEntry)[], refused: string[]): Promise<Named[]> {
   const found: Named[] = [];
   let bytes = 0;
   for (const one of brought) {
     for await (const [path, file] of walk(one)) {
-      if (file && file.size > BYTES_MAX) {
-        refused.push(texts.tooLarge(path, Math.ceil(file.size / 1e5) / 10, BYTES_MAX / 1e6));
+      const size = file?.size ?? 0;
+      const text = file && size <= INSPECTED_BYTES_MAX ? await decode(file) : undefined;
+      const isKept = !text || !isInspected(text);
+      if (isKept && size > BYTES_MAX) {
+        const limit = /\.jsonl?$/.test(path) && size > INSPECTED_BYTES_MAX ? INSPECTED_BYTES_MAX : BYTES_MAX;
+        refused.push(texts.tooLarge(path, Math.ceil(size / 1e5) / 10, limit / 1e6));
         continue;
       }
-      if (found.length === COUNT_MAX || bytes + (file?.size ?? 0) > TOTAL_BYTES_MAX) {
+      if (found.length === COUNT_MAX || (isKept && bytes + size > TOTAL_BYTES_MAX)) {
         refused.unshift(texts.tooMany(path, COUNT_MAX, TOTAL_BYTES_MAX / 1e6));
         return found;
       }
-      const text = await file?.text().catch(() => undefined);
       if (text === undefined) refused.push(texts.unreadable(path));
       else if (text.includes("\0")) refused.push(texts.noText(path));
       else {
-        bytes += file?.size ?? 0;
+        if (isKept) bytes += size;
         found.push({ name: freeName(path.replace(/[^\p{L}\p{M}\p{N}_.+@=,/-]+/gu, "-"), found), text });
       }
     }
@@ -72,39 +90,50 @@ async function read(brought: (File | FileSystemEntry)[], refused: string[]): Pro
   return found;
 }
 
-/** False if it has mistakes: what is open then stays. */
-const open = (player: Player, yaml: string, page: Page) =>
+/** Opens a scenario as a new work. False if it has mistakes: what is open then stays. */
+export const open = (player: Player, yaml: string, leave: () => Promise<void>, at = 0) =>
   player.change(async () => {
     if ((await player.sim.ask("check", yaml)).some(({ severity }) => severity === "error")) return false;
-    await page.leave();
-    if (!(await player.open(yaml))) return false;
+    await leave();
+    if (!(await player.open(yaml, at))) return false;
     player.changes += 1;
     player.isPlaying = true;
     return true;
   });
 
+const pastedName = (text: string) =>
+  isStack(text) ? "compose.yml" : isScenario(text) ? "scenario.yaml" : "pasted.json";
+
 export async function take(player: Player, brought: Brought, page: Page) {
   const isText = typeof brought === "string";
-  if (isText && !isStack(brought) && !isScenario(brought)) return page.paste(brought);
+  if (isText && !isFile(brought)) return page.paste(brought);
   withdraw("files");
+  withdraw("plan");
   const refused: string[] = [];
-  const files = isText
-    ? [{ name: freeName(isStack(brought) ? "compose.yml" : "scenario.yaml", player.files), text: brought }]
+  const all = isText
+    ? [{ name: freeName(pastedName(brought), player.files), text: brought }]
     : await read(brought, refused);
+  const inspected = all.filter(({ text }) => !isStack(text) && !isScenario(text) && isInspected(text));
+  const files = all.filter((one) => !inspected.includes(one));
+  /** Shows the mistakes of a scenario that does not open. */
+  const openOrEdit = async (yaml: string) => (await open(player, yaml, page.leave)) || (await page.edit(yaml), false);
+  if (inspected.length > 0) await importCluster(player, inspected, openOrEdit);
   const loose = files.filter(({ name }) => !name.includes("/"));
   // Among other files, one that only has a `version` is the configuration of some program.
   const scenario = loose.find(({ text }) => isScenario(text) && (files.length === 1 || /^cluster:/m.test(text)));
-  if (scenario && !(await open(player, scenario.text, page))) {
-    refused.push(texts.notOpened(scenario.name));
-    await page.edit(scenario.text);
-  }
+  if (scenario && !(await openOrEdit(scenario.text))) refused.push(texts.notOpened(scenario.name));
   const written: Named[] = [];
   for (const file of files.filter((one) => one !== scenario)) {
     if (await player.write(file)) written.push(file);
     else refused.push(texts.notWritten(file.name));
   }
-  const line = deployLine(written.filter((one) => loose.includes(one)));
-  if (line && !scenario) page.prefill(line.text, line.select);
+  const stacks = written.filter((one) => loose.includes(one) && isStack(one.text));
+  if (stacks.length > 0 && !scenario) {
+    const running = await runningStack(player, stacks);
+    const line = deployLine(stacks, running);
+    if (line) page.prefill(line.text, line.select);
+    offerPlan(player, stacks, page.prefill);
+  }
   const more = refused.length > NAMED_MAX ? [texts.moreRefused(refused.length - NAMED_MAX)] : [];
   if (refused.length > 0) alert("files", [...refused.slice(0, NAMED_MAX), ...more].join("\n"));
 }

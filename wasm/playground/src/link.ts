@@ -47,7 +47,7 @@ export function valuesIn(yaml: string): string[] {
   const lines = text.split("\n");
   const depth = (line: string) => line.search(/\S|$/);
   lines.forEach((line, place) => {
-    const rest = /\b(?:environment|env):\s*(.*)/.exec(line)?.[1];
+    const rest = /\b(?:environment|[Ee]nv):\s*(.*)/.exec(line)?.[1];
     if (rest === undefined) return;
     // Its entries follow in the same line, or in deeper ones; a list may be as deep as its key.
     const isEntry = (one: string) => one.trim() === "" || depth(one) + Number(/^\s*- /.test(one)) > depth(line);

@@ -1,9 +1,10 @@
 /** One swarm, or two with the same past side by side: A, and B as a copy that goes on by itself. */
-import type { Line } from "./core";
+import type { Line, StoryView } from "./core";
 import { Player } from "./player.svelte";
 
 /** How long before a failure the page begins to play it. */
 const LEAD_NS = 2e9;
+const STORY_SPEED = 5;
 
 /** Expectations may differ while the runs are the same. */
 const happens = (line: Line) => line.kind !== "holds" && line.kind !== "fails";
@@ -15,8 +16,8 @@ export class Pair {
   isOther = $state(false);
   active: Player = $derived(this.other && this.isOther ? this.other : this.player);
   passive: Player | null = $derived(this.other && this.isOther ? this.player : this.other);
-  /** The failure that B shows, and when it happens. */
-  watched = $state.raw<{ what: string; at: number } | null>(null);
+  /** The failure that B shows and when it happens, or the story that begins then. */
+  watched = $state.raw<{ what: string; at: number; story: StoryView | undefined } | null>(null);
   /** When the two first differ; null if they do not. */
   parted: number | null = $derived.by(() => {
     if (!this.other) return null;
@@ -54,7 +55,7 @@ export class Pair {
   }
 
   /** Compares the swarm with a copy in which a failure happens, from shortly before it. */
-  async watch(yaml: string, wrongAt: number) {
+  async watch(yaml: string, wrongAt: number, story?: StoryView) {
     if (this.watched) this.leave();
     else if (this.other) this.keepOne();
     const at = Math.max(0, wrongAt - LEAD_NS);
@@ -63,7 +64,9 @@ export class Pair {
     this.player.seek(at);
     this.other = fork;
     this.isOther = true;
-    this.watched = { what: fork.view?.title ?? "", at: wrongAt };
+    this.watched = { what: fork.view?.title ?? "", at: wrongAt, story };
+    // Its nodes are away for a minute each.
+    if (story) fork.speed = Math.max(fork.speed, STORY_SPEED);
     fork.isPlaying = true;
   }
 

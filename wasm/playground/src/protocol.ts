@@ -1,6 +1,9 @@
 /** What the page and the worker with the simulation say to each other. */
 import type {
+  CauseView,
   ComparisonView,
+  DocumentView,
+  ImportView,
   PossibleGoal,
   Goal,
   LessonView,
@@ -9,8 +12,10 @@ import type {
   News,
   Prediction,
   Pulse,
+  RemedyView,
   Requests,
   Sheet,
+  StoriesView,
   TaskView,
   Why,
 } from "./core";
@@ -101,6 +106,9 @@ export interface Draft {
   task: string;
   /** Positions among the differences, each with what a learner reads while it is not reached. */
   goals: [number, string][];
+  hints: string[];
+  /** All differences in the teacher's language. */
+  titles: string[];
 }
 
 /** Every question, with its answer. */
@@ -133,11 +141,24 @@ export interface Questions {
   /** More of the future is wanted. */
   extend(to: number): null;
   /** Prepares runs of a scenario in which something goes wrong, and says how many. */
-  search(yaml: string): number;
+  search(yaml: string, onlyWhenSettled: boolean): number;
+  /** The same for sequences of operations. */
+  searchStories(yaml: string, depth: number, runs: number): number;
   /** Plays some of them, and says how many have been played. */
   searchOn(): number;
-  /** What has been found when all have been played. */
-  found(): Sheet;
+  /** What has been found when all have been played, and its causes, the worst first. */
+  found(): [Sheet, CauseView[]];
+  foundStories(): StoriesView;
+  /** The run of a story, as a scenario. */
+  storyRun(index: number): string;
+  /** Tries changes against a story; null if no operation is to blame. */
+  remedy(index: number): RemedyView | null;
+  /** Imports the output of `docker inspect`: texts with their names. */
+  importCluster(sources: [string, string][], redact: boolean): ImportView;
+  /** What deploying some of the files would do at a moment. */
+  plan(files: string[], stack: string, prune: boolean, at: number): DocumentView;
+  /** The running stack that they are a new version of. */
+  likelyStack(files: string[], at: number): string | undefined;
   /** The run in which a way broke a promise, and when something went wrong in it. */
   foundRun(promise: number, way: number): { yaml: string; at: number };
   /** How two scenarios go up to a moment, side by side. */

@@ -6,7 +6,16 @@
  */
 import { start } from "../../load.mjs";
 import restUrl from "../../pkg/rest.wasm?url";
-import { Console, Search, check, compare, lesson, prediction } from "../../pkg/swarmlab_wasm_bg.js";
+import {
+  Console,
+  Search,
+  Stories,
+  check,
+  compare,
+  importCluster,
+  lesson,
+  prediction,
+} from "../../pkg/swarmlab_wasm_bg.js";
 import type { Line, Mechanism, Message, News, Pulse, Requests } from "./core";
 import type { Ahead, Diagnostic, Frame, Method, Questions, Reply, Request, Series } from "./protocol";
 
@@ -25,7 +34,9 @@ const TELL_INTERVAL_MS = 150;
 const TELL_SHARE = 6;
 
 let swarm: Console | null = null;
-let runs: Search | null = null;
+/** A worker that searches does nothing else, and makes one search. */
+let runs: Search;
+let stories: Stories;
 /** The scenario as it was opened; null once a line was typed. */
 let source: string | null = null;
 let lastRequests = "";
@@ -297,22 +308,25 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
     void lookAhead();
     return null;
   },
-  search(yaml) {
-    runs?.free();
-    runs = new Search(yaml);
-    return runs.runCount;
-  },
+  search: (yaml, onlyWhenSettled) => (runs = new Search(yaml, onlyWhenSettled)).runCount,
+  searchStories: (yaml, depth, count) => (stories = new Stories(yaml, depth, count)).runCount,
   searchOn() {
-    const until = performance.now() + SEARCH_MS;
+    const [search, until] = [runs ?? stories, performance.now() + SEARCH_MS];
     let played = 0;
-    while (runs && played < runs.runCount && performance.now() < until) played = runs.play();
+    while (played < search.runCount && performance.now() < until) played = search.play();
     return played;
   },
-  found: () => JSON.parse(runs?.sheet() ?? "null"),
+  found: () => [JSON.parse(runs.sheet()), JSON.parse(runs.causes())],
   foundRun: (promise, way) => ({
-    yaml: runs?.scenario(promise, way) ?? "",
-    at: Number(runs?.beginsNs(promise, way) ?? 0),
+    yaml: runs.scenario(promise, way) ?? "",
+    at: Number(runs.beginsNs(promise, way) ?? 0),
   }),
+  foundStories: () => JSON.parse(stories.finish()),
+  storyRun: (index) => stories.scenario(index) ?? "",
+  remedy: (index) => JSON.parse(stories.remedy(index)),
+  importCluster: (sources, redact) => JSON.parse(importCluster(JSON.stringify(sources), redact)),
+  plan: (files, stack, prune, at) => JSON.parse(standing(at).plan(JSON.stringify(files), stack, prune)),
+  likelyStack: (files, at) => standing(at).likelyStack(JSON.stringify(files)),
   compare: (a, b, until) => JSON.parse(compare(a, b, moment(until))),
   lesson: (yaml, language) => JSON.parse(lesson(yaml, language)),
   prediction: (yaml) => JSON.parse(prediction(yaml)),

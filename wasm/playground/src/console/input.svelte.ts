@@ -1,5 +1,6 @@
 /** The line of the console: what Enter, Tab, the arrows and a paste do to it. */
-import { isScenario, isStack } from "../files";
+import { withdraw } from "../alerts.svelte";
+import { isFile } from "../files";
 import type { Player } from "../player.svelte";
 import { CLEAR_SCREEN } from "../terminal";
 import { texts } from "../texts";
@@ -68,6 +69,8 @@ export class Input {
   enter(typed: string) {
     const wasPasted = this.#left !== "";
     this.edited();
+    // It is about the line that a dropped stack file has left here.
+    withdraw("plan");
     if (!typed.trim() && this.#enterCount === 0) return;
     this.#enterCount += 1;
     this.#inTurn(async () => {
@@ -91,7 +94,7 @@ export class Input {
       const [head, tail] = [line.slice(0, start), line.slice(end)];
       const isDocument = head.includes("<<") && (await isOpen(this.#player, head));
       const isNew = !isDocument && line !== "" && line === this.#left && isCommands(text);
-      if (!isDocument && (isStack(text) || isScenario(text))) return this.#field.onfile(text);
+      if (!isDocument && isFile(text)) return this.#field.onfile(text);
       if (isNew && placeholder(line)) {
         // It cannot run as it is, and must not keep the next commands from running.
         this.#player.remember(line);

@@ -16,6 +16,8 @@ const NOTHING: Mechanism = {
   networks: [],
   volumes: [],
   standalones: [],
+  lacks_details: false,
+  lacks_updates: false,
   changes_at_ns: null,
 };
 
@@ -49,7 +51,7 @@ export class Sight {
     this.hasReservations = $derived(player.view?.nodes.some(reserves) ?? false);
   }
 
-  /** Reservations are counted by the leader's scheduler. Without one, the core reports every node as empty. */
+  /** Without a leader nothing is placed, and the managers do not learn which tasks have ended. */
   get knowsFree() {
     return this.facts.quorum?.state === "held";
   }

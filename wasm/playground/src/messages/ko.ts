@@ -102,20 +102,9 @@ export const ko: Messages = {
 
   search: "장애 테스트",
   searchAbout: "장애를 하나씩 일으켜 무엇이 버티지 못하는지 확인합니다",
-  searchTitle: "장애가 나면?",
-  searching:
-    "한 번에 하나씩, 1분 동안 장애를 일으킵니다. 노드의 전원이나 네트워크, 엔진이 끊기거나 컨테이너가 종료됩니다.",
-  searchHolds: "유지됨",
-  searchBreaks: "깨짐",
-  searchTimes: (broken, of) => `${of}번 중 ${broken}번`,
-  searchWatch: "보기",
-  searchWatchAbout: (what) => `어떻게 되는지 보기: ${what}`,
-  searchNothing: "시험할 것이 없습니다. 마지막에 실행 중인 서비스가 없습니다.",
 
   assumed: "가정",
   notKnown: "알 수 없음",
-  searchProblems: "장애가 없어도 잘못된 것",
-  searchAllHolds: "어떤 장애가 하나 나도 모두 유지됩니다.",
   watched: (what, when) => `B에서는 ${when}에 장애가 납니다: ${what}. A는 장애가 없는 같은 스웜입니다.`,
   watchedBack: "A로 돌아가기",
   watchedMore: "다른 장애 보기",

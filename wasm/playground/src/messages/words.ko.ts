@@ -55,6 +55,14 @@ const kind = (update: "update" | "rollback") => (update === "update" ? "업데�
 const FROZEN = "실행 중인 태스크는 계속 실행되지만, 아무것도 변경할 수 없고 끝난 태스크도 교체되지 않습니다";
 const TILL_REMOVED = "돌아오거나 스웜에서 제거되어야 합니다 (하루가 지나면 SwarmKit이 태스크를 포기합니다)";
 
+/** What the goals of a lesson are about. */
+const OBJECTS: Record<string, string> = {
+  label: "레이블",
+  variable: "환경 변수",
+  secret: "시크릿",
+  config: "컨피그",
+  network: "네트워크",
+};
 /** What expectations count of tasks. */
 const TASKS: Record<string, string> = {
   running: "실행 중",
@@ -234,6 +242,10 @@ export const ko: Wording = {
   "expect.page": ({ address }) => `${address}의 페이지`,
   "expect.exists": () => "있음",
   "expect.is_gone": () => "없음",
+  "expect.has": ({ subject, kind, name }) => `${subject}에 ${OBJECTS[kind] ?? kind} ${name} 있음`,
+  "expect.has_no": ({ subject, kind, name }) => `${subject}에 ${OBJECTS[kind] ?? kind} ${name} 없음`,
+  "expect.object_exists": ({ kind, name }) => `${OBJECTS[kind] ?? kind} ${name} 있음`,
+  "expect.object_is_gone": ({ kind, name }) => `${OBJECTS[kind] ?? kind} ${name} 없음`,
   "expect.quorum": () => "매니저가 쿼럼을 이룸",
   "expect.no_quorum": () => "매니저가 쿼럼을 이루지 못함",
   "expect.answers": () => "응답함",
@@ -573,6 +585,8 @@ export const ko: Wording = {
   "check.seen_for": ({ seen, lasting_ns }) => `${duration(lasting_ns)} 동안 ${say(seen)}`,
   "check.update_state": ({ state }) => state,
   "check.requests_fail": ({ failed, sent }) => `요청 ${sent}건 중 ${failed}건이 실패합니다`,
+  "check.node_fails": ({ node }) => `${node}에 장애가 납니다`,
+  "check.any_process_ends": () => "태스크의 프로세스가 종료됩니다",
   "check.nothing": () => "장애 없음",
   "check.power": ({ subjects }) => `${anyOf(subjects)}의 전원이 꺼집니다`,
   "check.zone": ({ subjects }) => `${anyOf(subjects)} 레이블이 있는 모든 노드의 전원이 꺼집니다`,

@@ -10,11 +10,6 @@
 
   let { overview }: { overview: Overview } = $props();
 
-  /** The limits of the core's `run/report/mechanism`, which does not report when it leaves something out. */
-  const NODE_COUNT_MAX = 20;
-  const TASK_COUNT_MAX = 1_000;
-  const UPDATE_TASK_COUNT_MAX = 3_000;
-
   let { player, sight, nodes, keys } = $derived(overview);
   let sum = $derived(capacity(nodes));
   let remarks = $derived([
@@ -22,7 +17,6 @@
     !sight.hasReservations && texts.unreserved,
     largest(sum),
   ]);
-  let taskCount = $derived(player.tasks.length);
 
   // A search that was meant for one scenario would hide the services of the next.
   $effect(() => {
@@ -66,10 +60,8 @@
     {/if}
   </div>
 {/if}
-{#if nodes.length > NODE_COUNT_MAX || taskCount > TASK_COUNT_MAX}
-  <p class="overview muted" title={texts.leftOutAbout(NODE_COUNT_MAX, TASK_COUNT_MAX, UPDATE_TASK_COUNT_MAX)}>
-    {taskCount > UPDATE_TASK_COUNT_MAX ? texts.updatesLeftOut : texts.marksLeftOut}
-  </p>
+{#if sight.facts.lacks_details}
+  <p class="overview muted">{sight.facts.lacks_updates ? texts.updatesLeftOut : texts.marksLeftOut}</p>
 {/if}
 
 <style>

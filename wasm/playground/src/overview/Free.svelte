@@ -14,7 +14,7 @@
   );
 </script>
 
-{#if overview.isLarge && overview.sight.hasReservations && !overview.sight.hasDetails}
+{#if overview.isLarge && overview.sight.knowsFree && overview.sight.hasReservations && !overview.sight.hasDetails}
   <p class="free" class:open={takesTasks(node)} style:--part={part} title={texts.freeAbout}>{freeOn(node)}</p>
 {/if}
 

@@ -35,8 +35,6 @@ const en = {
     "Left out at this size: networks, volumes, containers, and which tasks are old, new or refuse requests.",
   updatesLeftOut:
     "Left out at this size: the progress of updates, networks, volumes, containers, and which tasks refuse requests.",
-  leftOutAbout: (nodes: number, tasks: number, updates: number) =>
-    `Details are left out above ${nodes} nodes or ${tasks} tasks, updates above ${updates} tasks. Ended tasks count.`,
 
   squares: "a square is a task",
   heat: "the stronger, the more tasks",
@@ -93,8 +91,6 @@ export const ko: typeof en = {
 
   marksLeftOut: "규모가 커서 생략함: 네트워크, 볼륨, 컨테이너, 태스크의 이전·신규·요청 거부 표시.",
   updatesLeftOut: "규모가 커서 생략함: 업데이트 진행 상황, 네트워크, 볼륨, 컨테이너, 태스크의 요청 거부 표시.",
-  leftOutAbout: (nodes, tasks, updates) =>
-    `노드가 ${nodes}개, 또는 태스크가 ${tasks}개를 넘으면 세부 정보를, 태스크가 ${updates}개를 넘으면 업데이트를 생략합니다. 종료된 태스크도 셉니다.`,
 
   squares: "네모 하나가 태스크 하나",
   heat: "진할수록 태스크가 많음",

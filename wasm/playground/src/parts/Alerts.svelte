@@ -1,14 +1,21 @@
 <script lang="ts">
   import type { Alert } from "../alerts.svelte";
   import { t } from "../messages";
+  import Prose from "./Prose.svelte";
 
   let { shown, onclose }: { shown: { all: Alert[] }; onclose: (about: string) => void } = $props();
 </script>
 
 <div class="alerts">
-  {#each shown.all as { about, text, choices } (about)}
-    <div role="alert">
-      <p>{text}</p>
+  {#each shown.all as { about, text, choices, isNews, details } (about)}
+    <div class="one" class:news={isNews} role={isNews ? "status" : "alert"}>
+      <p><Prose {text} /></p>
+      {#if details.length > 0}
+        <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+        <ul lang="en" tabindex="0">
+          {#each details as line, index (index)}<li><Prose text={line} /></li>{/each}
+        </ul>
+      {/if}
       {#each choices as { label, act } (label)}<button class="outlined" onclick={act}>{label}</button>{/each}
       <button onclick={() => onclose(about)}>{t.dismiss}</button>
     </div>
@@ -25,7 +32,7 @@
     gap: 0.5rem;
     width: min(24rem, 100vw - 2rem);
   }
-  [role="alert"] {
+  .one {
     display: flex;
     flex-wrap: wrap;
     gap: 0.4rem;
@@ -34,6 +41,18 @@
     border: 1px solid var(--trouble);
     border-left-width: 4px;
     border-radius: 7px;
+  }
+  .news {
+    border-color: var(--accent);
+  }
+  ul {
+    flex-basis: 100%;
+    max-height: 9rem;
+    overflow: auto;
+    margin: 0;
+    padding-left: 1.1rem;
+    font-size: 12.5px;
+    overflow-wrap: anywhere;
   }
   p {
     flex-basis: 100%;

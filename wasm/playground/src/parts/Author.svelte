@@ -49,9 +49,9 @@
     const goals = chosen.flatMap((isChosen, index): [number, string][] =>
       isChosen ? [[index, whys[index]?.trim() ?? ""]] : [],
     );
-    const yaml = await player.sim.ask("makeLesson", { begins_ns: begins ?? 0, title, task, goals }, end);
-    const lines = hints.split("\n").flatMap((one) => (one.trim() ? `  - ${JSON.stringify(one.trim())}\n` : []));
-    return lines.length === 0 ? yaml : yaml.replace(/^lesson:\n/m, (key) => `${key}  hints:\n${lines.join("")}`);
+    const lines = hints.split("\n").flatMap((one) => one.trim() || []);
+    const titles = (found ?? []).map((goal) => words(goal.text, goal.message));
+    return player.sim.ask("makeLesson", { begins_ns: begins ?? 0, title, task, goals, hints: lines, titles }, end);
   }
 
   async function save() {

@@ -3,6 +3,8 @@
   import type { Player } from "../player.svelte";
   import type { Handle } from "../editor";
   import { alert, withdraw } from "../alerts.svelte";
+  import { runningStack, showPlan } from "../cluster/plan";
+  import { texts as planTexts } from "../cluster/texts";
   import { drafts, keepDraft } from "../drafts.svelte";
   import { deployLine, isStack } from "../files";
   import { t } from "../messages";
@@ -57,14 +59,20 @@
 
   async function deploy() {
     if (isChanged && !(await save())) return;
-    const line = deployLine([{ name: await filePath(player, name), text }]);
+    const running = await runningStack(player, [{ name, text }]);
+    const line = deployLine([{ name: await filePath(player, name), text }], running);
     if (line) prefill(line.text, line.select);
+  }
+
+  async function plan() {
+    if (!isChanged || (await save())) await showPlan(player, [{ name, text }], prefill);
   }
 </script>
 
 <div class="tools">
   {#if isChanged || kept !== undefined}<span class="muted">{isChanged ? texts.changed : texts.saved}</span>{/if}
   {#if key in drafts}<button onclick={() => keepDraft(key, null)}>{texts.discard}</button>{/if}
+  {#if isStack(text) && !player.isLesson}<button class="outlined" onclick={plan}>{planTexts.plan}</button>{/if}
   {#if isStack(text)}<button class="outlined" onclick={deploy}>{texts.deploy}</button>{/if}
   <button class:primary={isChanged} class="outlined" disabled={!isChanged} onclick={save}>{texts.saveFile}</button>
   <button onclick={onclose} aria-label={t.dismiss} title={t.dismiss}>×</button>

@@ -57,7 +57,7 @@
   {#if task}
     <div class="name">
       {#if row}<Glyph look={look(row)} colour={colour(row.service)} />{/if}
-      <span>{task.name}</span>
+      <span role="heading" aria-level="2">{task.name}</span>
       <span class="muted">{row ? stateName(row) : task.state}</span>
     </div>
     <p class="muted">
@@ -98,7 +98,7 @@
     <table>
       <thead>
         <tr>
-          <th></th>{#each why.filters as filter, index (filter)}<th scope="col">
+          <td></td>{#each why.filters as filter, index (filter)}<th scope="col">
               <span>{words(filter, why.filter_messages[index])}</span>
             </th>{/each}
         </tr>
@@ -143,7 +143,7 @@
       <h3>{texts.rankingTitle}</h3>
       <table>
         <thead>
-          <tr><th>{texts.rankNode}</th><th>{texts.rankService}</th><th>{texts.rankAll}</th><th></th></tr>
+          <tr><th>{texts.rankNode}</th><th>{texts.rankService}</th><th>{texts.rankAll}</th><td></td></tr>
         </thead>
         <tbody>
           {#each why.ranking.slice(0, 40) as ranked (ranked.name)}

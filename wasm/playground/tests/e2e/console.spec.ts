@@ -175,10 +175,12 @@ test("a folder is dropped, entered and edited", async ({ page }, info) => {
   const folder = info.outputPath("course");
   mkdirSync(`${folder}/one`, { recursive: true });
   writeFileSync(`${folder}/one/stack.yml`, "services:\n  web: {image: nginx}\n");
-  await open(page);
+  // The scenario's own line still waits then, and returns between the next two.
+  await open(page, "#playground@3");
   await dropFolder(page, folder);
   await expect(page.getByRole("tab", { name: "course/one/stack.yml" })).toBeVisible();
   await type(page, "cd course/one");
+  await type(page, "tick 10s");
   await type(page, "vi stack.yml");
   await expect(page.getByRole("textbox", { name: "course/one/stack.yml" })).toBeFocused();
   await page.keyboard.press("Control+End");

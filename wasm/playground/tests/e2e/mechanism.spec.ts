@@ -1,7 +1,6 @@
 /** What the picture shows of updates, Raft, requests and the scheduler, and the room that it has for that. */
 import { expect, test, type Locator, type Page } from "@playwright/test";
-import axe from "axe-core";
-import { line, open, pause, seek, state, type, watch } from "./page";
+import { line, open, pause, seek, state, type, violations, watch } from "./page";
 
 watch(test);
 
@@ -25,16 +24,6 @@ async function act(page: Page, at: number, text: string, later: number) {
   await pause(page);
   await expect(state(page)).toHaveAttribute("data-known", "true");
   await seek(page, later);
-}
-
-async function violations(page: Page) {
-  await page.evaluate(axe.source);
-  return page.evaluate(async () => {
-    const { violations } = await (globalThis as unknown as { axe: typeof axe }).axe.run(document);
-    return violations
-      .filter((one) => one.impact === "serious" || one.impact === "critical")
-      .map((one) => `${one.id}: ${one.nodes.map((node) => node.html).join("; ")}`);
-  });
 }
 
 test("the first sight shows no mechanism", async ({ page }) => {

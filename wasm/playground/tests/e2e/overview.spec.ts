@@ -1,8 +1,7 @@
 /** Finding services, grouping nodes and reading free capacity in a cluster of an operator's size. */
 import { expect, test, type Page } from "@playwright/test";
-import axe from "axe-core";
 import { drop } from "./bring";
-import { open, pause, seek, state, watch } from "./page";
+import { open, pause, seek, state, violations, watch } from "./page";
 
 watch(test);
 
@@ -56,14 +55,6 @@ const capacity = (page: Page) => page.locator(".capacity");
 const marked = (page: Page) => page.locator(".task.marked");
 
 /** Of any weight, in the part of the page that shows the cluster. */
-async function violations(page: Page) {
-  await page.evaluate(axe.source);
-  return page.evaluate(async () => {
-    const { violations } = await (globalThis as unknown as { axe: typeof axe }).axe.run("section.cluster");
-    return violations.map((one) => `${one.id}: ${one.nodes.map((node) => node.html).join("; ")}`);
-  });
-}
-
 test("a small cluster gets no more controls, but its service can be selected", async ({ page }) => {
   await open(page);
   await pause(page);

@@ -1,5 +1,6 @@
 /** Helpers to use the page in a test. */
 import { expect, type Page, type TestType } from "@playwright/test";
+import axe from "axe-core";
 
 /** Errors and warnings of the browser fail the test. */
 export function watch(test: TestType<{ page: Page }, object>) {
@@ -52,4 +53,13 @@ export async function type(page: Page, text: string) {
 export async function seek(page: Page, seconds: number) {
   await page.getByRole("slider").fill(String(seconds * 1e9));
   await expect(state(page)).toHaveAttribute("data-at", String(seconds * 1e9));
+}
+
+/** Everything that axe-core finds. */
+export async function violations(page: Page): Promise<string[]> {
+  await page.evaluate(axe.source);
+  return page.evaluate(async () => {
+    const found = await (globalThis as unknown as { axe: typeof axe }).axe.run(document);
+    return found.violations.map((one) => `${one.id}: ${one.nodes.map((node) => node.html).join("; ")}`);
+  });
 }

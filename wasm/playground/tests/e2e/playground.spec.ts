@@ -1,8 +1,7 @@
 /** The page as a person uses it, in a real browser. */
 import { expect, test, type Page } from "@playwright/test";
-import axe from "axe-core";
 import { readFileSync } from "node:fs";
-import { line, open, pause, seek, state, type, watch } from "./page";
+import { line, open, pause, seek, state, type, violations, watch } from "./page";
 
 watch(test);
 
@@ -229,6 +228,7 @@ test("everything goes wrong once, and what breaks can be watched", async ({ page
   const found = page.getByRole("dialog", { name: "What if something fails?" });
   await expect(found).toContainText("web-alb is served at every moment");
   await expect(found).toContainText("with one failure that lasts");
+  await found.getByText("requirements, and what helps").click();
   await found
     .getByRole("button", { name: /loses power/ })
     .first()
@@ -244,10 +244,10 @@ test("everything goes wrong once, and what breaks can be watched", async ({ page
   // What was found is still there, and what is watched next stands beside the same A.
   await page.getByRole("button", { name: "What else breaks it" }).click();
   await found
-    .getByRole("button", { name: /process/ })
+    .getByRole("button", { name: /is cut off/ })
     .first()
     .click();
-  await expect(page.getByText(/In B the process of .* ends at/)).toBeVisible();
+  await expect(page.getByText(/In B .* is cut off at/)).toBeVisible();
   await expect(page.getByRole("article")).toHaveCount(6);
   await expect(page.getByRole("article", { name: /no power/ })).toHaveCount(0);
   await page.getByRole("button", { name: "Back to A alone" }).click();
@@ -535,27 +535,18 @@ test("everything by keyboard", async ({ page }) => {
 });
 
 for (const scheme of ["light", "dark"] as const) {
-  test(`nothing serious for axe-core (${scheme})`, async ({ page }) => {
+  test(`axe-core finds nothing (${scheme})`, async ({ page }) => {
     await page.emulateMedia({ colorScheme: scheme });
     await open(page);
     await pause(page);
     await page.getByRole("button", { name: /web-alb\.3 running/ }).click();
-    await page.evaluate(axe.source);
-    const look = () =>
-      page.evaluate(async () => {
-        const run = (globalThis as unknown as { axe: typeof axe }).axe.run;
-        const { violations } = await run(document);
-        return violations
-          .filter((one) => one.impact === "serious" || one.impact === "critical")
-          .map((one) => `${one.id}: ${one.nodes.map((node) => node.html).join("; ")}`);
-      });
-    expect(await look()).toEqual([]);
+    expect(await violations(page)).toEqual([]);
     await page.getByRole("button", { name: "A | B" }).click();
     await expect(page.getByRole("article")).toHaveCount(6);
     await type(page, "docker service scale --detach web-alb=7");
     await expect(page.getByRole("row", { name: "running tasks 4 7" })).toBeVisible();
     await pause(page);
-    expect(await look()).toEqual([]);
+    expect(await violations(page)).toEqual([]);
   });
 }
 

@@ -88,17 +88,20 @@ for (const [fragment, command, outcome] of [
   });
 }
 
-test("a teacher gives a lesson hints", async ({ page }) => {
+test("a teacher gives a lesson hints, and a goal about a label", async ({ page }) => {
   await open(page);
   await page.getByRole("button", { name: "Lessons" }).click();
   await page.getByRole("button", { name: "Make a lesson" }).click();
   await page.getByRole("button", { name: "It begins here" }).click();
   await type(page, "docker service scale web-alb=6");
+  await type(page, "docker node update --label-add disk=ssd swarm-worker1");
   await page.getByRole("button", { name: "Choose the goals" }).click();
+  await page.getByLabel("swarm-worker1 has the label disk=ssd").check();
   await page.getByLabel("Title").fill("Two more");
   await page.getByLabel("Task: what has to be achieved").fill("Run six replicas.");
   await page.getByLabel("Hints").fill('Think: "more".\n\nUse `docker service scale`.');
   await page.getByRole("button", { name: "Try it" }).click();
   await page.getByRole("button", { name: "Show a hint" }).click();
   await expect(page.locator(".hint")).toContainText(/1 of 2\s*Think: "more"\./);
+  await expect(page.getByRole("listitem").filter({ hasText: "swarm-worker1 has the label disk=ssd" })).toBeVisible();
 });

@@ -12,6 +12,8 @@ import { ko as mechanism } from "../../src/mechanism/texts";
 import { ko as comparison } from "../../src/messages/comparison";
 import * as help from "../../src/messages/help";
 import { ko as overview } from "../../src/overview/texts";
+import { ko as cluster } from "../../src/cluster/texts";
+import { ko as search } from "../../src/search/texts";
 import { ko as selection } from "../../src/messages/selection";
 import { notes } from "../../src/messages/notes.ko";
 import { josa, ko as words } from "../../src/messages/words.ko";
@@ -181,7 +183,7 @@ describe("the Korean texts", () => {
       else if (Array.isArray(value)) value.forEach(([key, about]) => check(`${name} ${key}`, about));
       else for (const [key, inner] of Object.entries(value as object)) check(`${name}.${key}`, inner);
     };
-    const later = { lessons, texts, mechanism, selection, overview, comparison, help: help.ko };
+    const later = { lessons, texts, mechanism, selection, overview, cluster, search, comparison, help: help.ko };
     for (const [key, inner] of Object.entries(ko)) check(key, inner);
     for (const [key, inner] of Object.entries(later)) check(key, inner);
     expect(Object.keys(ko)).toEqual(Object.keys(en));

@@ -1,7 +1,7 @@
 /** What the page recognises in texts that users bring. */
 import { expect, test } from "vitest";
 import { isCommands, placeholder } from "../../src/console/lines";
-import { freeName, isScenario, isStack } from "../../src/files";
+import { freeName, isInspected, isScenario, isStack } from "../../src/files";
 import { valuesIn } from "../../src/link";
 
 test("a command that writes a file is not that file", () => {
@@ -34,4 +34,18 @@ test.each([
   ["run: echo x | docker secret create pw -", ["pw"]],
 ])("the values in %j", (yaml, names) => {
   expect(valuesIn(yaml)).toEqual(names);
+});
+
+test("the output of docker inspect is told from commands that hold JSON", () => {
+  const node = '{"ID": "a", "Spec": {"Role": "manager"}}';
+  const outputs = [node, `[\n    ${node}\n]\n`, `$ docker node inspect self\r\n[\r\n${node}]`, `${node}\n${node}`];
+  const others = [
+    `cat > a.json <<EOF\n${node}\nEOF`,
+    `curl -d '${node}' a`,
+    `curl a -d '\n${node}'`,
+    '{"ID": 1}',
+    "[ -f a ]",
+  ];
+  expect(outputs.filter((one) => !isInspected(one))).toEqual([]);
+  expect(others.filter(isInspected)).toEqual([]);
 });

@@ -1,0 +1,139 @@
+<script lang="ts" module>
+  /** The scenario to which a remedy was applied last. Its run begins without it, and that part does not count. */
+  let remedied = "";
+</script>
+
+<script lang="ts">
+  /** "Break it": single failures, the worst first, and then sequences of operations. */
+  import { onDestroy, untrack } from "svelte";
+  import { withdraw } from "../alerts.svelte";
+  import type { StoryView } from "../core";
+  import { open } from "../intake";
+  import { t, words } from "../messages";
+  import type { Pair } from "../pair.svelte";
+  import Prose from "../parts/Prose.svelte";
+  import Causes from "./Causes.svelte";
+  import Gaps from "./Gaps.svelte";
+  import { Job } from "./job.svelte";
+  import Requirements from "./Requirements.svelte";
+  import Stories from "./Stories.svelte";
+  import { texts } from "./texts";
+
+  interface Props {
+    pair: Pair;
+    /** What was found is kept while it is not looked at. */
+    isOpen: boolean;
+    /** Called before another scenario is opened. */
+    leave: () => Promise<void>;
+  }
+  let { pair, isOpen = $bindable(), leave }: Props = $props();
+
+  const player = untrack(() => pair.active);
+  const isRemedied = player.yaml === remedied;
+  const yaml = player.sim.ask("scenario");
+  const job = new Job(
+    async (sim) => sim.ask("search", await yaml, isRemedied),
+    (sim) => sim.ask("found"),
+  );
+  // It would cover what a failure does.
+  withdraw("import");
+  onDestroy(() => job.sim.close());
+
+  async function play(run: string, at: number, story?: StoryView) {
+    // The dialog stays until B is there: without either, what was found would be forgotten.
+    await pair.watch(run, at, story);
+    isOpen = false;
+  }
+
+  async function watch(promise: number, way: number) {
+    const run = await job.sim.ask("foundRun", promise, way);
+    await play(run.yaml, run.at);
+  }
+
+  /** Opens the changed scenario shortly before the change. The one without it stays among the user's works. */
+  async function apply(changed: string, at: number) {
+    if (pair.watched) pair.leave();
+    else if (pair.other) pair.keepOne();
+    if (!(await open(pair.player, changed, leave, Math.max(0, at - 1e9)))) return false;
+    remedied = changed;
+    isOpen = false;
+    return true;
+  }
+
+  let dialog: HTMLDialogElement | undefined = $state();
+  $effect(() => {
+    if (isOpen) dialog?.showModal();
+    else dialog?.close();
+  });
+</script>
+
+<dialog bind:this={dialog} onclose={() => (isOpen = dialog?.open ?? false)} aria-label={texts.title}>
+  <h2>{texts.title}</h2>
+  <p class="muted">{texts.about} {isRemedied ? texts.afterRemedy : ""}</p>
+  {#if job.failure}
+    <p class="trouble" role="alert">{job.failure}</p>
+  {:else if !job.result}
+    <progress max={job.count || 1} value={job.played} aria-label={texts.title}></progress>
+  {:else}
+    {@const [sheet, causes] = job.result}
+    {@const isTested = sheet.promises.some((one) => one.is_tested)}
+    {#if sheet.problems.length > 0}
+      <h3 class="trouble">{texts.problems}</h3>
+      <ul>
+        {#each sheet.problems as problem, index (index)}
+          <li><span aria-hidden="true">✗</span> <Prose text={words(problem, sheet.problem_messages[index])} /></li>
+        {/each}
+      </ul>
+    {/if}
+    {#if !isTested}<p>{texts.nothing}</p>
+    {:else if sheet.verdict.passes}<p>{texts.allHolds}</p>{/if}
+    {#if causes.length > 0}<Causes {sheet} {causes} {watch} />{/if}
+    {#if isTested}<Requirements {sheet} isOpen={causes.length === 0} {watch} />{/if}
+    <p class="muted">{words(sheet.tried, sheet.message)}</p>
+    <Gaps verdict={sheet.verdict} />
+    {#if isTested}
+      {#await yaml then text}<Stories yaml={text} told={sheet.verdict} {play} {apply} />{/await}
+    {/if}
+  {/if}
+  <footer><button class="outlined" onclick={() => (isOpen = false)}>{t.dismiss}</button></footer>
+</dialog>
+
+<style>
+  dialog {
+    width: min(58rem, calc(100vw - 2rem));
+    max-height: calc(100vh - 3rem);
+    /* What has been found stays in its place when more comes. */
+    margin-top: 1.5rem;
+    padding-bottom: 0;
+    overflow-wrap: anywhere;
+  }
+  h2 {
+    margin: 0;
+  }
+  dialog :global(p) {
+    margin: 0.5rem 0;
+  }
+  dialog :global(progress) {
+    width: 100%;
+    accent-color: var(--accent);
+  }
+  dialog :global(:is(ul, ol)) {
+    list-style: none;
+    margin: 0;
+    padding: 0;
+  }
+  dialog :global(li button) {
+    padding-block: 0.1rem;
+    white-space: nowrap;
+  }
+  dialog :global(.trouble) {
+    color: var(--trouble);
+  }
+  /* The way out of a long list is always there. */
+  footer {
+    position: sticky;
+    bottom: 0;
+    padding: 0.6rem 0 1rem;
+    background: var(--raised);
+  }
+</style>

@@ -1,0 +1,79 @@
+<script lang="ts">
+  /** The shortest sequences of operations that break something. */
+  import type { StoryView, Verdict } from "../core";
+  import Gaps from "./Gaps.svelte";
+  import { Job } from "./job.svelte";
+  import Story from "./Story.svelte";
+  import { texts } from "./texts";
+
+  interface Props {
+    yaml: string;
+    /** The verdict on single failures. */
+    told: Verdict;
+    play: (yaml: string, at: number, story: StoryView) => void;
+    apply: (yaml: string, at: number) => Promise<boolean>;
+  }
+  let { yaml, told, play, apply }: Props = $props();
+
+  /** The depth and the runs of the first search, and of each further one. */
+  const LEVELS = [
+    [2, 2_000],
+    [3, 10_000],
+    [4, 50_000],
+  ] as const;
+  /** So many stories are shown at first. */
+  const STORY_COUNT = 3;
+
+  function search(at: number) {
+    const [depth, runs] = LEVELS[at] ?? LEVELS[0];
+    return new Job(
+      (sim) => sim.ask("searchStories", yaml, depth, runs),
+      (sim) => sim.ask("foundStories"),
+    );
+  }
+
+  let level = $state(0);
+  let job = $state.raw(search(0));
+  let isWhole = $state(false);
+  $effect(() => {
+    const { sim } = job;
+    return () => sim.close();
+  });
+</script>
+
+<section aria-label={texts.sequences}>
+  <h3>{texts.sequences}</h3>
+  <p class="muted">{texts.sequencesAbout}</p>
+  {#if job.failure}
+    <p class="trouble" role="alert">{job.failure}</p>
+  {:else if !job.result}
+    {#if job.count === 0}<progress aria-label={texts.sequences}></progress>
+    {:else}<progress max={job.count} value={job.played} aria-label={texts.sequences}></progress>{/if}
+  {:else}
+    {@const { stories, coverage, verdict } = job.result}
+    <ul>
+      {#each isWhole ? stories : stories.slice(0, STORY_COUNT) as story (story.index)}
+        <Story {story} sim={job.sim} {play} {apply} />
+      {/each}
+    </ul>
+    <p>
+      {#if !isWhole && stories.length > STORY_COUNT}
+        <button class="outlined" onclick={() => (isWhole = true)}>
+          {texts.showMore(stories.length - STORY_COUNT)}
+        </button>
+      {/if}
+      {texts.covered(coverage.covered, coverage.sequences, coverage.depth)}
+      {stories.length === 0 ? texts.noStory : ""}
+      {#if level + 1 < LEVELS.length}
+        <button class="outlined" onclick={() => (job = search((level += 1)))}>{texts.deeper}</button>
+      {/if}
+    </p>
+    <Gaps {verdict} {told} />
+  {/if}
+</section>
+
+<style>
+  h3 {
+    margin: 1.25rem 0 0;
+  }
+</style>

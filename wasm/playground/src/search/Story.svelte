@@ -1,0 +1,107 @@
+<script lang="ts">
+  /** A sequence that breaks a requirement, and the search for a change that helps. */
+  import type { RemedyView, StoryView } from "../core";
+  import { words } from "../messages";
+  import Prose from "../parts/Prose.svelte";
+  import type { Sim } from "../sim";
+  import { operation, placement } from "./stories";
+  import { texts } from "./texts";
+
+  interface Props {
+    story: StoryView;
+    /** The worker that has found it. */
+    sim: Sim;
+    play: (yaml: string, at: number, story: StoryView) => void;
+    apply: (yaml: string, at: number) => Promise<boolean>;
+  }
+  let { story, sim, play, apply }: Props = $props();
+
+  let remedy = $state.raw<Promise<RemedyView | null> | null>(null);
+  let isRefused = $state(false);
+  let { promise, steps, cost, index } = $derived(story);
+</script>
+
+<li class="story">
+  <strong><span class="trouble" aria-hidden="true">✗</span> <Prose text={words(promise.text, promise)} /></strong>
+  <ol>
+    {#each steps as step, place (place)}
+      <li class="step">
+        <span>{place > 0 ? `${place}. ` : ""}<Prose text={operation(step)} /></span>
+        <span class="muted">{placement(step)}</span>
+      </li>
+    {/each}
+  </ol>
+  <p class="end">
+    <span class="trouble">{cost ? words(cost.text, cost) : texts.notAgain}</span>
+    {#if steps.length > 1}
+      <button
+        class="outlined"
+        onclick={async () => play(await sim.ask("storyRun", index), steps[1]?.at_ns ?? 0, story)}
+      >
+        {texts.play}
+      </button>
+      <button class="outlined" onclick={() => (remedy ??= sim.ask("remedy", index))}>{texts.findRemedy}</button>
+    {/if}
+  </p>
+  <div class="remedy" role="status">
+    {#if remedy}
+      {#await remedy}
+        <p class="muted">{texts.trying}</p>
+      {:then view}
+        {#if view?.trial.found}
+          {@const { what, command, stack_line: stackLine, coverage } = view.trial.found}
+          <p>→ <strong lang="en">{what}</strong></p>
+          {#if command}<p><code class="mono">{command}</code></p>{/if}
+          {#if stackLine}<p>{texts.inStackFile} <code class="mono">{stackLine}</code></p>{/if}
+          <p class="muted">{texts.thenHolds} {texts.covered(coverage.covered, coverage.sequences, coverage.depth)}</p>
+          {#if view.yaml}
+            {@const yaml = view.yaml}
+            <button class="primary" onclick={async () => (isRefused = !(await apply(yaml, view.at_ns)))}>
+              {texts.apply}
+            </button>
+            {#if isRefused}<span class="trouble">{texts.notApplied}</span>{/if}
+          {:else}<p class="muted">{texts.repeat}</p>{/if}
+        {:else}
+          <p>{texts.noRemedy}</p>
+          {#each [[texts.rejected, view?.trial.rejected], [texts.untried, view?.trial.untried]] as const as [title, changes] (title)}
+            {#if changes?.length}<p class="muted">{title} <span lang="en">{changes.join("; ")}</span></p>{/if}
+          {/each}
+        {/if}
+      {:catch why}
+        <p class="trouble">{String(why)}</p>
+      {/await}
+    {/if}
+  </div>
+</li>
+
+<style>
+  .story {
+    padding: 0.45rem 0;
+    border-top: 1px solid var(--line);
+  }
+  .step,
+  .end,
+  .remedy {
+    padding-left: 1.1rem;
+    font-size: 13px;
+  }
+  .step {
+    display: grid;
+    grid-template-columns: minmax(0, 2fr) minmax(0, 3fr);
+    column-gap: 1rem;
+  }
+  .end {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: baseline;
+    gap: 0.3rem 0.6rem;
+  }
+  .end span {
+    flex: 1 1 12rem;
+  }
+  @media (max-width: 700px) {
+    .step {
+      grid-template-columns: minmax(0, 1fr);
+    }
+  }
+</style>
