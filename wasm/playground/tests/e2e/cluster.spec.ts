@@ -27,7 +27,7 @@ test("dropped output of docker inspect is imported, and a stack file offers its 
   const plan = page.getByRole("dialog", { name: "What would this deployment do?" });
   await expect(plan).toContainText("Image: nginx:1.25 → nginx:1.27");
   await expect(plan).toContainText("shop_data");
-  expect(await violations(page)).toEqual([]);
+  await expect.poll(() => violations(page)).toEqual([]);
   await plan.getByLabel("Stack").fill("other");
   await plan.getByLabel("--prune").check();
   await expect(plan).toContainText("port '80' is already in use");
@@ -94,7 +94,7 @@ test("a sequence is played as a story, and its remedy is applied", async ({ page
   await page.getByRole("button", { name: "What else breaks it" }).click();
   await story.getByRole("button", { name: "Find a remedy" }).click();
   await expect(story).toContainText("at most 2 of web per node");
-  expect(await violations(page)).toEqual([]);
+  await expect.poll(() => violations(page)).toEqual([]);
   await story.getByRole("button", { name: "Apply" }).click();
   await expect(page.getByRole("dialog")).toHaveCount(0);
   await expect(page.getByRole("article")).toHaveCount(3);

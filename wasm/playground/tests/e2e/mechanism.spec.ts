@@ -244,14 +244,14 @@ for (const [colorScheme, width, height] of [
       await page.goto("about:blank");
       await stand(page, scenario, at);
       await expect(doing(page)).toContainText(text);
-      expect(await violations(page), scenario).toEqual([]);
+      await expect.poll(() => violations(page), { message: scenario }).toEqual([]);
     }
     await page.goto("about:blank");
     await stand(page, "playground", 10);
     await act(page, 10, "curl swarm-manager:8081", 11);
     await task(page, "web-alb.2 running").click();
     await expect(page.locator(".decision")).toHaveCount(3);
-    expect(await violations(page)).toEqual([]);
+    await expect.poll(() => violations(page)).toEqual([]);
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
   });
 }

@@ -83,13 +83,13 @@ test("services are found and selected, on the cards and in the table", async ({ 
   await expect(page.locator(".task.dimmed")).toHaveCount(72);
   await groupBy(page).selectOption("zone");
   await expect(page.getByRole("group", { name: "zone=a" }).locator(".marked")).toHaveCount(2);
-  expect(await violations(page)).toEqual([]);
+  await expect.poll(() => violations(page)).toEqual([]);
 
   await page.getByRole("button", { name: "Table" }).click();
   await expect(page.locator("tr.marked th")).toHaveText(["a1", "b2", "shop_web.1", "shop_web.2", "shop_web.3"]);
   await seek(page, 31);
   await expect(services(page)).toContainText("Runs on a1 ×2. Last seen on b2.");
-  expect(await violations(page)).toEqual([]);
+  await expect.poll(() => violations(page)).toEqual([]);
   await page.keyboard.press("Escape");
   await expect(service(page, "shop_web")).toHaveAttribute("aria-pressed", "false");
   await expect(field(page)).toHaveValue("web shop");
@@ -137,7 +137,7 @@ test("the canvas marks and groups, and says what it leaves out", async ({ page }
   await service(page, "shop_web").press("Enter");
   await expect(page.getByRole("heading", { name: /^zone=a.*2 marked/ })).toBeVisible();
   await expect.poll(hasOrange).toBe(false);
-  expect(await violations(page)).toEqual([]);
+  await expect.poll(() => violations(page)).toEqual([]);
 });
 
 test("thousands of tasks are said to hide updates", async ({ page }) => {

@@ -5,12 +5,13 @@ import { line, open, pause, seek, state, type, violations, watch } from "./page"
 
 watch(test);
 
-/** Puts a text into the editor, as a file that is opened. */
+/** Opens a text as a file in the editor. It plays at once, unless it has errors. */
 async function write(page: Page, text: string) {
   await page.getByRole("tab", { name: "Scenario" }).click();
   await expect(page.getByRole("textbox", { name: "The scenario as YAML" })).toBeVisible();
   const buffer = Buffer.from(text);
   await page.locator("input[type=file]").setInputFiles({ name: "a.yaml", mimeType: "text/yaml", buffer });
+  await expect(state(page)).toHaveAttribute("data-busy", "false");
 }
 
 /** What the browser keeps of what was made here. */
@@ -326,7 +327,6 @@ steps:
   - {at: 1s, run: docker service create --detach --name web --replicas 4 nginx}
 `,
   );
-  await page.getByRole("button", { name: /^Run/ }).click();
   // What was there before has four tasks, too.
   await expect(page.getByRole("article", { name: /^manager1/ })).toBeVisible();
   await expect(page.getByText("4 of 4 running")).toBeVisible();
@@ -540,13 +540,13 @@ for (const scheme of ["light", "dark"] as const) {
     await open(page);
     await pause(page);
     await page.getByRole("button", { name: /web-alb\.3 running/ }).click();
-    expect(await violations(page)).toEqual([]);
+    await expect.poll(() => violations(page)).toEqual([]);
     await page.getByRole("button", { name: "A | B" }).click();
     await expect(page.getByRole("article")).toHaveCount(6);
     await type(page, "docker service scale --detach web-alb=7");
     await expect(page.getByRole("row", { name: "running tasks 4 7" })).toBeVisible();
     await pause(page);
-    expect(await violations(page)).toEqual([]);
+    await expect.poll(() => violations(page)).toEqual([]);
   });
 }
 

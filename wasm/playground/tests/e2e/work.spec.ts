@@ -153,18 +153,21 @@ for (const [width, height] of [
       await open(page, `#${scenario}@15`);
       await page.reload();
       await expect(state(page)).toHaveAttribute("data-known", "true");
-      const sizes = await page.evaluate(() => {
-        const area = (one: Element) => one.clientWidth * one.clientHeight;
-        const all = [...document.querySelectorAll("main > *, .work, .right")];
-        const cluster = document.querySelector("main > .cluster");
-        const stage = document.querySelector(".stage");
-        return {
-          isLargest: cluster !== null && all.every((one) => one === cluster || area(one) < area(cluster)),
-          isCutOff:
-            stage !== null && (stage.scrollHeight > stage.clientHeight || stage.scrollWidth > stage.clientWidth),
-        };
-      });
-      expect(sizes, scenario).toEqual({ isLargest: true, isCutOff: false });
+      // This button comes with the lines above the cards, which then shrink by one size in each frame.
+      await expect(page.getByRole("button", { name: "Details" })).toBeVisible();
+      const sizes = () =>
+        page.evaluate(() => {
+          const area = (one: Element) => one.clientWidth * one.clientHeight;
+          const all = [...document.querySelectorAll("main > *, .work, .right")];
+          const cluster = document.querySelector("main > .cluster");
+          const stage = document.querySelector(".stage");
+          return {
+            isLargest: cluster !== null && all.every((one) => one === cluster || area(one) < area(cluster)),
+            isCutOff:
+              stage !== null && (stage.scrollHeight > stage.clientHeight || stage.scrollWidth > stage.clientWidth),
+          };
+        });
+      await expect.poll(sizes, { message: scenario }).toEqual({ isLargest: true, isCutOff: false });
     }
   });
 }
