@@ -47,7 +47,7 @@ expect:
 fn program(arguments: &[&str]) -> Command {
     let mut program = Command::new(env!("CARGO_BIN_EXE_swarmlab"));
     program.args(arguments);
-    // Not the history and the progress of whoever runs the tests.
+    // Keep tests away from the developer's own shell history and lesson progress.
     program.env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"));
     for variable in [
         "SWARMLAB_SEED",
