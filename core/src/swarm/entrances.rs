@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use super::Swarm;
-use crate::base::collections::StableSort as _;
+use crate::base::collections::{FlatSet, StableSort as _, VecDeque};
+use crate::base::ids::ServiceId;
 use crate::base::time::{SECOND, SimTime};
 use crate::base::units::{Duration, Rate};
-use crate::node::mesh::networks_of;
-use crate::node::proxy::{Handling, HttpTarget, Upstream};
+use crate::node::mesh::{find_service, networks_of};
+use crate::node::proxy::{HOP_COUNT_MAX, Handling, HttpTarget, Upstream};
 use crate::node::traffic::{ClientSetup, TrafficTarget};
 use crate::state::model::{PortConfig, PortProtocol, PublishMode, Service, Task, TaskState};
 
@@ -64,6 +65,42 @@ impl Swarm {
             }
         }
         all
+    }
+
+    /// The services that requests to an entrance reach, through proxies and declared calls.
+    pub(crate) fn services_behind(&self, entrance: &Entrance) -> FlatSet<ServiceId> {
+        let (context, mut found) = (&self.kernel, FlatSet::new());
+        let first = context.store.service_by_name(&entrance.service);
+        let port = Some(entrance.port.target_port);
+        let mut open: VecDeque<_> = (first.iter())
+            .map(|it| (it.id, entrance.request.clone(), port, 0))
+            .collect();
+        let mut seen = Vec::new();
+        while let Some((service, request, port, hops)) = open.pop_front() {
+            found.insert(service);
+            let tasks = context.store.tasks_of_service(service);
+            let Some(task) = tasks.filter(|it| it.is_wanted()).last() else {
+                continue;
+            };
+            let handling = self.proxies.handling(self.cluster(), task, &request, port);
+            if hops >= HOP_COUNT_MAX || seen.contains(&(service, Arc::clone(&handling))) {
+                continue;
+            }
+            for call in handling.calls() {
+                let named = match &call.upstream {
+                    Upstream::Name(name) => {
+                        let known = find_service(context, name, Some(&networks_of(task)));
+                        known.map(|it| it.service).into_iter().collect()
+                    }
+                    Upstream::VirtualIp(id, _) => vec![*id],
+                    Upstream::Tasks(ids, ..) => ids.clone(),
+                };
+                let next = |id| (id, call.target(&request), call.port, hops + 1);
+                open.extend(named.into_iter().map(next));
+            }
+            seen.push((service, handling));
+        }
+        found
     }
 
     fn entrances_of(&self, service: &Service, is_fresh: bool) -> Vec<Entrance> {

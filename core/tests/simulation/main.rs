@@ -25,6 +25,7 @@ mod lab;
 mod lab_operations;
 mod limits;
 mod logs;
+mod maintenance;
 mod managers;
 mod mechanism;
 mod mesh;

@@ -17,10 +17,10 @@ pub(crate) use route::{Handling, HttpTarget, RouteTable, Upstream, UpstreamCall}
 use std::sync::Arc;
 
 use crate::base::collections::FlatMap;
-use crate::base::ids::{NodeId, TaskId};
+use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{SECOND, SimTime};
 use crate::node::agent::Agents;
-use crate::node::mesh::MeshView;
+use crate::node::mesh::{MeshView, networks_of};
 use crate::state::context::{Context, GapKind};
 use crate::state::model::{Task, Version};
 use traefik::{ServiceLabels, Traefik};
@@ -45,6 +45,8 @@ pub(crate) struct Proxies {
     /// Counts the changes of what a task does with a request.
     revision: u64,
     labels: Arc<ServiceLabels>,
+    /// The Traefik of each service that has last got an answer. Its siblings would get the same.
+    last_read: FlatMap<ServiceId, Proxy>,
 }
 
 /// A task of Traefik or nginx.
@@ -58,6 +60,8 @@ struct Proxy {
     /// The version of the store that Traefik has its table from.
     read_from: Option<Version>,
     next_at: SimTime,
+    /// How often it reads its routes.
+    period_ns: u64,
     /// The number of requests of programs that it has passed on.
     turn: usize,
 }
@@ -68,6 +72,7 @@ impl Proxy {
         (traefik.is_some() || nginx::is_configured(&task.spec)).then(|| Self {
             task: Arc::clone(task),
             node: task.node_id.unwrap_or(NodeId(0)),
+            period_ns: traefik.as_ref().map_or(u64::MAX, |it| it.refresh_ns()),
             traefik,
             table: None,
             read_from: None,
@@ -86,6 +91,14 @@ impl Proxy {
         raft.is_empty()
             || (has_manager
                 && leader.is_some_and(|it| context.network.connects(self.node, it.host)))
+    }
+
+    /// Its table, if a sibling would read the same one from this version of the store.
+    fn table_for(&self, sibling: &Task, version: Version) -> Option<Arc<RouteTable>> {
+        let is_alike = self.read_from == Some(version)
+            && self.task.spec == sibling.spec
+            && networks_of(&self.task) == networks_of(sibling);
+        self.table.clone().filter(|_| is_alike)
     }
 
     /// Reads its routes, unless it keeps those that it has: nginx always does, and Traefik if it gets no answer or the
@@ -184,6 +197,14 @@ impl Proxies {
         (self.due_at, self.has_unstarted) = (None, false);
         let before = std::mem::replace(&mut context.now, now);
         self.tasks.retain(|&id, proxy| {
+            // Whether a Traefik has ended is seen when it is due.
+            if proxy.traefik.is_some() && proxy.next_at > now {
+                self.due_at = Some(
+                    self.due_at
+                        .map_or(proxy.next_at, |at| at.min(proxy.next_at)),
+                );
+                return true;
+            }
             let Some(agent) = agents
                 .get(proxy.node)
                 .filter(|it| it.is_at_work_on(id, now))
@@ -196,21 +217,24 @@ impl Proxies {
             };
             proxy.next_at = proxy.next_at.max(started_at);
             if proxy.next_at <= now {
-                let table = proxy.read(MeshView { context, agents }, &mut self.labels);
-                if proxy.is_answered(context) {
-                    proxy.read_from = Some(context.store.version());
+                let (version, is_answered) = (context.store.version(), proxy.is_answered(context));
+                let is_news =
+                    is_answered && proxy.traefik.is_some() && proxy.read_from != Some(version);
+                let shared = proxy.task.service_id.filter(|_| is_news);
+                let table = shared
+                    .and_then(|it| self.last_read.get(&it)?.table_for(&proxy.task, version))
+                    .unwrap_or_else(|| proxy.read(MeshView { context, agents }, &mut self.labels));
+                if is_answered {
+                    proxy.read_from = Some(version);
                 }
                 let service = agent.container_of(id).map_or("", |it| it.service_name);
                 for doubt in &table.doubts {
                     context.gaps.note(now, GapKind::Route, service, doubt);
                 }
-                let period_ns = proxy
-                    .traefik
-                    .as_ref()
-                    .map_or(u64::MAX, |it| it.refresh_ns());
-                let count = now.since(started_at) / period_ns + 1;
-                (proxy.table, proxy.next_at) =
-                    (Some(table), started_at + period_ns.saturating_mul(count));
+                let count = now.since(started_at) / proxy.period_ns + 1;
+                proxy.next_at = started_at + proxy.period_ns.saturating_mul(count);
+                proxy.table = Some(table);
+                self.last_read.extend(shared.map(|it| (it, proxy.clone())));
                 self.revision += 1;
             }
             self.due_at = Some(

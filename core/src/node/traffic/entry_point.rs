@@ -30,6 +30,8 @@ pub(super) struct EntryPoint {
     next_news_ns: u64,
     /// The backends in table order, with their latency.
     places: Vec<BackendPath>,
+    /// The backends that publish the port on this node in host mode, each with the port of its process.
+    hosts: Vec<(u32, Option<u32>)>,
     /// Every backend that the node lists, also in a table that takes no new connections.
     listed: FlatSet<u32>,
     /// What becomes of a connection if there is no backend for it.
@@ -78,6 +80,7 @@ impl EntryPoint {
             news: Vec::new(),
             next_news_ns: 0,
             places: Vec::new(),
+            hosts: Vec::new(),
             listed: FlatSet::new(),
             vacancy: Leads::Refused(Cause::NoTask),
             wiped_ns: u64::MAX,
@@ -120,6 +123,12 @@ impl EntryPoint {
         if self.epoch != Some(destination.epoch) {
             self.epoch = Some(destination.epoch);
             self.news = mesh::news_of(context, facts, self.node, &mut self.delays);
+            let own = destination.hosts.iter().filter(|it| it.node == self.node);
+            let own = own.filter_map(|fact| {
+                let port = fact.target_port(destination.published()?, PublishMode::Host);
+                Some((*around.numbers.get(&fact.task.id)?, port))
+            });
+            self.hosts = own.collect();
         }
         let absence = context.absences.of(self.node).last();
         let moments = absence
@@ -191,7 +200,7 @@ impl EntryPoint {
     #[inline]
     pub(super) fn open(&mut self, now_ns: u64, around: &mut Around<'_>) -> Leads {
         let destination = &around.destinations[self.destination as usize];
-        if let Some((backend, port)) = around.host(destination, self.node, now_ns) {
+        if let Some((backend, port)) = self.host(now_ns, around.backends) {
             return Leads::To(BackendPath {
                 port,
                 ..self.direct_way(backend, around)
@@ -225,8 +234,7 @@ impl EntryPoint {
             return false;
         }
         self.keep_up(now_ns, around);
-        let destination = &around.destinations[self.destination as usize];
-        if let Some((backend, _)) = around.host(destination, self.node, now_ns) {
+        if let Some((backend, _)) = self.host(now_ns, around.backends) {
             return around.backends[backend as usize].listens_at(now_ns);
         }
         let is_there = |task| {
@@ -240,6 +248,13 @@ impl EntryPoint {
         };
         self.table
             .is_some_and(|number| around.mesh.table(number).open().any(is_there))
+    }
+
+    /// The running one of [`Self::hosts`].
+    #[inline]
+    fn host(&self, now_ns: u64, backends: &[Backend]) -> Option<(u32, Option<u32>)> {
+        let mut hosts = self.hosts.iter().copied();
+        hosts.find(|&(backend, _)| backends[backend as usize].runs_at(now_ns))
     }
 
     /// The way to the address of a backend.
@@ -289,26 +304,6 @@ pub(super) struct Around<'a> {
     pub(super) destinations: &'a [Destination],
     pub(super) backends: &'a [Backend],
     pub(super) numbers: &'a BTreeMap<TaskId, u32>,
-}
-
-impl Around<'_> {
-    /// The task that publishes the port in host mode on a node, and the port of its process.
-    #[inline]
-    fn host(
-        &self,
-        destination: &Destination,
-        node: NodeId,
-        now_ns: u64,
-    ) -> Option<(u32, Option<u32>)> {
-        let hosts = destination.hosts.iter();
-        hosts.filter(|fact| fact.node == node).find_map(|fact| {
-            let backend = *self.numbers.get(&fact.task.id)?;
-            let port = fact.target_port(destination.published()?, PublishMode::Host);
-            self.backends[backend as usize]
-                .runs_at(now_ns)
-                .then_some((backend, port))
-        })
-    }
 }
 
 /// Determines whether answers still reach the clients.

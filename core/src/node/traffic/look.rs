@@ -92,16 +92,26 @@ impl Traffic {
             });
             names.get(name).copied()
         };
+        // A new node may have the name of an old one.
+        let has_new_nodes =
+            self.next_node.replace(store.next_node_id()) != Some(store.next_node_id());
         for client in &mut self.clients {
+            let as_before = |place: usize, name: &str| {
+                let number = *client.entry_points.get(place).filter(|_| !has_new_nodes)?;
+                let node = store.node(self.entry_points[number as usize].node)?;
+                (node.hostname() == name).then_some(node.id)
+            };
+            let find =
+                |(place, name): (usize, &String)| as_before(place, name).or_else(|| by_name(name));
             let nodes: Vec<NodeId> = match &client.setup.target {
                 _ if client.node.is_some() => client.node.into_iter().collect(),
                 TrafficTarget::Port { nodes, .. } if nodes.is_empty() => {
                     store.nodes().map(|node| node.id).collect()
                 }
                 TrafficTarget::Port { nodes, .. } => {
-                    nodes.iter().filter_map(|it| by_name(it)).collect()
+                    nodes.iter().enumerate().filter_map(find).collect()
                 }
-                TrafficTarget::Name { on, .. } => by_name(on).into_iter().collect(),
+                TrafficTarget::Name { on, .. } => find((0, on)).into_iter().collect(),
             };
             // The container of a client ends with the tables of its node, and starts when they are back.
             let starts_ns = |&node: &NodeId| {

@@ -73,6 +73,8 @@ pub struct Traffic {
     is_stale: bool,
     network_changes: Option<u64>,
     node_count: usize,
+    /// The ID that the next new node would have got at the last look.
+    next_node: Option<NodeId>,
     /// Nodes that have gone over to another swarm. Requests do not get through them.
     strangers: Vec<NodeId>,
 }
@@ -99,12 +101,20 @@ impl Traffic {
         traffic
     }
 
-    /// The same clients in a run that has reached a time.
-    pub(crate) fn starting_at(self, now: SimTime) -> Self {
-        Self {
+    /// Puts other clients in the place of these, in a run that has reached a time. Open requests are dropped.
+    pub(crate) fn replace(&mut self, setups: &[ClientSetup], seed: u64, now: SimTime) {
+        *self = Self {
             now_ns: now.0,
             interval_ns: now.0 / INTERVAL_NS * INTERVAL_NS,
-            ..self
+            strangers: std::mem::take(&mut self.strangers),
+            ..Self::new(setups, seed)
+        };
+    }
+
+    /// Lets the clients send no further requests.
+    pub(crate) fn stop(&mut self) {
+        for client in &mut self.clients {
+            client.arrivals.next_ns = u64::MAX;
         }
     }
 

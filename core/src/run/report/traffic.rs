@@ -9,13 +9,13 @@ use crate::base::collections::StableSort as _;
 use crate::base::time::{MICROSECOND, MILLISECOND, SimTime, format_duration};
 use crate::base::units::Duration;
 use crate::node::mesh::published;
-use crate::node::traffic::TrafficTarget;
+use crate::node::traffic::{ClientSetup, TrafficTarget};
 use crate::run::simulation::Simulation;
 use crate::state::context::{Record, RecordKind};
 use crate::state::message::{Message, traffic as message};
 use crate::state::model::{PortProtocol, TaskState};
 use crate::state::request_stats::{
-    Cause, Counts, Histogram, INTERVAL_NS, LoggedRequest, RequestResult,
+    Cause, Counts, Histogram, INTERVAL_NS, LoggedRequest, RequestResult, Sums,
 };
 use crate::swarm::Swarm;
 
@@ -227,6 +227,14 @@ impl Latency {
 /// The total results of all clients, without seconds and single requests.
 pub fn sums(simulation: &Simulation) -> Vec<TrafficView> {
     let swarm = simulation.swarm();
+    let clients = swarm.traffic.sums().zip(swarm.traffic.setups());
+    clients
+        .map(|((_, sums), setup)| view(swarm, setup, &sums))
+        .collect()
+}
+
+/// The results of one client.
+pub(crate) fn view(swarm: &Swarm, setup: &ClientSetup, sums: &Sums) -> TrafficView {
     let store = &swarm.kernel.store;
     let node_name = |node| {
         store
@@ -234,47 +242,41 @@ pub fn sums(simulation: &Simulation) -> Vec<TrafficView> {
             .map_or("?", |node| node.hostname())
             .to_owned()
     };
-    let clients = swarm.traffic.sums().zip(swarm.traffic.setups());
-    clients
-        .map(|((client, sums), setup)| {
-            let is_updated = is_updated(swarm, &setup.target);
-            let upstream = sums.upstream.iter();
-            let upstream =
-                upstream.map(|(fault, &count)| UpstreamFailure::new(setup, fault, count));
-            let mut upstream: Vec<UpstreamFailure> = upstream.collect();
-            upstream.order_by_key(|failure| std::cmp::Reverse(failure.count));
-            let tasks = sums.tasks.iter().map(|(&task, &(node, count))| Share {
-                name: swarm.traffic.task_name(task).to_owned(),
-                node: Some(node_name(node)),
-                count,
-            });
-            let nodes = sums.nodes.iter().map(|(&node, &count)| Share {
-                name: node_name(node),
-                node: None,
-                count,
-            });
-            let failures = sums.causes.iter();
-            let mut failures: Vec<RequestFailure> = failures
-                .map(|(&cause, &count)| RequestFailure {
-                    cause,
-                    count,
-                    is_updated,
-                })
-                .collect();
-            failures.order_by_key(|failure| std::cmp::Reverse(failure.count));
-            TrafficView {
-                client: client.to_owned(),
-                counts: sums.counts,
-                latency: Latency::of(&sums.latencies),
-                failures,
-                upstream,
-                tasks: tasks.collect(),
-                nodes: nodes.collect(),
-                seconds: Vec::new(),
-                requests: Vec::new(),
-            }
+    let is_updated = is_updated(swarm, &setup.target);
+    let upstream = sums.upstream.iter();
+    let upstream = upstream.map(|(fault, &count)| UpstreamFailure::new(setup, fault, count));
+    let mut upstream: Vec<UpstreamFailure> = upstream.collect();
+    upstream.order_by_key(|failure| std::cmp::Reverse(failure.count));
+    let tasks = sums.tasks.iter().map(|(&task, &(node, count))| Share {
+        name: swarm.traffic.task_name(task).to_owned(),
+        node: Some(node_name(node)),
+        count,
+    });
+    let nodes = sums.nodes.iter().map(|(&node, &count)| Share {
+        name: node_name(node),
+        node: None,
+        count,
+    });
+    let failures = sums.causes.iter();
+    let mut failures: Vec<RequestFailure> = failures
+        .map(|(&cause, &count)| RequestFailure {
+            cause,
+            count,
+            is_updated,
         })
-        .collect()
+        .collect();
+    failures.order_by_key(|failure| std::cmp::Reverse(failure.count));
+    TrafficView {
+        client: setup.name.clone(),
+        counts: sums.counts,
+        latency: Latency::of(&sums.latencies),
+        failures,
+        upstream,
+        tasks: tasks.collect(),
+        nodes: nodes.collect(),
+        seconds: Vec::new(),
+        requests: Vec::new(),
+    }
 }
 
 /// Whether an update has replaced tasks of the service that a client sends requests to.

@@ -11,6 +11,7 @@
 
 mod ask;
 mod client_call;
+mod clients;
 mod convergence;
 mod existing;
 mod expectations;
@@ -318,18 +319,6 @@ impl Simulation {
             .timing
             .report_delay_ns = delay_ns;
         Ok(Self::of(stage, scenario, options))
-    }
-
-    /// A copy without a past or an end, in which other clients send requests from now on.
-    pub(crate) fn with_clients(&self, clients: &[crate::node::traffic::ClientSetup]) -> Self {
-        let mut stage = self.history.world().clone();
-        let context = &stage.swarm.kernel;
-        let traffic = crate::node::traffic::Traffic::new(clients, context.settings.seed);
-        stage.swarm.traffic = traffic.starting_at(context.now);
-        Self {
-            history: History::without_snapshots(stage),
-            until: None,
-        }
     }
 
     /// The commands and faults applied from outside so far, with their times.

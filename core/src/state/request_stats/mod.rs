@@ -181,6 +181,24 @@ impl Sums {
         }
     }
 
+    /// Adds the totals of another time.
+    pub(crate) fn merge(&mut self, other: &Self) {
+        self.counts.add(&other.counts);
+        self.latencies.merge(&other.latencies.clone().take());
+        for (&task, &(node, count)) in &other.tasks {
+            self.tasks.entry(task).or_insert((node, 0)).1 += count;
+        }
+        for (&node, count) in &other.nodes {
+            *self.nodes.entry(node).or_default() += count;
+        }
+        for (&cause, count) in &other.causes {
+            *self.causes.entry(cause).or_default() += count;
+        }
+        for (fault, count) in &other.upstream {
+            *self.upstream.entry(fault.clone()).or_default() += count;
+        }
+    }
+
     /// The number of requests answered on a node.
     pub fn answered_on(&self, node: NodeId) -> u64 {
         let tasks = self.tasks.values().filter(|(on, _)| *on == node);

@@ -1,45 +1,217 @@
 //! The clients that send requests during a maintenance.
+//!
+//! In a large cluster most turns leave most routes alone, so a client only sends in the turns that concern it: those of
+//! a manager, of a node that it sends to, and of a node with a task that its requests depend on. It goes on while its
+//! requests fail.
 
 use crate::base::collections::FlatSet;
+use crate::base::ids::ServiceId;
 use crate::base::time::{SECOND, SimTime};
 use crate::base::units::Rate;
-use crate::node::traffic::TrafficTarget;
+use crate::node::traffic::{ClientSetup, TrafficTarget};
+use crate::run::report::routes::RouteResult;
+use crate::run::report::traffic;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
-use crate::state::model::PublishMode;
+use crate::state::model::{Node, NodeRole, PublishMode, TaskState};
+use crate::state::request_stats::{Counts, Sums};
+use crate::state::store::Store;
 use crate::swarm::Entrance;
 use crate::tools::plan;
 
 /// Requests per second to each published port, in thousandths.
 const RATE_MILLI: u64 = 10_000;
-/// Clients of a large cluster send fewer requests, so that there are about this many in all.
+/// Clients send fewer requests if there would be more than about this many in all.
 const REQUEST_COUNT: u64 = 1_000_000;
 /// Each reboot changes the table of each port on each node. Beyond this many tables, clients use fewer nodes.
 const TABLE_COUNT_MAX: usize = 300;
 /// The fewest nodes that a port of the routing mesh is asked on.
 const NODE_COUNT_MIN: usize = 8;
 
-/// Adds a client for each published port and each route, or lets the scenario's own clients go on. Returns what they
-/// leave unknown.
-pub(super) fn send_requests(
-    scenario: &mut Scenario,
+/// The clients of a maintenance, and their results so far.
+#[derive(Clone, Debug)]
+pub(super) struct MaintenanceClients {
+    all: Vec<MaintenanceClient>,
+    /// The indexes of those that send now.
+    sending: Vec<usize>,
+    /// The services that any turn may change.
+    always_watched: FlatSet<ServiceId>,
+    /// The services that have changed while a client that depends on them did not send.
+    missed: FlatSet<ServiceId>,
+}
+
+#[derive(Clone, Debug)]
+struct MaintenanceClient {
+    setup: ClientSetup,
+    /// None if every turn concerns it.
+    needs: Option<ClientNeeds>,
+    /// Its results before the sending clients last changed.
+    earlier: Sums,
+    /// The number of its requests that had failed when the current turn began.
+    failed_count: u64,
+}
+
+/// What the requests of a client depend on.
+#[derive(Clone, Debug)]
+struct ClientNeeds {
+    /// The hostnames of the nodes whose routing mesh it uses.
+    nodes: FlatSet<String>,
+    services: FlatSet<ServiceId>,
+}
+
+impl MaintenanceClients {
+    /// Adds a client for each published port and each route, or lets the scenario's own clients go on. Also returns
+    /// what they leave unknown.
+    pub(super) fn add_to(
+        scenario: &mut Scenario,
+        settled: &Simulation,
+        (from, turn_ns): (SimTime, u64),
+        turns: &[String],
+    ) -> (Self, Vec<String>) {
+        let duration_ns = turn_ns.saturating_mul(turns.len() as u64);
+        let until = SimTime(
+            from.as_nanos()
+                .saturating_add(duration_ns.saturating_mul(10)),
+        );
+        let (all, unknown) = if scenario.traffic.is_empty() {
+            let (mut all, unknown) = for_entrances(settled, from, until);
+            limit_rate(&mut all, &settled.swarm().kernel.store, turns, turn_ns);
+            (all, unknown)
+        } else {
+            let own = scenario.traffic.drain(..);
+            let own = own.map(|it| MaintenanceClient::new(ClientSetup { until, ..it }, None));
+            (own.collect(), Vec::new())
+        };
+        scenario.traffic = all.iter().map(|it| it.setup.clone()).collect();
+        let store = &settled.swarm().kernel.store;
+        let waiting = store
+            .tasks()
+            .filter(|it| it.is_wanted() && it.status.state < TaskState::Running);
+        let clients = Self {
+            sending: (0..all.len()).collect(),
+            all,
+            always_watched: waiting.filter_map(|it| it.service_id).collect(),
+            missed: FlatSet::new(),
+        };
+        (clients, unknown)
+    }
+
+    /// Lets the clients that depend on these services send in every turn.
+    pub(super) fn always_watch(&mut self, services: &FlatSet<ServiceId>) {
+        self.always_watched.extend(services.iter().copied());
+    }
+
+    /// Lets those clients send that the turn of a node concerns.
+    pub(super) fn begin_turn(&mut self, simulation: &mut Simulation, node: &Node) {
+        let mut watched = services_on(&simulation.swarm().kernel.store, node);
+        watched.extend(self.always_watched.iter().copied());
+        let mut failing = FlatSet::new();
+        for (&index, (_, sums)) in self.sending.iter().zip(simulation.swarm().traffic.sums()) {
+            let client = &mut self.all[index];
+            let count = client.earlier.counts.failed() + sums.counts.failed();
+            if std::mem::replace(&mut client.failed_count, count) < count {
+                failing.insert(index);
+            }
+        }
+        let sending = (0..self.all.len())
+            .filter(|it| failing.contains(it) || self.all[*it].is_concerned(node, &watched));
+        let mut sending: Vec<usize> = sending.collect();
+        if sending == self.sending {
+            return;
+        }
+        for (&index, sums) in self.sending.iter().zip(simulation.final_sums()) {
+            let client = &mut self.all[index];
+            client.earlier.merge(&sums);
+            // A request that hangs fails only after its turn.
+            if client.earlier.counts.failed() > client.failed_count && !sending.contains(&index) {
+                sending.push(index);
+            }
+        }
+        sending.sort_unstable();
+        let from = simulation.moment().time;
+        let setups = sending.iter().map(|&index| ClientSetup {
+            from,
+            ..self.all[index].setup.clone()
+        });
+        simulation.replace_clients(&setups.collect::<Vec<_>>());
+        self.sending = sending;
+    }
+
+    /// Notes that a task of a service has begun or ceased to run.
+    pub(super) fn see_change(&mut self, service: ServiceId) {
+        let misses = |(index, client): (usize, &MaintenanceClient)| {
+            let needs = client.needs.as_ref();
+            needs.is_some_and(|it| it.services.contains(&service)) && !self.sending.contains(&index)
+        };
+        if self.all.iter().enumerate().any(misses) {
+            self.missed.insert(service);
+        }
+    }
+
+    /// The services that have changed while a client that depends on them did not send.
+    pub(super) fn missed(&self) -> &FlatSet<ServiceId> {
+        &self.missed
+    }
+
+    /// The results of all requests so far.
+    pub(super) fn counts(&self, simulation: &Simulation) -> Counts {
+        let mut counts = Counts::default();
+        for client in &self.all {
+            counts.add(&client.earlier.counts);
+        }
+        for (_, sums) in simulation.swarm().traffic.sums() {
+            counts.add(&sums.counts);
+        }
+        counts
+    }
+
+    /// The results of each client.
+    pub(super) fn into_routes(mut self, simulation: &Simulation) -> Vec<RouteResult> {
+        let swarm = simulation.swarm();
+        for (&index, (_, sums)) in self.sending.iter().zip(swarm.traffic.sums()) {
+            self.all[index].earlier.merge(&sums);
+        }
+        let views = (self.all.iter()).map(|it| traffic::view(swarm, &it.setup, &it.earlier));
+        views.map(|it| RouteResult::of(&it)).collect()
+    }
+}
+
+impl MaintenanceClient {
+    fn new(setup: ClientSetup, needs: Option<ClientNeeds>) -> Self {
+        Self {
+            setup,
+            needs,
+            earlier: Sums::default(),
+            failed_count: 0,
+        }
+    }
+
+    /// Whether it sends in the turn of a node, in which these services may change.
+    fn is_concerned(&self, node: &Node, services: &FlatSet<ServiceId>) -> bool {
+        self.needs.as_ref().is_none_or(|needs| {
+            node.role == NodeRole::Manager
+                || needs.nodes.contains(node.hostname())
+                || needs.services.iter().any(|it| services.contains(it))
+        })
+    }
+}
+
+/// The services with a task on a node that has not ended.
+fn services_on(store: &Store, node: &Node) -> FlatSet<ServiceId> {
+    let tasks = store.tasks_of_node(node.id);
+    let tasks = tasks.filter(|it| it.status.state <= TaskState::Running);
+    tasks.filter_map(|it| it.service_id).collect()
+}
+
+/// A client for each published port and each route that works, and what they leave unknown.
+fn for_entrances(
     settled: &Simulation,
     from: SimTime,
-    duration_ns: u64,
-) -> Vec<String> {
-    let until = SimTime(
-        from.as_nanos()
-            .saturating_add(duration_ns.saturating_mul(10)),
-    );
-    if !scenario.traffic.is_empty() {
-        for client in &mut scenario.traffic {
-            client.until = until;
-        }
-        return Vec::new();
-    }
-    let context = &settled.swarm().kernel;
-    let entrances = settled.swarm().entrances(true).into_iter();
+    until: SimTime,
+) -> (Vec<MaintenanceClient>, Vec<String>) {
+    let swarm = settled.swarm();
+    let entrances = swarm.entrances(true).into_iter();
     let (broken, open): (Vec<_>, Vec<_>) = entrances.partition(|it| it.is_broken);
     let unknown = |it: &Entrance| {
         format!(
@@ -48,40 +220,55 @@ pub(super) fn send_requests(
         )
     };
     let mut unknown: Vec<String> = broken.iter().map(unknown).collect();
-    let count = open.len() as u64 * (duration_ns / SECOND).max(1);
-    let rate = Rate((REQUEST_COUNT * 1_000 / count.max(1)).clamp(100, RATE_MILLI));
-    scenario.traffic = open.iter().map(|it| it.client(rate, from, until)).collect();
-
     let ports: FlatSet<u32> = open.iter().map(|it| it.port.published_port).collect();
-    let all: Vec<&str> = context.store.nodes().map(|it| it.hostname()).collect();
+    let all: Vec<&str> = swarm.kernel.store.nodes().map(|it| it.hostname()).collect();
     let share = (TABLE_COUNT_MAX / ports.len().max(1)).max(NODE_COUNT_MIN);
-    if all.len() <= share {
-        return unknown;
-    }
-    for (client, entrance) in scenario.traffic.iter_mut().zip(&open) {
-        let TrafficTarget::Port { port, nodes } = &mut client.target else {
-            continue;
+    let client = |entrance: &Entrance| {
+        let mut setup = entrance.client(Rate(RATE_MILLI), from, until);
+        if all.len() <= share {
+            return MaintenanceClient::new(setup, None);
+        }
+        let port = entrance.port.published_port;
+        let mut needs = ClientNeeds {
+            nodes: FlatSet::new(),
+            services: swarm.services_behind(entrance),
         };
-        if entrance.port.publish_mode == PublishMode::Host {
-            *nodes = hosts(context, *port);
+        let nodes = if entrance.port.publish_mode == PublishMode::Host {
+            hosts(&swarm.kernel, port)
         } else {
             // Each port has other nodes, so that together they cover as many as they can.
-            let first = ports.iter().take_while(|it| **it < *port).count() * share;
-            *nodes = (first..first + share)
-                .map(|it| all[it % all.len()].to_owned())
-                .collect();
-        }
-    }
-    if open
-        .iter()
-        .any(|it| it.port.publish_mode == PublishMode::Ingress)
-    {
+            let first = ports.iter().take_while(|it| **it < port).count() * share;
+            let nodes = (first..first + share).map(|it| all[it % all.len()].to_owned());
+            needs.nodes = nodes.clone().collect();
+            nodes.collect()
+        };
+        setup.target = TrafficTarget::Port { port, nodes };
+        MaintenanceClient::new(setup, Some(needs))
+    };
+    let uses_mesh = |it: &Entrance| it.port.publish_mode == PublishMode::Ingress;
+    if all.len() > share && open.iter().any(uses_mesh) {
         unknown.push(format!(
             "requests through each node: each port of the routing mesh is asked on {share} of the {} nodes",
             all.len()
         ));
     }
-    unknown
+    (open.iter().map(client).collect(), unknown)
+}
+
+/// Lowers the rate of all clients if they would send too many requests, going by where the tasks are now.
+fn limit_rate(clients: &mut [MaintenanceClient], store: &Store, turns: &[String], turn_ns: u64) {
+    let turns: FlatSet<&str> = turns.iter().map(String::as_str).collect();
+    let mut count = 0;
+    for node in store.nodes().filter(|it| turns.contains(it.hostname())) {
+        let services = services_on(store, node);
+        let concerned = clients.iter().filter(|it| it.is_concerned(node, &services));
+        count += concerned.count() as u64;
+    }
+    let seconds = count.saturating_mul(turn_ns) / SECOND;
+    let rate = Rate((REQUEST_COUNT * 1_000 / seconds.max(1)).clamp(100, RATE_MILLI));
+    for client in clients {
+        client.setup.rate = rate;
+    }
 }
 
 /// The nodes that have a task with a port, or could get one. No other answers on it in host mode.

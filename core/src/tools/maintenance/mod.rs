@@ -35,6 +35,7 @@ use crate::state::message::Message;
 use crate::state::model::{Availability, NodeRole};
 use crate::tools::plan::{Interruption, Shortfall, Unplaced};
 use crate::tools::rehearse;
+use clients::MaintenanceClients;
 
 /// The version of this format.
 pub const SCHEMA_VERSION: u32 = 1;
@@ -200,7 +201,7 @@ pub struct Rehearsal {
     restless: FlatSet<ServiceId>,
     /// Whether anything in the cluster never comes to rest.
     is_restless: bool,
-    /// The routes that do not work even before.
+    clients: MaintenanceClients,
     /// What the clients do not find out.
     unasked: Vec<String>,
 }
@@ -237,13 +238,12 @@ impl Rehearsal {
         let began_at =
             settled.moment().time + settled.swarm().proxies.refresh_ns().min(10 * MINUTE);
         let orders = question.order.candidates(settled.swarm())?;
-        let node_count = orders.first().map_or(0, |(_, nodes)| nodes.len()) as u64;
-        let unasked = clients::send_requests(
-            &mut scenario,
-            &settled,
-            began_at,
-            node_count * (question.reboot_ns + MINUTE),
-        );
+        let turns = orders.first().map_or(&[][..], |(_, nodes)| nodes);
+        let times = (began_at, question.reboot_ns.saturating_add(MINUTE));
+        let (mut clients, unasked) =
+            MaintenanceClients::add_to(&mut scenario, &settled, times, turns);
+        let restless = rehearse::restless(&settled);
+        clients.always_watch(&restless);
         let options = Options {
             hand_over_records: true,
             ..options
@@ -262,7 +262,8 @@ impl Rehearsal {
             watch,
             reboot_ns: question.reboot_ns,
             orders,
-            restless: rehearse::restless(&settled),
+            restless,
+            clients,
             is_restless,
             unasked,
         })

@@ -1,5 +1,8 @@
 //! Plays a maintenance, one node after the other.
 
+use std::sync::Arc;
+
+use super::clients::MaintenanceClients;
 use super::{
     Maintenance, Managers, NodeMaintenance, OrderBy, RecordKind, Rehearsal, SCHEMA_VERSION, judge,
     script,
@@ -8,16 +11,15 @@ use crate::base::collections::FlatSet;
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::run::report::availability::AvailabilityWatch;
-use crate::run::report::routes::RouteResult;
 use crate::run::report::stalls;
-use crate::run::report::traffic;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Action;
 use crate::run::simulation::{Halt, RunLimit, Simulation};
 use crate::shell::quoted;
 use crate::state::ca;
 use crate::state::message::Message;
-use crate::state::model::{Availability, Node, NodeRole, NodeState, ServiceMode, TaskState};
+use crate::state::model::{Availability, Node, NodeRole, NodeState, ServiceMode, Task, TaskState};
+use crate::state::store::Change;
 use crate::swarm::ServiceStatus;
 use crate::tools::plan::{self, Interruption};
 use crate::tools::rehearse::{self, Majority, Unplaced};
@@ -32,19 +34,19 @@ const SHUTDOWN_NS: u64 = SECOND;
 impl Rehearsal {
     /// Maintains the nodes in this order.
     pub fn play(&self, order_by: OrderBy, nodes: &[String]) -> Maintenance {
-        let mut run = MaintenanceRun {
-            simulation: self.simulation.fork(),
-            of_turn: self.watch.clone(),
-            of_all: self.watch.clone(),
-            left_behind: Vec::new(),
-            reboot_ns: self.reboot_ns,
-            restless: self.is_restless.then_some(&self.restless),
-            waited_before: rehearse::unplaced(self.simulation.swarm(), None),
+        let mut clients = self.clients.clone();
+        let began_at = self.simulation.moment().time;
+        let (run, nodes) = loop {
+            let mut run = self.start(clients.clone());
+            let turns = nodes.iter().filter_map(|node| run.maintain(node, began_at));
+            let turns: Vec<NodeMaintenance> = turns.collect();
+            if run.clients.missed().is_empty() {
+                break (run, turns);
+            }
+            // A turn has changed a service elsewhere, such as one whose health check asks a database.
+            clients.always_watch(run.clients.missed());
         };
-        let began_at = run.now();
-        let nodes = nodes.iter().filter_map(|node| run.maintain(node, began_at));
-        let nodes: Vec<NodeMaintenance> = nodes.collect();
-        let (requests, failed_requests) = run.requests();
+        let (counts, now) = (run.clients.counts(&run.simulation), run.now());
         let store = &self.simulation.swarm().kernel.store;
         let restless: Vec<&str> = self
             .restless
@@ -68,16 +70,13 @@ impl Rehearsal {
             schema_version: SCHEMA_VERSION,
             order_by,
             reboot_ns: self.reboot_ns,
-            duration_ns: run.now().since(began_at),
+            duration_ns: now.since(began_at),
             nodes,
-            requests,
-            failed_requests,
-            routes: traffic::sums(&run.simulation)
-                .iter()
-                .map(RouteResult::of)
-                .collect(),
+            requests: counts.sent,
+            failed_requests: counts.failed(),
+            routes: run.clients.into_routes(&run.simulation),
             short,
-            services: run.of_all.services(run.now()),
+            services: run.of_all.services(now),
             began_at,
             verdict,
             script: String::new(),
@@ -89,11 +88,25 @@ impl Rehearsal {
         maintenance.script = script::script(&maintenance, self.simulation.swarm(), &restless);
         maintenance
     }
+
+    fn start(&self, clients: MaintenanceClients) -> MaintenanceRun<'_> {
+        MaintenanceRun {
+            simulation: self.simulation.fork(),
+            clients,
+            of_turn: self.watch.clone(),
+            of_all: self.watch.clone(),
+            left_behind: Vec::new(),
+            reboot_ns: self.reboot_ns,
+            restless: self.is_restless.then_some(&self.restless),
+            waited_before: rehearse::unplaced(self.simulation.swarm(), None),
+        }
+    }
 }
 
 /// A maintenance in progress.
 struct MaintenanceRun<'r> {
     simulation: Simulation,
+    clients: MaintenanceClients,
     /// The availability of services since the turn began.
     of_turn: AvailabilityWatch,
     /// The same since the maintenance began.
@@ -109,10 +122,11 @@ struct MaintenanceRun<'r> {
 impl MaintenanceRun<'_> {
     /// Maintains a node. `None` if it is no longer in the swarm.
     fn maintain(&mut self, name: &str, began_at: SimTime) -> Option<NodeMaintenance> {
-        let node = self.node(|node| node.hostname() == name)?;
+        let node = Arc::clone(self.node(|node| node.hostname() == name)?);
         let (id, role, availability) = (node.id, node.role, node.spec.availability);
         let from = self.now();
-        let (_, failed_before) = self.requests();
+        let failed_before = self.failed_requests();
+        self.clients.begin_turn(&mut self.simulation, &node);
         let failed_lines = self.simulation.failed_lines().len();
         self.of_turn.begin_anew(from);
         let running_before = self.running_on(id);
@@ -171,7 +185,7 @@ impl MaintenanceRun<'_> {
             drain_ns: drained_at.since(from),
             duration_ns: now.since(from),
             moved_tasks,
-            failed_requests: self.requests().1 - failed_before,
+            failed_requests: self.failed_requests() - failed_before,
             interruptions,
             unplaced,
             left_behind: std::mem::take(&mut self.left_behind),
@@ -187,9 +201,9 @@ impl MaintenanceRun<'_> {
         self.simulation.moment().time
     }
 
-    fn node(&self, is_meant: impl Fn(&Node) -> bool) -> Option<&Node> {
-        let nodes = self.simulation.swarm().kernel.store.nodes();
-        nodes.map(|node| &**node).find(|node| is_meant(node))
+    fn node(&self, is_meant: impl Fn(&Node) -> bool) -> Option<&Arc<Node>> {
+        let mut nodes = self.simulation.swarm().kernel.store.nodes();
+        nodes.find(|node| is_meant(node))
     }
 
     fn running_on(&self, node: NodeId) -> u64 {
@@ -207,17 +221,14 @@ impl MaintenanceRun<'_> {
             let mut tasks = store.tasks_of_service(service.id);
             matches!(service.spec.mode, ServiceMode::Global)
                 && !self.is_restless(service.id)
-                && tasks.any(|task| task.status.state == TaskState::Running && task.is_wanted())
+                && tasks.any(serves)
         });
         global.map(|service| service.name().to_owned()).collect()
     }
 
-    /// The numbers of requests and of failed ones since the start.
-    fn requests(&self) -> (u64, u64) {
-        let clients = traffic::sums(&self.simulation);
-        clients.iter().fold((0, 0), |(sent, failed), client| {
-            (sent + client.counts.sent, failed + client.counts.failed())
-        })
+    /// The number of requests that have failed since the start.
+    fn failed_requests(&self) -> u64 {
+        self.clients.counts(&self.simulation).failed()
     }
 
     /// Types the command at another manager, or at the node itself if it is the only one.
@@ -322,6 +333,12 @@ impl MaintenanceRun<'_> {
         for record in self.simulation.take_records() {
             self.of_turn.see(&record);
             self.of_all.see(&record);
+            if let RecordKind::Change(Change::Task(delta)) = &record.what
+                && let Some(service) = delta.object().service_id
+                && delta.before().is_some_and(serves) != delta.present().is_some_and(serves)
+            {
+                self.clients.see_change(service);
+            }
             let is_own = rehearse::service_of(&self.simulation.swarm().kernel.store, &record)
                 .is_none_or(|it| !self.is_restless(it));
             if let RecordKind::Fault { what, .. } = record.what
@@ -332,6 +349,10 @@ impl MaintenanceRun<'_> {
             }
         }
     }
+}
+
+fn serves(task: &Arc<Task>) -> bool {
+    task.status.state == TaskState::Running && task.is_wanted()
 }
 
 /// The command that changes the availability of a node.

@@ -202,11 +202,12 @@ pub fn size(
     let (most, enough) = search.smallest()?;
     let (is_found, too_few) = (enough.holds(), search.too_few);
     let limit = if is_found {
-        let trial = too_few.map(|(_, trial)| trial.obstacles);
+        let trial = too_few.map(|(_, trial)| trial.explained(&trial.obstacles));
         trial.unwrap_or_default()
     } else {
-        enough.obstacles.clone()
+        enough.explained(&enough.obstacles)
     };
+    let unavoidable = enough.explained(&enough.unavoidable);
     Ok(Sizing {
         schema_version: SCHEMA_VERSION,
         lose: match lose {
@@ -219,7 +220,7 @@ pub fn size(
         present_workers: present,
         assumed: enough.assumed,
         limit,
-        unavoidable: enough.unavoidable,
+        unavoidable,
         nodes: enough.nodes,
         verdict: size_verdict(&given, &enough.simulation, cluster.budget)?,
     }

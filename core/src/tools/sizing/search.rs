@@ -74,8 +74,12 @@ impl SizeSearch<'_> {
     }
 
     fn reject(&mut self, workers: usize, trial: SizeTrial) {
-        self.suspects
-            .extend(trial.obstacles.first().and_then(|it| it.lost.clone()));
+        self.suspects.extend(
+            trial
+                .obstacles
+                .first()
+                .and_then(|it| it.obstacle.lost.clone()),
+        );
         self.too_few = Some((workers, trial));
     }
 }

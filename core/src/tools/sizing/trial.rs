@@ -23,16 +23,60 @@ const FIRST_LOSS_COUNT: usize = 4;
 #[derive(Clone)]
 pub(super) struct SizeTrial {
     pub(super) assumed: Vec<String>,
-    pub(super) obstacles: Vec<Obstacle>,
+    pub(super) obstacles: Vec<FoundObstacle>,
     /// Obstacles that more nodes would not remove.
-    pub(super) unavoidable: Vec<Obstacle>,
+    pub(super) unavoidable: Vec<FoundObstacle>,
     pub(super) nodes: Vec<NodeCapacity>,
     pub(super) simulation: Arc<Simulation>,
-    /// The nodes or zones that have not failed yet.
-    untried: Vec<(String, Vec<String>)>,
+    /// The nodes or zones that fail, each with its name.
+    groups: Vec<(String, Vec<String>)>,
+    /// How many of them have failed so far.
+    tried_count: usize,
+}
+
+/// An obstacle whose remedy may still have to be looked for. That takes long, and most trials are not reported.
+#[derive(Clone)]
+pub(super) struct FoundObstacle {
+    pub(super) obstacle: Obstacle,
+    /// Whether it is a task that waits for a node.
+    is_task: bool,
+}
+
+impl FoundObstacle {
+    const fn whole(obstacle: Obstacle) -> Self {
+        Self {
+            obstacle,
+            is_task: false,
+        }
+    }
 }
 
 impl SizeTrial {
+    /// Some of its obstacles with their remedies.
+    pub(super) fn explained(&self, found: &[FoundObstacle]) -> Vec<Obstacle> {
+        let same_loss = |a: &FoundObstacle, b: &FoundObstacle| a.obstacle.lost == b.obstacle.lost;
+        let mut obstacles = Vec::new();
+        for together in found.chunk_by(same_loss) {
+            let lost = together[0].obstacle.lost.as_ref();
+            let group = self.groups.iter().find(|(name, _)| Some(name) == lost);
+            let aftermath = group.map(|(_, nodes)| aftermath(&self.simulation, nodes));
+            let simulation = match &aftermath {
+                Some(Aftermath::Replaced(fork)) => fork,
+                _ => &*self.simulation,
+            };
+            for FoundObstacle { obstacle, is_task } in together {
+                let mut obstacle = obstacle.clone();
+                if *is_task {
+                    let (all, _) =
+                        rehearse::remedies(simulation, &obstacle.subject, lost.is_some());
+                    obstacle.remedy = all.first().map(ToString::to_string);
+                }
+                obstacles.push(obstacle);
+            }
+        }
+        obstacles
+    }
+
     pub(super) fn holds(&self) -> bool {
         self.obstacles.is_empty()
     }
@@ -58,28 +102,29 @@ impl SizeTrial {
             unavoidable: without_address(&simulation),
             nodes: rooms(&simulation),
             simulation: Arc::clone(&simulation),
-            untried: groups(&simulation, lose)?,
+            groups: groups(&simulation, lose)?,
+            tried_count: 0,
         };
         trial.look(&simulation, None, |service| is_whole && bound.has(service));
         trial
-            .untried
+            .groups
             .order_by_key(|(name, _)| !suspects.contains(name));
-        let later = trial
-            .untried
-            .split_off(trial.untried.len().min(suspects.len() + FIRST_LOSS_COUNT));
-        trial.finish(bound)?;
-        trial.untried = later;
+        trial.lose_first(suspects.len() + FIRST_LOSS_COUNT, bound)?;
         Ok(trial)
     }
 
     /// Lets the other nodes or zones fail.
     pub(super) fn finish(&mut self, bound: &Bound) -> Result<(), Error> {
+        self.lose_first(usize::MAX, bound)
+    }
+
+    fn lose_first(&mut self, count: usize, bound: &Bound) -> Result<(), Error> {
         let simulation = Arc::clone(&self.simulation);
-        for (name, nodes) in std::mem::take(&mut self.untried) {
-            // One failure is enough to know that the cluster is too small.
-            if self.holds() {
-                self.lose(&simulation, &name, &nodes, bound)?;
-            }
+        // One failure is enough to know that the cluster is too small.
+        while self.holds() && self.tried_count < count.min(self.groups.len()) {
+            let (name, nodes) = self.groups[self.tried_count].clone();
+            self.tried_count += 1;
+            self.lose(&simulation, &name, &nodes, bound)?;
         }
         Ok(())
     }
@@ -91,19 +136,18 @@ impl SizeTrial {
         nodes: &[String],
         bound: &Bound,
     ) -> Result<(), Error> {
-        let nodes: Vec<&str> = nodes.iter().map(String::as_str).collect();
-        match rehearse::lose(simulation, &nodes) {
+        match aftermath(simulation, nodes) {
             Aftermath::Replaced(fork) => self.look(&fork, Some(name), |service| bound.has(service)),
             Aftermath::NoQuorum(Majority { alive, quorum, all }) => {
                 let why = format!(
                     "{alive} of {all} managers are left and {quorum} must agree, so no task is replaced"
                 );
-                self.unavoidable.push(Obstacle {
+                self.unavoidable.push(FoundObstacle::whole(Obstacle {
                     lost: Some(name.to_owned()),
                     subject: QUORUM.to_owned(),
                     why,
-                    remedy: quorum_remedy(simulation, &nodes, all),
-                });
+                    remedy: quorum_remedy(simulation, nodes, all),
+                }));
             }
             Aftermath::Unknown(why) => {
                 return Err(Error::CutShort {
@@ -126,14 +170,14 @@ impl SizeTrial {
         let (unavoidable, waiting): (Vec<_>, Vec<_>) = waiting
             .into_iter()
             .partition(|one| is_unavoidable(one.service()));
-        let obstacle = |one: Unplaced| {
-            let (remedies, _) = rehearse::remedies(simulation, &one.task, lost.is_some());
-            Obstacle {
+        let obstacle = |one: Unplaced| FoundObstacle {
+            obstacle: Obstacle {
                 lost: lost.map(str::to_owned),
                 subject: one.task,
                 why: one.why,
-                remedy: remedies.first().map(ToString::to_string),
-            }
+                remedy: None,
+            },
+            is_task: true,
         };
         // The tasks of a service wait for the same reason.
         let mut seen = FlatSet::new();
@@ -145,7 +189,7 @@ impl SizeTrial {
             if self
                 .unavoidable
                 .iter()
-                .all(|known| known.subject != one.task)
+                .all(|known| known.obstacle.subject != one.task)
             {
                 self.unavoidable.push(obstacle(one));
             }
@@ -154,7 +198,7 @@ impl SizeTrial {
 }
 
 /// The services whose network is full. Their tasks never reach the scheduler, and each further node takes an address.
-fn without_address(simulation: &Simulation) -> Vec<Obstacle> {
+fn without_address(simulation: &Simulation) -> Vec<FoundObstacle> {
     let swarm = simulation.swarm();
     let services = swarm.kernel.store.services();
     let all = services.flat_map(|service| stalls::of_service(swarm, service));
@@ -165,11 +209,16 @@ fn without_address(simulation: &Simulation) -> Vec<Obstacle> {
         why: it.what,
         remedy: Some(it.way_out),
     });
-    obstacles.collect()
+    obstacles.map(FoundObstacle::whole).collect()
+}
+
+fn aftermath(simulation: &Simulation, lost: &[String]) -> Aftermath {
+    let lost: Vec<&str> = lost.iter().map(String::as_str).collect();
+    rehearse::lose(simulation, &lost)
 }
 
 /// What keeps the quorum of `all` managers when these nodes are lost.
-fn quorum_remedy(simulation: &Simulation, lost: &[&str], all: usize) -> Option<String> {
+fn quorum_remedy(simulation: &Simulation, lost: &[String], all: usize) -> Option<String> {
     let context = &simulation.swarm().kernel;
     let managers = context
         .store
@@ -177,7 +226,12 @@ fn quorum_remedy(simulation: &Simulation, lost: &[&str], all: usize) -> Option<S
         .filter(|it| it.role == NodeRole::Manager);
     let remedy = if all < 3 {
         "three managers survive the loss of one"
-    } else if managers.filter(|it| lost.contains(&it.hostname())).count() * 2 >= all {
+    } else if managers
+        .filter(|it| lost.iter().any(|name| name == it.hostname()))
+        .count()
+        * 2
+        >= all
+    {
         "spread the managers over three zones"
     } else if Majority::of(context).alive < all {
         "bring back the managers that are down, or demote them"
@@ -251,6 +305,8 @@ fn deployed(
     };
     let mut simulation =
         Simulation::within(&scenario, options, cluster.budget).map_err(Error::Scenario)?;
+    // Imported containers are first probed in this time, which each loss would otherwise repeat.
+    simulation.run_until(from);
     simulation.run_to_end();
     let is_own = |at: SimTime| at >= from;
     if let Some(line) = simulation

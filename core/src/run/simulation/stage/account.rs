@@ -143,6 +143,13 @@ impl Stage {
             .map_or(Ok(()), |part| Err(part.reason()))
     }
 
+    /// Puts other clients in the place of the present ones.
+    pub(in crate::run::simulation) fn replace_clients(&mut self, clients: &[ClientSetup]) {
+        let context = &self.swarm.kernel;
+        (self.swarm.traffic).replace(clients, context.settings.seed, context.now);
+        (self.account.clients, self.account.requests_until) = (clients.into(), context.now);
+    }
+
     /// Plays the requests of the clients up to a moment, if the budget allows it. They are paid for first: one
     /// second can have any number of them.
     pub(super) fn play_traffic(&mut self, to: SimTime) -> bool {

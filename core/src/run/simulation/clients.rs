@@ -1,0 +1,42 @@
+//! Changes the clients of a run that is under way, for rehearsals.
+
+use super::stage::Stage;
+use super::{History, RunLimit, Simulation};
+use crate::base::time::SimTime;
+use crate::node::traffic::ClientSetup;
+use crate::state::request_stats::Sums;
+
+impl Simulation {
+    /// A copy without a past or an end, in which other clients send requests from now on.
+    pub(crate) fn with_clients(&self, clients: &[ClientSetup]) -> Self {
+        self.changed_copy(|stage| stage.replace_clients(clients))
+    }
+
+    /// Lets other clients send requests from now on. The run must not keep its past.
+    pub(crate) fn replace_clients(&mut self, clients: &[ClientSetup]) {
+        self.history.amend(|stage| stage.replace_clients(clients));
+    }
+
+    /// The totals of each client if it stopped now, and waited for its open requests.
+    pub(crate) fn final_sums(&self) -> Vec<Sums> {
+        let sums =
+            |run: &Self| -> Vec<Sums> { run.swarm().traffic.sums().map(|it| it.1).collect() };
+        let now = sums(self);
+        if now.iter().all(|it| it.counts.open() == 0) {
+            return now;
+        }
+        let mut copy = self.changed_copy(|stage| stage.swarm.traffic.stop());
+        let is_busy = |run: &mut Self| run.swarm().traffic.next_at().is_some();
+        copy.run_while(RunLimit::until(SimTime::MAX), is_busy);
+        sums(&copy)
+    }
+
+    fn changed_copy(&self, change: impl FnOnce(&mut Stage)) -> Self {
+        let mut stage = self.history.world().clone();
+        change(&mut stage);
+        Self {
+            history: History::without_snapshots(stage),
+            until: None,
+        }
+    }
+}
