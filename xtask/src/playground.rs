@@ -65,12 +65,9 @@ fn npm_with(arguments: &[&str], environment: &[(&str, &str)]) -> anyhow::Result<
 const CORE_GZIP_BYTES_MAX: u64 = 450 * 1024;
 const FIRST_GZIP_BYTES_MAX: u64 = 512 * 1024;
 
-/// Builds the page, checks its size and tests it in a browser.
-pub fn check(package: &wasm::Package) -> anyhow::Result<String> {
+/// Builds the page, and fails if it is too large. Returns the size of what it loads before the first picture.
+pub fn build_small(package: &wasm::Package) -> anyhow::Result<u64> {
     install()?;
-    npm(&["run", "lint"])?;
-    npm(&["run", "check"])?;
-    npm(&["run", "unit"])?;
     npm(&["run", "build"])?;
     let core = package.first_gzip_bytes;
     let first = core + first_bytes()?;
@@ -81,10 +78,19 @@ pub fn check(package: &wasm::Package) -> anyhow::Result<String> {
         kib(core),
         kib(first)
     );
-    system::install(&[system::CHROMIUM])?;
-    let browser = system::chromium().context("set CHROMIUM to the path of the browser")?;
-    npm_with(&["run", "e2e"], &[("CHROMIUM", &browser.to_string_lossy())])?;
-    Ok(format!("{} KiB before the first picture", kib(first)))
+    Ok(first)
+}
+
+/// Lints the page, and tests it in a browser. It has to be built.
+pub fn check() -> anyhow::Result<String> {
+    npm(&["run", "lint"])?;
+    npm(&["run", "check"])?;
+    npm(&["run", "unit"])?;
+    let browser = system::install_chromium()?;
+    let printed = npm_with(&["run", "e2e"], &[("CHROMIUM", &browser.to_string_lossy())])?;
+    let sum = printed.lines().rfind(|line| line.contains(" passed"));
+    let count = sum.and_then(|line| line.split(" passed").next()?.rsplit(' ').next());
+    Ok(format!("{} tests", count.unwrap_or_default()))
 }
 
 /// The compressed size of the files that the page loads at once, other than the core: those

@@ -4,9 +4,12 @@ use std::ffi::OsStr;
 use std::io::{self, BufRead as _, BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode, Output, Stdio};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::Context as _;
+
+/// The profile of the test stages.
+pub const TEST_PROFILE: &str = "all-tests";
 
 /// The root directory of the project.
 pub fn root() -> &'static Path {
@@ -44,9 +47,10 @@ pub fn executable(profile: &str, name: &str) -> PathBuf {
 pub fn build(name: &str) -> anyhow::Result<PathBuf> {
     let mut cargo = cargo();
     cargo.args(["build", "--workspace", "--all-features", "--locked"]);
+    cargo.args(["--profile", TEST_PROFILE]);
     // Selecting a test, here the smallest, turns on the features of dev-dependencies.
     run(cargo.args(["--test", "docs", "--bin", name]))?;
-    Ok(executable("debug", name))
+    Ok(executable(TEST_PROFILE, name))
 }
 
 /// A program of the project that depends on the core; cargo builds it if necessary.
@@ -71,7 +75,7 @@ pub fn forward(name: &str, arguments: &[String]) -> anyhow::Result<ExitCode> {
 /// Runs a program and returns its output. If it fails, the output is part of the error.
 pub fn run(command: &mut Command) -> anyhow::Result<String> {
     let line = describe(command);
-    note(&line);
+    LastLine::of_thread().note(&line);
     let output = output_of(command).with_context(|| format!("`{line}`"))?;
     let printed = printed(&output);
     anyhow::ensure!(
@@ -91,20 +95,27 @@ fn without_progress(printed: &str) -> String {
     lines.join("\n")
 }
 
-static LAST_LINE: Mutex<String> = Mutex::new(String::new());
-
 /// The last line that a program of [`run`] has printed, or its command line if it has printed none.
-pub fn last_line() -> String {
-    LAST_LINE
-        .lock()
-        .unwrap_or_else(PoisonError::into_inner)
-        .clone()
-}
+#[derive(Clone, Debug, Default)]
+pub struct LastLine(Arc<Mutex<String>>);
 
-fn note(line: &str) {
-    let line = line.trim().replace(char::is_control, " ");
-    if !line.is_empty() {
-        *LAST_LINE.lock().unwrap_or_else(PoisonError::into_inner) = line;
+impl LastLine {
+    /// That of the programs that this thread runs.
+    pub fn of_thread() -> Self {
+        thread_local!(static OWN: LastLine = LastLine::default());
+        OWN.with(Self::clone)
+    }
+
+    /// The line.
+    pub fn get(&self) -> String {
+        (self.0.lock().unwrap_or_else(PoisonError::into_inner)).clone()
+    }
+
+    fn note(&self, line: &str) {
+        let line = line.trim().replace(char::is_control, " ");
+        if !line.is_empty() {
+            *self.0.lock().unwrap_or_else(PoisonError::into_inner) = line;
+        }
     }
 }
 
@@ -116,9 +127,10 @@ fn output_of(command: &mut Command) -> io::Result<Output> {
         .stderr(Stdio::piped());
     let mut child = command.spawn()?;
     let (stdout, stderr) = (child.stdout.take(), child.stderr.take());
+    let last = LastLine::of_thread();
     std::thread::scope(|scope| {
-        let stderr = scope.spawn(|| stderr.map_or(Ok(Vec::new()), read_lines));
-        let stdout = stdout.map_or(Ok(Vec::new()), read_lines);
+        let stderr = scope.spawn(|| stderr.map_or(Ok(Vec::new()), |it| read_lines(it, &last)));
+        let stdout = stdout.map_or(Ok(Vec::new()), |it| read_lines(it, &last));
         Ok(Output {
             status: child.wait()?,
             stdout: stdout?,
@@ -127,14 +139,14 @@ fn output_of(command: &mut Command) -> io::Result<Output> {
     })
 }
 
-fn read_lines(stream: impl Read) -> io::Result<Vec<u8>> {
+fn read_lines(stream: impl Read, last: &LastLine) -> io::Result<Vec<u8>> {
     let (mut stream, mut all) = (BufReader::new(stream), Vec::new());
     loop {
         let start = all.len();
         if stream.read_until(b'\n', &mut all)? == 0 {
             return Ok(all);
         }
-        note(&String::from_utf8_lossy(&all[start..]));
+        last.note(&String::from_utf8_lossy(&all[start..]));
     }
 }
 

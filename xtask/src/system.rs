@@ -1,6 +1,7 @@
 //! Installs missing programs with the system's package manager, or says which line does.
 
 use std::path::{Path, PathBuf};
+use std::sync::Mutex;
 
 use anyhow::Context as _;
 
@@ -46,10 +47,21 @@ pub const NODE: Tool = Tool {
     ],
 };
 /// Runs the browser tests.
-pub const CHROMIUM: Tool = Tool {
+const CHROMIUM: Tool = Tool {
     name: "Chromium",
     is_installed: || chromium().is_some(),
     packages: ["chromium"; 5],
+};
+/// The same without a window, which needs a quarter less time for them. Only Debian has a package.
+const HEADLESS_CHROMIUM: Tool = Tool {
+    packages: [
+        "chromium-headless-shell",
+        "chromium",
+        "chromium",
+        "chromium",
+        "chromium",
+    ],
+    ..CHROMIUM
 };
 /// Runs the tests of the Python package and of Python clients.
 pub const PYTHON: Tool = Tool {
@@ -96,14 +108,22 @@ pub fn find(name: &str) -> Option<PathBuf> {
 }
 
 /// The browser for tests: `$CHROMIUM`, or one in `PATH`.
-pub fn chromium() -> Option<PathBuf> {
-    let names = ["chromium", "chromium-browser", "google-chrome"];
+fn chromium() -> Option<PathBuf> {
+    let names = [
+        "chromium-headless-shell",
+        "chromium",
+        "chromium-browser",
+        "google-chrome",
+    ];
     let named = std::env::var_os("CHROMIUM").map(PathBuf::from);
     named.or_else(|| names.into_iter().find_map(find))
 }
 
 /// Installs those of `tools` that are missing. Never asks for a password.
 pub fn install(tools: &[Tool]) -> anyhow::Result<()> {
+    // A package manager refuses to run twice at a time.
+    static TURN: Mutex<()> = Mutex::new(());
+    let _turn = TURN.lock();
     let missing: Vec<Tool> = (tools.iter().copied())
         .filter(|tool| !(tool.is_installed)())
         .collect();
@@ -126,6 +146,12 @@ pub fn install(tools: &[Tool]) -> anyhow::Result<()> {
     shell.env("DEBIAN_FRONTEND", "noninteractive");
     process::run(shell.args(["-c", &line])).context(advice)?;
     Ok(())
+}
+
+/// Installs a browser for tests if there is none, and returns its path.
+pub fn install_chromium() -> anyhow::Result<PathBuf> {
+    install(&[HEADLESS_CHROMIUM]).or_else(|_| install(&[CHROMIUM]))?;
+    chromium().context("set CHROMIUM to the path of the browser")
 }
 
 /// Installs node if it is missing, and returns its version if that is new enough for the page.

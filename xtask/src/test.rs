@@ -1,18 +1,21 @@
 //! `cargo xtask test`: all set-up and checks, in stages.
 //!
-//! Each stage shows its progress, and then prints one line with its time. The first failure stops the run and shows the output
-//! of its stage.
+//! Two stages run at a time, because most of them keep only one processor busy. Each shows its progress, and then
+//! prints one line with its time. A failure shows the output of its stage at once, and no further stage starts.
 
 mod progress;
+mod schedule;
 mod stages;
 
-use std::cell::OnceCell;
 use std::io::{self, Write as _};
 use std::process::ExitCode;
+use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use crate::playground;
 use crate::wasm::{self, Toolchain};
 
+use progress::StageProgress;
 use stages::{QUICK, STAGES, Stage};
 
 /// Set up everything that the tests need, and run all of them
@@ -37,84 +40,85 @@ fn stage(name: &str) -> Result<&'static Stage, String> {
 /// Results that several stages need; created by the first one.
 #[derive(Debug, Default)]
 struct Shared {
-    runs_all_stages: bool,
     is_quick: bool,
-    toolchain: OnceCell<Toolchain>,
-    package: OnceCell<wasm::Package>,
+    toolchain: Mutex<Option<Toolchain>>,
+    package: Mutex<Option<wasm::Package>>,
+    page_bytes: Mutex<Option<u64>>,
 }
 
 impl Shared {
     fn toolchain(&self) -> anyhow::Result<Toolchain> {
-        or_try_init(&self.toolchain, Toolchain::set_up).copied()
+        once(&self.toolchain, Toolchain::set_up)
     }
 
-    fn package(&self) -> anyhow::Result<&wasm::Package> {
-        or_try_init(&self.package, || wasm::build(self.toolchain()?))
+    fn package(&self) -> anyhow::Result<wasm::Package> {
+        once(&self.package, || wasm::build(self.toolchain()?))
+    }
+
+    /// Builds the page, and returns the size of what it loads before the first picture.
+    fn page_bytes(&self) -> anyhow::Result<u64> {
+        once(&self.page_bytes, || {
+            playground::build_small(&self.package()?)
+        })
     }
 }
 
-fn or_try_init<T>(
-    cell: &OnceCell<T>,
+fn once<T: Clone>(
+    cell: &Mutex<Option<T>>,
     make: impl FnOnce() -> anyhow::Result<T>,
-) -> anyhow::Result<&T> {
-    if cell.get().is_none() {
-        let _ = cell.set(make()?);
-    }
-    Ok(cell.get().expect("it has just been set"))
+) -> anyhow::Result<T> {
+    let mut cell = cell.lock().unwrap_or_else(PoisonError::into_inner);
+    let value = cell.take().map_or_else(make, Ok)?;
+    Ok(cell.insert(value).clone())
 }
 
 /// Runs the stages.
 pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
-    let mut out = io::stdout().lock();
+    let mut out = io::stdout();
     if arguments.list {
         for stage in STAGES {
             writeln!(out, "{:<12} {}", stage.name, stage.about)?;
         }
         return Ok(ExitCode::SUCCESS);
     }
-    let stages: Vec<&Stage> = if arguments.quick {
-        STAGES
-            .iter()
-            .filter(|it| QUICK.contains(&it.name))
-            .collect()
-    } else if arguments.only.is_empty() {
-        STAGES.iter().collect()
-    } else {
-        arguments.only.clone()
+    let is_wanted = |stage: &&Stage| {
+        if arguments.quick {
+            QUICK.contains(&stage.name)
+        } else {
+            arguments.only.is_empty() || arguments.only.iter().any(|it| it.name == stage.name)
+        }
     };
+    let stages: Vec<&Stage> = STAGES.iter().filter(is_wanted).collect();
     let shared = Shared {
-        runs_all_stages: stages.len() == STAGES.len(),
         is_quick: arguments.quick,
         ..Shared::default()
     };
-    let start = Instant::now();
-    let mut test_counts = Vec::new();
-    for (index, stage) in stages.iter().enumerate() {
-        let stage_start = Instant::now();
-        let result = progress::during(stage.name, || (stage.run)(&shared));
-        write!(out, "{:<12} ", stage.name)?;
-        let time = seconds(stage_start.elapsed());
-        match result {
-            Ok(note) => {
-                writeln!(out, "ok {time:>8}  {note}")?;
-                test_counts.extend(note.strip_suffix(" tests").map(str::to_owned));
-            }
-            Err(error) => {
-                writeln!(out, "FAILED {time:>4}\n\n{error:#}\n")?;
-                let (name, count) = (stage.name, stages.len());
-                writeln!(out, "{name} failed; {index} of {count} stages passed")?;
-                writeln!(out, "again: cargo xtask test --only {name}")?;
-                return Ok(ExitCode::FAILURE);
-            }
-        }
+    let (start, progress) = (Instant::now(), StageProgress::default());
+    let results = schedule::run(&stages, |stage| {
+        let start = Instant::now();
+        let result = progress.during(stage.name, || (stage.run)(&shared));
+        let (name, time) = (stage.name, seconds(start.elapsed()));
+        progress.print(&match &result {
+            Ok(note) => format!("{name:<12} ok {time:>8}  {note}"),
+            Err(error) => format!("{name:<12} FAILED {time:>4}\n\n{error:#}\n"),
+        });
+        result.ok()
+    });
+    let failed = results.iter().filter(|(_, note)| note.is_none());
+    let failed: Vec<&str> = failed.map(|(stage, _)| stage.name).collect();
+    let count = stages.len();
+    if !failed.is_empty() {
+        let (names, passed) = (failed.join(" and "), results.len() - failed.len());
+        writeln!(out, "{names} failed; {passed} of {count} stages passed")?;
+        writeln!(out, "again: cargo xtask test --only {}", failed.join(","))?;
+        return Ok(ExitCode::FAILURE);
     }
-    let (count, time) = (stages.len(), seconds(start.elapsed()));
+    let time = seconds(start.elapsed());
     writeln!(out, "\nall {count} stages passed in {time}")?;
     // A stage only passes if all of its tests do.
-    let tests: u32 = test_counts
-        .iter()
-        .filter_map(|count| count.parse::<u32>().ok())
-        .sum();
+    let notes = results.iter().filter_map(|(_, note)| note.as_deref());
+    let counts = notes.filter_map(|it| it.strip_suffix(" tests")?.parse::<u32>().ok());
+    let tests: u32 = counts.sum();
     if tests > 0 {
         writeln!(out, "{tests} passed, 0 failed")?;
     }

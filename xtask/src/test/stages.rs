@@ -1,4 +1,6 @@
-//! The stages in order: those that fail fast come first.
+//! The stages in the order in which they start: those that fail fast come first, then the long ones.
+//!
+//! The program embeds the page, so no stage compiles it while the page is being built.
 
 use super::Shared;
 use crate::{api, clients, dist, install, playground, process, python, system, tidy, wasm};
@@ -8,6 +10,8 @@ use crate::{api, clients, dist, install, playground, process, python, system, ti
 pub(super) struct Stage {
     pub(super) name: &'static str,
     pub(super) about: &'static str,
+    /// The stages that end before it starts, if they run at all.
+    pub(super) after: &'static [&'static str],
     /// Runs the stage and returns a note for its line.
     pub(super) run: fn(&Shared) -> anyhow::Result<String>,
 }
@@ -16,87 +20,110 @@ pub(super) const STAGES: &[Stage] = &[
     Stage {
         name: "setup",
         about: "installs what is missing: the wasm32 target, rustfmt, clippy, git, node, Chromium, Python",
+        after: &[],
         run: set_up,
     },
     Stage {
         name: "tidy",
         about: "rules about the text of the sources",
+        after: &["setup"],
         run: |_| tidy::check().map(|count| format!("{count} files")),
     },
     Stage {
         name: "fmt",
         about: "rustfmt has nothing to change",
+        after: &["setup"],
         run: |_| process::run(process::cargo().args(["fmt", "--all", "--check"])),
+    },
+    Stage {
+        name: "wasm",
+        about: "the core for browsers builds, and lets in neither clock nor entropy",
+        after: &["setup"],
+        run: build_wasm,
     },
     Stage {
         name: "clippy",
         about: "no lint has anything to say",
+        after: &["setup"],
         run: clippy,
+    },
+    Stage {
+        name: "page",
+        about: "the page for browsers builds, and is small",
+        after: &["wasm", "clippy"],
+        run: build_page,
     },
     Stage {
         name: "api",
         about: "the core keeps the public API of its releases",
+        after: &["setup"],
         run: |_| api::check(),
     },
     Stage {
         name: "test",
         about: "the tests of all crates",
+        after: &["page"],
         run: tests,
     },
     Stage {
-        name: "doctest",
-        about: "the examples in the documentation",
-        run: doc_tests,
-    },
-    Stage {
-        name: "stacks",
-        about: "random stack files print what the real docker client prints",
-        run: |_| clients::compare_stack_files(),
-    },
-    Stage {
-        name: "clients",
-        about: "the docker client, docker-py, bollard and dockerode work against serve",
-        run: |_| clients::check(),
+        name: "playground",
+        about: "the page passes its lints, and works in a browser",
+        after: &["page"],
+        run: check_playground,
     },
     Stage {
         name: "install",
         about: "each way of installing from source gives a program that runs",
-        run: check_installs,
+        after: &["page"],
+        run: |_| install::check(),
+    },
+    Stage {
+        name: "doctest",
+        about: "the examples in the documentation",
+        after: &["test"],
+        run: doc_tests,
+    },
+    Stage {
+        name: "clients",
+        about: "the docker client, docker-py, bollard and dockerode work against serve",
+        after: &["test"],
+        run: |_| clients::check(),
     },
     Stage {
         name: "python",
         about: "the wheel builds, installs, and passes its lints and tests",
+        after: &["install"],
         run: |_| python::check(),
-    },
-    Stage {
-        name: "wasm",
-        about: "the core for browsers builds, and lets in neither clock nor entropy",
-        run: build_wasm,
-    },
-    Stage {
-        name: "fingerprint",
-        about: "every scenario does the same natively and in WebAssembly",
-        run: compare_fingerprints,
-    },
-    Stage {
-        name: "conformance",
-        about: "everything is compared with what the real SwarmKit did, and nothing disagrees",
-        run: compare_with_swarmkit,
-    },
-    Stage {
-        name: "playground",
-        about: "the page for browsers builds, is small, and works in a browser",
-        run: check_playground,
-    },
-    Stage {
-        name: "generate",
-        about: "the generated files are current",
-        run: check_generated,
     },
     Stage {
         name: "dist",
         about: "each release file can be installed and used; the release recipes are linted",
+        after: &["python"],
         run: |_| dist::check(),
+    },
+    Stage {
+        name: "conformance",
+        about: "everything is compared with what the real SwarmKit did, and nothing disagrees",
+        after: &["test"],
+        run: compare_with_swarmkit,
+    },
+    Stage {
+        name: "stacks",
+        about: "random stack files print what the real docker client prints",
+        after: &["test"],
+        run: |_| clients::compare_stack_files(),
+    },
+    Stage {
+        name: "generate",
+        about: "the generated files are current",
+        after: &["test"],
+        run: check_generated,
+    },
+    Stage {
+        name: "fingerprint",
+        about: "every scenario does the same natively and in WebAssembly",
+        after: &["test"],
+        run: compare_fingerprints,
     },
 ];
 
@@ -114,7 +141,8 @@ fn set_up(shared: &Shared) -> anyhow::Result<String> {
             process::run(process::program("rustup").args(["component", "add", component]))?;
         }
     }
-    system::install(&[system::GIT, system::NODE, system::CHROMIUM, system::PYTHON])?;
+    system::install(&[system::GIT, system::NODE, system::PYTHON])?;
+    system::install_chromium()?;
     let node = system::install_node()?;
     Ok(format!(
         "wasm32 by the {toolchain:?} toolchain, node {node}"
@@ -140,6 +168,11 @@ fn tests(shared: &Shared) -> anyhow::Result<String> {
         cargo.env(RANDOM_CASES, "1");
     }
     let mut targets = vec!["--workspace", "--all-features", "--lib"];
+    let profile = if shared.is_quick {
+        "dev"
+    } else {
+        process::TEST_PROFILE
+    };
     if shared.is_quick {
         targets.extend(["--test", "simulation", "--test", "docs", "--test", "manual"]);
     } else {
@@ -147,6 +180,7 @@ fn tests(shared: &Shared) -> anyhow::Result<String> {
     }
     if nextest.is_some() {
         cargo.args(["nextest", "run"]).args(targets).arg("--locked");
+        cargo.args(["--cargo-profile", profile]);
         cargo.args([
             "--no-fail-fast",
             "--status-level",
@@ -157,6 +191,7 @@ fn tests(shared: &Shared) -> anyhow::Result<String> {
         cargo
             .arg("test")
             .args(targets)
+            .args(["--profile", profile])
             .args(["--no-fail-fast", "--locked", "--quiet"]);
     }
     // It takes minutes, and the stage `conformance` makes the same comparison.
@@ -179,20 +214,9 @@ fn passed(printed: &str) -> String {
 fn doc_tests(_: &Shared) -> anyhow::Result<String> {
     let mut cargo = process::cargo();
     cargo.args(["test", "--doc", "--workspace", "--all-features"]);
+    cargo.args(["--profile", process::TEST_PROFILE]);
     let printed = process::run(cargo.args(["--locked", "--quiet"]))?;
     Ok(passed(&printed))
-}
-
-/// The installs and the WebAssembly build each keep about one processor busy, so they run together.
-fn check_installs(shared: &Shared) -> anyhow::Result<String> {
-    std::thread::scope(|scope| {
-        let installs = scope.spawn(install::check);
-        if shared.runs_all_stages {
-            // If this fails, the stage `wasm` tries again and reports it.
-            let _ = shared.package();
-        }
-        installs.join().expect("the stage does not panic")
-    })
 }
 
 fn build_wasm(shared: &Shared) -> anyhow::Result<String> {
@@ -217,8 +241,14 @@ fn compare_with_swarmkit(_: &Shared) -> anyhow::Result<String> {
     })
 }
 
+fn build_page(shared: &Shared) -> anyhow::Result<String> {
+    let kib = shared.page_bytes()?.div_ceil(1024);
+    Ok(format!("{kib} KiB before the first picture"))
+}
+
 fn check_playground(shared: &Shared) -> anyhow::Result<String> {
-    playground::check(shared.package()?)
+    shared.page_bytes()?;
+    playground::check()
 }
 
 fn check_generated(_: &Shared) -> anyhow::Result<String> {
