@@ -25,7 +25,7 @@ jobs:
         with:
           node-version: 22
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component rustfmt,clippy
-      - run: .ci/run
+      - run: .ci/run --thorough
       - run: cargo xtask dist --only web
       - name: Package the crates, with the page
         run: |

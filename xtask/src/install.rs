@@ -6,14 +6,27 @@ use std::process::Command;
 use crate::dist::VERSION;
 use crate::process;
 
-/// Installs the program from the checkout, from git and from the packaged crates, and uses the
-/// core from another project. The git sources are the last commit.
-pub fn check() -> anyhow::Result<String> {
+const PACKAGES: [&str; 2] = ["swarmlab-core", "swarmlab"];
+
+/// Installs the program from the checkout, and packages the crates.
+pub fn check_path() -> anyhow::Result<String> {
+    let outside = tempfile::tempdir()?;
+    let cli = process::root().join("cli");
+    install(outside.path(), "path", &["--path", &cli.to_string_lossy()])?;
+    // Installing the packages verifies them.
+    let options = ["package", "--no-verify", "--allow-dirty", "--locked"];
+    let selected = PACKAGES.map(|name| format!("--package={name}"));
+    process::run(cargo(process::root()).args(options).args(selected))?;
+    Ok("--path; --thorough adds --git, .crate files and cargo add".to_owned())
+}
+
+/// Also installs the program from git and from the packaged crates, and uses the core from another project. Each
+/// compiles the core again. The git sources are the last commit.
+pub fn check_each_way() -> anyhow::Result<String> {
+    check_path()?;
     let outside = tempfile::tempdir()?;
     let outside = outside.path();
     let url = format!("file://{}", process::root().display());
-    let cli = process::root().join("cli");
-    install(outside, "path", &["--path", &cli.to_string_lossy()])?;
     install(outside, "git", &["--git", &url, "swarmlab"])?;
     install_crates(outside)?;
     add_dependency(outside, &url)?;
@@ -61,12 +74,7 @@ fn install(outside: &Path, name: &str, source: &[&str]) -> anyhow::Result<()> {
 }
 
 fn install_crates(outside: &Path) -> anyhow::Result<()> {
-    // Installing the packages verifies them.
-    let options = ["package", "--no-verify", "--allow-dirty", "--locked"];
-    let packages = ["swarmlab-core", "swarmlab"];
-    let selected = packages.map(|name| format!("--package={name}"));
-    process::run(cargo(process::root()).args(options).args(selected))?;
-    for name in packages {
+    for name in PACKAGES {
         let file = process::target_dir().join(format!("install/package/{name}-{VERSION}.crate"));
         process::run(
             Command::new("tar")

@@ -8,8 +8,15 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::Context as _;
 
-/// The profile of the test stages.
-pub const TEST_PROFILE: &str = "all-tests";
+/// The packages with tests that use the core. Commands that select the same ones share their build.
+pub const TESTED: [&str; 6] = [
+    "--workspace",
+    "--exclude=swarmlab-benches",
+    "--exclude=swarmlab-python",
+    "--exclude=swarmlab-wasm",
+    "--exclude=xtask",
+    "--all-features",
+];
 
 /// The root directory of the project.
 pub fn root() -> &'static Path {
@@ -46,11 +53,10 @@ pub fn executable(profile: &str, name: &str) -> PathBuf {
 /// dependencies are not compiled again. Returns its path.
 pub fn build(name: &str) -> anyhow::Result<PathBuf> {
     let mut cargo = cargo();
-    cargo.args(["build", "--workspace", "--all-features", "--locked"]);
-    cargo.args(["--profile", TEST_PROFILE]);
+    cargo.arg("build").args(TESTED).arg("--locked");
     // Selecting a test, here the smallest, turns on the features of dev-dependencies.
     run(cargo.args(["--test", "docs", "--bin", name]))?;
-    Ok(executable(TEST_PROFILE, name))
+    Ok(executable("debug", name))
 }
 
 /// A program of the project that depends on the core; cargo builds it if necessary.

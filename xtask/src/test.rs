@@ -1,7 +1,7 @@
 //! `cargo xtask test`: all set-up and checks, in stages.
 //!
-//! Two stages run at a time, because most of them keep only one processor busy. Each shows its progress, and then
-//! prints one line with its time. A failure shows the output of its stage at once, and no further stage starts.
+//! Several stages run at a time, because most of them keep only one processor busy. Each shows its progress, and
+//! then prints one line with its time. A failure shows the output of its stage at once, and no further stage starts.
 
 mod progress;
 mod schedule;
@@ -27,6 +27,9 @@ pub struct Arguments {
     /// Run only the rules for the sources and the fast Rust tests
     #[arg(long, conflicts_with = "only")]
     quick: bool,
+    /// Also run what takes long: all cases of the property tests, and each way of installing
+    #[arg(long, conflicts_with = "quick")]
+    thorough: bool,
     /// List the stages
     #[arg(long)]
     list: bool,
@@ -37,10 +40,29 @@ fn stage(name: &str) -> Result<&'static Stage, String> {
     found.ok_or_else(|| "there is no such stage; `cargo xtask test --list` names them".to_owned())
 }
 
+/// How much is tested.
+#[derive(Clone, Copy, Debug, Default)]
+enum Extent {
+    Quick,
+    #[default]
+    Usual,
+    Thorough,
+}
+
+impl Extent {
+    /// What tells the tests about it. Without it, they are thorough.
+    const fn environment(self) -> Option<(&'static str, &'static str)> {
+        match self {
+            Self::Quick | Self::Usual => Some(("SWARMLAB_SHORT_TESTS", "1")),
+            Self::Thorough => None,
+        }
+    }
+}
+
 /// Results that several stages need; created by the first one.
 #[derive(Debug, Default)]
 struct Shared {
-    is_quick: bool,
+    extent: Extent,
     toolchain: Mutex<Option<Toolchain>>,
     package: Mutex<Option<wasm::Package>>,
     page_bytes: Mutex<Option<u64>>,
@@ -90,7 +112,11 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     };
     let stages: Vec<&Stage> = STAGES.iter().filter(is_wanted).collect();
     let shared = Shared {
-        is_quick: arguments.quick,
+        extent: match (arguments.quick, arguments.thorough) {
+            (true, _) => Extent::Quick,
+            (_, true) => Extent::Thorough,
+            _ => Extent::Usual,
+        },
         ..Shared::default()
     };
     let (start, progress) = (Instant::now(), StageProgress::default());

@@ -32,10 +32,16 @@ mod updates;
 use proptest::prelude::*;
 use swarmlab_core::context::{Components, Settings, Ties};
 
-/// The number of cases. No regression files: the output of a failure is enough to write a test.
+/// The number of cases, of which `cargo xtask test` runs a quarter. No regression files: the output of a failure is
+/// enough to write a test.
 fn cases(count: u32) -> ProptestConfig {
+    let is_short = std::env::var_os("SWARMLAB_SHORT_TESTS").is_some();
     ProptestConfig {
-        cases: count,
+        cases: if is_short {
+            count.div_ceil(4).max(count.min(24))
+        } else {
+            count
+        },
         max_global_rejects: count,
         failure_persistence: None,
         ..ProptestConfig::default()

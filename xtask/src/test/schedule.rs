@@ -6,7 +6,7 @@ use std::sync::mpsc;
 use super::stages::Stage;
 
 /// How many stages run at a time.
-const LANE_COUNT: usize = 2;
+const LANE_COUNT: usize = 3;
 
 /// Runs the stages, the earliest that is ready first. Returns their results in the order in which they ended. `None`
 /// is a failure, after which no further stage starts.

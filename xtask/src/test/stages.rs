@@ -1,8 +1,9 @@
 //! The stages in the order in which they start: those that fail fast come first, then the long ones.
 //!
-//! The program embeds the page, so no stage compiles it while the page is being built.
+//! The program embeds the page, so no stage compiles it while the page is being built. Browser tests
+//! take longer the less processor time they get, so few stages run beside them.
 
-use super::Shared;
+use super::{Extent, Shared};
 use crate::{api, clients, dist, install, playground, process, python, system, tidy, wasm};
 
 /// A stage.
@@ -44,7 +45,7 @@ pub(super) const STAGES: &[Stage] = &[
     Stage {
         name: "clippy",
         about: "no lint has anything to say",
-        after: &["setup"],
+        after: &["fmt"],
         run: clippy,
     },
     Stage {
@@ -56,7 +57,7 @@ pub(super) const STAGES: &[Stage] = &[
     Stage {
         name: "api",
         about: "the core keeps the public API of its releases",
-        after: &["setup"],
+        after: &["clippy"],
         run: |_| api::check(),
     },
     Stage {
@@ -73,9 +74,9 @@ pub(super) const STAGES: &[Stage] = &[
     },
     Stage {
         name: "install",
-        about: "each way of installing from source gives a program that runs",
-        after: &["page"],
-        run: |_| install::check(),
+        about: "installing from source gives a program that runs",
+        after: &["page", "playground"],
+        run: check_installs,
     },
     Stage {
         name: "doctest",
@@ -161,43 +162,37 @@ fn clippy(_: &Shared) -> anyhow::Result<String> {
 /// Property tests use the same random cases each time, so that the result only depends on the code.
 /// Set another seed, or run the tests without this command, to try new ones.
 fn tests(shared: &Shared) -> anyhow::Result<String> {
-    let mut nextest = process::cargo();
-    let nextest = process::version(nextest.arg("nextest"))?;
+    let targets: &[&str] = match shared.extent {
+        Extent::Quick => &["--lib", "--test", "simulation", "--test", "docs"],
+        Extent::Usual | Extent::Thorough => &["--lib", "--bins", "--tests"],
+    };
+    // By itself, xtask needs only the libraries that it was just built with.
+    let own = run_tests(shared, &["--package=xtask", "--lib", "--tests"])?;
+    let others = run_tests(shared, &[&process::TESTED, targets].concat())?;
+    Ok(passed(&format!("{own}\n{others}")))
+}
+
+fn run_tests(shared: &Shared, selection: &[&str]) -> anyhow::Result<String> {
+    let nextest = process::version(process::cargo().arg("nextest"))?;
     let mut cargo = process::cargo();
     if std::env::var_os(RANDOM_CASES).is_none() {
         cargo.env(RANDOM_CASES, "1");
     }
-    let mut targets = vec!["--workspace", "--all-features", "--lib"];
-    let profile = if shared.is_quick {
-        "dev"
-    } else {
-        process::TEST_PROFILE
-    };
-    if shared.is_quick {
-        targets.extend(["--test", "simulation", "--test", "docs", "--test", "manual"]);
-    } else {
-        targets.extend(["--bins", "--tests"]);
-    }
+    cargo.envs(shared.extent.environment());
     if nextest.is_some() {
-        cargo.args(["nextest", "run"]).args(targets).arg("--locked");
-        cargo.args(["--cargo-profile", profile]);
         cargo.args([
-            "--no-fail-fast",
-            "--status-level",
-            "pass",
+            "nextest",
+            "run",
+            "--status-level=pass",
             "--hide-progress-bar",
         ]);
     } else {
-        cargo
-            .arg("test")
-            .args(targets)
-            .args(["--profile", profile])
-            .args(["--no-fail-fast", "--locked", "--quiet"]);
+        cargo.args(["test", "--quiet"]);
     }
+    cargo.args(selection).args(["--no-fail-fast", "--locked"]);
     // It takes minutes, and the stage `conformance` makes the same comparison.
     cargo.args(["--", "--skip", "nothing_disagrees_and_the_page_is_current"]);
-    let printed = process::run(&mut cargo)?;
-    Ok(passed(&printed))
+    process::run(&mut cargo)
 }
 
 /// The number of tests that passed, from the output of cargo or nextest.
@@ -213,10 +208,16 @@ fn passed(printed: &str) -> String {
 
 fn doc_tests(_: &Shared) -> anyhow::Result<String> {
     let mut cargo = process::cargo();
-    cargo.args(["test", "--doc", "--workspace", "--all-features"]);
-    cargo.args(["--profile", process::TEST_PROFILE]);
+    cargo.args(["test", "--doc"]).args(process::TESTED);
     let printed = process::run(cargo.args(["--locked", "--quiet"]))?;
     Ok(passed(&printed))
+}
+
+fn check_installs(shared: &Shared) -> anyhow::Result<String> {
+    match shared.extent {
+        Extent::Quick | Extent::Usual => install::check_path(),
+        Extent::Thorough => install::check_each_way(),
+    }
 }
 
 fn build_wasm(shared: &Shared) -> anyhow::Result<String> {
@@ -248,7 +249,7 @@ fn build_page(shared: &Shared) -> anyhow::Result<String> {
 
 fn check_playground(shared: &Shared) -> anyhow::Result<String> {
     shared.page_bytes()?;
-    playground::check()
+    playground::check(shared.extent.environment())
 }
 
 fn check_generated(_: &Shared) -> anyhow::Result<String> {
