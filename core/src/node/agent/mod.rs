@@ -79,7 +79,8 @@ pub struct Agent {
 /// The agents of all nodes.
 #[derive(Clone, Debug, Default)]
 pub struct Agents {
-    by_node: Vec<Agent>,
+    /// Shared, so that a fork only copies the agents that it changes.
+    by_node: Vec<Arc<Agent>>,
     /// The containers that no agent manages.
     pub(crate) standalones: Standalones,
 }
@@ -87,16 +88,16 @@ pub struct Agents {
 impl Agents {
     /// The agent of a node, if it has ever been used.
     pub fn get(&self, node: NodeId) -> Option<&Agent> {
-        self.by_node.get(node.index())
+        self.by_node.get(node.index()).map(|it| &**it)
     }
 
     /// The agent of a node; created if necessary.
     pub(crate) fn get_mut(&mut self, node: NodeId) -> &mut Agent {
         let index = node.index();
         if index >= self.by_node.len() {
-            self.by_node.resize_with(index + 1, Agent::default);
+            self.by_node.resize_with(index + 1, Arc::default);
         }
-        &mut self.by_node[index]
+        Arc::make_mut(&mut self.by_node[index])
     }
 
     /// Whether the machine of a node is powered on; its engine may be stopped.
