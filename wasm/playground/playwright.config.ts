@@ -14,9 +14,6 @@ export default defineConfig({
     baseURL: "http://127.0.0.1:4187/",
     viewport: { width: 1280, height: 860 },
     reducedMotion: "reduce",
-    // Otherwise each test has the core compressed, and the whole page copied for use offline.
-    extraHTTPHeaders: { "accept-encoding": "identity" },
-    serviceWorkers: process.env["SWARMLAB_SHORT_TESTS"] ? "block" : "allow",
     launchOptions: {
       ...(executablePath ? { executablePath } : {}),
       args: ["--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"],

@@ -82,17 +82,12 @@ pub fn build_small(package: &wasm::Package) -> anyhow::Result<u64> {
 }
 
 /// Lints the page, and tests it in a browser. It has to be built.
-pub fn check(variable: Option<(&str, &str)>) -> anyhow::Result<String> {
+pub fn check() -> anyhow::Result<String> {
     npm(&["run", "lint"])?;
     npm(&["run", "check"])?;
     npm(&["run", "unit"])?;
     let browser = system::install_chromium()?;
-    let browser = browser.to_string_lossy();
-    let environment: Vec<_> = variable
-        .into_iter()
-        .chain([("CHROMIUM", &*browser)])
-        .collect();
-    let printed = npm_with(&["run", "e2e"], &environment)?;
+    let printed = npm_with(&["run", "e2e"], &[("CHROMIUM", &browser.to_string_lossy())])?;
     let sum = printed.lines().rfind(|line| line.contains(" passed"));
     let count = sum.and_then(|line| line.split(" passed").next()?.rsplit(' ').next());
     Ok(format!("{} tests", count.unwrap_or_default()))

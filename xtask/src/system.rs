@@ -54,6 +54,7 @@ const CHROMIUM: Tool = Tool {
 };
 /// The same without a window, which needs a quarter less time for them. Only Debian has a package.
 const HEADLESS_CHROMIUM: Tool = Tool {
+    is_installed: || find("chromium-headless-shell").is_some(),
     packages: [
         "chromium-headless-shell",
         "chromium",
@@ -150,7 +151,11 @@ pub fn install(tools: &[Tool]) -> anyhow::Result<()> {
 
 /// Installs a browser for tests if there is none, and returns its path.
 pub fn install_chromium() -> anyhow::Result<PathBuf> {
-    install(&[HEADLESS_CHROMIUM]).or_else(|_| install(&[CHROMIUM]))?;
+    if chromium().is_none() {
+        install(&[CHROMIUM])?;
+        // The tests also run without it.
+        let _ = install(&[HEADLESS_CHROMIUM]);
+    }
     chromium().context("set CHROMIUM to the path of the browser")
 }
 

@@ -99,7 +99,7 @@ pub(super) const STAGES: &[Stage] = &[
     Stage {
         name: "dist",
         about: "each release file can be installed and used; the release recipes are linted",
-        after: &["python"],
+        after: &["python", "fingerprint"],
         run: |_| dist::check(),
     },
     Stage {
@@ -249,7 +249,7 @@ fn build_page(shared: &Shared) -> anyhow::Result<String> {
 
 fn check_playground(shared: &Shared) -> anyhow::Result<String> {
     shared.page_bytes()?;
-    playground::check(shared.extent.environment())
+    playground::check()
 }
 
 fn check_generated(_: &Shared) -> anyhow::Result<String> {
