@@ -13,7 +13,7 @@ pub fn check_path() -> anyhow::Result<String> {
     let outside = tempfile::tempdir()?;
     let cli = process::root().join("cli");
     install(outside.path(), "path", &["--path", &cli.to_string_lossy()])?;
-    // Installing the packages verifies them.
+    // `check_each_way` verifies the packages by installing them.
     let options = ["package", "--no-verify", "--allow-dirty", "--locked"];
     let selected = PACKAGES.map(|name| format!("--package={name}"));
     process::run(cargo(process::root()).args(options).args(selected))?;

@@ -52,7 +52,7 @@ const CHROMIUM: Tool = Tool {
     is_installed: || chromium().is_some(),
     packages: ["chromium"; 5],
 };
-/// The same without a window, which needs a quarter less time for them. Only Debian has a package.
+/// The same without a window, which needs less time for them. Only Debian has a package.
 const HEADLESS_CHROMIUM: Tool = Tool {
     is_installed: || find("chromium-headless-shell").is_some(),
     packages: [

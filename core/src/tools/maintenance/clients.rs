@@ -248,7 +248,8 @@ fn for_entrances(
     let uses_mesh = |it: &Entrance| it.port.publish_mode == PublishMode::Ingress;
     if all.len() > share && open.iter().any(uses_mesh) {
         unknown.push(format!(
-            "requests through each node: each port of the routing mesh is asked on {share} of the {} nodes",
+            "requests through each node: each port of the routing mesh is asked on {share} of the {} nodes, \
+             and only in the turns that concern it",
             all.len()
         ));
     }
