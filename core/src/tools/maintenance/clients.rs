@@ -248,10 +248,13 @@ fn for_entrances(
     let uses_mesh = |it: &Entrance| it.port.publish_mode == PublishMode::Ingress;
     if all.len() > share && open.iter().any(uses_mesh) {
         unknown.push(format!(
-            "requests through each node: each port of the routing mesh is asked on {share} of the {} nodes, \
-             and only in the turns that concern it",
+            "requests through each node: each port of the routing mesh is asked on {share} of the {} nodes",
             all.len()
         ));
+    }
+    if all.len() > share && !open.is_empty() {
+        let turns = "requests in every turn: a port or route is asked only in the turns that concern it";
+        unknown.push(turns.to_owned());
     }
     (open.iter().map(client).collect(), unknown)
 }
