@@ -272,7 +272,9 @@ pub(crate) fn strip_prefix_fold<'t>(text: &'t str, prefix: &str) -> Option<&'t s
 /// One side always consists of characters that are allowed in constraints, so the only relevant
 /// non-ASCII letters are the two that fold to ASCII.
 fn equal_fold(left: &str, right: &str) -> bool {
-    left.chars().map(fold).eq(right.chars().map(fold))
+    left.eq_ignore_ascii_case(right)
+        || !(left.is_ascii() && right.is_ascii())
+            && left.chars().map(fold).eq(right.chars().map(fold))
 }
 
 fn fold(character: char) -> char {

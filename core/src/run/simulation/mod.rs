@@ -174,6 +174,11 @@ impl Simulation {
         self.swarm().kernel.queue.is_quiet()
     }
 
+    /// Whether a container can fail because another one has gone.
+    pub(crate) fn has_dependent_containers(&self) -> bool {
+        self.history.world().supervisor.has_dependents()
+    }
+
     /// All records up to the current moment.
     pub fn records(&self) -> &[Record] {
         self.history.records()

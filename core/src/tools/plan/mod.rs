@@ -38,8 +38,8 @@ pub use external::{assume_external, assume_unread};
 pub(crate) use failures::short;
 pub use losses::Loss;
 pub use rehearsal::{rehearsal, rehearsal_with};
-pub(crate) use risks::possible_nodes;
 pub use risks::{Risk, RiskKind};
+pub(crate) use risks::{is_possible_for, possible_nodes};
 pub use session::{likely_stack, plan_in_session};
 pub use variables::override_variables;
 

@@ -8,10 +8,10 @@ use crate::base::collections::StableSort as _;
 use crate::base::time::format_duration;
 use crate::base::units::Duration;
 use crate::docker::compose::{self, ServiceConfig, StackConfig};
+use crate::manager::orchestrator::task::{node_meets, parse_constraints};
 use crate::run::report::finding::FindingSeverity;
 use crate::run::report::pitfalls;
 use crate::run::report::rooms::NodeCapacity;
-use crate::state::constraint::{self, NodeProperties};
 use crate::state::context::Context;
 use crate::state::message::{Message, risk as message};
 use crate::state::model::{
@@ -206,23 +206,22 @@ fn services<'k>(context: &'k Context, stack: &str) -> Vec<&'k Service> {
 
 /// The nodes that a service's constraints allow and that take tasks.
 pub(crate) fn possible_nodes(context: &Context, service: &Service) -> Vec<String> {
-    let constraints = &service.spec.task.placement.constraints;
-    let constraints = constraint::parse_all(constraints).unwrap_or_default();
-    let fits = |node: &Node| {
-        let mut buffer = String::new();
-        let node = constraint::with_real_hostname(node, &context.ids);
-        let properties = NodeProperties::of(&node, &context.ids, &mut buffer);
-        constraint::node_matches(&constraints, properties)
-    };
-    let nodes = context.store.nodes();
-    nodes
-        .filter(|node| {
-            node.spec.availability == Availability::Active
-                && node.status.state == NodeState::Ready
-                && fits(node)
-        })
-        .map(|node| node.hostname().to_owned())
-        .collect()
+    let is_possible = is_possible_for(context, service);
+    let possible = context.store.nodes().filter(|node| is_possible(node));
+    possible.map(|node| node.hostname().to_owned()).collect()
+}
+
+/// The test of [`possible_nodes`].
+pub(crate) fn is_possible_for<'c>(
+    context: &'c Context,
+    service: &Service,
+) -> impl Fn(&Node) -> bool + use<'c> {
+    let constraints = parse_constraints(&service.spec.task.placement.constraints);
+    move |node| {
+        node.spec.availability == Availability::Active
+            && node.status.state == NodeState::Ready
+            && node_meets(&constraints, node, &context.ids)
+    }
 }
 
 fn replicas(service: &Service) -> Option<u64> {

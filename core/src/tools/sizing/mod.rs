@@ -1,14 +1,15 @@
 //! Finds the smallest cluster that runs stacks and survives a failure.
 //!
 //! Only the number of workers changes. A cluster of a given size is tried as a whole: the stacks are
-//! deployed to it, then each node or zone fails on a fork, and every task that fits on no node is an
-//! [`Obstacle`]. Tasks that constraints bind to single nodes fail at any size; they are listed apart.
+//! deployed to it, then each node or zone fails on a fork, unless its tasks have room to spare, and every task that fits
+//! on no node is an [`Obstacle`]. Tasks that constraints bind to single nodes fail at any size; they are listed apart.
 //!
 //! Left out: the load of the processes. Only what services reserve counts.
 
 mod cluster;
 mod document;
 mod search;
+mod spare_room;
 mod trial;
 
 use serde::Serialize;
@@ -201,13 +202,11 @@ pub fn size(
     };
     let (most, enough) = search.smallest()?;
     let (is_found, too_few) = (enough.holds(), search.too_few);
-    let limit = if is_found {
-        let trial = too_few.map(|(_, trial)| trial.explained(&trial.obstacles));
-        trial.unwrap_or_default()
-    } else {
-        enough.explained(&enough.obstacles)
+    let limit = match too_few {
+        _ if !is_found => enough.obstacles()?,
+        Some((_, trial)) => trial.obstacles()?,
+        None => Vec::new(),
     };
-    let unavoidable = enough.explained(&enough.unavoidable);
     Ok(Sizing {
         schema_version: SCHEMA_VERSION,
         lose: match lose {
@@ -218,10 +217,10 @@ pub fn size(
         managers: cluster.managers(),
         workers: is_found.then_some(most),
         present_workers: present,
-        assumed: enough.assumed,
         limit,
-        unavoidable,
-        nodes: enough.nodes,
+        unavoidable: enough.unavoidable()?,
+        nodes: enough.nodes(),
+        assumed: enough.assumed,
         verdict: size_verdict(&given, &enough.simulation, cluster.budget)?,
     }
     .judged())

@@ -15,18 +15,18 @@ pub(super) struct SizeSearch<'s> {
     /// The nodes or zones whose loss has been an obstacle.
     pub(super) suspects: Vec<String>,
     /// The most workers that were too few.
-    pub(super) too_few: Option<(usize, SizeTrial)>,
+    pub(super) too_few: Option<(usize, SizeTrial<'s>)>,
 }
 
-impl SizeSearch<'_> {
+impl<'s> SizeSearch<'s> {
     /// The smallest size that holds, or the largest one if none does.
-    pub(super) fn smallest(&mut self) -> Result<(usize, SizeTrial), Error> {
+    pub(super) fn smallest(&mut self) -> Result<(usize, SizeTrial<'s>), Error> {
         let present = self.cluster.present_workers();
         let most_allowed = present.unwrap_or(0) + ADDED_MAX;
         let mut most = present.unwrap_or(1).max(1);
         let mut enough = self.attempt(most)?;
         // Whether the given cluster is large enough must not rest on a smaller one.
-        enough.finish(self.bound)?;
+        enough.finish()?;
         let proven = enough.holds().then(|| (most, enough.clone()));
         loop {
             while !enough.holds() {
@@ -51,7 +51,7 @@ impl SizeSearch<'_> {
                     self.reject(middle, trial);
                 }
             }
-            enough.finish(self.bound)?;
+            enough.finish()?;
             if enough.holds() {
                 return Ok((most, enough));
             }
@@ -62,7 +62,7 @@ impl SizeSearch<'_> {
         self.too_few.as_ref().map_or(0, |(workers, _)| workers + 1)
     }
 
-    fn attempt(&self, workers: usize) -> Result<SizeTrial, Error> {
+    fn attempt(&self, workers: usize) -> Result<SizeTrial<'s>, Error> {
         SizeTrial::play(
             self.cluster,
             workers,
@@ -73,13 +73,8 @@ impl SizeSearch<'_> {
         )
     }
 
-    fn reject(&mut self, workers: usize, trial: SizeTrial) {
-        self.suspects.extend(
-            trial
-                .obstacles
-                .first()
-                .and_then(|it| it.obstacle.lost.clone()),
-        );
+    fn reject(&mut self, workers: usize, trial: SizeTrial<'s>) {
+        self.suspects.extend(trial.fatal_loss().map(str::to_owned));
         self.too_few = Some((workers, trial));
     }
 }

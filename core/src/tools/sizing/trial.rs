@@ -1,8 +1,10 @@
 //! Tries a cluster of one size.
 
 use super::cluster::{Grown, ResizableCluster};
+use super::spare_room::SpareRoom;
 use super::{Error, Lose, Obstacle};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use crate::base::ids::NodeId;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::report::stalls::{self, StallKind};
@@ -19,186 +21,214 @@ const OBSTACLE_COUNT_MAX: usize = 5;
 /// How many nodes or zones fail at every size that is tried.
 const FIRST_LOSS_COUNT: usize = 4;
 
-/// The result for one size.
+/// The result for one size. Obstacles are put into words on demand: that takes long, and most trials are not reported.
 #[derive(Clone)]
-pub(super) struct SizeTrial {
+pub(super) struct SizeTrial<'t> {
     pub(super) assumed: Vec<String>,
-    pub(super) obstacles: Vec<FoundObstacle>,
-    /// Obstacles that more nodes would not remove.
-    pub(super) unavoidable: Vec<FoundObstacle>,
-    pub(super) nodes: Vec<NodeCapacity>,
     pub(super) simulation: Arc<Simulation>,
-    /// The nodes or zones that fail, each with its name.
-    groups: Vec<(String, Vec<String>)>,
-    /// How many of them have failed so far.
-    tried_count: usize,
+    bound: &'t Bound,
+    /// The tasks without a node before any loss that more nodes would place.
+    unplaced: Vec<Unplaced>,
+    /// Those that more nodes would not place.
+    never_placed: Vec<Unplaced>,
+    groups: Vec<FailureGroup>,
+    /// The groups whose loss has yet to be rehearsed, the most likely obstacle last.
+    untried: Vec<usize>,
+    /// The group whose loss leaves a task without a node.
+    fatal: Option<usize>,
 }
 
-/// An obstacle whose remedy may still have to be looked for. That takes long, and most trials are not reported.
+/// A node or a zone: what fails together.
 #[derive(Clone)]
-pub(super) struct FoundObstacle {
-    pub(super) obstacle: Obstacle,
-    /// Whether it is a task that waits for a node.
-    is_task: bool,
+struct FailureGroup {
+    name: String,
+    nodes: Vec<NodeId>,
+    /// Whether its loss may cost the quorum, or leave a bound task without a node.
+    may_be_unavoidable: bool,
 }
 
-impl FoundObstacle {
-    const fn whole(obstacle: Obstacle) -> Self {
-        Self {
-            obstacle,
-            is_task: false,
-        }
-    }
-}
-
-impl SizeTrial {
-    /// Some of its obstacles with their remedies.
-    pub(super) fn explained(&self, found: &[FoundObstacle]) -> Vec<Obstacle> {
-        let same_loss = |a: &FoundObstacle, b: &FoundObstacle| a.obstacle.lost == b.obstacle.lost;
-        let mut obstacles = Vec::new();
-        for together in found.chunk_by(same_loss) {
-            let lost = together[0].obstacle.lost.as_ref();
-            let group = self.groups.iter().find(|(name, _)| Some(name) == lost);
-            let aftermath = group.map(|(_, nodes)| aftermath(&self.simulation, nodes));
-            let simulation = match &aftermath {
-                Some(Aftermath::Replaced(fork)) => fork,
-                _ => &*self.simulation,
-            };
-            for FoundObstacle { obstacle, is_task } in together {
-                let mut obstacle = obstacle.clone();
-                if *is_task {
-                    let (all, _) =
-                        rehearse::remedies(simulation, &obstacle.subject, lost.is_some());
-                    obstacle.remedy = all.first().map(ToString::to_string);
-                }
-                obstacles.push(obstacle);
-            }
-        }
-        obstacles
-    }
-
-    pub(super) fn holds(&self) -> bool {
-        self.obstacles.is_empty()
-    }
-
+impl<'t> SizeTrial<'t> {
     /// Deploys the stacks to a cluster with this many workers, and lets the suspects and a few other nodes or zones fail.
     pub(super) fn play(
         cluster: &ResizableCluster,
         workers: usize,
         stacks: &[Deployment],
         lose: &Lose,
-        bound: &Bound,
+        bound: &'t Bound,
         suspects: &[String],
     ) -> Result<Self, Error> {
         let (simulation, grown) = deployed(cluster, workers, stacks)?;
-        let simulation = Arc::new(simulation);
         // Without its node, such a service is a reason to keep the node.
         let is_whole = cluster
             .present_workers()
             .is_none_or(|present| workers >= present);
+        let (never_placed, unplaced) = rehearse::unplaced(simulation.swarm(), None)
+            .into_iter()
+            .partition(|one| is_whole && bound.has(one.service()));
         let mut trial = Self {
             assumed: grown.assumed,
-            obstacles: Vec::new(),
-            unavoidable: without_address(&simulation),
-            nodes: rooms(&simulation),
-            simulation: Arc::clone(&simulation),
             groups: groups(&simulation, lose)?,
-            tried_count: 0,
+            simulation: Arc::new(simulation),
+            bound,
+            unplaced,
+            never_placed,
+            untried: Vec::new(),
+            fatal: None,
         };
-        trial.look(&simulation, None, |service| is_whole && bound.has(service));
-        trial
-            .groups
-            .order_by_key(|(name, _)| !suspects.contains(name));
-        trial.lose_first(suspects.len() + FIRST_LOSS_COUNT, bound)?;
+        if trial.holds() {
+            trial.choose_losses(suspects);
+            trial.lose_next(suspects.len() + FIRST_LOSS_COUNT)?;
+        }
         Ok(trial)
     }
 
+    /// Whether no obstacle has been found so far.
+    pub(super) fn holds(&self) -> bool {
+        self.unplaced.is_empty() && self.fatal.is_none()
+    }
+
+    /// The node or zone whose loss is the obstacle.
+    pub(super) fn fatal_loss(&self) -> Option<&str> {
+        self.fatal.map(|index| self.groups[index].name.as_str())
+    }
+
     /// Lets the other nodes or zones fail.
-    pub(super) fn finish(&mut self, bound: &Bound) -> Result<(), Error> {
-        self.lose_first(usize::MAX, bound)
+    pub(super) fn finish(&mut self) -> Result<(), Error> {
+        self.lose_next(usize::MAX)
     }
 
-    fn lose_first(&mut self, count: usize, bound: &Bound) -> Result<(), Error> {
-        let simulation = Arc::clone(&self.simulation);
-        // One failure is enough to know that the cluster is too small.
-        while self.holds() && self.tried_count < count.min(self.groups.len()) {
-            let (name, nodes) = self.groups[self.tried_count].clone();
-            self.tried_count += 1;
-            self.lose(&simulation, &name, &nodes, bound)?;
+    /// Lists the losses that may be an obstacle: first the suspects, then those with a task that fits on few other nodes.
+    fn choose_losses(&mut self, suspects: &[String]) {
+        let room = SpareRoom::of(&self.simulation);
+        let mut untried = Vec::new();
+        for (index, group) in self.groups.iter_mut().enumerate() {
+            let fewest_nodes = match room.as_ref().and_then(|it| it.at_risk(&group.nodes)) {
+                Some(tasks) => {
+                    let (bound, free): (Vec<_>, Vec<_>) = tasks
+                        .iter()
+                        .partition(|task| self.bound.has(task.service.name()));
+                    group.may_be_unavoidable = !bound.is_empty();
+                    free.iter().map(|task| task.node_count).min()
+                }
+                None => Some(usize::MAX),
+            };
+            let is_new = !suspects.contains(&group.name);
+            untried.extend(fewest_nodes.map(|count| (is_new, count, index)));
+        }
+        untried.order();
+        self.untried = untried.into_iter().rev().map(|it| it.2).collect();
+    }
+
+    fn lose_next(&mut self, count: usize) -> Result<(), Error> {
+        for _ in 0..count {
+            // One failure is enough to know that the cluster is too small.
+            let Some(index) = self.holds().then(|| self.untried.pop()).flatten() else {
+                break;
+            };
+            self.groups[index].may_be_unavoidable = match self.lose(&self.groups[index])? {
+                Err(_) => true,
+                Ok(fork) => {
+                    let (bound, free) = self.unplaced_in(&fork);
+                    self.fatal = (!free.is_empty()).then_some(index);
+                    !bound.is_empty()
+                }
+            };
         }
         Ok(())
     }
 
-    fn lose(
-        &mut self,
-        simulation: &Simulation,
-        name: &str,
-        nodes: &[String],
-        bound: &Bound,
-    ) -> Result<(), Error> {
-        match aftermath(simulation, nodes) {
-            Aftermath::Replaced(fork) => self.look(&fork, Some(name), |service| bound.has(service)),
-            Aftermath::NoQuorum(Majority { alive, quorum, all }) => {
-                let why = format!(
-                    "{alive} of {all} managers are left and {quorum} must agree, so no task is replaced"
-                );
-                self.unavoidable.push(FoundObstacle::whole(Obstacle {
-                    lost: Some(name.to_owned()),
-                    subject: QUORUM.to_owned(),
-                    why,
-                    remedy: quorum_remedy(simulation, nodes, all),
-                }));
-            }
-            Aftermath::Unknown(why) => {
-                return Err(Error::CutShort {
-                    lost: name.to_owned(),
-                    why,
-                });
-            }
+    /// The cluster after a loss, or the managers that are left if they have no quorum.
+    fn lose(&self, group: &FailureGroup) -> Result<Result<Box<Simulation>, Majority>, Error> {
+        let store = &self.simulation.swarm().kernel.store;
+        let nodes = group.nodes.iter().filter_map(|&id| store.node(id));
+        let names: Vec<&str> = nodes.map(|node| node.hostname()).collect();
+        match rehearse::lose(&self.simulation, &names) {
+            Aftermath::Replaced(fork) => Ok(Ok(fork)),
+            Aftermath::NoQuorum(majority) => Ok(Err(majority)),
+            Aftermath::Unknown(why) => Err(Error::CutShort {
+                lost: group.name.clone(),
+                why,
+            }),
         }
-        Ok(())
     }
 
-    /// Adds the tasks that fit on no node.
-    fn look(
-        &mut self,
-        simulation: &Simulation,
-        lost: Option<&str>,
-        is_unavoidable: impl Fn(&str) -> bool,
-    ) {
-        let waiting = rehearse::unplaced(simulation.swarm(), None);
-        let (unavoidable, waiting): (Vec<_>, Vec<_>) = waiting
-            .into_iter()
-            .partition(|one| is_unavoidable(one.service()));
-        let obstacle = |one: Unplaced| FoundObstacle {
-            obstacle: Obstacle {
-                lost: lost.map(str::to_owned),
-                subject: one.task,
-                why: one.why,
-                remedy: None,
-            },
-            is_task: true,
-        };
-        // The tasks of a service wait for the same reason.
+    /// The tasks that a loss has left without a node: those of bound services, and the others.
+    fn unplaced_in(&self, fork: &Simulation) -> (Vec<Unplaced>, Vec<Unplaced>) {
+        let waiting = rehearse::newly_unplaced(fork.swarm(), &self.never_placed).into_iter();
+        waiting.partition(|one| self.bound.has(one.service()))
+    }
+
+    /// The tasks for which the cluster is too small.
+    pub(super) fn obstacles(&self) -> Result<Vec<Obstacle>, Error> {
+        if let Some(group) = self.fatal.map(|index| &self.groups[index])
+            && let Ok(fork) = &self.lose(group)?
+        {
+            let (_, free) = self.unplaced_in(fork);
+            return Ok(first_of_services(fork, Some(group), &free));
+        }
+        Ok(first_of_services(&self.simulation, None, &self.unplaced))
+    }
+
+    /// The obstacles that more nodes would not remove.
+    pub(super) fn unavoidable(&self) -> Result<Vec<Obstacle>, Error> {
+        let simulation = &*self.simulation;
+        let mut found = without_address(simulation);
+        let never_placed = self.never_placed.iter();
+        found.extend(never_placed.map(|one| obstacle(simulation, None, one)));
         let mut seen = FlatSet::new();
-        let waiting = waiting.into_iter();
-        let first = waiting.filter(|one| seen.insert(one.service().to_owned()));
-        let first: Vec<Unplaced> = first.take(OBSTACLE_COUNT_MAX).collect();
-        self.obstacles.extend(first.into_iter().map(obstacle));
-        for one in unavoidable {
-            if self
-                .unavoidable
-                .iter()
-                .all(|known| known.obstacle.subject != one.task)
-            {
-                self.unavoidable.push(obstacle(one));
+        for group in self.groups.iter().filter(|it| it.may_be_unavoidable) {
+            match self.lose(group)? {
+                Ok(fork) => {
+                    let (mut bound, _) = self.unplaced_in(&fork);
+                    bound.retain(|one| seen.insert(one.task.clone()));
+                    found.extend(bound.iter().map(|one| obstacle(&fork, Some(group), one)));
+                }
+                Err(Majority { alive, quorum, all }) => found.push(Obstacle {
+                    lost: Some(group.name.clone()),
+                    subject: QUORUM.to_owned(),
+                    why: format!(
+                        "{alive} of {all} managers are left and {quorum} must agree, so no task is replaced"
+                    ),
+                    remedy: quorum_remedy(simulation, &group.nodes, all),
+                }),
             }
         }
+        Ok(found)
+    }
+
+    /// The nodes with what is reserved on them.
+    pub(super) fn nodes(&self) -> Vec<NodeCapacity> {
+        let store = &self.simulation.swarm().kernel.store;
+        let nodes = store.nodes();
+        nodes.map(|node| NodeCapacity::of(store, node)).collect()
+    }
+}
+
+/// One task of each of the first services: the tasks of a service wait for the same reason.
+fn first_of_services(
+    simulation: &Simulation,
+    lost: Option<&FailureGroup>,
+    waiting: &[Unplaced],
+) -> Vec<Obstacle> {
+    let mut seen = FlatSet::new();
+    let first = waiting.iter().filter(|one| seen.insert(one.service()));
+    let first = first.take(OBSTACLE_COUNT_MAX);
+    first.map(|one| obstacle(simulation, lost, one)).collect()
+}
+
+/// A task without a node, with its remedy.
+fn obstacle(simulation: &Simulation, lost: Option<&FailureGroup>, task: &Unplaced) -> Obstacle {
+    let (remedies, _) = rehearse::remedies(simulation, &task.task, lost.is_some());
+    Obstacle {
+        lost: lost.map(|group| group.name.clone()),
+        subject: task.task.clone(),
+        why: task.why.clone(),
+        remedy: remedies.first().map(ToString::to_string),
     }
 }
 
 /// The services whose network is full. Their tasks never reach the scheduler, and each further node takes an address.
-fn without_address(simulation: &Simulation) -> Vec<FoundObstacle> {
+fn without_address(simulation: &Simulation) -> Vec<Obstacle> {
     let swarm = simulation.swarm();
     let services = swarm.kernel.store.services();
     let all = services.flat_map(|service| stalls::of_service(swarm, service));
@@ -209,16 +239,11 @@ fn without_address(simulation: &Simulation) -> Vec<FoundObstacle> {
         why: it.what,
         remedy: Some(it.way_out),
     });
-    obstacles.map(FoundObstacle::whole).collect()
-}
-
-fn aftermath(simulation: &Simulation, lost: &[String]) -> Aftermath {
-    let lost: Vec<&str> = lost.iter().map(String::as_str).collect();
-    rehearse::lose(simulation, &lost)
+    obstacles.collect()
 }
 
 /// What keeps the quorum of `all` managers when these nodes are lost.
-fn quorum_remedy(simulation: &Simulation, lost: &[String], all: usize) -> Option<String> {
+fn quorum_remedy(simulation: &Simulation, lost: &[NodeId], all: usize) -> Option<String> {
     let context = &simulation.swarm().kernel;
     let managers = context
         .store
@@ -226,12 +251,7 @@ fn quorum_remedy(simulation: &Simulation, lost: &[String], all: usize) -> Option
         .filter(|it| it.role == NodeRole::Manager);
     let remedy = if all < 3 {
         "three managers survive the loss of one"
-    } else if managers
-        .filter(|it| lost.iter().any(|name| name == it.hostname()))
-        .count()
-        * 2
-        >= all
-    {
+    } else if managers.filter(|it| lost.contains(&it.id)).count() * 2 >= all {
         "spread the managers over three zones"
     } else if Majority::of(context).alive < all {
         "bring back the managers that are down, or demote them"
@@ -256,11 +276,15 @@ impl Bound {
         let (simulation, grown) = deployed(cluster, workers, stacks)?;
         let context = &simulation.swarm().kernel;
         let mut bound = Self::default();
+        let nodes = context.store.nodes();
+        let added: Vec<_> = nodes
+            .filter(|node| grown.added.contains(node.hostname()))
+            .collect();
         for service in context.store.services() {
-            let possible = plan::possible_nodes(context, service);
-            if !possible.iter().any(|node| grown.added.contains(node)) {
+            let is_possible = plan::is_possible_for(context, service);
+            if !added.iter().any(|node| is_possible(node)) {
                 bound.services.insert(service.name().to_owned());
-                bound.nodes.extend(possible);
+                bound.nodes.extend(plan::possible_nodes(context, service));
             }
         }
         Ok(bound)
@@ -326,8 +350,8 @@ fn deployed(
     Ok((simulation, grown))
 }
 
-/// What fails together.
-fn groups(simulation: &Simulation, lose: &Lose) -> Result<Vec<(String, Vec<String>)>, Error> {
+/// The nodes or zones that fail.
+fn groups(simulation: &Simulation, lose: &Lose) -> Result<Vec<FailureGroup>, Error> {
     let store = &simulation.swarm().kernel.store;
     let nodes = store.nodes().map(|node| &**node);
     let mut nodes: Vec<&Node> = nodes
@@ -335,35 +359,29 @@ fn groups(simulation: &Simulation, lose: &Lose) -> Result<Vec<(String, Vec<Strin
         .collect();
     // A node with many tasks is the most likely obstacle.
     nodes.order_by_key(|node| std::cmp::Reverse(store.tasks_of_node(node.id).count()));
-    let name = |node: &Node| node.hostname().to_owned();
+    let group = |(name, nodes)| FailureGroup {
+        name,
+        nodes,
+        may_be_unavoidable: false,
+    };
     match lose {
         Lose::Nothing => Ok(Vec::new()),
         Lose::Node => Ok(nodes
             .into_iter()
-            .map(|node| (name(node), vec![name(node)]))
+            .map(|node| group((node.hostname().to_owned(), vec![node.id])))
             .collect()),
         Lose::Zone(label) => {
-            let mut zones: FlatMap<String, Vec<String>> = FlatMap::default();
+            let mut zones: FlatMap<String, Vec<NodeId>> = FlatMap::default();
             for node in nodes {
                 if let Some(zone) = node.spec.annotations.labels.get(label) {
-                    zones
-                        .entry(format!("{label}={zone}"))
-                        .or_default()
-                        .push(name(node));
+                    let name = format!("{label}={zone}");
+                    zones.entry(name).or_default().push(node.id);
                 }
             }
             if zones.is_empty() {
                 return Err(Error::UnknownLabel(label.clone()));
             }
-            Ok(zones.into_iter().collect())
+            Ok(zones.into_iter().map(group).collect())
         }
     }
-}
-
-fn rooms(simulation: &Simulation) -> Vec<NodeCapacity> {
-    let store = &simulation.swarm().kernel.store;
-    store
-        .nodes()
-        .map(|node| NodeCapacity::of(store, node))
-        .collect()
 }

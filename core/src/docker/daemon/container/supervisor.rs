@@ -59,6 +59,11 @@ impl Supervisor {
             || !swarm.kernel.container_news.tasks.is_empty()
     }
 
+    /// Whether a command or a health check depends on other containers, by the network or by shared files.
+    pub(crate) fn has_dependents(&self) -> bool {
+        !(self.on_network.is_empty() && self.on_files.is_empty() && self.polled.is_empty())
+    }
+
     /// Starts a process that nothing waits for.
     pub(crate) fn detach(&mut self, swarm: &Swarm, site: ContainerSite, process: Process) {
         let watched = Arc::make_mut(self.watched.entry(site.id).or_default());

@@ -275,6 +275,11 @@ impl Pipeline {
         self.filters.iter().any(|filter| filter.kind() == kind)
     }
 
+    /// Whether other tasks can take away what this one needs on a node.
+    pub(crate) fn depends_on_tasks(&self) -> bool {
+        self.filters.iter().any(Compiled::depends_on_tasks)
+    }
+
     /// Upstream's error text from the counters: highest count first, ties in pipeline order.
     pub fn explain(&self) -> String {
         let mut failed: Vec<(FilterKind, u32)> = FilterKind::ALL

@@ -71,7 +71,7 @@ pub struct Stage {
     /// The scripts that wait for a program in a container. May name some that no longer do.
     execs: FlatMap<u32, ContainerSite>,
     /// The commands and health checks of containers.
-    supervisor: daemon::Supervisor,
+    pub(super) supervisor: daemon::Supervisor,
     /// Programs of these scripts that are waiting for something.
     pub(super) terminals: BTreeMap<u32, Terminal>,
     /// Waiting programs by the service that they wait for; under `None`, those that any change can
