@@ -253,7 +253,8 @@ fn for_entrances(
         ));
     }
     if all.len() > share && !open.is_empty() {
-        let turns = "requests in every turn: a port or route is asked only in the turns that concern it";
+        let turns =
+            "requests in every turn: a port or route is asked only in the turns that concern it";
         unknown.push(turns.to_owned());
     }
     (open.iter().map(client).collect(), unknown)
