@@ -14,6 +14,8 @@ export default defineConfig({
     baseURL: "http://127.0.0.1:4187/",
     viewport: { width: 1280, height: 860 },
     reducedMotion: "reduce",
+    // It would copy the whole page for use offline in each test. Those that need it allow it.
+    serviceWorkers: "block",
     launchOptions: {
       ...(executablePath ? { executablePath } : {}),
       args: ["--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"],

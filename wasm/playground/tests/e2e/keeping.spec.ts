@@ -5,6 +5,8 @@ import { pack } from "../../src/share";
 import { open, state, type, watch } from "./page";
 
 watch(test);
+// A reload goes through it.
+test.use({ serviceWorkers: "allow" });
 
 const stored = (page: Page, key = "works") =>
   page.evaluate((name) => localStorage.getItem(`swarmlab.${name}`) ?? "", key);

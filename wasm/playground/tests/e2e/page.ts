@@ -9,6 +9,7 @@ export function watch(test: TestType<{ page: Page }, object>) {
     const heard: string[] = [];
     complaints.set(page, heard);
     page.on("console", (message) => {
+      if (message.text().endsWith("blocked by Playwright")) return;
       if (message.type() === "error" || message.type() === "warning") heard.push(message.text());
     });
     page.on("pageerror", (error) => heard.push(error.message));

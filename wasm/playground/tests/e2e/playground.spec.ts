@@ -497,18 +497,22 @@ steps:
   await expect(terminal(page)).toContainText("service x");
 });
 
-test("without a network", async ({ page, context }) => {
-  await open(page);
-  await page.evaluate(() => navigator.serviceWorker.ready);
-  await expect
-    .poll(() => page.evaluate(async () => (await (await caches.open("swarmlab")).keys()).length))
-    .toBeGreaterThan(5);
-  await context.setOffline(true);
-  await page.reload();
-  await expect(state(page)).toHaveAttribute("data-ready", "true");
-  await expect(page.getByRole("article")).toHaveCount(3);
-  await page.getByRole("tab", { name: "Scenario" }).click();
-  await expect(page.getByRole("textbox", { name: "The scenario as YAML" })).toBeVisible();
+test.describe(() => {
+  test.use({ serviceWorkers: "allow" });
+
+  test("without a network", async ({ page, context }) => {
+    await open(page);
+    await page.evaluate(() => navigator.serviceWorker.ready);
+    await expect
+      .poll(() => page.evaluate(async () => (await (await caches.open("swarmlab")).keys()).length))
+      .toBeGreaterThan(5);
+    await context.setOffline(true);
+    await page.reload();
+    await expect(state(page)).toHaveAttribute("data-ready", "true");
+    await expect(page.getByRole("article")).toHaveCount(3);
+    await page.getByRole("tab", { name: "Scenario" }).click();
+    await expect(page.getByRole("textbox", { name: "The scenario as YAML" })).toBeVisible();
+  });
 });
 
 test("everything by keyboard", async ({ page }) => {
