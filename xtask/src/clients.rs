@@ -5,15 +5,16 @@ use std::process::Command;
 
 use anyhow::Context as _;
 
+use crate::test_build::TestBuild;
 use crate::{process, system};
 
 /// The docker client whose output the simulator reproduces.
 const DOCKER_VERSION: &str = "28.2.2";
 
 /// Installs the client libraries, and lints and runs their tests.
-pub fn check() -> anyhow::Result<String> {
+pub fn check(build: &TestBuild) -> anyhow::Result<String> {
     system::install(&[system::PYTHON, system::NODE, system::SHELLCHECK])?;
-    let program = process::build("swarmlab")?;
+    let program = process::executable("debug", "swarmlab");
     let work = process::target_dir().join("clients");
     let promtool = system::promtool(&work.join("prometheus"))?;
     let python = |line: &str| {
@@ -27,7 +28,10 @@ pub fn check() -> anyhow::Result<String> {
             process::run(command("python3", "", "-m venv").arg(work.join("venv")))?;
         }
         python("pip install --no-compile -r requirements.txt")?;
-        let tests = scope.spawn(move || python("pytest --ignore test_libraries.py"));
+        let tests = scope.spawn(move || {
+            build.program("swarmlab")?;
+            python("pytest --ignore test_libraries.py")
+        });
         for line in ["ruff format --check", "ruff check", "mypy"] {
             python(line)?;
         }
@@ -61,7 +65,7 @@ fn build_libraries(work: &Path) -> anyhow::Result<()> {
 }
 
 /// Compares random stack files with the real docker client, if it is installed.
-pub fn compare_stack_files() -> anyhow::Result<String> {
+pub fn compare_stack_files(build: &TestBuild) -> anyhow::Result<String> {
     let found = process::version(&mut process::program("docker"))?;
     let found = found.unwrap_or_else(|| "none".to_owned());
     if !found.contains(&format!(" {DOCKER_VERSION},")) {
@@ -70,7 +74,7 @@ pub fn compare_stack_files() -> anyhow::Result<String> {
         ));
     }
     system::install(&[system::PYTHON])?;
-    process::run(command("python3", "", "-m stacks").arg(process::build("swarmlab")?))
+    process::run(command("python3", "", "-m stacks").arg(build.program("swarmlab")?))
 }
 
 /// A program that runs in a directory below `xtask/clients/`.

@@ -58,7 +58,7 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     }
     if arguments.only != Some(Part::Web) {
         built_page()?;
-        native::build(process::cargo(), "release")?;
+        native::build(process::cargo(), "--release")?;
         let program = process::executable("release", "swarmlab");
         native::archive(&program, &out)?;
         native::deb(&program, &out)?;

@@ -5,14 +5,19 @@ use std::process::Command;
 
 use crate::dist::VERSION;
 use crate::process;
+use crate::test_build::{FEATURES, TestBuild};
 
 const PACKAGES: [&str; 2] = ["swarmlab-core", "swarmlab"];
 
 /// Installs the program from the checkout, and packages the crates.
-pub fn check_path() -> anyhow::Result<String> {
+pub fn check_path(build: &TestBuild) -> anyhow::Result<String> {
     let outside = tempfile::tempdir()?;
+    let mut shared = build.configure(process::cargo());
+    shared.current_dir(&outside);
+    shared.env("CARGO_TARGET_DIR", process::target_dir());
     let cli = process::root().join("cli");
-    install(outside.path(), "path", &["--path", &cli.to_string_lossy()])?;
+    let source = ["--path", &cli.to_string_lossy(), FEATURES];
+    install(shared, &outside.path().join("path"), &source)?;
     // `check_each_way` verifies the packages by installing them.
     let options = ["package", "--no-verify", "--allow-dirty", "--locked"];
     let selected = PACKAGES.map(|name| format!("--package={name}"));
@@ -21,13 +26,17 @@ pub fn check_path() -> anyhow::Result<String> {
 }
 
 /// Also installs the program from git and from the packaged crates, and uses the core from another project. Each
-/// compiles the core again. The git sources are the last commit.
-pub fn check_each_way() -> anyhow::Result<String> {
-    check_path()?;
+/// compiles the core again, with the default features. The git sources are the last commit.
+pub fn check_each_way(build: &TestBuild) -> anyhow::Result<String> {
+    check_path(build)?;
     let outside = tempfile::tempdir()?;
     let outside = outside.path();
     let url = format!("file://{}", process::root().display());
-    install(outside, "git", &["--git", &url, "swarmlab"])?;
+    install(
+        cargo(outside),
+        &outside.join("git"),
+        &["--git", &url, "swarmlab"],
+    )?;
     install_crates(outside)?;
     add_dependency(outside, &url)?;
     Ok("--path, --git, .crate files, cargo add".to_owned())
@@ -47,15 +56,10 @@ pub fn run_main_job(program: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// Cargo in a directory. These installs share a build directory, and so their dependencies.
 fn cargo(directory: &Path) -> Command {
-    let mut cargo = unoptimised(process::cargo());
+    let mut cargo = process::cargo();
     cargo.current_dir(directory);
-    cargo
-}
-
-/// Makes cargo build without optimisation. All installs share a build directory, and so their
-/// dependencies.
-pub(crate) fn unoptimised(mut cargo: Command) -> Command {
     cargo.env("CARGO_TARGET_DIR", process::target_dir().join("install"));
     cargo.envs([
         ("CARGO_PROFILE_DEV_OPT_LEVEL", "0"),
@@ -66,10 +70,9 @@ pub(crate) fn unoptimised(mut cargo: Command) -> Command {
     cargo
 }
 
-fn install(outside: &Path, name: &str, source: &[&str]) -> anyhow::Result<()> {
-    let root = outside.join(name);
+fn install(mut cargo: Command, root: &Path, source: &[&str]) -> anyhow::Result<()> {
     let options = ["install", "--debug", "--locked", "--root"];
-    process::run(cargo(outside).args(options).arg(&root).args(source))?;
+    process::run(cargo.args(options).arg(root).args(source))?;
     run_main_job(&root.join("bin/swarmlab"))
 }
 
@@ -86,7 +89,11 @@ fn install_crates(outside: &Path) -> anyhow::Result<()> {
     let core = outside.join(format!("swarmlab-core-{VERSION}"));
     let patch = format!("patch.crates-io.swarmlab-core.path='{}'", core.display());
     let program = format!("swarmlab-{VERSION}");
-    install(outside, "crate", &["--path", &program, "--config", &patch])
+    install(
+        cargo(outside),
+        &outside.join("crate"),
+        &["--path", &program, "--config", &patch],
+    )
 }
 
 /// Runs an example of the core as another project that depends on it by its git URL.

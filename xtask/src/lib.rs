@@ -2,7 +2,7 @@
 //!
 //! There is one module per subcommand ([`test`], [`fuzz`], [`bench`], [`playground`], [`book`],
 //! [`dist`]) and per larger test stage. They share [`process`], which runs programs, [`system`], which installs
-//! them, and [`wasm`], which builds and runs the core for browsers.
+//! them, [`test_build`], which compiles the core for tests, and [`wasm`], which builds and runs the core for browsers.
 //!
 //! Nothing here depends on the core, so that `cargo xtask` starts quickly after the core has
 //! changed. Subcommands that need the core are separate programs: `conformance`, `generate`.
@@ -19,5 +19,6 @@ pub mod process;
 pub mod python;
 pub mod system;
 pub mod test;
+pub mod test_build;
 pub mod tidy;
 pub mod wasm;

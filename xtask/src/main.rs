@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
-use xtask::{api, bench, book, dist, fuzz, playground, process, test};
+use xtask::{api, bench, book, dist, fuzz, playground, process, test, test_build};
 
 #[derive(Parser)]
 #[command(about = "Set-up and checks of the project")]
@@ -38,6 +38,9 @@ struct Forwarded {
 }
 
 fn main() -> anyhow::Result<ExitCode> {
+    if let Some(result) = test_build::wrap_rustc() {
+        return result;
+    }
     match Arguments::parse().command {
         Command::Test(arguments) => test::main(&arguments),
         Command::Generate(it) => process::forward("swarmlab-generate", &it.arguments),

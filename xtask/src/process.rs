@@ -3,20 +3,10 @@
 use std::ffi::OsStr;
 use std::io::{self, BufRead as _, BufReader, Read};
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitCode, Output, Stdio};
+use std::process::{Command, ExitCode, ExitStatus, Output, Stdio};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::Context as _;
-
-/// The packages with tests that use the core. Commands that select the same ones share their build.
-pub const TESTED: [&str; 6] = [
-    "--workspace",
-    "--exclude=swarmlab-benches",
-    "--exclude=swarmlab-python",
-    "--exclude=swarmlab-wasm",
-    "--exclude=xtask",
-    "--all-features",
-];
 
 /// The root directory of the project.
 pub fn root() -> &'static Path {
@@ -49,16 +39,6 @@ pub fn executable(profile: &str, name: &str) -> PathBuf {
     target_dir().join(profile).join(file)
 }
 
-/// Builds a program of the project with the features of the test stage, so that the core and its
-/// dependencies are not compiled again. Returns its path.
-pub fn build(name: &str) -> anyhow::Result<PathBuf> {
-    let mut cargo = cargo();
-    cargo.arg("build").args(TESTED).arg("--locked");
-    // Selecting a test, here the smallest, turns on the features of dev-dependencies.
-    run(cargo.args(["--test", "docs", "--bin", name]))?;
-    Ok(executable("debug", name))
-}
-
 /// A program of the project that depends on the core; cargo builds it if necessary.
 pub fn package(name: &str) -> Command {
     let mut command = cargo();
@@ -74,8 +54,13 @@ pub fn forward(name: &str, arguments: &[String]) -> anyhow::Result<ExitCode> {
         .args(arguments)
         .current_dir(std::env::current_dir()?);
     let status = command.status().with_context(|| describe(&command))?;
+    Ok(exit_code(status))
+}
+
+/// The exit code that passes on how another program has ended.
+pub(crate) fn exit_code(status: ExitStatus) -> ExitCode {
     let code = status.code().and_then(|code| u8::try_from(code).ok());
-    Ok(ExitCode::from(code.unwrap_or(1)))
+    ExitCode::from(code.unwrap_or(1))
 }
 
 /// Runs a program and returns its output. If it fails, the output is part of the error.

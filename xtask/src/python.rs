@@ -5,10 +5,11 @@ use std::process::Command;
 
 use anyhow::Context as _;
 
+use crate::test_build::{FEATURES, TestBuild};
 use crate::{install, process, system};
 
-/// Runs the stage. After the stage `install`, most of the wheel is compiled already.
-pub fn check() -> anyhow::Result<String> {
+/// Runs the stage.
+pub fn check(build: &TestBuild) -> anyhow::Result<String> {
     system::install(&[system::PYTHON])?;
     let work = process::target_dir().join("python");
     let venv = work.join("venv");
@@ -24,10 +25,10 @@ pub fn check() -> anyhow::Result<String> {
         let mut lines = ["ruff format --check", "ruff check", "mypy"].into_iter();
         let lints =
             scope.spawn(move || lines.try_for_each(|line| process::run(&mut tool(line)).map(drop)));
-        let mut build = install::unoptimised(tool(
+        let mut maturin = build.configure(tool(
             "maturin build --profile dev --locked --compression-method stored --out",
         ));
-        process::run(build.arg(outside.path()))?;
+        process::run(maturin.arg(outside.path()).arg(FEATURES))?;
         lints.join().ok().context("the lints panicked")?
     })?;
     let wheel = outside

@@ -13,6 +13,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use crate::playground;
+use crate::test_build::TestBuild;
 use crate::wasm::{self, Toolchain};
 
 use progress::StageProgress;
@@ -63,6 +64,7 @@ impl Extent {
 #[derive(Debug, Default)]
 struct Shared {
     extent: Extent,
+    build: TestBuild,
     toolchain: Mutex<Option<Toolchain>>,
     package: Mutex<Option<wasm::Package>>,
     page_bytes: Mutex<Option<u64>>,
@@ -116,6 +118,11 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
             (true, _) => Extent::Quick,
             (_, true) => Extent::Thorough,
             _ => Extent::Usual,
+        },
+        build: if stages.len() == STAGES.len() {
+            TestBuild::optimised()?
+        } else {
+            TestBuild::default()
         },
         ..Shared::default()
     };

@@ -26,6 +26,7 @@ use serde::Deserialize;
 use wasm_bindgen_cli_support::Bindgen;
 
 use crate::process;
+use crate::test_build::TestBuild;
 
 pub use toolchain::Toolchain;
 
@@ -168,8 +169,8 @@ impl fmt::Display for Package {
 }
 
 /// Runs scenarios natively.
-fn play_natively(input: &Path) -> anyhow::Result<BTreeMap<String, Played>> {
-    let mut native = process::program(process::build("swarmlab-conformance")?);
+fn play_natively(build: &TestBuild, input: &Path) -> anyhow::Result<BTreeMap<String, Played>> {
+    let mut native = process::program(build.program("swarmlab-conformance")?);
     let printed = process::run(native.arg("--play").arg(input))?;
     serde_json::from_str(&printed).context(printed)
 }
@@ -189,14 +190,14 @@ fn play(input: &Path) -> anyhow::Result<BTreeMap<String, Played>> {
 
 /// Runs every scenario natively and in WebAssembly. Returns their number, or an error if one
 /// differs.
-pub fn compare() -> anyhow::Result<usize> {
+pub fn compare(build: &TestBuild) -> anyhow::Result<usize> {
     let mut texts = scenarios()?;
     anyhow::ensure!(!texts.is_empty(), "there are no scenarios");
     // Errors have to be the same, too.
     texts.insert("(a typing error)".to_owned(), "clutser: 1\n".to_owned());
     let input = process::target_dir().join("scenarios.json");
     std::fs::write(&input, serde_json::to_vec(&texts)?)?;
-    let (wasm, native) = (play(&input)?, play_natively(&input)?);
+    let (wasm, native) = (play(&input)?, play_natively(build, &input)?);
     for name in texts.keys() {
         let (wasm, native) = (wasm.get(name), native.get(name));
         anyhow::ensure!(

@@ -7,16 +7,16 @@ use std::process::Command;
 use anyhow::Context as _;
 
 use super::{CHECKSUMS, built_page, copy, native, npm, pack_page, write_checksums};
-use crate::install::{self, run_main_job};
+use crate::install::run_main_job;
+use crate::test_build::{FEATURES, TestBuild};
 use crate::{process, system};
 
 /// Runs the tests. The page has to be built.
-pub fn check() -> anyhow::Result<String> {
+pub fn check(build: &TestBuild) -> anyhow::Result<String> {
     built_page()?;
     lint()?;
-    // The stage `install` has compiled the same core.
-    native::build(install::unoptimised(process::cargo()), "dev")?;
-    let program = process::executable("install/debug", "swarmlab");
+    native::build(build.configure(process::cargo()), FEATURES)?;
+    let program = process::executable("debug", "swarmlab");
     let (out, outside) = (tempfile::tempdir()?, tempfile::tempdir()?);
     let (out, outside) = (out.path(), outside.path());
     let mut note = "archive, page, npm".to_owned();

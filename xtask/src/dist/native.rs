@@ -15,9 +15,9 @@ const COMPLETIONS: [(&str, &str); 4] = [
     ("powershell", "swarmlab/completions.ps1"),
 ];
 
-/// Builds the program with a profile. On Linux it is linked statically, so that it runs whatever glibc a
+/// Builds the program with one more option of cargo. On Linux it is linked statically, so that it runs whatever glibc a
 /// server has.
-pub(super) fn build(mut cargo: Command, profile: &str) -> anyhow::Result<()> {
+pub(super) fn build(mut cargo: Command, option: &str) -> anyhow::Result<()> {
     cargo.args([
         "rustc",
         "--locked",
@@ -26,7 +26,7 @@ pub(super) fn build(mut cargo: Command, profile: &str) -> anyhow::Result<()> {
         "--bin",
         "swarmlab",
     ]);
-    cargo.args(["--profile", profile]);
+    cargo.arg(option);
     if OS == "linux" {
         cargo.args(["--", "-C", "target-feature=+crt-static"]);
     }

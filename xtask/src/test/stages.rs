@@ -1,7 +1,10 @@
 //! The stages in the order in which they start: those that fail fast come first, then the long ones.
 //!
 //! The program embeds the page, so no stage compiles it while the page is being built. Browser tests
-//! take longer the less processor time they get, so few stages run beside them.
+//! take longer the less processor time they get, so few stages run beside them. `install` and `dist` replace
+//! the program in `target/debug`, so they come after the stages that run it.
+
+use std::process::Command;
 
 use super::{Extent, Shared};
 use crate::{api, clients, dist, install, playground, process, python, system, tidy, wasm};
@@ -73,46 +76,28 @@ pub(super) const STAGES: &[Stage] = &[
         run: check_playground,
     },
     Stage {
-        name: "install",
-        about: "installing from source gives a program that runs",
+        name: "clients",
+        about: "the docker client, docker-py, bollard and dockerode work against serve",
         after: &["page", "playground"],
-        run: check_installs,
+        run: |shared| clients::check(&shared.build),
+    },
+    Stage {
+        name: "python",
+        about: "the wheel builds, installs, and passes its lints and tests",
+        after: &["page", "playground"],
+        run: |shared| python::check(&shared.build),
+    },
+    Stage {
+        name: "stacks",
+        about: "random stack files print what the real docker client prints",
+        after: &["test"],
+        run: |shared| clients::compare_stack_files(&shared.build),
     },
     Stage {
         name: "doctest",
         about: "the examples in the documentation",
         after: &["test"],
         run: doc_tests,
-    },
-    Stage {
-        name: "clients",
-        about: "the docker client, docker-py, bollard and dockerode work against serve",
-        after: &["test"],
-        run: |_| clients::check(),
-    },
-    Stage {
-        name: "python",
-        about: "the wheel builds, installs, and passes its lints and tests",
-        after: &["install"],
-        run: |_| python::check(),
-    },
-    Stage {
-        name: "dist",
-        about: "each release file can be installed and used; the release recipes are linted",
-        after: &["python", "fingerprint"],
-        run: |_| dist::check(),
-    },
-    Stage {
-        name: "conformance",
-        about: "everything is compared with what the real SwarmKit did, and nothing disagrees",
-        after: &["test"],
-        run: compare_with_swarmkit,
-    },
-    Stage {
-        name: "stacks",
-        about: "random stack files print what the real docker client prints",
-        after: &["test"],
-        run: |_| clients::compare_stack_files(),
     },
     Stage {
         name: "generate",
@@ -125,6 +110,24 @@ pub(super) const STAGES: &[Stage] = &[
         about: "every scenario does the same natively and in WebAssembly",
         after: &["test"],
         run: compare_fingerprints,
+    },
+    Stage {
+        name: "install",
+        about: "installing from source gives a program that runs",
+        after: &["test", "clients", "stacks"],
+        run: check_installs,
+    },
+    Stage {
+        name: "dist",
+        about: "each release file can be installed and used; the release recipes are linted",
+        after: &["install", "fingerprint"],
+        run: |shared| dist::check(&shared.build),
+    },
+    Stage {
+        name: "conformance",
+        about: "everything is compared with what the real SwarmKit did, and nothing disagrees",
+        after: &["test"],
+        run: compare_with_swarmkit,
     },
 ];
 
@@ -166,33 +169,32 @@ fn tests(shared: &Shared) -> anyhow::Result<String> {
         Extent::Quick => &["--lib", "--test", "simulation", "--test", "docs"],
         Extent::Usual | Extent::Thorough => &["--lib", "--bins", "--tests"],
     };
-    // By itself, xtask needs only the libraries that it was just built with.
-    let own = run_tests(shared, &["--package=xtask", "--lib", "--tests"])?;
-    let others = run_tests(shared, &[&process::TESTED, targets].concat())?;
-    Ok(passed(&format!("{own}\n{others}")))
-}
-
-fn run_tests(shared: &Shared, selection: &[&str]) -> anyhow::Result<String> {
-    let nextest = process::version(process::cargo().arg("nextest"))?;
-    let mut cargo = process::cargo();
-    if std::env::var_os(RANDOM_CASES).is_none() {
-        cargo.env(RANDOM_CASES, "1");
-    }
-    cargo.envs(shared.extent.environment());
-    if nextest.is_some() {
-        cargo.args([
+    let runner: &[&str] = match process::version(process::cargo().arg("nextest"))? {
+        Some(_) => &[
             "nextest",
             "run",
             "--status-level=pass",
             "--hide-progress-bar",
-        ]);
-    } else {
-        cargo.args(["test", "--quiet"]);
+        ],
+        None => &["test", "--quiet"],
+    };
+    // By itself, xtask needs only the libraries that it was just built with.
+    let mut own = process::cargo();
+    own.args(runner).args(["--package=xtask", "--locked"]);
+    let own = run_tests(shared, own.args(["--lib", "--tests"]))?;
+    let others = run_tests(shared, shared.build.cargo(runner).args(targets))?;
+    Ok(passed(&format!("{own}\n{others}")))
+}
+
+fn run_tests(shared: &Shared, cargo: &mut Command) -> anyhow::Result<String> {
+    if std::env::var_os(RANDOM_CASES).is_none() {
+        cargo.env(RANDOM_CASES, "1");
     }
-    cargo.args(selection).args(["--no-fail-fast", "--locked"]);
+    cargo.envs(shared.extent.environment());
+    cargo.arg("--no-fail-fast");
     // It takes minutes, and the stage `conformance` makes the same comparison.
     cargo.args(["--", "--skip", "nothing_disagrees_and_the_page_is_current"]);
-    process::run(&mut cargo)
+    process::run(cargo)
 }
 
 /// The number of tests that passed, from the output of cargo or nextest.
@@ -206,17 +208,15 @@ fn passed(printed: &str) -> String {
     format!("{count} tests")
 }
 
-fn doc_tests(_: &Shared) -> anyhow::Result<String> {
-    let mut cargo = process::cargo();
-    cargo.args(["test", "--doc"]).args(process::TESTED);
-    let printed = process::run(cargo.args(["--locked", "--quiet"]))?;
+fn doc_tests(shared: &Shared) -> anyhow::Result<String> {
+    let printed = process::run(&mut shared.build.cargo(&["test", "--doc", "--quiet"]))?;
     Ok(passed(&printed))
 }
 
 fn check_installs(shared: &Shared) -> anyhow::Result<String> {
     match shared.extent {
-        Extent::Quick | Extent::Usual => install::check_path(),
-        Extent::Thorough => install::check_each_way(),
+        Extent::Quick | Extent::Usual => install::check_path(&shared.build),
+        Extent::Thorough => install::check_each_way(&shared.build),
     }
 }
 
@@ -227,12 +227,12 @@ fn build_wasm(shared: &Shared) -> anyhow::Result<String> {
 fn compare_fingerprints(shared: &Shared) -> anyhow::Result<String> {
     system::install_node()?;
     shared.package()?;
-    let count = wasm::compare()?;
+    let count = wasm::compare(&shared.build)?;
     Ok(format!("{count} texts"))
 }
 
-fn compare_with_swarmkit(_: &Shared) -> anyhow::Result<String> {
-    let mut conformance = process::program(process::build("swarmlab-conformance")?);
+fn compare_with_swarmkit(shared: &Shared) -> anyhow::Result<String> {
+    let mut conformance = process::program(shared.build.program("swarmlab-conformance")?);
     let printed = process::run(conformance.args(["--strict", "--check"]))?;
     let sum = printed.lines().find(|line| line.starts_with("| all "));
     let cells: Vec<&str> = sum.unwrap_or_default().split('|').map(str::trim).collect();
@@ -252,8 +252,8 @@ fn check_playground(shared: &Shared) -> anyhow::Result<String> {
     playground::check()
 }
 
-fn check_generated(_: &Shared) -> anyhow::Result<String> {
-    process::run(process::program(process::build("swarmlab-generate")?).arg("--check"))
+fn check_generated(shared: &Shared) -> anyhow::Result<String> {
+    process::run(process::program(shared.build.program("swarmlab-generate")?).arg("--check"))
 }
 
 #[cfg(test)]

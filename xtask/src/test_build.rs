@@ -1,0 +1,109 @@
+//! The one build of the core that all test stages share.
+//!
+//! Compiling the core takes minutes, and cargo does it again for each set of features. So tests, installs and the wheel
+//! ask for the same features. A whole run also optimises the core: that saves more time than it takes.
+
+use std::ffi::OsString;
+use std::path::PathBuf;
+use std::process::{Command, ExitCode};
+
+use crate::process;
+
+/// The packages with tests that use the core.
+const PACKAGES: [&str; 6] = [
+    "--workspace",
+    "--exclude=swarmlab-benches",
+    "--exclude=swarmlab-python",
+    "--exclude=swarmlab-wasm",
+    "--exclude=xtask",
+    "--all-features",
+];
+
+/// Turns on the features of those tests in a build of the program or the wheel alone.
+pub(crate) const FEATURES: &str = "--features=swarmlab/as-tested";
+
+/// Set where cargo calls this program in place of rustc.
+const AS_WRAPPER: &str = "SWARMLAB_XTASK_WRAPS_RUSTC";
+
+/// How the test stages compile the core. The default is as `cargo test` does.
+#[derive(Debug, Default)]
+pub struct TestBuild {
+    /// This program, if the core is optimised.
+    wrapper: Option<PathBuf>,
+}
+
+impl TestBuild {
+    /// A build that takes three times as long, and runs about three times as fast.
+    pub(crate) fn optimised() -> anyhow::Result<Self> {
+        let wrapper = Some(std::env::current_exe()?);
+        Ok(Self { wrapper })
+    }
+
+    /// Makes cargo, or a program that calls it, use this build.
+    pub(crate) fn configure(&self, mut command: Command) -> Command {
+        if let Some(wrapper) = &self.wrapper {
+            command.env("RUSTC_WORKSPACE_WRAPPER", wrapper);
+            command.envs([(AS_WRAPPER, "1"), ("CARGO_INCREMENTAL", "0")]);
+        }
+        command
+    }
+
+    /// A command of cargo for the packages with tests.
+    pub(crate) fn cargo(&self, subcommand: &[&str]) -> Command {
+        let mut cargo = self.configure(process::cargo());
+        cargo.args(subcommand).args(PACKAGES).arg("--locked");
+        cargo
+    }
+
+    /// Builds a program of the project, and returns its path.
+    pub(crate) fn program(&self, name: &str) -> anyhow::Result<PathBuf> {
+        // Selecting a test, here the smallest, turns on the features of dev-dependencies.
+        process::run(&mut self.cargo(&["build", "--test", "docs", "--bin", name]))?;
+        Ok(process::executable("debug", name))
+    }
+}
+
+/// Runs rustc, if cargo has called this program to do so.
+///
+/// A profile would optimise the unit tests of the core as well, which compile all of it a second time and run for seconds.
+pub fn wrap_rustc() -> Option<anyhow::Result<ExitCode>> {
+    std::env::var_os(AS_WRAPPER)?;
+    let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
+    let (rustc, arguments) = arguments.split_first()?;
+    let status = Command::new(rustc)
+        .args(arguments)
+        .args(optimisations(arguments))
+        .status();
+    Some(status.map(process::exit_code).map_err(Into::into))
+}
+
+/// The flags to add to those of a call of rustc.
+fn optimisations(arguments: &[OsString]) -> &'static [&'static str] {
+    let is_core = arguments
+        .windows(2)
+        .any(|it| it == ["--crate-name", "swarmlab_core"]);
+    if is_core && arguments.iter().all(|it| it != "--test") {
+        // Level z compiles fastest. Optimising turns assertions off by default.
+        &["-Copt-level=z", "-Ccodegen-units=1", "-Cdebug-assertions"]
+    } else {
+        &[]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_library_of_the_core_is_optimised() {
+        let is_optimised = |line: &str| {
+            let arguments: Vec<OsString> = line.split(' ').map(Into::into).collect();
+            !optimisations(&arguments).is_empty()
+        };
+        assert!(is_optimised("--crate-name swarmlab_core --crate-type lib"));
+        assert!(!is_optimised("--crate-name swarmlab_core --test"));
+        assert!(!is_optimised(
+            "--crate-name swarmlab --extern swarmlab_core"
+        ));
+    }
+}
