@@ -291,7 +291,7 @@ pub mod raft {
     };
 }
 
-/// Renderings of a run: functions of its state and its trace, without logic of their own.
+/// Reports on a run: what its state and its trace show, and what went wrong.
 pub mod report {
     pub use crate::run::report::*;
 
