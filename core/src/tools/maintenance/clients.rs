@@ -222,10 +222,18 @@ fn for_entrances(
     let mut unknown: Vec<String> = broken.iter().map(unknown).collect();
     let ports: FlatSet<u32> = open.iter().map(|it| it.port.published_port).collect();
     let all: Vec<&str> = swarm.kernel.store.nodes().map(|it| it.hostname()).collect();
-    let share = (TABLE_COUNT_MAX / ports.len().max(1)).max(NODE_COUNT_MIN);
+    let most = (TABLE_COUNT_MAX / ports.len().max(1)).max(NODE_COUNT_MIN);
+    let is_large = all.len() > most;
+    let on_mesh = open
+        .iter()
+        .filter(|it| it.port.publish_mode == PublishMode::Ingress);
+    let mesh_ports: FlatSet<u32> = on_mesh.map(|it| it.port.published_port).collect();
+    // The ports share the nodes out among them, so that the work grows with the nodes, not with nodes times ports.
+    let share = all.len().div_ceil(mesh_ports.len().max(1));
+    let share = share.clamp(NODE_COUNT_MIN, most);
     let client = |entrance: &Entrance| {
         let mut setup = entrance.client(Rate(RATE_MILLI), from, until);
-        if all.len() <= share {
+        if !is_large {
             return MaintenanceClient::new(setup, None);
         }
         let port = entrance.port.published_port;
@@ -236,8 +244,7 @@ fn for_entrances(
         let nodes = if entrance.port.publish_mode == PublishMode::Host {
             hosts(&swarm.kernel, port)
         } else {
-            // Each port has other nodes, so that together they cover as many as they can.
-            let first = ports.iter().take_while(|it| **it < port).count() * share;
+            let first = mesh_ports.iter().take_while(|it| **it < port).count() * share;
             let nodes = (first..first + share).map(|it| all[it % all.len()].to_owned());
             needs.nodes = nodes.clone().collect();
             nodes.collect()
@@ -245,14 +252,13 @@ fn for_entrances(
         setup.target = TrafficTarget::Port { port, nodes };
         MaintenanceClient::new(setup, Some(needs))
     };
-    let uses_mesh = |it: &Entrance| it.port.publish_mode == PublishMode::Ingress;
-    if all.len() > share && open.iter().any(uses_mesh) {
+    if is_large && !mesh_ports.is_empty() {
         unknown.push(format!(
             "requests through each node: each port of the routing mesh is asked on {share} of the {} nodes",
             all.len()
         ));
     }
-    if all.len() > share && !open.is_empty() {
+    if is_large && !open.is_empty() {
         let turns =
             "requests in every turn: a port or route is asked only in the turns that concern it";
         unknown.push(turns.to_owned());
