@@ -1,7 +1,8 @@
 //! `cargo xtask api`: compares the public API of the core with the listings of its releases.
 //!
 //! `rustdoc` turns rustdoc's JSON into a `listing`, `signature` writes the types in it, and `compare`
-//! has the rules. Hidden modules count: programs can use them.
+//! has the rules. The first listing has the hidden items too, because programs could use them. Later
+//! listings have only what is documented.
 //!
 //! cargo-semver-checks skips hidden items and does not compare types. cargo-public-api prints a type by
 //! the place of its definition, so it reports every move as a change.
@@ -22,6 +23,8 @@ use listing::Listing;
 
 /// The directory with one listing per release.
 const RELEASES: &str = "xtask/released-api";
+/// The listing that has hidden items too, and so tells which types are new.
+const COMPLETE: &str = "de91349.txt";
 
 /// Write the listing of the core's public API, which later versions must keep
 #[derive(clap::Args, Debug)]
@@ -40,7 +43,7 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
         path.display()
     );
     let listing = rustdoc::listing(&document_core()?, &Listing::default())?;
-    std::fs::write(path, listing.to_string())?;
+    std::fs::write(path, listing.documented().to_string())?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -59,10 +62,13 @@ pub fn check() -> anyhow::Result<String> {
         let release = file.file_stem().unwrap_or_default().display();
         let released = Listing::parse(&std::fs::read_to_string(&file)?)?;
         let current = rustdoc::listing(&core, &released)?;
-        let breaks = compare::breaks(&released, &current, &changelog);
+        let mut breaks = compare::breaks(&released, &current, &changelog);
+        if file.ends_with(COMPLETE) {
+            breaks.extend(compare::closed_types(&released, &current));
+        }
         anyhow::ensure!(
             breaks.is_empty(),
-            "{}\nThe API of {release} has to stay. Aliases belong in core/src/compat.rs.",
+            "{}\nThe API of {release} has to stay. Aliases belong in core/src/compat.",
             breaks.join("\n")
         );
         notes.push(format!("{} items of {release}", released.items.len()));

@@ -31,6 +31,12 @@ pub(super) fn breaks(released: &Listing, current: &Listing, changelog: &str) -> 
         };
         breaks.extend(found.iter().map(|what| format!("`{path}` {what}")));
     }
+    breaks
+}
+
+/// The types that `released` lacks and that could never grow, one line each. It has to list hidden items too.
+pub(super) fn closed_types(released: &Listing, current: &Listing) -> Vec<String> {
+    let mut breaks = Vec::new();
     for (path, item) in &current.items {
         // Callers cannot write a literal of a type that has no path.
         let is_new = !released.items.contains_key(path) && !path.starts_with("_::");

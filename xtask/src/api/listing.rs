@@ -18,6 +18,8 @@ pub(super) struct Item {
     pub(super) is_hidden: bool,
     /// Its declaration, other paths, fields, variants and methods.
     pub(super) facts: BTreeSet<String>,
+    /// Those of the facts that name a hidden path. The text form does not have them.
+    pub(super) hidden_paths: BTreeSet<String>,
     /// The traits that it implements.
     pub(super) traits: BTreeSet<String>,
     /// The names that a literal, a `match` or an `impl` has to list, if programs can write one.
@@ -29,6 +31,29 @@ const TRAITS: &str = "  implements ";
 const EXHAUSTIVE: &str = "  exhaustive:";
 
 impl Listing {
+    /// What a release promises: its documented items under their documented paths.
+    ///
+    /// A hidden type that one of their signatures names keeps that name and nothing else. Without it, the
+    /// signature would read differently once the type has a second path.
+    pub(super) fn documented(mut self) -> Self {
+        let mut named = BTreeSet::new();
+        for item in self.items.values_mut().filter(|it| !it.is_hidden) {
+            item.facts = &item.facts - &item.hidden_paths;
+            let texts = item.facts.iter().chain(&item.traits);
+            let words = texts.flat_map(|it| it.split(|c: char| !is_of_path(c)));
+            named.extend(words.map(|word| word.trim_end_matches(':').to_owned()));
+        }
+        self.items
+            .retain(|path, item| !item.is_hidden || named.contains(path));
+        for item in self.items.values_mut().filter(|it| it.is_hidden) {
+            *item = Item {
+                is_hidden: true,
+                ..Item::default()
+            };
+        }
+        self
+    }
+
     pub(super) fn parse(text: &str) -> anyhow::Result<Self> {
         let mut items: Vec<(String, Item)> = Vec::new();
         for line in text.lines() {
@@ -73,4 +98,8 @@ impl fmt::Display for Listing {
         }
         Ok(())
     }
+}
+
+fn is_of_path(letter: char) -> bool {
+    letter.is_alphanumeric() || "_:".contains(letter)
 }

@@ -54,8 +54,11 @@ pub(super) fn listing(json: &Value, released: &Listing) -> anyhow::Result<Listin
         let mut item = krate.describe(krate.item(&id.into()), &mut signatures);
         let paths = paths.remove(&id).unwrap_or_default();
         item.is_hidden = paths.values().all(|&is_hidden| is_hidden);
-        let others = paths.keys().filter(|path| **path != name);
-        item.facts.extend(others.map(|path| format!("path {path}")));
+        for (path, &is_hidden) in paths.iter().filter(|(path, _)| **path != name) {
+            let fact = format!("path {path}");
+            item.hidden_paths.extend(is_hidden.then(|| fact.clone()));
+            item.facts.insert(fact);
+        }
         // A module and a function can share a name, and so can types without a path.
         let other = listing.items.remove(&name).unwrap_or_default();
         item.facts.extend(other.facts);

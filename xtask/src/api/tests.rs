@@ -36,7 +36,9 @@ fn check(changelog: &str, cases: &[(&str, &str, &str)]) {
     for (from, to, expected) in cases {
         assert!(RELEASED.contains(from), "{from}");
         let current = listing(&RELEASED.replace(from, to), &released);
-        let breaks = compare::breaks(&released, &current, changelog).join("\n");
+        let mut breaks = compare::breaks(&released, &current, changelog);
+        breaks.extend(compare::closed_types(&released, &current));
+        let breaks = breaks.join("\n");
         assert_eq!(breaks.is_empty(), expected.is_empty(), "{to}: {breaks}");
         assert!(breaks.contains(expected), "{to}: {breaks}");
     }
@@ -91,5 +93,19 @@ fn compatible_changes_pass() {
                 "",
             ),
         ],
+    );
+}
+
+#[test]
+fn a_later_release_freezes_only_what_is_documented() {
+    let source = "
+        #[doc(hidden)] pub use run::start as begin;
+        #[doc(hidden)] pub mod agent { pub struct Log { pub lines: u16 } pub fn log() {} }
+        pub mod run { pub fn start(_: crate::agent::Log) {} }";
+    assert_eq!(
+        listing(source, &Listing::default())
+            .documented()
+            .to_string(),
+        "agent::Log (hidden)\nrun\n  mod\nrun::start\n  fn(agent::Log)\n"
     );
 }
