@@ -12,8 +12,8 @@ use cpu_time::ThreadTime;
 // Links the allocator of the program.
 use swarmlab_benches as _;
 use swarmlab_core::maintenance::{MaintenanceOptions, Order, Rehearsal};
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{Options, RunOptions, Simulation};
 use swarmlab_core::sizing::{self, Lose, ResizableCluster};
 
 /// The ratio between the two sizes.
@@ -30,7 +30,7 @@ struct Kind {
 }
 
 /// What is measured.
-type Work = fn(&Scenario);
+type Work = fn(&ParsedScenario);
 
 const KINDS: &[Kind] = &[
     Kind {
@@ -271,20 +271,20 @@ fn cluster(zones: usize) -> String {
     )
 }
 
-fn maintain(scenario: &Scenario) {
+fn maintain(scenario: &ParsedScenario) {
     let options = MaintenanceOptions {
         reboot_ns: 90_000_000_000,
         order: Order::Best,
     };
     let rehearsal =
-        Rehearsal::new(scenario, Options::default(), &options).expect("a valid scenario");
+        Rehearsal::prepare(scenario, &RunOptions::default(), &options).expect("a valid scenario");
     let (by, nodes) = &rehearsal.orders()[0];
     rehearsal.play(*by, nodes);
 }
 
-fn size(scenario: &Scenario) {
+fn size(scenario: &ParsedScenario) {
     sizing::size(
-        &ResizableCluster::existing(scenario.clone()),
+        &ResizableCluster::of(scenario.clone(), &RunOptions::default()),
         &[],
         &Lose::Node,
     )
@@ -324,18 +324,18 @@ fn row_at(second: usize, count: usize, line: impl Fn(usize) -> String) -> String
     steps
 }
 
-fn run(scenario: &Scenario) {
+fn run(scenario: &ParsedScenario) {
     let options = Options {
         forget_past: true,
         ..Options::default()
     };
-    Simulation::new(scenario, options)
+    Simulation::start(scenario, &options.into())
         .expect("a valid scenario")
         .run_to_end();
 }
 
 fn time(text: &str, work: Work) -> Duration {
-    let (scenario, _) = Scenario::parse(text).expect("a scenario");
+    let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
     let start = ThreadTime::now();
     work(&scenario);
     start.elapsed()

@@ -16,8 +16,8 @@ use swarmlab_core::model::{
     ResourceRequirements, Resources, Service, ServiceMode, ServiceSpec, Task, TaskSpec, TaskState,
     TaskStatus, Text, Version,
 };
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 use swarmlab_core::swarm::Swarm;
 use swarmlab_core::time::{SECOND, SimTime};
 
@@ -313,6 +313,6 @@ pub fn small_scenario() -> String {
 
 /// A simulation at its start.
 pub fn simulation(text: &str) -> Simulation {
-    let (scenario, _) = Scenario::parse(text).expect("the workload is a valid scenario");
-    Simulation::new(&scenario, Options::default()).expect("the workload can be simulated")
+    let (scenario, _) = ParsedScenario::parse(text).expect("the workload is a valid scenario");
+    Simulation::start(&scenario, &RunOptions::default()).expect("the workload can be simulated")
 }

@@ -8,20 +8,20 @@ use std::hint::black_box;
 use criterion::{Criterion, criterion_group, criterion_main};
 // Links the allocator of the program.
 use swarmlab_benches as _;
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Options, Simulation};
 use swarmlab_core::time::{DAY, SimTime};
 
 const CLUSTER: &str = "cluster: {managers: 7, workers: 1000}";
 
 fn quiet_week(criterion: &mut Criterion) {
-    let (scenario, _) = Scenario::parse(CLUSTER).expect("a valid file");
+    let (scenario, _) = ParsedScenario::parse(CLUSTER).expect("a valid file");
     let mut group = criterion.benchmark_group("quiet_week");
     group.sample_size(10);
     group.bench_function("7 managers, 1000 workers", |bencher| {
         bencher.iter(|| {
             let options = Options::default();
-            let mut run = Simulation::new(&scenario, options).expect("a valid scenario");
+            let mut run = Simulation::start(&scenario, &options.into()).expect("a valid scenario");
             run.run_until(SimTime(7 * DAY));
             black_box(run.fingerprint())
         });

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 // Links the allocator of the program.
 use swarmlab_benches as _;
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Options, Simulation};
 use swarmlab_core::time::SimTime;
 
@@ -23,12 +23,12 @@ fn ready(nodes: u32, arrivals: &str) -> Simulation {
          steps:\n- {{at: 1s, run: docker service create -d --name web --replicas 10 -p 8080:80 app}}\n",
         nodes - 1
     );
-    let (scenario, _) = Scenario::parse(&text).expect("a scenario");
+    let (scenario, _) = ParsedScenario::parse(&text).expect("a scenario");
     let options = Options {
         forget_past: true,
         ..Options::default()
     };
-    let mut run = Simulation::new(&scenario, options).expect("a valid scenario");
+    let mut run = Simulation::start(&scenario, &options.into()).expect("a valid scenario");
     run.run_until(SimTime::from_secs(9));
     run
 }

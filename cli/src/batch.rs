@@ -9,7 +9,7 @@ use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::time::{Duration, Instant};
 
 use swarmlab_core::explore::batch::{Batch, BatchInput, Cursor, Invalid, Shard};
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 
 use crate::args::{Color, Overrides, Parts};
 use crate::output::{self, complain};
@@ -29,7 +29,7 @@ pub(crate) fn load(
     path: &Path,
     overrides: &Overrides,
     color: Color,
-) -> io::Result<Option<(BatchInput, Scenario)>> {
+) -> io::Result<Option<(BatchInput, ParsedScenario)>> {
     parse(files::read(path)?, path, overrides, color)
 }
 
@@ -39,7 +39,7 @@ pub(crate) fn parse(
     path: &Path,
     overrides: &Overrides,
     color: Color,
-) -> io::Result<Option<(BatchInput, Scenario)>> {
+) -> io::Result<Option<(BatchInput, ParsedScenario)>> {
     let parsed = input::parse_beside(&text, &overrides.set, path)?;
     let (Ok((_, diagnostics)) | Err(diagnostics)) = &parsed;
     input::report_with(

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use swarmlab_core::import::{InspectOutput, import};
 use swarmlab_core::report::document::{Document, FileLocation};
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 
 use crate::args::{Color, Engine, Overrides};
 use crate::docker::{self, Endpoint};
@@ -45,7 +45,7 @@ pub(crate) fn load(
     engine: &Engine,
     overrides: &Overrides,
     color: Color,
-) -> io::Result<Option<Scenario>> {
+) -> io::Result<Option<ParsedScenario>> {
     let Some(ClusterText { text, path }) = read(file, engine, color)? else {
         return Ok(None);
     };
@@ -57,7 +57,7 @@ pub(crate) fn snapshot(
     engine: &Engine,
     redact: bool,
     color: Color,
-) -> io::Result<Option<Scenario>> {
+) -> io::Result<Option<ParsedScenario>> {
     let endpoint = Endpoint::find(engine.host.as_deref(), engine.context.as_deref())?;
     let (answers, refused) = docker::ask(&endpoint)?;
     let sources: Vec<(String, String)> = answers.into_iter().map(|it| (it.name, it.text)).collect();
@@ -82,7 +82,7 @@ pub(crate) fn imported(
     sources: &[(String, String)],
     redact: bool,
     color: Color,
-) -> Option<Scenario> {
+) -> Option<ParsedScenario> {
     let inputs: Vec<InspectOutput<'_>> = sources
         .iter()
         .map(|(_, text)| InspectOutput { text })
@@ -91,12 +91,12 @@ pub(crate) fn imported(
     for ((name, text), diagnostics) in sources.iter().zip(&imported.diagnostics) {
         input::report(diagnostics, text, name, color);
     }
-    imported.scenario
+    imported.scenario.map(ParsedScenario::from)
 }
 
 /// Points the cases of a document that have no place at the file of their cluster: at the line of their node, or at
 /// the first. Without a file, no case has a place.
-pub(crate) fn place_cases(document: &mut Document, file: Option<&Path>, scenario: &Scenario) {
+pub(crate) fn place_cases(document: &mut Document, file: Option<&Path>, scenario: &ParsedScenario) {
     for case in &mut document.cases {
         let node = scenario.nodes.iter().find(|it| it.name == case.name);
         let line = Some(node.map_or(1, |it| it.span.line.max(1)));

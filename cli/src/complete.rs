@@ -4,8 +4,8 @@ use std::path::Path;
 
 use clap_complete::engine::{ArgValueCandidates, CompletionCandidate};
 use swarmlab_core::course;
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 
 use crate::commands::example;
 use crate::{files, input, lessons};
@@ -18,7 +18,7 @@ pub(crate) fn examples() -> ArgValueCandidates {
 /// The built-in lessons with their titles.
 pub(crate) fn lessons() -> ArgValueCandidates {
     let candidate = |lesson: lessons::Named| {
-        let title = course::title(lesson.exercise.scenario(), "en");
+        let title = course::title(lesson.exercise.source(), "en");
         CompletionCandidate::new(lesson.short_name()).help(Some(title.into()))
     };
     ArgValueCandidates::new(move || lessons::built_in().into_iter().map(candidate).collect())
@@ -30,13 +30,13 @@ pub(crate) fn tasks() -> ArgValueCandidates {
         let files = std::env::args_os().skip(1);
         let mut scenarios = files.filter_map(|file| {
             let text = files::read(Path::new(&file)).ok()?;
-            let (mut scenario, _) = Scenario::parse(&text).ok()?;
+            let (mut scenario, _) = ParsedScenario::parse(&text).ok()?;
             input::bring_files(&mut scenario, Path::new(&file)).ok()?;
             Some(scenario)
         });
         let simulation = scenarios
             .next()
-            .and_then(|scenario| Simulation::new(&scenario, Options::default()).ok());
+            .and_then(|scenario| Simulation::start(&scenario, &RunOptions::default()).ok());
         let Some(mut simulation) = simulation else {
             return Vec::new();
         };

@@ -9,8 +9,8 @@ use std::io::{self, BufRead, ErrorKind, Read as _, Write as _};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::import::{holds_secrets, shows_credentials};
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::import::{may_hold_secrets, shows_credentials};
+use swarmlab_core::scenario::ParsedScenario;
 
 use crate::claims;
 use crate::commands::example;
@@ -150,8 +150,8 @@ pub(crate) enum Readers {
 
 impl Readers {
     /// For the file of a scenario.
-    pub(crate) fn of(scenario: &Scenario) -> Self {
-        Self::only_owner_if(holds_secrets(scenario))
+    pub(crate) fn of(scenario: &ParsedScenario) -> Self {
+        Self::only_owner_if(may_hold_secrets(scenario))
     }
 
     pub(crate) fn only_owner_if(is_private: bool) -> Self {
@@ -169,7 +169,11 @@ impl Readers {
 }
 
 /// Writes a scenario. Refuses to replace a file that is not one, unless that is `forced`.
-pub(crate) fn write_scenario(path: &Path, scenario: &Scenario, forced: bool) -> io::Result<()> {
+pub(crate) fn write_scenario(
+    path: &Path,
+    scenario: &ParsedScenario,
+    forced: bool,
+) -> io::Result<()> {
     check_replaceable(path, forced)?;
     write_for(Readers::of(scenario), path, &scenario.to_yaml())
 }
@@ -191,7 +195,7 @@ fn holds_other(path: &Path) -> bool {
         return false;
     }
     match std::fs::read(path).and_then(text_of) {
-        Ok(text) => !text.trim().is_empty() && Scenario::parse(&text).is_err(),
+        Ok(text) => !text.trim().is_empty() && ParsedScenario::parse(&text).is_err(),
         Err(_) => true,
     }
 }

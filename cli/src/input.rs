@@ -12,8 +12,9 @@ use swarmlab_core::context;
 use swarmlab_core::course::Exercise;
 use swarmlab_core::diagnostic::{Diagnostic, Diagnostics};
 use swarmlab_core::explore::batch;
-use swarmlab_core::scenario::{Scenario, Setting};
+use swarmlab_core::scenario::{ParsedScenario, Scenario, Setting};
 use swarmlab_core::shell::quoted;
+use swarmlab_core::simulation::RunOptions;
 use swarmlab_core::simulation::{Budget, Options, Simulation};
 use swarmlab_core::time::format_duration;
 
@@ -58,7 +59,7 @@ pub(crate) fn load(
     past: Past,
     budget: Budget,
     color: Color,
-) -> Option<(Scenario, Simulation)> {
+) -> Option<(ParsedScenario, Simulation)> {
     let settings = &overrides.set;
     let read = read(path).and_then(|text| Ok((parse_beside(&text, settings, path)?, text)));
     let (parsed, text) = match read {
@@ -80,12 +81,11 @@ pub(crate) fn load(
             return None;
         }
     };
-    let options = Options {
-        forget_past: past != Past::Kept,
-        hand_over_records: past == Past::Passing,
-        ..options(overrides)
-    };
-    match Simulation::within(&scenario, options, budget) {
+    let mut options = RunOptions::from(options(overrides));
+    options.forget_past = past != Past::Kept;
+    options.hand_over_records = past == Past::Passing;
+    options.budget = budget;
+    match Simulation::start(&scenario, &options) {
         Ok(simulation) => Some((scenario, simulation)),
         Err(diagnostics) => {
             report(&diagnostics);
@@ -95,8 +95,8 @@ pub(crate) fn load(
 }
 
 /// Parses a scenario. `None` if it is invalid; the errors have been printed.
-pub(crate) fn parse(text: &str, name: &str, color: Color) -> Option<Scenario> {
-    match Scenario::parse(text) {
+pub(crate) fn parse(text: &str, name: &str, color: Color) -> Option<ParsedScenario> {
+    match ParsedScenario::parse(text) {
         Ok((scenario, warnings)) => {
             report(&warnings, text, name, color);
             Some(scenario)
@@ -120,9 +120,9 @@ pub(crate) fn parse_beside(
     text: &str,
     settings: &[Setting],
     path: &Path,
-) -> io::Result<Result<(Scenario, Diagnostics), Diagnostics>> {
+) -> io::Result<Result<(ParsedScenario, Diagnostics), Diagnostics>> {
     let brought = RefCell::new(Ok(()));
-    let parsed = batch::parse(text, settings, |scenario| {
+    let parsed = batch::load(text, settings, |scenario| {
         *brought.borrow_mut() = bring_files(scenario, path);
     });
     brought.into_inner().map(|()| parsed)
@@ -133,20 +133,14 @@ pub(crate) fn first_new(names: Vec<String>, asked: &mut BTreeSet<String>) -> Opt
     names.into_iter().find(|name| asked.insert(name.clone()))
 }
 
-/// Reads a lesson with all its keys. `None` if it is invalid; the errors have been printed.
+/// Reads a lesson. `None` if it is invalid; the errors have been printed.
 pub(crate) fn exercise(path: &Path, color: Color) -> io::Result<Option<Exercise>> {
     let (text, name) = (read(path)?, path.to_string_lossy());
-    match Exercise::parse(&text) {
-        Ok((mut exercise, warnings)) => {
-            report(&warnings, &text, &name, color);
-            bring_files(exercise.scenario_mut(), path)?;
-            Ok(Some(exercise))
-        }
-        Err(mistakes) => {
-            report(&mistakes, &text, &name, color);
-            Ok(None)
-        }
-    }
+    let Some(mut scenario) = parse(&text, &name, color) else {
+        return Ok(None);
+    };
+    bring_files(&mut scenario, path)?;
+    Ok(Some(scenario.into()))
 }
 
 /// Creates the console of a swarm. `None` if the scenario is invalid; the errors have been printed.
@@ -174,7 +168,7 @@ pub(crate) fn console_from(
     if let Some(path) = &swarm.file {
         bring_files(&mut scenario, path)?;
     }
-    let console = Console::within(scenario, swarm.limits.budget());
+    let console = Console::start(scenario, swarm.limits.budget());
     Ok(console
         .map_err(|mistakes| report(&mistakes, &text, &name, color))
         .ok())

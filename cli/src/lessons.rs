@@ -4,6 +4,7 @@ use std::io;
 use std::path::Path;
 
 use swarmlab_core::course::Exercise;
+use swarmlab_core::scenario::ParsedScenario;
 
 use crate::args::Color;
 use crate::input;
@@ -28,7 +29,10 @@ impl Named {
 }
 
 fn parse(text: &str) -> Exercise {
-    Exercise::parse(text).expect("a built-in lesson is valid").0
+    ParsedScenario::parse(text)
+        .expect("a built-in lesson is valid")
+        .0
+        .into()
 }
 
 /// The built-in lessons, in the order of the course.

@@ -126,8 +126,11 @@ impl Batch {
         let sweep = variations
             .collect::<Result<_, _>>()
             .and_then(|all| Sweep::new(all, seeds));
-        let batch = SweepBatch::new(lab.get().input.clone(), sweep.map_err(error::of_value)?)
-            .within(lab.get().budget);
+        let batch = SweepBatch::prepare(
+            lab.get().input.clone(),
+            sweep.map_err(error::of_value)?,
+            lab.get().budget,
+        );
         Ok(Self {
             lab,
             run_count: batch.run_count(),
@@ -161,7 +164,7 @@ impl Batch {
             ..
         } = lab.get();
         let batch = py
-            .detach(|| CheckBatch::within(input, scenario, &search, "", *budget))
+            .detach(|| CheckBatch::prepare(input, scenario, &search, "", *budget))
             .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))?;
         Ok(Self {
             lab,
@@ -193,7 +196,7 @@ impl Batch {
             ..
         } = lab.get();
         let batch = interruptible(py, |go_on| {
-            SequenceBatch::new(input, scenario, &search, go_on)
+            SequenceBatch::prepare(input, scenario, &search, go_on)
         })?
         .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))?;
         Ok(Self {
@@ -378,7 +381,7 @@ impl Findings {
     }
 
     fn scenario(&self, requirement: usize, way: usize) -> Option<String> {
-        Some(self.0.scenario(requirement, way)?.to_yaml())
+        Some(self.0.kept(requirement, way)?.to_yaml())
     }
 
     fn render(&self, py: Python<'_>, format: &str) -> PyResult<String> {

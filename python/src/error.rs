@@ -27,7 +27,7 @@ pub(crate) fn of_lab(error: Error) -> PyErr {
         Error::Fault(_) => FaultError::new_err(text),
         Error::NotConverged(_) => NotConvergedError::new_err(text),
         Error::Unknown(_) => NotFoundError::new_err(text),
-        Error::Violated(story) => ViolationError::new_err((text, story.scenario.to_yaml())),
+        Error::Violated(story) => ViolationError::new_err((text, story.kept.to_yaml())),
         _ => SwarmlabError::new_err(text),
     }
 }

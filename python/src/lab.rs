@@ -11,7 +11,7 @@ use swarmlab_core::context::Ties;
 use swarmlab_core::explore::batch::{self, BatchInput};
 use swarmlab_core::lab;
 use swarmlab_core::report::document::{self, Document};
-use swarmlab_core::scenario::{Scenario, Setting};
+use swarmlab_core::scenario::{ParsedScenario, Scenario, Setting};
 use swarmlab_core::simulation::{Budget, Options};
 use swarmlab_core::time::SimTime;
 
@@ -41,7 +41,7 @@ struct Source {
 pub(crate) struct Lab {
     pub(crate) name: String,
     pub(crate) input: BatchInput,
-    pub(crate) scenario: Scenario,
+    pub(crate) scenario: ParsedScenario,
     pub(crate) budget: Budget,
     loader: Option<Loader>,
     /// Warnings about the scenario; empty if there are none.
@@ -80,7 +80,7 @@ impl Lab {
                     *brought.borrow_mut() = loader.bring(scenario);
                 }
             };
-            let (scenario, warnings) = batch::parse(&text, &settings, bring)
+            let (scenario, warnings) = batch::load(&text, &settings, bring)
                 .map_err(|errors| error::of_scenario(&errors, &text, &name, &settings))?;
             brought.into_inner().map_err(|why| files::refused(&why))?;
             Ok(Self {

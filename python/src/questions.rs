@@ -37,9 +37,7 @@ impl Answer {
             .iter()
             .map(|it| it.counterexample.as_ref());
         Ok(Self {
-            scenarios: stories
-                .map(|story| Some(story?.scenario.to_yaml()))
-                .collect(),
+            scenarios: stories.map(|story| Some(story?.kept.to_yaml())).collect(),
             ..Self::new(findings, findings.document("", Extent::FULL))?
         })
     }

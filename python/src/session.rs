@@ -123,7 +123,7 @@ impl Session {
     }
 
     fn scenario(&self, py: Python<'_>) -> PyResult<String> {
-        self.with(py, |session| Ok(session.scenario().to_yaml()))
+        self.with(py, |session| Ok(session.saved().to_yaml()))
     }
 
     fn picture(&self, py: Python<'_>) -> PyResult<String> {

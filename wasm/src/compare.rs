@@ -1,7 +1,8 @@
 //! Compares two scenarios that the playground shows side by side.
 
-use swarmlab_core::explore::compare::{self, Both, ComparisonView};
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::explore::compare::{Both, Comparing, ComparisonView};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::RunOptions;
 use swarmlab_core::time::SimTime;
 use wasm_bindgen::prelude::*;
 
@@ -12,7 +13,7 @@ use crate::play::text;
 #[wasm_bindgen]
 pub fn compare(a: &str, b: &str, until_ns: u64) -> Result<String, JsError> {
     let read = |yaml: &str| {
-        let (mut scenario, _) = Scenario::parse(yaml).map_err(|why| error(yaml, &why))?;
+        let (mut scenario, _) = ParsedScenario::parse(yaml).map_err(|why| error(yaml, &why))?;
         scenario.until = Some(SimTime(until_ns));
         Ok::<_, JsError>(scenario)
     };
@@ -20,6 +21,8 @@ pub fn compare(a: &str, b: &str, until_ns: u64) -> Result<String, JsError> {
         a: read(a)?,
         b: read(b)?,
     };
-    let comparison = compare::compare(&scenarios.a, &scenarios.b).map_err(|why| error(b, &why))?;
+    let comparison = Comparing::start(&scenarios.a, &scenarios.b, &RunOptions::default())
+        .map(Comparing::finish)
+        .map_err(|why| error(b, &why))?;
     Ok(text(&ComparisonView::of(comparison)))
 }

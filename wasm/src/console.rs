@@ -1,9 +1,9 @@
 //! The console for browsers: the same as in `swarmlab shell`.
 
 use swarmlab_core::console::{self, CallerRequest};
-use swarmlab_core::course::Exercise;
 use swarmlab_core::report::incremental::IncrementalView;
 use swarmlab_core::report::{availability, timeline};
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::shell;
 use swarmlab_core::simulation::Budget;
 use wasm_bindgen::prelude::*;
@@ -68,10 +68,9 @@ impl Console {
     /// seed.
     #[wasm_bindgen(constructor)]
     pub fn new(yaml: &str, seed: Option<u64>) -> Result<Self, JsError> {
-        let console = Exercise::parse(yaml).and_then(|(mut file, _warnings)| {
-            let scenario = file.scenario_mut();
+        let console = ParsedScenario::parse(yaml).and_then(|(mut scenario, _warnings)| {
             scenario.seed = seed.unwrap_or(scenario.seed);
-            file.into_console(Budget::RUN)
+            console::Console::start(scenario, Budget::RUN)
         });
         let console = console.map_err(|mistakes| error(yaml, &mistakes))?;
         Ok(Self {
@@ -138,7 +137,7 @@ impl Console {
 
     /// The session so far, including typed commands, as a scenario file.
     pub fn scenario(&self) -> String {
-        self.console.to_yaml()
+        self.console.saved().to_yaml()
     }
 
     /// The current simulated time.
@@ -156,7 +155,7 @@ impl Console {
     pub fn timeline(&self) -> String {
         let simulation = self.console.simulation();
         let store = &simulation.swarm().kernel.store;
-        let scenario = self.console.scenario();
+        let scenario = self.console.saved();
         timeline::text(&timeline::lines(simulation.records(), store, &scenario))
     }
 

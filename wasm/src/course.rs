@@ -1,6 +1,7 @@
 //! Lessons for the playground.
 
-use swarmlab_core::course::{self, Error, Exercise, Prediction, author};
+use swarmlab_core::course::{self, Error, Exercise, author};
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::time::SimTime;
 use wasm_bindgen::prelude::*;
 
@@ -20,7 +21,7 @@ pub fn lesson(yaml: &str, language: &str) -> Result<String, JsError> {
 /// The run that answers the question of a lesson: the JSON of a `Prediction`, or `null`.
 #[wasm_bindgen]
 pub fn prediction(yaml: &str) -> Result<String, JsError> {
-    let prediction = Prediction::of(read(yaml)?.scenario()).map_err(|why| refuse(yaml, &why))?;
+    let prediction = read(yaml)?.prediction().map_err(|why| refuse(yaml, &why))?;
     Ok(text(&prediction))
 }
 
@@ -46,13 +47,13 @@ impl Console {
     #[wasm_bindgen(js_name = makeLesson)]
     pub fn make_lesson(&self, draft: &str) -> Result<String, JsError> {
         let (draft, texts) = (serde_json::from_str(draft)?, serde_json::from_str(draft)?);
-        Ok(author::write_with(&self.console, &draft, &texts).to_yaml())
+        Ok(author::lesson(&self.console, &draft, &texts).to_yaml())
     }
 }
 
 fn read(yaml: &str) -> Result<Exercise, JsError> {
-    let (exercise, _) = Exercise::parse(yaml).map_err(|why| error(yaml, &why))?;
-    Ok(exercise)
+    let (scenario, _) = ParsedScenario::parse(yaml).map_err(|why| error(yaml, &why))?;
+    Ok(scenario.into())
 }
 
 fn refuse(yaml: &str, why: &Error) -> JsError {

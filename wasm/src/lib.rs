@@ -14,7 +14,7 @@ mod stories;
 use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::lab::Outcome;
 use swarmlab_core::report::{availability, timeline, traffic};
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::scheduler::explain::text;
 use swarmlab_core::simulation::{self, Options};
 use swarmlab_core::time::SimTime;
@@ -26,7 +26,7 @@ const SOURCE_NAME: &str = "scenario";
 /// A running scenario.
 #[wasm_bindgen]
 pub struct Simulation {
-    scenario: Scenario,
+    scenario: ParsedScenario,
     simulation: simulation::Simulation,
 }
 
@@ -36,13 +36,13 @@ impl Simulation {
     #[wasm_bindgen(constructor)]
     pub fn new(yaml: &str, seed: Option<u64>) -> Result<Self, JsError> {
         let refuse = |diagnostics: &Diagnostics| error(yaml, diagnostics);
-        let (scenario, _warnings) = Scenario::parse(yaml).map_err(|why| refuse(&why))?;
+        let (scenario, _warnings) = ParsedScenario::parse(yaml).map_err(|why| refuse(&why))?;
         let options = Options {
             seed,
             ..Options::default()
         };
-        let simulation =
-            simulation::Simulation::new(&scenario, options).map_err(|why| refuse(&why))?;
+        let simulation = simulation::Simulation::start(&scenario, &options.into())
+            .map_err(|why| refuse(&why))?;
         Ok(Self {
             scenario,
             simulation,

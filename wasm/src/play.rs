@@ -10,8 +10,8 @@ use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::ids::TaskId;
 use swarmlab_core::report::incremental::IncrementalView;
 use swarmlab_core::report::{json, mechanism, picture, reasons, requests, timeline, view};
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 use swarmlab_core::time::SimTime;
 use wasm_bindgen::prelude::*;
 
@@ -21,8 +21,8 @@ use crate::console::Console;
 #[wasm_bindgen]
 pub fn check(yaml: &str) -> String {
     let checked = || -> Result<Diagnostics, Diagnostics> {
-        let (scenario, warnings) = Scenario::parse(yaml)?;
-        Simulation::new(&scenario, Options::default())?;
+        let (scenario, warnings) = ParsedScenario::parse(yaml)?;
+        Simulation::start(&scenario, &RunOptions::default())?;
         Ok(warnings)
     };
     text(&checked().unwrap_or_else(|mistakes| mistakes)[..])
@@ -81,7 +81,7 @@ impl Console {
     pub fn news(&mut self) -> Option<String> {
         let news = self
             .incremental_view
-            .look(self.console.simulation(), self.console.script())?;
+            .look(self.console.simulation(), self.console.source())?;
         Some(text(&news))
     }
 
@@ -100,7 +100,7 @@ impl Console {
 
     /// The cluster as an SVG picture.
     pub fn picture(&self) -> String {
-        picture::svg(self.console.simulation(), self.console.script())
+        picture::svg(self.console.simulation(), self.console.source())
     }
 
     /// A task by number: the JSON of a `TaskView`, if it exists.
@@ -123,7 +123,7 @@ impl Console {
 
     /// The requests of the current second, by client: the JSON of an array of `Requests`.
     pub fn requests(&self) -> String {
-        text(&requests::requests(self.console.simulation(), self.console.script())[..])
+        text(&requests::requests(self.console.simulation(), self.console.source())[..])
     }
 
     /// The number of answered and failed requests per second: the JSON of an array of `Pulse`.
@@ -135,7 +135,7 @@ impl Console {
     pub fn lines(&self) -> String {
         let simulation = self.console.simulation();
         let store = &simulation.swarm().kernel.store;
-        let script = self.console.script();
+        let script = self.console.source();
         text(&timeline::lines(simulation.records(), store, script))
     }
 

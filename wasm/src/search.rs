@@ -4,8 +4,8 @@
 use swarmlab_core::explore::check::{Check, CheckPlayer, Search as Wanted, Violations};
 use swarmlab_core::explore::findings::Findings;
 use swarmlab_core::explore::summary::{CauseView, Sheet};
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::Options;
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::RunOptions;
 use wasm_bindgen::prelude::*;
 
 use crate::error;
@@ -41,8 +41,8 @@ impl Search {
             },
             ..Wanted::default()
         };
-        let check = Scenario::parse(yaml)
-            .and_then(|(scenario, _)| Check::new(&scenario, Options::default(), &wanted));
+        let check = ParsedScenario::parse(yaml)
+            .and_then(|(scenario, _)| Check::prepare(&scenario, &RunOptions::default(), &wanted));
         let check = check.map_err(|why| error(yaml, &why))?;
         Ok(Self {
             run_count: check.cases().len(),
@@ -90,7 +90,7 @@ impl Search {
 
     /// The run in which a `way` broke a `promise`, as a scenario.
     pub fn scenario(&self, promise: usize, way: usize) -> Option<String> {
-        let scenario = self.findings.as_ref()?.scenario(promise, way)?;
+        let scenario = self.findings.as_ref()?.kept(promise, way)?;
         Some(scenario.to_yaml())
     }
 

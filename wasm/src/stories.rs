@@ -1,7 +1,6 @@
 //! `swarmlab check --depth` for the playground.
 
 use swarmlab_core::explore::sequences::{SequenceSearch, StorySearch};
-use swarmlab_core::scenario::Scenario;
 use wasm_bindgen::prelude::*;
 
 use crate::error;
@@ -40,7 +39,7 @@ impl Stories {
 
     /// The run of a story, as a scenario.
     pub fn scenario(&self, index: usize) -> Option<String> {
-        self.0.scenario(index).map(Scenario::to_yaml)
+        self.0.story(index).map(|it| it.kept.to_yaml())
     }
 
     /// Tries remedies for a story: the JSON of a `RemedyView`, or `null` if no operation is to blame.

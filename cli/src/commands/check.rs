@@ -12,7 +12,7 @@ use swarmlab_core::explore::sequences::{SequenceBatch, SequenceSearch};
 use swarmlab_core::report::document::Document;
 use swarmlab_core::report::metrics::prometheus;
 use swarmlab_core::report::verdict::Verdict;
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 
 use crate::args::{self, CheckFormat, Color, ReportFormat};
 use crate::batch::{self, End, Sink};
@@ -73,7 +73,7 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
             counter.add_one_of(total);
             !batch::is_interrupted()
         };
-        let listed = SequenceBatch::new(
+        let listed = SequenceBatch::prepare(
             &input,
             &scenario,
             &sequence_search(arguments, depth),
@@ -88,7 +88,7 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
         .as_deref()
         .map(crate::records::first_record)
         .unwrap_or_default();
-    let batch = match CheckBatch::within(
+    let batch = match CheckBatch::prepare(
         &input,
         &scenario,
         &search,
@@ -135,9 +135,7 @@ fn run_faults(batch: &CheckBatch, report: &CheckReport<'_>, reports: bool) -> io
             .promises
             .iter()
             .enumerate()
-            .filter_map(|(number, it)| {
-                Some((it.promise.to_string(), findings.scenario(number, 0)?))
-            });
+            .filter_map(|(number, it)| Some((it.promise.to_string(), findings.kept(number, 0)?)));
         report.write(
             &|file, extent| document(&findings, file, extent),
             &findings,
@@ -182,12 +180,10 @@ fn run_sequences(
             }
         }
         if reports {
-            let kept = findings.requirements.iter().filter_map(|it| {
-                Some((
-                    it.text.clone(),
-                    it.counterexample.as_ref()?.scenario.clone(),
-                ))
-            });
+            let kept = findings
+                .requirements
+                .iter()
+                .filter_map(|it| Some((it.text.clone(), it.counterexample.as_ref()?.kept.clone())));
             report.write(
                 &|file, extent| findings.document(file, extent),
                 &findings,
@@ -232,7 +228,7 @@ fn sequence_search(arguments: &args::Check, depth: u8) -> SequenceSearch {
 /// How the result of a check is judged and written.
 struct CheckReport<'a> {
     arguments: &'a args::Check,
-    scenario: &'a Scenario,
+    scenario: &'a ParsedScenario,
     gate: Gate<'a>,
     color: Color,
 }
@@ -244,7 +240,7 @@ impl CheckReport<'_> {
         document: &dyn Fn(&str, Extent) -> Document,
         findings: &impl Serialize,
         verdict: &Verdict,
-        kept: impl Iterator<Item = (String, Scenario)>,
+        kept: impl Iterator<Item = (String, ParsedScenario)>,
     ) -> io::Result<()> {
         let (arguments, file) = (self.arguments, self.arguments.file.as_deref());
         let extent = match arguments.format {
@@ -287,7 +283,7 @@ fn search(arguments: &args::Check) -> Search {
 
 /// Writes scenarios, each named after its requirement: `web-is-served-at-every-moment.yaml`.
 fn keep(
-    kept: impl Iterator<Item = (String, Scenario)>,
+    kept: impl Iterator<Item = (String, ParsedScenario)>,
     directory: &Path,
     forced: bool,
 ) -> io::Result<()> {

@@ -6,7 +6,8 @@ use std::path::Path;
 use serde::Serialize;
 use swarmlab_core::explore::compare::{self, Both, Comparing, Comparison};
 use swarmlab_core::report::problems::Problem;
-use swarmlab_core::scenario::{Scenario, Setting};
+use swarmlab_core::scenario::{ParsedScenario, Setting};
+use swarmlab_core::simulation::RunOptions;
 
 use crate::args::{Color, Compare, ExplainFormat, Overrides};
 use crate::exit_code::ExitCode;
@@ -50,7 +51,11 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
     };
     let scenarios = Both { a, b }.zip(overrides.as_ref());
     let scenarios = scenarios.map(|(scenario, overrides)| overridden(scenario, overrides));
-    let compared = Comparing::within(&scenarios.a, &scenarios.b, arguments.limits.budget());
+    let compared = Comparing::start(
+        &scenarios.a,
+        &scenarios.b,
+        &arguments.limits.budget().into(),
+    );
     let mut comparing = compared.map_err(|mistakes| io::Error::other(mistakes.to_string()))?;
     let mut progress = Progress::new(true);
     while comparing.go_on() {
@@ -158,10 +163,7 @@ fn shared_out<T: Copy>(given: &[T], is_for_b: bool) -> Option<Both<Option<T>>> {
     Some(Both { a, b })
 }
 
-fn overridden(mut scenario: Scenario, overrides: &Overrides) -> Scenario {
-    let options = input::options(overrides);
-    scenario.seed = options.seed.unwrap_or(scenario.seed);
-    scenario.ties = options.ties.unwrap_or(scenario.ties);
-    scenario.until = options.until.or(scenario.until);
+fn overridden(mut scenario: ParsedScenario, overrides: &Overrides) -> ParsedScenario {
+    RunOptions::from(input::options(overrides)).put_into(&mut scenario);
     scenario
 }

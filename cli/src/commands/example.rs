@@ -3,7 +3,7 @@
 use std::io::{self, Write as _};
 
 use swarmlab_core::diagnostic::nearest;
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 
 use crate::args::{Color, Example};
 use crate::exit_code::ExitCode;
@@ -47,7 +47,7 @@ pub(crate) fn names() -> impl Iterator<Item = &'static str> {
 }
 
 fn title(name: &str) -> String {
-    let scenario = find(name).and_then(|text| Scenario::parse(text).ok());
-    let title = scenario.and_then(|(scenario, _)| scenario.title);
+    let scenario = find(name).and_then(|text| ParsedScenario::parse(text).ok());
+    let title = scenario.and_then(|(parsed, _)| parsed.scenario.title);
     title.unwrap_or_default()
 }

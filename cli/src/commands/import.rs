@@ -5,9 +5,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use swarmlab_core::import::ImportSummary;
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::shell::quoted;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::simulation::{RunOptions, Simulation};
 
 use crate::args::{self, Color};
 use crate::exit_code::ExitCode;
@@ -39,8 +39,8 @@ pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode
     // Report what a simulation would refuse, but write the scenario all the same, so that it can be
     // fixed.
     let mut code = ExitCode::Ok;
-    match Scenario::parse(&text).and_then(|(scenario, warnings)| {
-        Simulation::new(&scenario, Options::default()).map(|_| warnings)
+    match ParsedScenario::parse(&text).and_then(|(scenario, warnings)| {
+        Simulation::start(&scenario, &RunOptions::default()).map(|_| warnings)
     }) {
         Ok(warnings) => input::report(&warnings, &text, &name, color),
         Err(mistakes) => {

@@ -90,7 +90,7 @@ fn list(lessons: &[Named], language: &str) -> String {
     let mut text = String::new();
     let mut chapter = None;
     for lesson in lessons {
-        let (name, scenario) = (lesson.short_name(), lesson.exercise.scenario());
+        let (name, scenario) = (lesson.short_name(), lesson.exercise.source());
         let own = scenario.lesson.as_ref().and_then(|lesson| lesson.chapter);
         if !text.is_empty() && own != chapter {
             text.push('\n');

@@ -33,11 +33,10 @@ pub(crate) fn run(arguments: &args::Maintain, color: Color) -> io::Result<ExitCo
             Order::Given(arguments.order.clone())
         },
     };
-    let rehearsal = match Rehearsal::within(
+    let rehearsal = match Rehearsal::prepare(
         &scenario,
-        input.options,
+        &input.run_options(arguments.limits.budget()),
         &question,
-        arguments.limits.budget(),
     ) {
         Ok(rehearsal) => rehearsal,
         Err(Error::Scenario(mistakes)) => {

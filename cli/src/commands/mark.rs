@@ -118,7 +118,7 @@ fn lesson_name(mark: &Mark, lessons: &[Exercise]) -> String {
     };
     let is_same = |it: &&Exercise| match &mark.id {
         Some(id) => it.id() == Some(id),
-        None => it.scenario().title.as_ref() == Some(title),
+        None => it.source().title.as_ref() == Some(title),
     };
     if lessons
         .iter()

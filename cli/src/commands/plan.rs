@@ -4,8 +4,8 @@ use std::io;
 use std::path::PathBuf;
 
 use swarmlab_core::plan::{self, DeploymentPlan, PlanOptions};
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::Simulation;
 
 use crate::args::{self, Color, Overrides};
 use crate::exit_code::ExitCode;
@@ -29,6 +29,7 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
     let (files, name) = stack(arguments)?;
     let mut question = stacks::question(files, name, &here);
     question.prune = arguments.prune == Some(true);
+    let own_variables = scenario.environment.clone();
     let client = stacks::bring_files(&mut scenario, files, &question.files)?;
     // Without a given cluster, assume that the external resources of the stack files exist.
     if arguments.has_cluster() {
@@ -45,14 +46,13 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
     if let Some(at) = arguments.at {
         scenario.steps.retain(|step| step.at <= at);
     }
-    let mut simulation =
-        match Simulation::within(&scenario, Options::default(), arguments.limits.budget()) {
-            Ok(simulation) => simulation,
-            Err(mistakes) => {
-                complain!("swarmlab: {mistakes}");
-                return Ok(wrong_input);
-            }
-        };
+    let mut simulation = match Simulation::start(&scenario, &arguments.limits.budget().into()) {
+        Ok(simulation) => simulation,
+        Err(mistakes) => {
+            complain!("swarmlab: {mistakes}");
+            return Ok(wrong_input);
+        }
+    };
     match arguments.at {
         Some(at) => simulation.run_until(at),
         None => {
@@ -64,12 +64,14 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
     options.resolve_image.clone_from(&arguments.resolve_image);
     options.with_registry_auth = arguments.with_registry_auth == Some(true);
     options.shows_values = arguments.show_values;
-    let mut plan = plan::plan_with(&simulation, &scenario, &question, &options);
+    let mut plan = question.plan(&simulation, &scenario, &options);
     plan.relative_to(&here);
     gate.apply(&mut plan.verdict)?;
     if let Some(path) = &arguments.save {
         let rested_at = simulation.moment().time;
-        let rehearsal = plan::rehearsal_with(&scenario, &question, &options, rested_at, &here);
+        let mut rehearsal = question.rehearsal(&scenario, &options, rested_at, &here);
+        // Of the caller's variables only those stay that are used, but of the file's all.
+        rehearsal.environment.extend(own_variables);
         files::write_scenario(path, &rehearsal, arguments.force)?;
     }
     let readers = Readers::only_owner_if(arguments.show_values);
@@ -109,7 +111,7 @@ fn exit_code(plan: &DeploymentPlan, detailed: bool) -> ExitCode {
 }
 
 /// The scenario of the cluster to deploy to.
-fn scenario(arguments: &args::Plan, color: Color) -> io::Result<Option<Scenario>> {
+fn scenario(arguments: &args::Plan, color: Color) -> io::Result<Option<ParsedScenario>> {
     if arguments.has_cluster() {
         return cluster::load(
             arguments.against.as_deref(),

@@ -16,7 +16,8 @@ use swarmlab_core::report::timeline::{EntryKind, TimelineBuilder, TimelineEntry}
 use swarmlab_core::report::view::{RaftView, raft, raft_table};
 use swarmlab_core::report::what_if::{self, Cases};
 use swarmlab_core::report::{json, picture, traffic};
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::RunOptions;
 use swarmlab_core::simulation::{End, Simulation};
 use swarmlab_core::time::SimTime;
 
@@ -91,7 +92,7 @@ impl std::fmt::Display for Tally {
     }
 }
 
-fn timeline_builder<'s>(scenario: &'s Scenario, arguments: &Run) -> TimelineBuilder<'s> {
+fn timeline_builder<'s>(scenario: &'s ParsedScenario, arguments: &Run) -> TimelineBuilder<'s> {
     let timeline_builder = TimelineBuilder::new(scenario);
     if arguments.show.contains(&Show::Repeats) {
         timeline_builder
@@ -247,12 +248,13 @@ impl Telling {
 }
 
 /// The result of `--what-if`, if it is asked for.
-fn what_if(arguments: &Run, scenario: &Scenario) -> Option<Cases> {
-    let options = input::options(&arguments.overrides);
+fn what_if(arguments: &Run, scenario: &ParsedScenario) -> Option<Cases> {
+    let mut options = RunOptions::from(input::options(&arguments.overrides));
+    options.budget = arguments.limits.budget();
     // The scenario has been played once, so this cannot fail.
     let cases = arguments
         .what_if
-        .then(|| what_if::cases(scenario, options).ok());
+        .then(|| what_if::try_changes(scenario, &options).ok());
     cases.flatten()
 }
 
@@ -262,7 +264,11 @@ fn write_json(out: &mut impl Write, record: &Record<'_>) -> io::Result<()> {
 }
 
 /// Writes the pictures. They show a copy of the simulation, so that they do not interrupt the run.
-fn draw(pictures: &[Picture], scenario: &Scenario, simulation: &Simulation) -> io::Result<()> {
+fn draw(
+    pictures: &[Picture],
+    scenario: &ParsedScenario,
+    simulation: &Simulation,
+) -> io::Result<()> {
     if pictures.is_empty() {
         return Ok(());
     }
@@ -457,7 +463,7 @@ impl Played<'_> {
 /// Writes the title, path and description of the scenario.
 fn write_head(
     out: &mut impl Write,
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     path: &Path,
     arguments: &Run,
 ) -> io::Result<()> {

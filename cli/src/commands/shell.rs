@@ -156,7 +156,7 @@ pub(super) fn enter(
                 answer.text = format!("{path} exists; `save! {path}` overwrites it\n");
                 answer.exit_code = 1;
             } else if let Err(error) =
-                files::write_for(Readers::of(&console.scenario()), Path::new(&path), &text)
+                files::write_for(Readers::of(&console.saved()), Path::new(&path), &text)
             {
                 (answer.text, answer.exit_code) = (format!("{error}\n"), 1);
             } else {
@@ -254,7 +254,7 @@ fn prompt(console: &Console, pending: &str) -> String {
 
 /// The text above the first prompt.
 fn greeting(console: &Console) -> String {
-    let script = console.script();
+    let script = console.source();
     let first = if script.steps.is_empty() {
         "Type docker commands, such as `docker service create --name web --replicas 3 nginx`."
     } else {

@@ -4,7 +4,7 @@ use std::io;
 use std::path::PathBuf;
 
 use swarmlab_core::plan::{self, Deployment};
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::shell::HostShells;
 use swarmlab_core::sizing::{self, Lose, ResizableCluster};
 
@@ -34,7 +34,7 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
     for stack in &stacks {
         plan::assume_unread(&mut scenario, &client, &stack.files);
     }
-    let cluster = resizable(arguments, scenario.clone(), client).within(arguments.limits.budget());
+    let cluster = resizable(arguments, scenario.clone(), client);
     let mut sizing = match sizing::size(&cluster, &stacks, &arguments.lose) {
         Ok(sizing) => sizing,
         Err(error) => {
@@ -61,18 +61,23 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
     })
 }
 
-fn resizable(arguments: &args::Size, scenario: Scenario, client: HostShells) -> ResizableCluster {
+fn resizable(
+    arguments: &args::Size,
+    scenario: ParsedScenario,
+    client: HostShells,
+) -> ResizableCluster {
+    let cluster = ResizableCluster::of(scenario, &arguments.limits.budget().into());
     if arguments.has_cluster() {
-        return ResizableCluster::existing(scenario);
+        return cluster;
     }
     let zone = match &arguments.lose {
         Lose::Zone(label) => Some(label.clone()),
         _ => None,
     };
-    ResizableCluster::new(scenario, client, zone)
+    cluster.assuming(client, zone)
 }
 
-fn scenario(arguments: &args::Size, color: Color) -> io::Result<Option<Scenario>> {
+fn scenario(arguments: &args::Size, color: Color) -> io::Result<Option<ParsedScenario>> {
     if arguments.has_cluster() {
         return cluster::load(
             arguments.against.as_deref(),

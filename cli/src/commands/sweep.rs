@@ -33,7 +33,7 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
         return Ok(ExitCode::Input);
     };
     let (text, name) = (input.text.clone(), file.to_string_lossy());
-    let batch = SweepBatch::new(input, sweep).within(arguments.limits.budget());
+    let batch = SweepBatch::prepare(input, sweep, arguments.limits.budget());
     let sweep = batch.sweep();
     let (mut runs, mut records, mut fails) = (Vec::new(), String::new(), false);
     let sink: Option<Sink<'_>> = match format {

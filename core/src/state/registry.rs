@@ -3,9 +3,7 @@
 //! Upstream: `distribution/reference`. Registries have every image that the scenario does not call missing.
 
 use crate::state::context::{Context, Settings};
-use crate::state::engine::{
-    ALL_OTHER_IMAGES, Image, WELL_KNOWN_IMAGES, WellKnownImage, split_name,
-};
+use crate::state::engine::{ALL_OTHER_IMAGES, Image, WellKnownImage, split_name};
 use crate::state::message::{Message, tip};
 use crate::state::model::{Service, TaskSpec};
 
@@ -31,7 +29,7 @@ pub(crate) fn local_name(reference: &str) -> String {
 /// The key under which a declared image is stored: the repository if it lists its tags, else the
 /// familiar name.
 pub(crate) fn image_key(name: &str, image: &Image) -> String {
-    if name == ALL_OTHER_IMAGES || name == WELL_KNOWN_IMAGES {
+    if name == ALL_OTHER_IMAGES {
         return name.to_owned();
     }
     let name = familiar(name);
@@ -55,7 +53,7 @@ pub(crate) fn image_of<'s>(settings: &'s Settings, spec: &TaskSpec) -> Option<&'
 
 /// Whether the scenario has `well_known_images: true`.
 pub(crate) fn uses_well_known(settings: &Settings) -> bool {
-    settings.images.contains_key(WELL_KNOWN_IMAGES)
+    settings.uses_well_known_images()
 }
 
 /// Whether the scenario has an entry for the name or the repository of an image.

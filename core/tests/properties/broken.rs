@@ -6,8 +6,8 @@
 
 use proptest::prelude::*;
 use swarmlab_core::import::{InspectOutput, import};
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 
 /// Fragments for texts of all kinds.
 const PIECES: [&str; 46] = [
@@ -131,11 +131,11 @@ const INSPECTED: [&str; 2] = [
 ];
 
 /// Runs scenarios with small clusters only, so that hundreds of cases are feasible.
-fn play(scenario: &Scenario) {
+fn play(scenario: &ParsedScenario) {
     if scenario.nodes.len() > 20 {
         return;
     }
-    let Ok(mut simulation) = Simulation::new(scenario, Options::default()) else {
+    let Ok(mut simulation) = Simulation::start(scenario, &RunOptions::default()) else {
         return;
     };
     for _ in 0..200 {
@@ -147,11 +147,11 @@ fn play(scenario: &Scenario) {
 }
 
 fn try_scenario(text: &str) {
-    match Scenario::parse(text) {
+    match ParsedScenario::parse(text) {
         Ok((scenario, warnings)) => {
             let _ = warnings.render(text, "x", false);
             let again = scenario.to_yaml();
-            let read = Scenario::parse(&again);
+            let read = ParsedScenario::parse(&again);
             assert!(read.is_ok(), "{again}");
             play(&scenario);
         }
@@ -167,9 +167,9 @@ fn try_import(text: &str) {
         for diagnostics in &imported.diagnostics {
             let _ = diagnostics.render(text, "x", false);
         }
-        if let Some(scenario) = imported.scenario {
+        if let Some(scenario) = imported.scenario.map(ParsedScenario::from) {
             let again = scenario.to_yaml();
-            match Scenario::parse(&again) {
+            match ParsedScenario::parse(&again) {
                 Ok((scenario, _)) => play(&scenario),
                 Err(problems) => {
                     let _ = problems.render(&again, "x", false);
@@ -183,8 +183,9 @@ fn try_import(text: &str) {
 fn swarm() -> &'static Simulation {
     static SWARM: std::sync::OnceLock<Simulation> = std::sync::OnceLock::new();
     SWARM.get_or_init(|| {
-        let (scenario, _) = Scenario::parse(EXISTING).expect("a scenario");
-        let mut simulation = Simulation::new(&scenario, Options::default()).expect("a simulation");
+        let (scenario, _) = ParsedScenario::parse(EXISTING).expect("a scenario");
+        let mut simulation =
+            Simulation::start(&scenario, &RunOptions::default()).expect("a simulation");
         simulation.run_to_end();
         simulation
     })

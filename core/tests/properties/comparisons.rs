@@ -2,14 +2,17 @@
 //! difference of the others.
 
 use proptest::prelude::*;
-use swarmlab_core::explore::compare::{Comparison, compare};
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::explore::compare::{Comparing, Comparison};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::RunOptions;
 
 use crate::{cases, traffic};
 
 fn compared(a: &str, b: &str) -> Comparison {
-    let read = |text| Scenario::parse(text).expect("a scenario").0;
-    compare(&read(a), &read(b)).expect("valid scenarios")
+    let read = |text| ParsedScenario::parse(text).expect("a scenario").0;
+    Comparing::start(&read(a), &read(b), &RunOptions::default())
+        .map(Comparing::finish)
+        .expect("valid scenarios")
 }
 
 proptest! {

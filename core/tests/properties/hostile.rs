@@ -5,9 +5,10 @@ use std::sync::LazyLock;
 
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::shell::quoted;
-use swarmlab_core::simulation::{Budget, Options, Simulation};
+use swarmlab_core::simulation::RunOptions;
+use swarmlab_core::simulation::{Budget, Simulation};
 use swarmlab_core::terminal::Request;
 use swarmlab_core::time::SimTime;
 
@@ -24,13 +25,12 @@ steps:
 - run: docker run -d --name box alpine sleep 1d
 - run: docker config create site f; docker volume create data
 ";
-    let (scenario, _) = Scenario::parse(text).expect("a scenario");
-    let options = Options {
-        forget_past: true,
-        ..Options::default()
-    };
+    let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
     let budget = Budget::new(30_000, 8 << 20);
-    let mut simulation = Simulation::within(&scenario, options, budget).expect("a swarm");
+    let mut options = RunOptions::from(budget);
+    options.forget_past = true;
+
+    let mut simulation = Simulation::start(&scenario, &options).expect("a swarm");
     simulation.run_until(SimTime::from_secs(10));
     simulation
 });

@@ -10,8 +10,8 @@ use proptest::prelude::*;
 use swarmlab_core::context::RecordKind;
 use swarmlab_core::model::{NodeState, Task, TaskState};
 use swarmlab_core::report::stalls::{self, StallKind};
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 use swarmlab_core::time::SimTime;
 
 use crate::cases;
@@ -72,8 +72,8 @@ fn play(managers: usize, workers: usize, seed: u64, steps: &[(&str, usize, u64)]
         let _ = writeln!(text, "- {{at: {at}s, thaw: {name}}}");
         let _ = writeln!(text, "- {{at: {at}s, recover: {name}}}");
     }
-    let (scenario, _) = Scenario::parse(&text).expect("a valid file");
-    let mut run = Simulation::new(&scenario, Options::default()).expect("a valid scenario");
+    let (scenario, _) = ParsedScenario::parse(&text).expect("a valid file");
+    let mut run = Simulation::start(&scenario, &RunOptions::default()).expect("a valid scenario");
     run.run_until(SimTime::from_secs(at + 600));
     run
 }

@@ -3,8 +3,8 @@
 use proptest::prelude::*;
 use swarmlab_core::context::Settings;
 use swarmlab_core::model::{ServiceMode, TaskState};
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 use swarmlab_core::strategies::{self, Plan};
 
 use crate::cases;
@@ -20,10 +20,10 @@ proptest! {
     fn a_plan_is_saved_as_a_scenario_with_the_same_fingerprint(plan in any_plan()) {
         let played = plan.play();
         let text = plan.to_scenario();
-        let (scenario, _) = Scenario::parse(&text).unwrap_or_else(|mistakes| {
+        let (scenario, _) = ParsedScenario::parse(&text).unwrap_or_else(|mistakes| {
             panic!("{}", mistakes.render(&text, "plan.yaml", false));
         });
-        let mut replayed = Simulation::new(&scenario, Options::default()).expect("a scenario");
+        let mut replayed = Simulation::start(&scenario, &RunOptions::default()).expect("a scenario");
         replayed.run_to_end();
         prop_assert_eq!(played.simulation().fingerprint(), replayed.fingerprint(), "{}", text);
     }

@@ -9,8 +9,8 @@ use std::fmt::Write as _;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use swarmlab_core::model::{NodeState, TaskState};
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 use swarmlab_core::time::{SECOND, SimTime};
 
 use crate::cases;
@@ -92,10 +92,10 @@ proptest! {
 
     #[test]
     fn the_store_agrees_with_the_containers_once_faults_stop(story in story()) {
-        let (scenario, _) = Scenario::parse(&story).unwrap_or_else(|mistakes| {
+        let (scenario, _) = ParsedScenario::parse(&story).unwrap_or_else(|mistakes| {
             panic!("{}", mistakes.render(&story, "story.yaml", false));
         });
-        let mut run = Simulation::new(&scenario, Options::default()).expect("a scenario");
+        let mut run = Simulation::start(&scenario, &RunOptions::default()).expect("a scenario");
         let end = scenario.steps.last().map_or(SimTime::ZERO, |step| step.at);
         run.run_until(end);
         let swarm = run.swarm();

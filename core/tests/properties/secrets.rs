@@ -5,10 +5,10 @@ use proptest::sample::{Index, select};
 use serde_json::{Value, json};
 use swarmlab_core::import::{InspectOutput, import};
 use swarmlab_core::lab::Lab;
-use swarmlab_core::plan::{self, Deployment, DeploymentPlan};
+use swarmlab_core::plan::{self, Deployment, DeploymentPlan, PlanOptions};
 use swarmlab_core::report::document::{self, Document};
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 
 /// The output of `inspect` for a cluster with a text in every field that can have one.
 const CLUSTER: &str = include_str!("../data/marked-cluster.json");
@@ -75,9 +75,11 @@ fn cluster() -> Value {
     serde_json::from_str(CLUSTER).expect("JSON")
 }
 
-fn imported(cluster: &Value, redact: bool) -> Option<Scenario> {
+fn imported(cluster: &Value, redact: bool) -> Option<ParsedScenario> {
     let text = &cluster.to_string();
-    import(&[InspectOutput { text }], redact).scenario
+    import(&[InspectOutput { text }], redact)
+        .scenario
+        .map(ParsedScenario::from)
 }
 
 /// `form` is the new text, in which `*` stands for the old one and `@@` for the marker.
@@ -152,14 +154,16 @@ fn question() -> Deployment {
 }
 
 /// A cluster that has deployed the old stack, with the file of the new one.
-fn deployed(old: &Value, new: &Value) -> Scenario {
+fn deployed(old: &Value, new: &Value) -> ParsedScenario {
     let text = json!({
         "cluster": {"managers": 1},
         "files": {"old.yml": old.to_string(), "new.yml": new.to_string()},
         "steps": [{"run": "docker stack deploy -d -c old.yml shop || true"}],
         "until": "10s",
     });
-    Scenario::parse(&text.to_string()).expect("a scenario").0
+    ParsedScenario::parse(&text.to_string())
+        .expect("a scenario")
+        .0
 }
 
 fn formats(document: &Document) -> String {
@@ -177,8 +181,8 @@ fn reports(plan: &DeploymentPlan) -> String {
     serde_json::to_string(plan).expect("JSON") + &formats(&plan::document(plan))
 }
 
-fn settled(scenario: &Scenario) -> Option<Simulation> {
-    let mut simulation = Simulation::new(scenario, Options::default()).ok()?;
+fn settled(scenario: &ParsedScenario) -> Option<Simulation> {
+    let mut simulation = Simulation::start(scenario, &RunOptions::default()).ok()?;
     simulation.run_to_end();
     Some(simulation)
 }
@@ -190,7 +194,7 @@ fn marker() -> impl Strategy<Value = String> {
 #[test]
 fn no_text_of_an_import_is_in_the_redacted_file() {
     let scenario = imported(&cluster(), true).expect("a cluster");
-    let (scenario, _) = Scenario::parse(&scenario.to_yaml()).expect("a scenario");
+    let (scenario, _) = ParsedScenario::parse(&scenario.to_yaml()).expect("a scenario");
     assert!(settled(&scenario).is_some());
     for place in Place::all_in(&cluster(), "") {
         assert_redacted(&place, "*@@", "zqmarker");
@@ -225,14 +229,19 @@ fn a_hidden_change_is_still_a_change() {
         "efgh"
     "#]]
     .assert_eq(
-        &(fields(plan::plan(&simulation, &scenario, &question()))
+        &(fields(question().plan(&simulation, &scenario, &PlanOptions::default()))
             + &fields({
-                let mut options = plan::PlanOptions::default();
+                let mut options = PlanOptions::default();
                 options.shows_values = true;
-                plan::plan_with(&simulation, &scenario, &question(), &options)
+                question().plan(&simulation, &scenario, &options)
             })),
     );
-    let saved = plan::rehearsal(&scenario, &question(), simulation.moment().time, "/root");
+    let saved = question().rehearsal(
+        &scenario,
+        &PlanOptions::default(),
+        simulation.moment().time,
+        "/root",
+    );
     assert_eq!(
         saved.environment.keys().collect::<Vec<_>>(),
         ["TAG", "WORD"]
@@ -264,7 +273,7 @@ proptest! {
         let mut scenario = deployed(&with(&old), &with(&format!("${{{name}}}")));
         scenario.environment.insert(name.to_owned(), new.clone());
         let simulation = settled(&scenario).expect("a cluster");
-        let plan = plan::plan(&simulation, &scenario, &question());
+        let plan = question().plan(&simulation, &scenario, &PlanOptions::default());
         let text = reports(&plan).to_lowercase();
         for word in new.split(' ').chain(is_free(&place).then_some(&*old)) {
             prop_assert!(!text.contains(word), "{word} is in\n{}", plan::render(&plan));
@@ -282,7 +291,7 @@ proptest! {
             None => form.replacen("@@", marker, 1),
         });
         let scenario = deployed(&with(&old), &with(&new));
-        let plan = plan::plan(&settled(&scenario).expect("a cluster"), &scenario, &question());
+        let plan = question().plan(&settled(&scenario).expect("a cluster"), &scenario, &PlanOptions::default());
         let text = reports(&plan);
         prop_assert!(!text.contains(&old) && !text.contains(&new), "{}", plan::render(&plan));
     }
@@ -300,7 +309,7 @@ proptest! {
         let mut scenario = imported(&marked, false).expect("a cluster");
         prop_assert!(scenario.to_yaml().contains(&marker));
         scenario.files.insert("new.yml".to_owned(), stack().to_string());
-        let plan = plan::plan(&settled(&scenario).expect("a cluster"), &scenario, &question());
+        let plan = question().plan(&settled(&scenario).expect("a cluster"), &scenario, &PlanOptions::default());
         let run = match Lab::new(scenario).run() {
             Ok(report) => report,
             Err(swarmlab_core::lab::Error::Failed(report)) => *report,

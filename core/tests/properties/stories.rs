@@ -14,8 +14,8 @@ use swarmlab_core::context::{Record, RecordKind};
 use swarmlab_core::model::{
     Availability, NodeState, RestartCondition, Service, ServiceMode, Task, TaskState,
 };
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 use swarmlab_core::store::{Change, Delta};
 use swarmlab_core::time::{MINUTE, SimTime};
 
@@ -192,10 +192,10 @@ fn story() -> impl Strategy<Value = String> {
 /// Runs a story until ten minutes after its last step. Returns whether it became idle, which it
 /// does not if containers keep failing.
 fn play(story: &str) -> (Simulation, bool) {
-    let (scenario, _) = Scenario::parse(story).unwrap_or_else(|mistakes| {
+    let (scenario, _) = ParsedScenario::parse(story).unwrap_or_else(|mistakes| {
         panic!("{}", mistakes.render(story, "story.yaml", false));
     });
-    let mut run = Simulation::new(&scenario, Options::default()).unwrap_or_else(|mistakes| {
+    let mut run = Simulation::start(&scenario, &RunOptions::default()).unwrap_or_else(|mistakes| {
         panic!("{}", mistakes.render(story, "story.yaml", false));
     });
     let last = scenario.steps.last().map_or(SimTime::ZERO, |step| step.at);

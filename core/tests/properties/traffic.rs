@@ -10,8 +10,8 @@ use swarmlab_core::context::RecordKind;
 use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
 use swarmlab_core::model::TaskState;
 use swarmlab_core::request_stats::Sums;
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 use swarmlab_core::store::Change;
 
 use crate::cases;
@@ -120,10 +120,10 @@ pub(crate) fn scenario() -> impl Strategy<Value = String> {
 }
 
 fn played(text: &str) -> Simulation {
-    let (scenario, _) = Scenario::parse(text).unwrap_or_else(|mistakes| {
+    let (scenario, _) = ParsedScenario::parse(text).unwrap_or_else(|mistakes| {
         panic!("{}", mistakes.render(text, "story", false));
     });
-    let mut run = Simulation::new(&scenario, Options::default()).expect("a valid scenario");
+    let mut run = Simulation::start(&scenario, &RunOptions::default()).expect("a valid scenario");
     run.run_to_end();
     run
 }
@@ -246,8 +246,8 @@ fn freed_addresses_and_ports_are_reused() {
             at + 20
         );
     }
-    let (scenario, _) = Scenario::parse(&text).expect("a scenario");
-    let mut run = Simulation::new(&scenario, Options::default()).expect("a valid scenario");
+    let (scenario, _) = ParsedScenario::parse(&text).expect("a scenario");
+    let mut run = Simulation::start(&scenario, &RunOptions::default()).expect("a valid scenario");
     for round in 0..12 {
         run.run_until(swarmlab_core::time::SimTime::from_secs(24 + round * 30));
         let store = &run.swarm().kernel.store;

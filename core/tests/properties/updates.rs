@@ -14,8 +14,8 @@ use swarmlab_core::model::{
     Availability, NodeState, Service, ServiceMode, Task, TaskState, UpdateState,
 };
 use swarmlab_core::report::stalls::{self, StallKind};
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 use swarmlab_core::time::{MINUTE, SimTime};
 
 use crate::cases;
@@ -117,10 +117,10 @@ fn story(seed: u64, replicas: u64, first: usize, config: &str, deeds: &[(u64, St
 }
 
 fn begin(story: &str) -> (Simulation, SimTime) {
-    let (scenario, _) = Scenario::parse(story).unwrap_or_else(|mistakes| {
+    let (scenario, _) = ParsedScenario::parse(story).unwrap_or_else(|mistakes| {
         panic!("{}", mistakes.render(story, "story.yaml", false));
     });
-    let run = Simulation::new(&scenario, Options::default()).unwrap_or_else(|mistakes| {
+    let run = Simulation::start(&scenario, &RunOptions::default()).unwrap_or_else(|mistakes| {
         panic!("{}", mistakes.render(story, "story.yaml", false));
     });
     let last = scenario.steps.last().map_or(SimTime::ZERO, |step| step.at);

@@ -1,16 +1,18 @@
 //! `swarmlab check`: scenarios in, faults that break them out.
 
 use expect_test::{Expect, expect};
-use swarmlab_core::explore::check::{Check, Search, check as search};
+use swarmlab_core::explore::check::{Check, Search};
 use swarmlab_core::explore::fault::{Kind, TimedFault};
 use swarmlab_core::report::outcome::Outcome;
-use swarmlab_core::scenario::{Action, Scenario};
-use swarmlab_core::simulation::Options;
+use swarmlab_core::scenario::{Action, ParsedScenario};
+use swarmlab_core::simulation::RunOptions;
 use swarmlab_core::time::SECOND;
 
 fn check(text: &str, wanted: &Search, expected: &Expect) {
-    let (scenario, _) = Scenario::parse(text).expect("a valid scenario");
-    let findings = search(&scenario, Options::default(), wanted).expect("a valid scenario");
+    let (scenario, _) = ParsedScenario::parse(text).expect("a valid scenario");
+    let findings = Check::prepare(&scenario, &RunOptions::default(), wanted)
+        .map(Check::run)
+        .expect("a valid scenario");
     expected.assert_eq(&findings.to_string());
 }
 
@@ -188,21 +190,23 @@ fn what_is_kept_shows_what_was_found() {
             continue;
         }
         let text = std::fs::read_to_string(&path).expect("a scenario");
-        let (scenario, _) = Scenario::parse(&text).expect("a valid scenario");
+        let (scenario, _) = ParsedScenario::parse(&text).expect("a valid scenario");
         let wanted = Search {
             moment_count_max: 1,
             run_count_max: 6,
             ..Search::default()
         };
-        let found = search(&scenario, Options::default(), &wanted).expect("a valid scenario");
+        let found = Check::prepare(&scenario, &RunOptions::default(), &wanted)
+            .map(Check::run)
+            .expect("a valid scenario");
         for (number, finding) in found.promises.iter().enumerate() {
             let Some(way) = finding.ways.first() else {
                 continue;
             };
-            let text = found.scenario(number, 0).expect("the worst run").to_yaml();
-            let (mut kept, _) = Scenario::parse(&text).expect("the output can be read back");
-            let breaks = |scenario: &Scenario| {
-                let outcome = Outcome::play(scenario, Options::default());
+            let text = found.kept(number, 0).expect("the worst run").to_yaml();
+            let (mut kept, _) = ParsedScenario::parse(&text).expect("the output can be read back");
+            let breaks = |scenario: &ParsedScenario| {
+                let outcome = Outcome::of_run(scenario, &RunOptions::default());
                 outcome.expect("a valid scenario").failed().count()
             };
             assert_eq!(breaks(&kept), 1, "{}: {text}", path.display());
@@ -224,13 +228,14 @@ fn what_is_kept_shows_what_was_found() {
 /// An interrupted search has the findings of what was played.
 #[test]
 fn only_what_was_played_counts() {
-    let (scenario, _) = Scenario::parse(SHOP).expect("a valid scenario");
+    let (scenario, _) = ParsedScenario::parse(SHOP).expect("a valid scenario");
     let wanted = Search {
         kinds: vec![Kind::Power],
         moment_count_max: 2,
         ..Search::default()
     };
-    let check = Check::new(&scenario, Options::default(), &wanted).expect("a valid scenario");
+    let check =
+        Check::prepare(&scenario, &RunOptions::default(), &wanted).expect("a valid scenario");
     let played = check.cases().iter().enumerate();
     let verdicts = played.map(|(index, case)| (index < 3).then(|| check.play(case)));
     let verdicts = verdicts.collect();
@@ -241,12 +246,14 @@ fn only_what_was_played_counts() {
 #[test]
 fn an_expectation_about_tasks_does_not_hide_a_paused_update() {
     let text = format!("{SHOP}expect: [{{at: end, service: shop, serving: 2}}]");
-    let (scenario, _) = Scenario::parse(&text).expect("a valid scenario");
+    let (scenario, _) = ParsedScenario::parse(&text).expect("a valid scenario");
     let few = Search {
         moment_count_max: 4,
         ..Search::default()
     };
-    let findings = search(&scenario, Options::default(), &few).expect("a valid scenario");
+    let findings = Check::prepare(&scenario, &RunOptions::default(), &few)
+        .map(Check::run)
+        .expect("a valid scenario");
     assert!(findings.to_string().contains("shop (paused)"), "{findings}");
 }
 

@@ -4,8 +4,9 @@ use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
 use swarmlab_core::context::Ties;
-use swarmlab_core::explore::compare::{self, Both, Comparison, ComparisonView};
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::explore::compare::{self, Both, Comparing, Comparison, ComparisonView};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::RunOptions;
 
 const SHOP: &str = "\
 cluster:
@@ -20,16 +21,18 @@ expect:
 - {at: end, service: web, running: 5}
 ";
 
-fn read(text: &str) -> Scenario {
-    let (scenario, _) = Scenario::parse(text).expect("a scenario");
+fn read(text: &str) -> ParsedScenario {
+    let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
     scenario
 }
 
-fn compared(a: &Scenario, b: &Scenario) -> Comparison {
-    compare::compare(a, b).expect("valid scenarios")
+fn compared(a: &ParsedScenario, b: &ParsedScenario) -> Comparison {
+    Comparing::start(a, b, &RunOptions::default())
+        .map(Comparing::finish)
+        .expect("valid scenarios")
 }
 
-fn check(a: &Scenario, b: &Scenario, expected: &Expect) {
+fn check(a: &ParsedScenario, b: &ParsedScenario, expected: &Expect) {
     let names = Both {
         a: "one",
         b: "other",
@@ -62,10 +65,7 @@ fn the_same_twice() {
     "#]],
     );
     // Only IDs depend on the seed here.
-    let other = Scenario {
-        seed: 2,
-        ..shop.clone()
-    };
+    let other = shop.edited(|it| it.seed = 2);
     assert!(compared(&shop, &other).is_same());
 }
 
@@ -367,10 +367,7 @@ fn the_same_later() {
 #[test]
 fn a_different_end() {
     let shop = read(SHOP);
-    let short = Scenario {
-        until: Some(swarmlab_core::time::SimTime(20_000_000_000)),
-        ..shop.clone()
-    };
+    let short = shop.edited(|it| it.until = Some(swarmlab_core::time::SimTime(20_000_000_000)));
     check(
         &shop,
         &short,
@@ -395,11 +392,7 @@ fn a_different_end() {
 
 #[test]
 fn chance() {
-    let seeded = |seed| Scenario {
-        seed,
-        ties: Ties::Seeded,
-        ..read(SHOP)
-    };
+    let seeded = |seed| read(SHOP).edited(|it| (it.seed, it.ties) = (seed, Ties::Seeded));
     check(
         &seeded(1),
         &seeded(3),

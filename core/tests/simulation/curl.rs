@@ -1,13 +1,14 @@
 //! `curl` takes the same options for a port and for the socket of an engine.
 
 use swarmlab_core::console::Console;
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::Budget;
 
 const SOCKET: &str = "--unix-socket /var/run/docker.sock http://localhost";
 
 fn console() -> Console {
-    let (scenario, _) = Scenario::parse("cluster: {managers: 1}").unwrap();
-    Console::new(scenario).unwrap()
+    let (scenario, _) = ParsedScenario::parse("cluster: {managers: 1}").unwrap();
+    Console::start(scenario, Budget::RUN).unwrap()
 }
 
 #[test]

@@ -7,8 +7,8 @@ use expect_test::expect_file;
 use serde_json::Value;
 use swarmlab_core::console::Console;
 use swarmlab_core::docker::http::Request;
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{Budget, RunOptions, Simulation};
 use swarmlab_core::time::SimTime;
 
 /// A swarm with all objects that the requests refer to.
@@ -35,8 +35,8 @@ tick 30s
 ";
 
 fn console() -> Console {
-    let (scenario, _) = Scenario::parse(SWARM).expect("a scenario");
-    let mut console = Console::new(scenario).expect("a swarm");
+    let (scenario, _) = ParsedScenario::parse(SWARM).expect("a scenario");
+    let mut console = Console::start(scenario, Budget::RUN).expect("a swarm");
     for line in LINES.replace("\\\n", "").lines() {
         let answer = console.type_line(line);
         assert_eq!(answer.exit_code, 0, "{line}\n{}", answer.text);
@@ -212,9 +212,9 @@ fn what_programs_do_can_be_saved() {
         assert_eq!(answer.expect("an answer").0.status, status, "{target}");
         console.wait(2_000_000_000);
     }
-    let saved = console.scenario().to_yaml();
-    let (scenario, _) = Scenario::parse(&saved).expect("a scenario");
-    let mut again = Simulation::new(&scenario, Options::default()).expect("a swarm");
+    let saved = console.saved().to_yaml();
+    let (scenario, _) = ParsedScenario::parse(&saved).expect("a scenario");
+    let mut again = Simulation::start(&scenario, &RunOptions::default()).expect("a swarm");
     again.run_to_end();
     assert_eq!(again.fingerprint(), console.fingerprint(), "{saved}");
     let labels = &again
@@ -298,8 +298,8 @@ fn specs_of_real_clients_are_taken() {
 fn a_swarm_begins_with_the_settings_of_its_request() {
     let machines =
         "cluster: {managers: [{name: a, joined: false}], workers: [{name: b, joined: false}]}";
-    let (scenario, _) = Scenario::parse(machines).expect("a scenario");
-    let mut console = Console::new(scenario).expect("machines");
+    let (scenario, _) = ParsedScenario::parse(machines).expect("a scenario");
+    let mut console = Console::start(scenario, Budget::RUN).expect("machines");
     let state = |console: &mut Console, on: &str| {
         let (_, info) = send(console, on, "GET /info", "");
         info["Swarm"]["LocalNodeState"].clone()

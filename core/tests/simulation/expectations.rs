@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 use expect_test::expect;
 use swarmlab_core::console::Console;
 use swarmlab_core::course::{self, author};
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::Options;
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{Budget, Options};
 
 use crate::simulation;
 
@@ -42,7 +42,7 @@ fn judge(expectations: &str) -> String {
 }
 
 fn console(text: &str) -> Console {
-    Console::new(simulation(text, Options::default()).0).expect("a console")
+    Console::start(simulation(text, Options::default()).0, Budget::RUN).expect("a console")
 }
 
 #[test]
@@ -131,7 +131,7 @@ fn claims_and_times_without_a_meaning_are_refused() {
         "expect: [{at: end, node: manager1, page: 80}]",
     ] {
         let text = format!("cluster: {{managers: 1}}\n{text}");
-        let _ = writeln!(told, "{}", Scenario::parse(&text).expect_err(&text));
+        let _ = writeln!(told, "{}", ParsedScenario::parse(&text).expect_err(&text));
     }
     expect![[r#"
         line 2, column 8: `begins` is a time of a lesson, but this scenario has no `lesson`
@@ -159,7 +159,7 @@ fn a_service_that_crashes_costs_the_shell_seconds() {
         job: job.1 fails every 5.6s, indefinitely: task: non-zero exit (1)
         [15.001s] manager1$ "#]]
     .assert_eq(&(answer.text + &console.prompt()));
-    let (_, mut saved) = simulation(&console.scenario().to_yaml(), Options::default());
+    let (_, mut saved) = simulation(&console.saved().to_yaml(), Options::default());
     saved.run_to_end();
     assert_eq!(saved.fingerprint(), console.fingerprint());
 }
@@ -207,7 +207,10 @@ docker node update --availability drain worker1";
             .collect(),
         ..author::Draft::default()
     };
-    let mut learner = course::begin(author::write(&console, &draft)).expect("a lesson");
+    let lesson = author::lesson(&console, &draft, &author::DraftTexts::default());
+    let mut learner = course::Exercise::from(lesson)
+        .begin(Budget::RUN)
+        .expect("a lesson");
     course::type_lines(&mut learner, solution);
     assert_eq!(
         course::verdict(&learner, "en"),

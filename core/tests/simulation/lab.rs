@@ -34,7 +34,7 @@ fn a_stack_is_deployed_from_files() -> Result<(), Error> {
     assert_eq!(names, ["shop_web.1", "shop_web.2", "shop_web.3"]);
     assert!(tasks.iter().all(|task| task.state == TaskState::Running));
     // The session can be replayed as a scenario file, including the files it uses.
-    let again = Lab::new(swarm.scenario().to_yaml()).run()?;
+    let again = Lab::new(swarm.saved().to_yaml()).run()?;
     assert_eq!(again.end.running("shop_web")?, 3);
     Ok(())
 }
@@ -123,7 +123,7 @@ fn a_service_that_never_runs_does_not_converge() -> Result<(), Error> {
         not converged:
           web: 0 of 1 task running; web.1: no suitable node (scheduling constraints not satisfied on 1 node)"#]],
     );
-    let report = Lab::new(swarm.scenario()).run()?;
+    let report = Lab::new(swarm.saved()).run()?;
     let short = report.outcome.problems.iter();
     let short: Vec<&Problem> = short.collect();
     assert!(matches!(short[..], [Problem::Short(_)]), "{short:?}");

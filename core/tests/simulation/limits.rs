@@ -9,27 +9,28 @@ use swarmlab_core::explore::batch::BatchInput;
 use swarmlab_core::explore::check::Search;
 use swarmlab_core::explore::check_batch::CheckBatch;
 use swarmlab_core::report::outcome::Outcome;
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Budget, End, Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::RunOptions;
+use swarmlab_core::simulation::{Budget, End, Simulation};
 use swarmlab_core::terminal::Request;
 use swarmlab_core::time::{SECOND, SimTime};
 
 /// Small, so that each case takes a moment.
 const BUDGET: Budget = Budget::new(20_000, 2 << 20);
 
-fn scenario(more: &serde_json::Value) -> Scenario {
+fn scenario(more: &serde_json::Value) -> ParsedScenario {
     let mut file = json!({"cluster": {"managers": 1, "workers": 1}});
     let keys = more.as_object().expect("an object").clone();
     file.as_object_mut().expect("an object").extend(keys);
-    Scenario::parse(&file.to_string()).expect("a scenario").0
+    ParsedScenario::parse(&file.to_string())
+        .expect("a scenario")
+        .0
 }
 
-fn played(scenario: &Scenario, budget: Budget) -> (Simulation, Outcome) {
-    let options = Options {
-        forget_past: true,
-        ..Options::default()
-    };
-    let mut simulation = Simulation::within(scenario, options, budget).expect("a swarm");
+fn played(scenario: &ParsedScenario, budget: Budget) -> (Simulation, Outcome) {
+    let mut options = RunOptions::from(budget);
+    options.forget_past = true;
+    let mut simulation = Simulation::start(scenario, &options).expect("a swarm");
     let end = simulation.run_to_end();
     let outcome = Outcome::of(scenario, &simulation, end, Vec::new(), Vec::new());
     (simulation, outcome)
@@ -56,7 +57,7 @@ fn shell_containers_and_swarm_share_one_budget() {
         ("names", "mkdir a b c d; echo */../*/../*/../*/../*/../*/../*/../*/../*/../*/../*/../*".to_owned()),
         ("inspect", "docker node inspect $(seq 2000 | sed 's/.*/self/')".to_owned()),
     ];
-    let mut scenarios: Vec<(&str, Scenario)> = lines
+    let mut scenarios: Vec<(&str, ParsedScenario)> = lines
         .iter()
         .map(|(name, line)| {
             (
@@ -132,8 +133,7 @@ fn a_larger_budget_goes_further_and_changes_nothing_else() {
 fn a_replay_stops_at_the_same_event() {
     let scenario =
         scenario(&json!({"steps": [{"run": "docker service create -d alpine"}], "until": "100h"}));
-    let mut simulation =
-        Simulation::within(&scenario, Options::default(), BUDGET).expect("a swarm");
+    let mut simulation = Simulation::start(&scenario, &BUDGET.into()).expect("a swarm");
     simulation.run_to_end();
     let first = (simulation.over_budget(), simulation.fingerprint());
     simulation.seek(SimTime::from_secs(100));
@@ -159,7 +159,7 @@ fn nesting_and_sizes_have_fixed_limits() {
         "printf '%1000s' $(seq 100) | grep -E '.{1000}'".to_owned(),
         "A=$(printf '%1000s.' $(seq 100)); export A; printf 'x-a: %s' \"$(printf '$A%.0s' $(seq 200))\" | docker stack config -c -".to_owned(),
     ];
-    let mut console = Console::new(scenario(&json!({}))).expect("a swarm");
+    let mut console = Console::start(scenario(&json!({})), Budget::RUN).expect("a swarm");
     let answers = lines.iter().map(|line| console.type_line(line).text);
     expect![[r#"
         sh: stopped: `test` is over the limit of nesting, 64 levels
@@ -181,7 +181,7 @@ fn nesting_and_sizes_have_fixed_limits() {
 
 #[test]
 fn a_console_takes_the_line_back_and_goes_on() {
-    let mut console = Console::within(scenario(&json!({})), BUDGET).expect("a swarm");
+    let mut console = Console::start(scenario(&json!({})), BUDGET).expect("a swarm");
     let mut text = String::new();
     for line in [
         "docker service create -d --name big --replicas 5000 nginx",
@@ -243,13 +243,13 @@ steps:
     docker service create -d --name app --network n --constraint node.role==manager alpine
     sh -c 'while getent hosts tasks.db; do sleep 5; done; while true; do i=$((i+1)); done'
 ";
-    let (scenario, _) = Scenario::parse(text).expect("a scenario");
+    let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
     let input = BatchInput {
         text: text.to_owned(),
         ..BatchInput::default()
     };
     let batch =
-        CheckBatch::within(&input, &scenario, &Search::default(), "", BUDGET).expect("a check");
+        CheckBatch::prepare(&input, &scenario, &Search::default(), "", BUDGET).expect("a check");
     let check = batch.check();
     let verdicts = check.cases().iter().map(|it| check.play(it)).collect();
     let findings = check.clone().findings(verdicts);

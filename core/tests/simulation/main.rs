@@ -62,15 +62,15 @@ mod verdicts;
 mod volumes;
 mod why;
 
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Options, Simulation};
 
 /// A simulation at its start.
-fn simulation(text: &str, options: Options) -> (Scenario, Simulation) {
-    let (scenario, _) = Scenario::parse(text).unwrap_or_else(|mistakes| {
+fn simulation(text: &str, options: Options) -> (ParsedScenario, Simulation) {
+    let (scenario, _) = ParsedScenario::parse(text).unwrap_or_else(|mistakes| {
         panic!("{}", mistakes.render(text, "test.yaml", false));
     });
-    let simulation = Simulation::new(&scenario, options).unwrap_or_else(|mistakes| {
+    let simulation = Simulation::start(&scenario, &options.into()).unwrap_or_else(|mistakes| {
         panic!("{}", mistakes.render(text, "test.yaml", false));
     });
     (scenario, simulation)

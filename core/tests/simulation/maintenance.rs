@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use expect_test::expect;
 use swarmlab_core::maintenance::{MaintenanceOptions, Order, Rehearsal};
-use swarmlab_core::simulation::Options;
+use swarmlab_core::simulation::{Options, RunOptions};
 use swarmlab_core::time::SECOND;
 
 /// Maintains three workers of a cluster with 38 ports, in which `web` runs on worker12 and `db` on worker10. Requests
@@ -27,7 +27,8 @@ steps:
         reboot_ns: 20 * SECOND,
         order: Order::Given(["worker9", "worker10", "worker11"].map(String::from).into()),
     };
-    let rehearsal = Rehearsal::new(&scenario, Options::default(), &question).expect("a cluster");
+    let rehearsal =
+        Rehearsal::prepare(&scenario, &RunOptions::default(), &question).expect("a cluster");
     let (order_by, nodes) = &rehearsal.orders()[0];
     let maintenance = rehearsal.play(*order_by, nodes);
     let web = &maintenance.routes[0];

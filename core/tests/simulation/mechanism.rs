@@ -5,12 +5,13 @@ use std::fmt::Write as _;
 use expect_test::{Expect, expect};
 use swarmlab_core::console::Console;
 use swarmlab_core::report::mechanism::{self, Mechanism};
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::Budget;
 
 /// Types lines, and describes the mechanism after each.
 fn check(cluster: &str, lines: &[&str], describe: fn(&Mechanism) -> String, expected: &Expect) {
-    let (scenario, _) = Scenario::parse(&format!("cluster: {cluster}")).unwrap();
-    let mut console = Console::new(scenario).unwrap();
+    let (scenario, _) = ParsedScenario::parse(&format!("cluster: {cluster}")).unwrap();
+    let mut console = Console::start(scenario, Budget::RUN).unwrap();
     let mut text = String::new();
     for line in lines {
         console.type_line(line);

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::report::timeline;
-use swarmlab_core::simulation::Options;
+use swarmlab_core::simulation::{Options, RunOptions};
 
 use crate::simulation;
 
@@ -17,7 +17,7 @@ fn check_folder(name: &str) {
         let path = entry.expect("the folder can be read").path();
         let text = fs::read_to_string(&path).expect("the file can be read");
         let (scenario, _) = simulation(&text, Options::default());
-        let outcome = Outcome::play(&scenario, Options::default()).expect("it can be played");
+        let outcome = Outcome::of_run(&scenario, &RunOptions::default()).expect("it can be played");
         let problems: Vec<String> = outcome.problems.iter().map(ToString::to_string).collect();
         assert!(!outcome.expectations.is_empty(), "{}", path.display());
         assert!(outcome.succeeds(false), "{}: {problems:#?}", path.display());

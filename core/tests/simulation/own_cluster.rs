@@ -4,23 +4,23 @@ use std::fmt::Write as _;
 
 use expect_test::expect;
 use swarmlab_core::console::Console;
-use swarmlab_core::explore::check::{Search, check};
+use swarmlab_core::explore::check::{Check, Search};
 use swarmlab_core::explore::sequences::{SequenceSearch, StoriesView, StorySearch};
 use swarmlab_core::explore::summary::CauseView;
 use swarmlab_core::import::ImportView;
 use swarmlab_core::plan::{self, Deployment};
 use swarmlab_core::report::view;
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::Options;
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{Budget, RunOptions};
 
 const INSPECTED: &str = include_str!("../../../docs/sample/inspect.jsonl");
 const NEXT: &str = include_str!("../../../docs/sample/next.yml");
 
-fn parsed(text: &str) -> Scenario {
-    Scenario::parse(text).expect("a scenario").0
+fn parsed(text: &str) -> ParsedScenario {
+    ParsedScenario::parse(text).expect("a scenario").0
 }
 
-fn imported() -> Scenario {
+fn imported() -> ParsedScenario {
     let view = ImportView::of(&[("all.json".to_owned(), INSPECTED.to_owned())], false);
     assert_eq!((view.nodes, view.services, view.tasks), (6, 2, Some(4)));
     parsed(&view.yaml.expect("a cluster"))
@@ -39,7 +39,7 @@ fn an_import_names_the_file_and_the_line_of_an_error() {
 
 #[test]
 fn a_plan_takes_the_files_and_variables_of_the_node_of_the_console() {
-    let mut console = Console::new(imported()).expect("a console");
+    let mut console = Console::start(imported(), Budget::RUN).expect("a console");
     console.type_line("on manager2");
     console.type_line("mkdir new; export TAG=1.28");
     let stack = NEXT.replace("1.27", "$TAG\n    env_file: web.env");
@@ -74,11 +74,13 @@ fn a_plan_takes_the_files_and_variables_of_the_node_of_the_console() {
 
 #[test]
 fn the_worst_failure_comes_first_and_can_be_played() {
-    let findings = check(&imported(), Options::default(), &Search::default()).expect("findings");
+    let findings = Check::prepare(&imported(), &RunOptions::default(), &Search::default())
+        .map(Check::run)
+        .expect("findings");
     let mut told = String::new();
     for cause in CauseView::ranked(&findings) {
         let worst = &cause.effects[0];
-        let run = findings.scenario(worst.promise, worst.way).expect("a run");
+        let run = findings.kept(worst.promise, worst.way).expect("a run");
         assert_eq!(run.title, Some(worst.fault.to_string()));
         let _ = writeln!(
             told,
@@ -111,7 +113,7 @@ fn with_its_remedy_applied_no_hazard_is_found_again() {
         let text = std::fs::read_to_string(entry.expect(folder).path()).expect("a text");
         let (search, found) = stories(&text);
         let story = &found.stories[0];
-        let run = search.scenario(story.index).expect("a run");
+        let run = &search.story(story.index).expect("a run").kept;
         for pair in story.steps.windows(2) {
             assert!(pair[0].at_ns < pair[1].at_ns, "{text}");
             assert!(run.steps.iter().any(|it| it.at.as_nanos() == pair[1].at_ns));
@@ -126,9 +128,9 @@ fn with_its_remedy_applied_no_hazard_is_found_again() {
 
 #[test]
 fn reservations_stay_without_a_leader() {
-    let mut console = Console::new(imported()).expect("a console");
+    let mut console = Console::start(imported(), Budget::RUN).expect("a console");
     let free = |console: &Console| -> Vec<i64> {
-        let nodes = view::view(console.simulation(), console.script()).nodes;
+        let nodes = view::view(console.simulation(), console.source()).nodes;
         nodes.iter().map(|it| it.memory_free_bytes).collect()
     };
     let before = free(&console);

@@ -7,7 +7,8 @@ use swarmlab_core::console::{Ahead, Console};
 use swarmlab_core::model::TaskState;
 use swarmlab_core::report::incremental::{IncrementalView, News};
 use swarmlab_core::report::{notices, reasons, requests, view};
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::Budget;
 use swarmlab_core::time::{SECOND, SimTime};
 
 const SCENARIO: &str = "
@@ -25,12 +26,12 @@ steps:
 ";
 
 fn console() -> Console {
-    let (scenario, _) = Scenario::parse(SCENARIO).expect("a valid scenario");
-    Console::new(scenario).expect("a valid scenario")
+    let (scenario, _) = ParsedScenario::parse(SCENARIO).expect("a valid scenario");
+    Console::start(scenario, Budget::RUN).expect("a valid scenario")
 }
 
 fn picture(console: &Console) -> view::View {
-    view::view(console.simulation(), console.script())
+    view::view(console.simulation(), console.source())
 }
 
 #[test]
@@ -66,7 +67,7 @@ fn incremental_views_return_only_changes() {
     let mut told = Vec::new();
     for second in [0, 3, 3, 8, 10, 40, 10, 0] {
         console.stand_at(SimTime::from_secs(second));
-        let news = incremental_view.look(console.simulation(), console.script());
+        let news = incremental_view.look(console.simulation(), console.source());
         told.push(news.as_ref().map_or(0, |news| news.view.nodes.len()));
         if let Some(News { is_whole, mut view }) = news {
             if !is_whole {
@@ -168,8 +169,8 @@ steps:
   - {at: 40s, run: docker service rollback -d web}
   - {at: 60s, run: docker service create -d --name loop app:short}
 ";
-    let (scenario, _) = Scenario::parse(yaml).expect("a valid scenario");
-    let mut console = Console::new(scenario).expect("a valid scenario");
+    let (scenario, _) = ParsedScenario::parse(yaml).expect("a valid scenario");
+    let mut console = Console::start(scenario, Budget::RUN).expect("a valid scenario");
     let mut told = String::new();
     for second in [9, 12, 30, 59, 80] {
         console.stand_at(SimTime::from_secs(second));
@@ -200,8 +201,8 @@ steps:
 #[test]
 fn managers_are_counted() {
     let yaml = "cluster: {managers: 3}";
-    let (scenario, _) = Scenario::parse(yaml).expect("a valid scenario");
-    let mut console = Console::new(scenario).expect("a valid scenario");
+    let (scenario, _) = ParsedScenario::parse(yaml).expect("a valid scenario");
+    let mut console = Console::start(scenario, Budget::RUN).expect("a valid scenario");
     let mut told = String::new();
     for line in [
         "crash manager1",
@@ -302,7 +303,7 @@ fn a_reason_has_words() {
 fn told(console: &Console) -> String {
     let simulation = console.simulation();
     let mut told = String::new();
-    for one in requests::requests(simulation, console.script()) {
+    for one in requests::requests(simulation, console.source()) {
         let (counts, from) = (one.counts, one.from_ns / SECOND);
         let _ = writeln!(
             told,
@@ -330,8 +331,9 @@ traffic:
   - {name: people, to: 8080, rate: 9, from: 4s, until: 60s}
 until: 60s
 ";
-    let (scenario, _) = Scenario::parse(&format!("{SCENARIO}{traffic}")).expect("a valid scenario");
-    let mut console = Console::new(scenario).expect("a valid scenario");
+    let (scenario, _) =
+        ParsedScenario::parse(&format!("{SCENARIO}{traffic}")).expect("a valid scenario");
+    let mut console = Console::start(scenario, Budget::RUN).expect("a valid scenario");
     console.look_ahead(SimTime::from_secs(30), u64::MAX);
     let mut at = |seconds| {
         console.stand_at(SimTime::from_secs(seconds));
@@ -384,8 +386,8 @@ cluster: {managers: 1, workers: 1}
 traffic:
   - {name: people, to: 8080, rate: 9, until: 1h}
 ";
-    let (scenario, _) = Scenario::parse(scenario).expect("a valid scenario");
-    let mut console = Console::new(scenario).expect("a valid scenario");
+    let (scenario, _) = ParsedScenario::parse(scenario).expect("a valid scenario");
+    let mut console = Console::start(scenario, Budget::RUN).expect("a valid scenario");
     let answer = console.type_line("docker service create --reserve-memory 100GB app");
     assert!(
         answer.text.contains("the command would never return"),

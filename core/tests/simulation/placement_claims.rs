@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Options;
 
 use crate::simulation;
@@ -21,7 +21,7 @@ steps:
 expect:
 ";
 
-fn judge(text: &str) -> (String, Scenario) {
+fn judge(text: &str) -> (String, ParsedScenario) {
     let (scenario, mut run) = simulation(text, Options::default());
     run.run_to_end();
     let mut told = String::new();
@@ -87,7 +87,7 @@ fn keys_that_do_not_fit_are_refused() {
         "{at: end, service: web, distinct: 2, serving: 3}",
         "{at: end, node: a1, apart_from: web}",
     ] {
-        let errors = Scenario::parse(&format!("{START}- {claim}")).expect_err(claim);
+        let errors = ParsedScenario::parse(&format!("{START}- {claim}")).expect_err(claim);
         for error in &errors {
             let _ = writeln!(told, "{}", error.message);
         }

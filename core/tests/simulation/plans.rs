@@ -3,23 +3,23 @@
 use std::fmt::Write as _;
 
 use expect_test::{expect, expect_file};
-use swarmlab_core::plan::{self, Deployment};
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::plan::{self, Deployment, PlanOptions};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 use swarmlab_core::time::SimTime;
 
 use crate::stack_files::STACK_FILES;
 use crate::stacks::with_files;
 
 fn planned(run: &Simulation, file: &str, stack: &str) -> String {
-    let (scenario, _) = Scenario::parse("cluster: {managers: 1}").expect("a scenario");
+    let (scenario, _) = ParsedScenario::parse("cluster: {managers: 1}").expect("a scenario");
     let question = Deployment {
         stack: stack.to_owned(),
         files: vec![file.to_owned()],
         prune: false,
         assumed: Vec::new(),
     };
-    plan::render(&plan::plan(run, &scenario, &question))
+    plan::render(&question.plan(run, &scenario, &PlanOptions::default()))
 }
 
 #[test]
@@ -85,9 +85,9 @@ files: {old.yml: 'services: {updated: {image: app, deploy: {replicas: 3}}}'}
 steps:
 - run: docker stack deploy -d -c old.yml x
 ";
-    let (mut scenario, _) = Scenario::parse(cluster).expect("a scenario");
+    let (mut scenario, _) = ParsedScenario::parse(cluster).expect("a scenario");
     scenario.files.insert("x.yml".to_owned(), stack.to_owned());
-    let mut run = Simulation::new(&scenario, Options::default()).expect("a simulation");
+    let mut run = Simulation::start(&scenario, &RunOptions::default()).expect("a simulation");
     run.run_until(SimTime::from_secs(20));
     let planned = planned(&run, "x.yml", "x");
     let (_, text) = planned.split_once("Cannot be placed").unwrap_or_default();
@@ -129,9 +129,9 @@ fn managers_that_may_not_fail() {
         "{managers: 3, workers: 1}",
     ] {
         let (mut scenario, _) =
-            Scenario::parse(&format!("cluster: {cluster}")).expect("a scenario");
+            ParsedScenario::parse(&format!("cluster: {cluster}")).expect("a scenario");
         scenario.files.insert("x.yml".to_owned(), stack.to_owned());
-        let mut run = Simulation::new(&scenario, Options::default()).expect("a simulation");
+        let mut run = Simulation::start(&scenario, &RunOptions::default()).expect("a simulation");
         run.run_until(SimTime::from_secs(1));
         let planned = planned(&run, "x.yml", "x");
         let (_, risks) = planned.split_once("Risks:\n").unwrap_or(("", &planned));
@@ -225,8 +225,8 @@ steps:
 - {at: 20s, run: docker service update -d --constraint-add node.labels.x==y shop_web}
 - {at: 40s, run: docker service scale -d shop_web=4}
 ";
-    let (scenario, _) = Scenario::parse(scenario).expect("a scenario");
-    let mut run = Simulation::new(&scenario, Options::default()).expect("a simulation");
+    let (scenario, _) = ParsedScenario::parse(scenario).expect("a scenario");
+    let mut run = Simulation::start(&scenario, &RunOptions::default()).expect("a simulation");
     run.run_until(SimTime::from_secs(60));
     expect![[r#"
         Stack shop: 0 to create, 1 to change, 0 to remove; 1 stays as it is

@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
 use swarmlab_core::context::RecordKind;
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{Options, RunOptions, Simulation};
 
 use crate::simulation;
 
@@ -20,8 +20,8 @@ steps:
 - {at: 1s, crash: manager1}
 - {at: 2s, run: \"docker service create 'app\"}
 ";
-    let (scenario, _) = Scenario::parse(text).expect("a valid file");
-    let mistakes = Simulation::new(&scenario, Options::default()).expect_err("a refusal");
+    let (scenario, _) = ParsedScenario::parse(text).expect("a valid file");
+    let mistakes = Simulation::start(&scenario, &RunOptions::default()).expect_err("a refusal");
     expect![[r#"
         test.yaml:1:1: error[E0021]: a heartbeat period of 0 (`timing`) cannot be simulated yet
           |

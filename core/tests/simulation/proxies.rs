@@ -4,12 +4,12 @@ use std::fmt::Write as _;
 
 use expect_test::expect;
 use swarmlab_core::context::RecordKind;
-use swarmlab_core::explore::check::{Search, check};
+use swarmlab_core::explore::check::{Check, Search};
 use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::maintenance::{MaintenanceOptions, Order, Rehearsal};
-use swarmlab_core::plan::{self, Deployment, RiskKind};
+use swarmlab_core::plan::{self, Deployment, PlanOptions, RiskKind};
 use swarmlab_core::report::outcome::Outcome;
-use swarmlab_core::simulation::Options;
+use swarmlab_core::simulation::{Options, RunOptions};
 use swarmlab_core::time::SECOND;
 
 use crate::gossip::requests;
@@ -78,7 +78,7 @@ fn printed(text: &str) -> String {
             told += text;
         }
     }
-    let outcome = Outcome::play(&scenario, Options::default()).expect("a valid scenario");
+    let outcome = Outcome::of_run(&scenario, &RunOptions::default()).expect("a valid scenario");
     for assumption in outcome
         .verdict
         .assumed
@@ -276,7 +276,7 @@ fn planned(text: &str) -> plan::DeploymentPlan {
         prune: false,
         assumed: Vec::new(),
     };
-    plan::plan(&run, &scenario, &question)
+    question.plan(&run, &scenario, &PlanOptions::default())
 }
 
 #[test]
@@ -341,7 +341,8 @@ fn a_maintenance_reports_each_route_and_each_global_service_that_is_out() {
         reboot_ns: 20 * SECOND,
         order: Order::Best,
     };
-    let rehearsal = Rehearsal::new(&scenario, Options::default(), &question).expect("a cluster");
+    let rehearsal =
+        Rehearsal::prepare(&scenario, &RunOptions::default(), &question).expect("a cluster");
     let (order_by, nodes) = &rehearsal.orders()[0];
     let maintenance = rehearsal.play(*order_by, nodes);
     let mut told = String::new();
@@ -376,7 +377,9 @@ fn a_check_sends_clients_to_the_routes() {
         moment_count_max: 1,
         ..Search::default()
     };
-    let findings = check(&scenario, Options::default(), &search).expect("a valid scenario");
+    let findings = Check::prepare(&scenario, &RunOptions::default(), &search)
+        .map(Check::run)
+        .expect("a valid scenario");
     expect![[r#"
         What breaks if something fails
 

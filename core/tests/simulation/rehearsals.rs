@@ -1,6 +1,6 @@
 //! The loss of nodes in a plan, and what a plan says that it does not know.
 
-use swarmlab_core::plan::{self, Deployment, DeploymentPlan};
+use swarmlab_core::plan::{self, Deployment, DeploymentPlan, PlanOptions};
 use swarmlab_core::simulation::Options;
 
 /// A plan for a service that needs all of these workers.
@@ -25,7 +25,7 @@ until: 1m"
         prune: false,
         assumed: Vec::new(),
     };
-    plan::plan(&run, &scenario, &deployment)
+    deployment.plan(&run, &scenario, &PlanOptions::default())
 }
 
 #[test]

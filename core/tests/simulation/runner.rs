@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use expect_test::expect_file;
 use swarmlab_core::console::Console;
-use swarmlab_core::lab::{Fault, Lab, Outcome, Scenario, Session};
-use swarmlab_core::simulation::{End, TerminalInput};
+use swarmlab_core::lab::{Fault, Lab, Outcome, Session};
+use swarmlab_core::simulation::{Budget, End, TerminalInput};
 
 const CLUSTER: &str = r#"
 cluster: {managers: 1, workers: 1}
@@ -89,7 +89,7 @@ fn commands_and_checks_decide_what_becomes_of_a_task() {
             .expect("logs")
             .stdout;
         let verdict = Outcome::of(
-            &swarm.scenario(),
+            &swarm.saved(),
             swarm.simulation(),
             End::Until,
             Vec::new(),
@@ -149,10 +149,7 @@ fn checks_and_loops_run_again_only_after_a_change() {
             swarm.docker(&change).expect("it runs");
         }
         // A run without a fixed end waits for the effect.
-        let scenario = Scenario {
-            until: None,
-            ..swarm.scenario()
-        };
+        let scenario = swarm.saved().edited(|it| it.until = None);
         assert_eq!(
             state(&Lab::new(scenario).run().expect("a run").end),
             "complete",
@@ -163,7 +160,7 @@ fn checks_and_loops_run_again_only_after_a_change() {
 
 #[test]
 fn an_exec_is_one_process_that_gets_its_input_as_it_arrives() {
-    let mut console = Console::new(with_app("nginx").scenario()).expect("a console");
+    let mut console = Console::start(with_app("nginx").saved(), Budget::RUN).expect("a console");
     console.wait(30_000_000_000);
     let config = swarmlab_core::api::ExecConfig {
         cmd: vec!["sh".to_owned()],

@@ -6,7 +6,7 @@ use std::path::Path;
 use expect_test::expect_file;
 use swarmlab_core::context::Ties;
 use swarmlab_core::report::timeline;
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{ExpectationOutcome, Options};
 use swarmlab_core::time::SimTime;
 
@@ -83,7 +83,7 @@ fn scenarios_read_back_as_they_were_written() {
         let (_, mut again) = simulation(&scenario.to_yaml(), Options::default());
         again.run_to_end();
         assert_eq!(run.fingerprint(), again.fingerprint(), "{name}");
-        assert!(Scenario::parse(&scenario.to_yaml()).is_ok());
+        assert!(ParsedScenario::parse(&scenario.to_yaml()).is_ok());
     }
 }
 

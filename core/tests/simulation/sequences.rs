@@ -42,7 +42,7 @@ fn hazards_are_found_replayed_and_remedied() {
             .as_ref()
             .expect("a story");
         assert!(story.operations().count() > 1, "{story}");
-        let Err(Error::Failed(report)) = Lab::new(story.scenario.to_yaml()).run() else {
+        let Err(Error::Failed(report)) = Lab::new(story.kept.to_yaml()).run() else {
             panic!("it does not fail again: {story}");
         };
         assert_eq!(report.outcome.verdict.failed.len(), 1, "{story}");

@@ -4,12 +4,13 @@ use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
 use swarmlab_core::console::Console;
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::shell::paste;
+use swarmlab_core::simulation::Budget;
 
 fn console(yaml: &str) -> Console {
-    let (scenario, _) = Scenario::parse(yaml).expect("a scenario");
-    Console::new(scenario).expect("a console")
+    let (scenario, _) = ParsedScenario::parse(yaml).expect("a scenario");
+    Console::start(scenario, Budget::RUN).expect("a console")
 }
 
 /// Runs all commands in a pasted text and returns their output.

@@ -7,7 +7,7 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, ExpectFile, expect, expect_file};
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::simulation::{Options, RunOptions, Simulation};
 use swarmlab_core::time::{SECOND, SimTime};
 
 use crate::commands::typed_at;
@@ -347,7 +347,8 @@ fn files_are_merged_and_printed() {
 
 /// A cluster with these files.
 pub(crate) fn with_files(files: &[(&str, &str)]) -> Simulation {
-    let (mut scenario, _) = swarmlab_core::scenario::Scenario::parse(RECORDED).expect("a scenario");
+    let (mut scenario, _) =
+        swarmlab_core::scenario::ParsedScenario::parse(RECORDED).expect("a scenario");
     for (name, text) in files {
         scenario
             .files
@@ -356,7 +357,7 @@ pub(crate) fn with_files(files: &[(&str, &str)]) -> Simulation {
     scenario
         .environment
         .insert("TAG".to_owned(), "v1".to_owned());
-    let mut run = Simulation::new(&scenario, Options::default()).expect("a simulation");
+    let mut run = Simulation::start(&scenario, &RunOptions::default()).expect("a simulation");
     run.run_until(SimTime::from_secs(1));
     run
 }

@@ -5,7 +5,8 @@ use std::fmt::Write as _;
 
 use expect_test::{ExpectFile, expect_file};
 use swarmlab_core::console::Console;
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::Budget;
 
 const SWARM: &str = "
 cluster: {managers: 1, workers: 1}
@@ -15,8 +16,8 @@ images:
 ";
 
 fn check(transcript: &ExpectFile) {
-    let (scenario, _) = Scenario::parse(SWARM).expect("a scenario");
-    let mut console = Console::new(scenario).expect("a swarm");
+    let (scenario, _) = ParsedScenario::parse(SWARM).expect("a scenario");
+    let mut console = Console::start(scenario, Budget::RUN).expect("a swarm");
     let mut text = String::new();
     for line in transcript
         .data()

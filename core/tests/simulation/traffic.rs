@@ -411,8 +411,9 @@ fn the_same_run_with_one_thing_otherwise() {
         CLIENT,
         UPDATE,
     );
-    let (scenario, _) = swarmlab_core::scenario::Scenario::parse(&text).expect("a scenario");
-    let cases = what_if::cases(&scenario, Options::default()).expect("a valid scenario");
+    let (scenario, _) = swarmlab_core::scenario::ParsedScenario::parse(&text).expect("a scenario");
+    let cases =
+        what_if::try_changes(&scenario, &Options::default().into()).expect("a valid scenario");
     expect![[r#"
         failed requests of             users         update of web
           as it is                     378 of 4000   14.6s

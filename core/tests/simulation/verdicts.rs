@@ -2,21 +2,22 @@
 
 use swarmlab_core::explore::batch::{Batch as _, BatchInput};
 use swarmlab_core::explore::sweep::{Sweep, SweepBatch};
-use swarmlab_core::lab::{Lab, Outcome, Scenario, Search, Verdict};
+use swarmlab_core::lab::{Lab, Outcome, ParsedScenario, Search, Verdict};
 use swarmlab_core::maintenance::{MaintenanceOptions, Order, OrderBy, Rehearsal};
+use swarmlab_core::plan::PlanOptions;
 use swarmlab_core::scenario::Action;
-use swarmlab_core::simulation::{Options, Simulation, bring_files};
+use swarmlab_core::simulation::{Budget, Options, RunOptions, Simulation, bring_files};
 use swarmlab_core::sizing::{self, Lose, ResizableCluster};
 use swarmlab_core::{plan, time::SECOND};
 
 /// The names of the functions that report success.
-fn successes(scenario: &Scenario) -> Vec<&'static str> {
+fn successes(scenario: &ParsedScenario) -> Vec<&'static str> {
     let options = Options::default();
     let mut cluster = scenario.clone();
     cluster
         .files
         .insert("other.yml".into(), "services: {it: {image: nginx}}".into());
-    let mut run = Simulation::new(&cluster, options).expect("a scenario");
+    let mut run = Simulation::start(&cluster, &options.into()).expect("a scenario");
     run.run_to_end();
     let deployment = plan::Deployment {
         stack: "other".into(),
@@ -33,18 +34,19 @@ fn successes(scenario: &Scenario) -> Vec<&'static str> {
         only_expected: true,
         ..Search::default()
     };
-    let sweep = SweepBatch::new(
+    let sweep = SweepBatch::prepare(
         BatchInput {
             text: scenario.to_yaml(),
             ..BatchInput::default()
         },
         Sweep::new(Vec::new(), Some(1)).expect("a sweep"),
+        Budget::RUN,
     );
     let lab = Lab::new(scenario.clone());
     let verdicts = [
         (
             "run",
-            Outcome::play(scenario, options).is_ok_and(|it| it.succeeds(false)),
+            Outcome::of_run(scenario, &options.into()).is_ok_and(|it| it.succeeds(false)),
         ),
         ("lab", lab.run().is_ok()),
         ("check", lab.check(&search).is_ok_and(|it| it.hold())),
@@ -54,16 +56,21 @@ fn successes(scenario: &Scenario) -> Vec<&'static str> {
                 .play(&mut <_>::default(), 0, None)
                 .is_ok_and(|it| it.mistakes.is_empty()),
         ),
-        ("plan", plan::plan(&run, &cluster, &deployment).succeeds()),
+        (
+            "plan",
+            deployment
+                .plan(&run, &cluster, &PlanOptions::default())
+                .succeeds(),
+        ),
         (
             "maintain",
-            Rehearsal::new(scenario, options, &maintenance)
+            Rehearsal::prepare(scenario, &options.into(), &maintenance)
                 .is_ok_and(|it| it.play(OrderBy::Given, &[]).succeeds()),
         ),
         (
             "size",
             sizing::size(
-                &ResizableCluster::existing(scenario.clone()),
+                &ResizableCluster::of(scenario.clone(), &RunOptions::default()),
                 &[],
                 &Lose::Nothing,
             )
@@ -90,7 +97,8 @@ fn an_invalid_step_fails_every_verdict() {
     let mut count = 0;
     for (number, path) in paths.iter().enumerate() {
         let (mut scenario, _) =
-            Scenario::parse(&std::fs::read_to_string(path).expect("a text")).expect("a scenario");
+            ParsedScenario::parse(&std::fs::read_to_string(path).expect("a text"))
+                .expect("a scenario");
         bring_files(&mut scenario, |name| {
             std::fs::read_to_string(format!("{folder}/{name}")).ok()
         });
@@ -154,15 +162,15 @@ fn an_invalid_step_fails_every_verdict() {
 fn a_valid_scenario_passes_every_verdict() {
     let text = "{cluster: {managers: 1, workers: 2}, steps: [{run: docker service create -d --name web nginx}]}";
     assert_eq!(
-        successes(&Scenario::parse(text).expect("a scenario").0).len(),
+        successes(&ParsedScenario::parse(text).expect("a scenario").0).len(),
         7
     );
 }
 
 fn verdict(rest: &str) -> Verdict {
     let (scenario, _) =
-        Scenario::parse(&format!("cluster: {{managers: 1}}\n{rest}")).expect("a scenario");
-    Outcome::play(&scenario, Options::default())
+        ParsedScenario::parse(&format!("cluster: {{managers: 1}}\n{rest}")).expect("a scenario");
+    Outcome::of_run(&scenario, &RunOptions::default())
         .expect("a run")
         .verdict_for(true)
 }

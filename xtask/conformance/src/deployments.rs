@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use serde_json::Value;
 use swarmlab_core::import::{InspectOutput, import};
-use swarmlab_core::plan::{self, Deployment, DeploymentPlan, RiskKind};
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::plan::{Deployment, DeploymentPlan, PlanOptions, RiskKind};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 
 use super::{Difference, Report, Source, Verdict};
 
@@ -164,8 +164,8 @@ fn plan(real: &Recorded, objects: &[Value]) -> Option<DeploymentPlan> {
         .map(|lines| Some(answer(lines)?.to_string()));
     let texts: Vec<String> = texts.collect::<Option<_>>()?;
     let inputs: Vec<_> = texts.iter().map(|text| InspectOutput { text }).collect();
-    let text = import(&inputs, false).scenario?.to_yaml();
-    let (mut scenario, _) = Scenario::parse(&text).ok()?;
+    let text = ParsedScenario::from(import(&inputs, false).scenario?).to_yaml();
+    let (mut scenario, _) = ParsedScenario::parse(&text).ok()?;
     let path = |name: &String| format!("{FOLDER}/{name}");
     scenario.files.extend(
         real.files
@@ -179,7 +179,7 @@ fn plan(real: &Recorded, objects: &[Value]) -> Option<DeploymentPlan> {
         prune: real.prune,
         assumed: Vec::new(),
     };
-    let mut simulation = Simulation::new(&scenario, Options::default()).ok()?;
+    let mut simulation = Simulation::start(&scenario, &RunOptions::default()).ok()?;
     simulation.run_to_end();
-    Some(plan::plan(&simulation, &scenario, &question))
+    Some(question.plan(&simulation, &scenario, &PlanOptions::default()))
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 use swarmlab_core::report::traffic;
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Options, Simulation};
 
 use super::{Difference, Report, Source, Verdict};
@@ -83,7 +83,7 @@ fn is_close(ours: u64, theirs: u64) -> bool {
 
 /// The sorted numbers of failed requests of each client that has sent any, one for each seed.
 fn play(text: &str) -> Result<BTreeMap<String, Vec<u64>>, String> {
-    let (scenario, _) = Scenario::parse(text).map_err(|it| it.to_string())?;
+    let (scenario, _) = ParsedScenario::parse(text).map_err(|it| it.to_string())?;
     let mut failed: BTreeMap<String, Vec<u64>> = BTreeMap::new();
     for seed in 1..=SEED_COUNT {
         let options = Options {
@@ -91,7 +91,7 @@ fn play(text: &str) -> Result<BTreeMap<String, Vec<u64>>, String> {
             forget_past: true,
             ..Options::default()
         };
-        let mut run = Simulation::new(&scenario, options).map_err(|it| it.to_string())?;
+        let mut run = Simulation::start(&scenario, &options.into()).map_err(|it| it.to_string())?;
         run.run_to_end();
         if let Some(problem) = swarmlab_core::report::problems::of(&run, &[]).first() {
             return Err(problem.to_string());

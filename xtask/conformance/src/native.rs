@@ -7,8 +7,8 @@ use std::path::Path;
 use serde::Serialize;
 use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::report::timeline;
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 
 /// The result of a scenario.
 #[derive(Debug, Serialize)]
@@ -35,8 +35,8 @@ pub fn play(file: &Path) -> anyhow::Result<String> {
 
 fn play_text(text: &str) -> Played {
     let played = || -> Result<Played, Diagnostics> {
-        let (scenario, _) = Scenario::parse(text)?;
-        let mut simulation = Simulation::new(&scenario, Options::default())?;
+        let (scenario, _) = ParsedScenario::parse(text)?;
+        let mut simulation = Simulation::start(&scenario, &RunOptions::default())?;
         simulation.run_to_end();
         let store = &simulation.swarm().kernel.store;
         let lines = timeline::lines(simulation.records(), store, &scenario);

@@ -3,8 +3,9 @@
 use std::fmt::Write as _;
 
 use swarmlab_core::console::Console;
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::shell::PROGRAMS;
+use swarmlab_core::simulation::Budget;
 
 const INTRODUCTION: &str = "\
 # Programs of the shell
@@ -28,8 +29,9 @@ pub(super) fn text() -> String {
         let usage = format!("{} {}", program.name, program.usage).replace('|', "\\|");
         let _ = writeln!(text, "| `{}` | {} |", usage.trim_end(), program.about);
     }
-    let (scenario, _) = Scenario::parse("cluster: {managers: 1}").expect("a valid scenario");
-    let mut console = Console::new(scenario).expect("a cluster that can be simulated");
+    let (scenario, _) = ParsedScenario::parse("cluster: {managers: 1}").expect("a valid scenario");
+    let mut console =
+        Console::start(scenario, Budget::RUN).expect("a cluster that can be simulated");
     let help = console.type_line("help").text;
     let commands = help.split("\n\n").next().unwrap_or_default();
     let _ = writeln!(

@@ -162,8 +162,8 @@ fn sentence(schema: &Value) -> String {
 
 #[cfg(test)]
 mod tests {
-    use swarmlab_core::scenario::{Scenario, json_schema};
-    use swarmlab_core::simulation::{ExpectationOutcome, Options, Simulation};
+    use swarmlab_core::scenario::{ParsedScenario, json_schema};
+    use swarmlab_core::simulation::{ExpectationOutcome, RunOptions, Simulation};
 
     use super::*;
 
@@ -189,13 +189,13 @@ mod tests {
                 "cluster: {managers: 1, workers: 3}\n"
             };
             let whole = format!("{text}{cluster}");
-            let played = Scenario::parse(&whole).and_then(|(scenario, warnings)| {
+            let played = ParsedScenario::parse(&whole).and_then(|(scenario, warnings)| {
                 assert!(
                     warnings.is_empty(),
                     "{}",
                     warnings.render(&whole, name, false)
                 );
-                Simulation::new(&scenario, Options::default())
+                Simulation::start(&scenario, &RunOptions::default())
             });
             let mut run = match played {
                 Ok(run) => run,

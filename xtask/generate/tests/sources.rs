@@ -1,7 +1,7 @@
 //! The generated files are up to date, and the scenario in the README works.
 
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::simulation::{ExpectationOutcome, Options, Simulation};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{ExpectationOutcome, RunOptions, Simulation};
 
 #[test]
 fn generated_files_are_current() {
@@ -16,9 +16,9 @@ fn the_scenario_of_the_readme_holds() {
     let readme = include_str!("../../../README.md");
     let (_, rest) = readme.split_once("```yaml\n").expect("a scenario");
     let (text, _) = rest.split_once("```").expect("its end");
-    let (scenario, warnings) = Scenario::parse(text).expect("a valid scenario");
+    let (scenario, warnings) = ParsedScenario::parse(text).expect("a valid scenario");
     assert!(warnings.is_empty(), "{warnings}");
-    let mut simulation = Simulation::new(&scenario, Options::default()).expect("no refusal");
+    let mut simulation = Simulation::start(&scenario, &RunOptions::default()).expect("no refusal");
     simulation.run_to_end();
     assert_eq!(simulation.judgements().len(), 2);
     for judgement in simulation.judgements() {

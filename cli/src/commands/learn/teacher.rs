@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use swarmlab_core::console::Console;
-use swarmlab_core::course::{Error, Exercise, GoalState, LessonVerdict, LessonView, Prediction};
+use swarmlab_core::course::{Error, Exercise, GoalState, LessonVerdict, LessonView};
 use swarmlab_core::simulation::Budget;
 
 use super::phrases::{self, Phrases};
@@ -123,7 +123,7 @@ impl Teacher {
 
     /// What the run makes of an answer to the question, by its position.
     fn outcome(&self, chosen: usize) -> String {
-        let right = match Prediction::of(self.exercise().scenario()) {
+        let right = match self.exercise().prediction() {
             Ok(prediction) => prediction.map(|it| it.right).unwrap_or_default(),
             Err(error) => return format!("{error}\n\n"),
         };

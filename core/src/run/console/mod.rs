@@ -43,7 +43,7 @@ use std::sync::Arc;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::{SimTime, parse_duration};
-use crate::run::scenario::{Scenario, Teaching};
+use crate::run::scenario::{FIRST_REVISION, ParsedScenario, Scenario, SharedScenario};
 use crate::run::simulation::{Budget, Simulation};
 use crate::shell::syntax::{ListOperator, Script};
 use crate::shell::{Line, is_script, quoted};
@@ -98,8 +98,6 @@ pub struct Console {
     exit_code: u8,
     inside: Option<Inside>,
     tips: TipMemory,
-    /// What its lesson says beside the scenario.
-    pub(crate) teaching: Arc<Teaching>,
 }
 
 /// The result of a console command; an error is a message for the user.
@@ -111,13 +109,8 @@ impl Console {
         &self.state.invariants.violations
     }
 
-    /// A console at the beginning of a scenario.
-    pub fn new(scenario: Scenario) -> Result<Self, Diagnostics> {
-        Self::within(scenario, Budget::RUN)
-    }
-
-    /// The same with another budget for each line. A line that exceeds it is taken back.
-    pub fn within(scenario: Scenario, budget: Budget) -> Result<Self, Diagnostics> {
+    /// A console at the beginning of a scenario. Each line has this budget, and is taken back if it exceeds it.
+    pub fn start(scenario: ParsedScenario, budget: Budget) -> Result<Self, Diagnostics> {
         let interrupter = Interrupter::default();
         let state = ConsoleState::new(scenario, interrupter.clone(), budget)?;
         Ok(Self {
@@ -127,7 +120,6 @@ impl Console {
             exit_code: 0,
             inside: None,
             tips: TipMemory::default(),
-            teaching: Arc::default(),
         })
     }
 
@@ -161,13 +153,21 @@ impl Console {
     }
 
     /// The session up to now as a scenario.
-    pub fn scenario(&self) -> Scenario {
-        self.state.saved()
+    pub fn saved(&self) -> ParsedScenario {
+        let mut scenario = self.state.saved();
+        // The revision of its lesson tells it from the sessions of releases that had none.
+        scenario.teaching.revision.get_or_insert(FIRST_REVISION);
+        scenario
     }
 
-    /// The same as a file, which also has the ID and the revision of a lesson.
-    pub fn to_yaml(&self) -> String {
-        self.scenario().to_yaml_taught(&self.teaching)
+    /// The scenario without the typed commands.
+    pub fn source(&self) -> &ParsedScenario {
+        &self.state.scenario
+    }
+
+    /// The same, to be kept.
+    pub(crate) fn shared_source(&self) -> &SharedScenario {
+        &self.state.scenario
     }
 
     fn now(&self) -> SimTime {
@@ -242,14 +242,13 @@ impl Console {
     ) -> Answer {
         let from = self.now();
         let render = |mistakes: Diagnostics| mistakes.render(yaml, name, false);
-        let parsed = Scenario::parse_taught(yaml).map_err(render);
-        let mut teaching = Teaching::default();
-        let loaded = parsed.and_then(|(mut scenario, taught, _)| {
-            teaching = taught;
-            bring(&mut scenario).map_err(|why| why + "\n")?;
-            ConsoleState::new(scenario, self.interrupter(), self.simulation().budget())
-                .map_err(render)
-        });
+        let loaded = ParsedScenario::parse(yaml)
+            .map_err(render)
+            .and_then(|(mut scenario, _)| {
+                bring(&mut scenario).map_err(|why| why + "\n")?;
+                ConsoleState::new(scenario, self.interrupter(), self.simulation().budget())
+                    .map_err(render)
+            });
         let loaded = loaded.and_then(|state| {
             self.undoable(|console| console.replace_state(state));
             self.steps.excess.take().map_or(Ok(()), Err)
@@ -257,7 +256,7 @@ impl Console {
         let (text, exit_code) = match loaded {
             Ok(()) => {
                 self.inside = None;
-                self.teaching = Arc::new(teaching);
+
                 let title = self.state.scenario.title.as_deref().unwrap_or(name);
                 let steps = self.state.scenario.steps.len();
                 let next = if steps == 0 {

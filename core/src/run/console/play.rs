@@ -5,7 +5,6 @@
 
 use super::Console;
 use crate::base::time::SimTime;
-use crate::run::scenario::Scenario;
 use crate::run::simulation::{Halt, RunLimit};
 
 /// The state after [`Console::look_ahead`].
@@ -58,10 +57,5 @@ impl Console {
             Halt::EventLimit if simulation.is_over_budget() => Ahead::Quiet,
             Halt::EventLimit => Ahead::More,
         }
-    }
-
-    /// The scenario without the typed commands.
-    pub fn script(&self) -> &Scenario {
-        &self.state.scenario
     }
 }

@@ -5,7 +5,7 @@ use super::{CallerRequest, Console, Said, moment, short, words};
 use crate::base::diagnostic::nearest;
 use crate::docker::cli;
 use crate::run::report::why;
-use crate::run::scenario::{Operand, Scenario, Verb};
+use crate::run::scenario::{Operand, ParsedScenario, Verb};
 use crate::shell;
 
 impl Console {
@@ -41,7 +41,7 @@ impl Console {
                 let path = rest.strip_prefix("--force ").map(str::trim_start);
                 *request = Some(CallerRequest::Save {
                     path: path.unwrap_or(rest).to_owned(),
-                    text: self.to_yaml(),
+                    text: self.saved().to_yaml(),
                     overwrites: path.is_some() || word == "save!",
                 });
                 Ok(String::new())
@@ -115,7 +115,7 @@ impl Console {
         let seed = rest
             .parse()
             .map_err(|_| format!("`{rest}` is not a seed: expected a whole number"))?;
-        let mut scenario = Scenario::clone(&self.state.scenario);
+        let mut scenario = ParsedScenario::clone(&self.state.scenario);
         scenario.seed = seed;
         let begins = scenario.lesson.as_ref().map(|lesson| lesson.begins);
         let mut state = ConsoleState::new(scenario, self.interrupter(), self.simulation().budget())

@@ -13,9 +13,10 @@ use crate::docker::http::{Request, Response};
 use crate::run::report::problems::{self, Problem};
 use crate::run::report::stalls::{self, StallKind};
 use crate::run::report::timeline;
-use crate::run::scenario::{Action, Scenario, Step};
+use crate::run::scenario::SharedScenario;
+use crate::run::scenario::{Action, ParsedScenario, Step};
 use crate::run::simulation::{
-    Budget, ClientCall, ConvergenceWatch, Halt, Input, Options, RunLimit, Simulation,
+    Budget, ClientCall, ConvergenceWatch, Halt, Input, RunLimit, Simulation,
 };
 use crate::shell::{HostShells, Line, Shell, replay};
 use crate::state::context::{Record, RecordKind};
@@ -77,7 +78,7 @@ pub(super) enum StopReason {
 /// The state that a line can change.
 #[derive(Clone, Debug)]
 pub(crate) struct ConsoleState {
-    pub(super) scenario: Arc<Scenario>,
+    pub(super) scenario: SharedScenario,
     pub(crate) simulation: Simulation,
     pub(crate) invariants: CallerInvariants,
     pub(super) interrupter: Interrupter,
@@ -103,17 +104,16 @@ pub(crate) struct ConsoleState {
 
 impl ConsoleState {
     pub(super) fn new(
-        scenario: Scenario,
+        scenario: ParsedScenario,
         interrupter: Interrupter,
         budget: Budget,
     ) -> Result<Self, Diagnostics> {
-        let simulation =
-            Simulation::within(&scenario, Options::default(), budget)?.into_session(&scenario);
+        let simulation = Simulation::start(&scenario, &budget.into())?.into_session(&scenario);
         let reported_count = simulation.record_count();
         Ok(Self {
             node: scenario.first_manager().to_owned(),
             logins: Vec::new(),
-            scenario: Arc::new(scenario),
+            scenario: scenario.into(),
             simulation,
             interrupter,
             invariants: CallerInvariants::default(),
@@ -139,7 +139,7 @@ impl ConsoleState {
     /// The same, and returns the events. The records of a long stretch are told as they come and shed, so
     /// that a restart loop over days needs little memory.
     fn advance_and_report(&mut self, moment: SimTime) -> (StopReason, String) {
-        let scenario = Arc::clone(&self.scenario);
+        let scenario = self.scenario.clone();
         let (mut timeline_builder, mut lines) = (None, Vec::new());
         let mut catch_up = |state: &mut Self| {
             let (records, first) = state.simulation.records_from(state.reported_count);
@@ -583,8 +583,8 @@ impl ConsoleState {
         timeline::text(&lines)
     }
 
-    pub(super) fn saved(&self) -> Scenario {
-        let mut scenario = Scenario::clone(&self.scenario);
+    pub(super) fn saved(&self) -> ParsedScenario {
+        let mut scenario = ParsedScenario::clone(&self.scenario);
         let now = self.now();
         let is_over = scenario.steps.iter().all(|step| step.at <= now);
         // Each typed line has its own moment, which identifies it.

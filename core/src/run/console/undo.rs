@@ -13,7 +13,7 @@ use super::state::ConsoleState;
 use super::{Console, Said, short};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::kernel::HistoryPosition;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::SharedScenario;
 use crate::run::simulation::Simulation;
 use crate::shell::Shell;
 
@@ -40,7 +40,7 @@ struct Bookmark {
     /// A simulation that has passed the position. None for that of the console.
     simulation: Option<Arc<Simulation>>,
     edit_count: u64,
-    scenario: Arc<Scenario>,
+    scenario: SharedScenario,
     node: String,
     logins: Vec<String>,
     is_free: bool,
@@ -142,7 +142,7 @@ impl Console {
                 .has_later_inputs()
                 .then(|| Arc::new(simulation.clone())),
             edit_count: self.edit_count(),
-            scenario: Arc::clone(&state.scenario),
+            scenario: state.scenario.clone(),
             node: state.node.clone(),
             logins: state.logins.clone(),
             is_free: state.is_free,

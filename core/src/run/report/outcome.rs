@@ -10,8 +10,11 @@ use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::SimTime;
 use crate::run::report::verdict::Verdict;
+use crate::run::scenario::ParsedScenario;
 use crate::run::scenario::{Expectation, Scenario, When};
-use crate::run::simulation::{End, ExpectationOutcome, Judgement, Options, Prepared, Simulation};
+use crate::run::simulation::{
+    End, ExpectationOutcome, Judgement, Prepared, RunOptions, Simulation,
+};
 use crate::state::context::Record;
 use crate::state::message::{Message, listed};
 use crate::state::model::UpdateState;
@@ -96,15 +99,15 @@ pub struct UnplacedTasks {
 
 impl Outcome {
     /// Runs a scenario to its end. `forget_past` and `hand_over_records` in `options` are ignored.
-    pub fn play(scenario: &Scenario, options: Options) -> Result<Self, Diagnostics> {
+    pub fn of_run(scenario: &ParsedScenario, options: &RunOptions) -> Result<Self, Diagnostics> {
         Self::play_prepared(scenario, &Prepared::new(scenario), options)
     }
 
-    /// Like [`Self::play`], for one of many runs of a scenario.
+    /// Like [`Self::of_run`], for one of many runs of a scenario.
     pub(crate) fn play_prepared(
-        scenario: &Scenario,
+        scenario: &ParsedScenario,
         prepared: &Prepared,
-        options: Options,
+        options: &RunOptions,
     ) -> Result<Self, Diagnostics> {
         Self::watched(
             scenario,
@@ -115,35 +118,20 @@ impl Outcome {
         )
     }
 
-    /// Like [`Self::play`], with the numbers of tasks over time. Calls `see` with each record.
-    pub fn play_and_see(
-        scenario: &Scenario,
-        options: Options,
-        see: impl FnMut(&Record),
-    ) -> Result<Self, Diagnostics> {
-        Self::watched(
-            scenario,
-            &Prepared::new(scenario),
-            options,
-            AvailabilityWatch::default(),
-            see,
-        )
-    }
-
     /// Runs one of many runs of a scenario, and shows each record to `watch` and `see`.
     pub(crate) fn watched(
-        scenario: &Scenario,
+        scenario: &ParsedScenario,
         prepared: &Prepared,
-        options: Options,
+        options: &RunOptions,
         mut watch: AvailabilityWatch,
         mut see: impl FnMut(&Record),
     ) -> Result<Self, Diagnostics> {
-        let options = Options {
+        let options = RunOptions {
             forget_past: true,
             hand_over_records: true,
-            ..options
+            ..options.clone()
         };
-        let mut simulation = Simulation::prepared(scenario, prepared, options, None)?;
+        let mut simulation = Simulation::prepared(scenario, prepared, &options)?;
         loop {
             let end = simulation.run_events(EVENTS_PER_LOOK);
             for record in simulation.take_records() {

@@ -450,7 +450,7 @@ mod tests {
     use expect_test::expect;
 
     use super::*;
-    use crate::run::simulation::Options;
+    use crate::run::simulation::RunOptions;
 
     const SCENARIO: &str = "
 version: 1
@@ -464,8 +464,8 @@ steps:
 ";
 
     fn at(seconds: u64) -> String {
-        let (scenario, _) = Scenario::parse(SCENARIO).expect("valid");
-        let mut simulation = Simulation::new(&scenario, Options::default()).expect("valid");
+        let (scenario, _) = crate::run::scenario::ParsedScenario::parse(SCENARIO).expect("valid");
+        let mut simulation = Simulation::start(&scenario, &RunOptions::default()).expect("valid");
         simulation.run_until(SimTime::from_secs(seconds));
         svg(&simulation, &scenario)
     }

@@ -12,8 +12,8 @@ use super::traffic::TrafficView;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{SECOND, format_briefly};
 use crate::docker::cli::print::TextTable;
-use crate::run::scenario::Scenario;
-use crate::run::simulation::Options;
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::RunOptions;
 use crate::state::context::Amendment;
 
 /// The changes to try, named after docker's flags where there is one.
@@ -91,16 +91,16 @@ pub struct WhatIfCase {
 pub struct Cases(pub Vec<WhatIfCase>);
 
 /// Runs a scenario once for each change.
-pub fn cases(scenario: &Scenario, options: Options) -> Result<Cases, Diagnostics> {
+pub fn try_changes(scenario: &ParsedScenario, options: &RunOptions) -> Result<Cases, Diagnostics> {
     let mut cases = Vec::new();
     for (change, amendment) in AMENDMENTS {
-        let options = Options {
+        let options = RunOptions {
             amendment,
-            ..options
+            ..options.clone()
         };
         let Outcome {
             traffic, updates, ..
-        } = Outcome::play(scenario, options)?;
+        } = Outcome::of_run(scenario, &options)?;
         cases.push(WhatIfCase {
             change,
             traffic,

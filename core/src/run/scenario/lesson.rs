@@ -6,6 +6,7 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{self, Deserializer, MapAccess, Visitor};
 use serde::{Deserialize, Serialize, Serializer};
 
+use super::Scenario;
 use super::check::{Checker, DefinedNames};
 use super::expect::{self, Expectation};
 use super::step;
@@ -185,7 +186,6 @@ impl LessonFile {
             because: because.unwrap_or_default(),
             any_of: self.any_of.clone(),
             exempt: self.exempt.clone(),
-            ..Teaching::default()
         }
     }
 
@@ -337,7 +337,10 @@ pub(super) fn lower(
     }
 }
 
-pub(super) fn raise(lesson: &Lesson, teaching: &Teaching, first_manager: &str) -> LessonFile {
+pub(super) fn raise(lesson: &Lesson, teaching: &Teaching, scenario: &Scenario) -> LessonFile {
+    let first_manager = scenario.first_manager();
+    // Without the fault that it is about, as in a scenario that was cut short, `any_of` is an error.
+    let has_fault = teaching.struck(&scenario.steps, lesson.begins).is_some();
     let ask = lesson.ask.as_ref().map(|ask| AskFile {
         because: teaching.because.clone(),
         question: ask.question.clone(),
@@ -361,7 +364,11 @@ pub(super) fn raise(lesson: &Lesson, teaching: &Teaching, first_manager: &str) -
         concept: teaching.concept.clone(),
         demo: teaching.demo.clone(),
         explanation: teaching.explanation.clone(),
-        any_of: teaching.any_of.clone(),
+        any_of: if has_fault {
+            teaching.any_of.clone()
+        } else {
+            Vec::new()
+        },
         exempt: teaching.exempt.clone(),
         chapter: lesson.chapter,
         minutes: lesson.minutes,

@@ -1,6 +1,6 @@
 //! The scenario file: a cluster, steps, traffic and expectations.
 //!
-//! [`Scenario::parse`] returns a value with all names resolved and all defaults filled in, or
+//! [`ParsedScenario::parse`] returns a value with all names resolved and all defaults filled in, or
 //! diagnostics with positions. It does not depend on the simulation: whether a service exists or a
 //! docker command is valid is only known during a run, and [`Step::place`] lets later errors point
 //! into the file.
@@ -18,11 +18,13 @@ mod expect;
 mod image;
 mod lesson;
 mod operations;
+mod parsed;
 mod predicate;
 mod running;
 #[cfg(feature = "schema")]
 mod schema;
 mod setting;
+mod shared;
 mod snapshot;
 mod spec_patch;
 mod step;
@@ -33,7 +35,7 @@ mod time;
 mod timing;
 mod traffic;
 
-use serde::{Deserialize, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 pub use action::{Action, FaultKind, FaultTarget};
 pub(crate) use action::{Operand, Verb};
@@ -47,11 +49,13 @@ pub use expect::{
 pub use lesson::{Countdown, Lesson, Question, Translated};
 pub(crate) use operations::OperationFilter;
 pub use operations::{Operation, OperationKind};
+pub use parsed::{ParsedScenario, ScenarioText};
 pub use predicate::{Count, Membership, Reserved, Roles, TextMatch};
 pub use running::ExistingTask;
 #[cfg(feature = "schema")]
 pub use schema::json_schema;
 pub use setting::Setting;
+pub(crate) use shared::SharedScenario;
 pub use snapshot::ImportedState;
 pub(crate) use snapshot::{ImportedFailure, ImportedNode, ImportedService, ImportedTask, WallTime};
 pub(crate) use spec_patch::SpecPatch;
@@ -62,11 +66,11 @@ pub use timing::Timing;
 use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::base::time::SimTime;
-use crate::base::yaml::{NodeRef, YamlDocument};
+use crate::base::yaml::NodeRef;
 use crate::node::traffic::ClientSetup;
 use crate::shell::HostShells;
 use crate::state::context::Ties;
-use crate::state::engine::{Image, WELL_KNOWN_IMAGES};
+use crate::state::engine::Image;
 use crate::state::model::{Availability, GenericResource, Labels, NodeRole, Platform, Plugin};
 
 /// The version of the scenario language.
@@ -76,7 +80,8 @@ pub const NODE_COUNT_MAX: u32 = 10_000;
 /// Maximum number of steps, and of expectations.
 pub const STEP_COUNT_MAX: u32 = 100_000;
 
-/// A scenario with all names resolved and all defaults filled in.
+/// The cluster, steps, traffic and expectations of a [`ParsedScenario`], with all names resolved and all defaults
+/// filled in. Programs can build one field by field, and convert it with [`From`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Scenario {
     /// The title.
@@ -97,7 +102,7 @@ pub struct Scenario {
     pub existing: Existing,
     /// The durations of simulated operations.
     pub timing: Timing,
-    /// The images, by name as written. `well_known_images: true` is the entry `(well-known)`.
+    /// The images, by name as written.
     pub images: BTreeMap<String, Image>,
     /// Files that commands can read, by name as written.
     pub files: BTreeMap<String, String>,
@@ -146,34 +151,6 @@ pub struct NodeSetup {
     pub joined: bool,
     /// Its position in the file.
     pub span: Span,
-}
-
-/// The kind of the entry in [`NodeSetup::plugins`] that names the version of the engine.
-const ENGINE: &str = "Engine";
-
-impl NodeSetup {
-    /// The version of its engine, unless it is the simulated one. It is kept among the plugins, with the kind
-    /// `Engine`.
-    pub fn engine_version(&self) -> Option<&str> {
-        let entry = self.plugins.iter().find(|it| it.kind == ENGINE);
-        entry.map(|it| it.name.as_str())
-    }
-
-    /// The same machine with another version of the engine, such as `29.7.0`.
-    #[must_use]
-    pub fn with_engine_version(mut self, version: Option<&str>) -> Self {
-        self.plugins.retain(|it| it.kind != ENGINE);
-        self.plugins.extend(version.map(|version| Plugin {
-            kind: ENGINE.to_owned(),
-            name: version.to_owned(),
-        }));
-        self
-    }
-
-    /// Its plugins, without the entry for the engine.
-    pub(crate) fn own_plugins(&self) -> impl Iterator<Item = &Plugin> {
-        self.plugins.iter().filter(|it| it.kind != ENGINE)
-    }
 }
 
 /// A scenario for the Docker Swarm simulator.
@@ -246,110 +223,6 @@ struct ScenarioFile {
 }
 
 impl Scenario {
-    /// Parses a scenario. Returns it with its warnings, or as many errors as can be found at once,
-    /// sorted by position.
-    pub fn parse(text: &str) -> Result<(Self, Diagnostics), Diagnostics> {
-        Self::parse_with(text, &[])
-    }
-
-    /// Like [`Self::parse`], with some values overridden. Errors about an override have no position
-    /// in the text: see [`Setting::is_meant`].
-    pub fn parse_with(
-        text: &str,
-        settings: &[Setting],
-    ) -> Result<(Self, Diagnostics), Diagnostics> {
-        Self::parse_beside(text, settings, &BTreeMap::new())
-    }
-
-    /// Like [`Self::parse_with`]. The settings may also name variables that only `files` use.
-    pub(crate) fn parse_beside(
-        text: &str,
-        settings: &[Setting],
-        files: &BTreeMap<String, String>,
-    ) -> Result<(Self, Diagnostics), Diagnostics> {
-        Self::parse_whole(text, settings, files).map(|(scenario, _, warnings)| (scenario, warnings))
-    }
-
-    /// The same, with the key `operations`.
-    pub(crate) fn parse_whole(
-        text: &str,
-        settings: &[Setting],
-        files: &BTreeMap<String, String>,
-    ) -> Result<(Self, OperationFilter, Diagnostics), Diagnostics> {
-        let (scenario, (operations, _), warnings) = Self::parse_all(text, settings, files)?;
-        Ok((scenario, operations, warnings))
-    }
-
-    /// Like [`Self::parse`], with all keys of `lesson`.
-    pub(crate) fn parse_taught(text: &str) -> Result<(Self, Teaching, Diagnostics), Diagnostics> {
-        let (scenario, (operations, mut teaching), warnings) =
-            Self::parse_all(text, &[], &BTreeMap::new())?;
-        teaching.operations = operations;
-        Ok((scenario, teaching, warnings))
-    }
-
-    /// The scenario, the keys that it has no fields for, and the warnings.
-    fn parse_all(
-        text: &str,
-        settings: &[Setting],
-        files: &BTreeMap<String, String>,
-    ) -> Result<(Self, (OperationFilter, Teaching), Diagnostics), Diagnostics> {
-        let mut document = YamlDocument::parse(text)?;
-        for setting in settings {
-            setting.put_into(&mut document, files)?;
-        }
-
-        let mut diagnostics = Diagnostics::new();
-        let file: Option<ScenarioFile> = document.decode(&mut diagnostics);
-        let operations = file
-            .as_ref()
-            .and_then(|it| it.operations.as_ref())
-            .zip(document.root().get("operations"));
-        let operations = operations.map(|(file, tree)| {
-            OperationFilter::lower(file, tree, &mut check::Checker::new(&mut diagnostics))
-        });
-        let scenario = file.map(|file| lower(&file, document.root(), &mut diagnostics));
-        diagnostics.sort();
-        match scenario {
-            Some((scenario, teaching)) if !diagnostics.has_errors() => {
-                let beside = (operations.unwrap_or_default(), teaching);
-                Ok((scenario, beside, diagnostics))
-            }
-            _ => Err(diagnostics),
-        }
-    }
-
-    /// Writes the scenario as YAML that parses to the same scenario. Comments, anchors and the
-    /// order of steps with different times are lost.
-    pub fn to_yaml(&self) -> String {
-        serde_yaml::to_string(self).expect("plain data always serializes")
-    }
-
-    /// The same with the key `operations`.
-    pub(crate) fn to_yaml_with(&self, operations: &OperationFilter) -> String {
-        let file = ScenarioFile {
-            operations: operations.raise(),
-            ..raise(self)
-        };
-        serde_yaml::to_string(&file).expect("plain data always serializes")
-    }
-
-    /// The same with all keys of `lesson`. The revision is always written: that tells the file from those of
-    /// releases that had none.
-    pub(crate) fn to_yaml_taught(&self, teaching: &Teaching) -> String {
-        let teaching = Teaching {
-            revision: teaching.revision.or(Some(FIRST_REVISION)),
-            ..teaching.clone()
-        };
-        let lesson = self.lesson.as_ref();
-        let file = ScenarioFile {
-            lesson: lesson.map(|it| lesson::raise(it, &teaching, self.first_manager())),
-            operations: teaching.operations.raise(),
-            ..raise(self)
-        };
-        serde_yaml::to_string(&file).expect("plain data always serializes")
-    }
-
     /// The files and environment variables that commands start with.
     pub fn client(&self) -> HostShells {
         let addresses = self
@@ -372,12 +245,6 @@ impl Scenario {
     }
 }
 
-impl Serialize for Scenario {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        raise(self).serialize(serializer)
-    }
-}
-
 /// The first manager that is part of the swarm, else the first manager, else the first node.
 fn first_manager(nodes: &[NodeSetup]) -> &str {
     let is_manager = |node: &&NodeSetup| node.role == NodeRole::Manager;
@@ -388,11 +255,7 @@ fn first_manager(nodes: &[NodeSetup]) -> &str {
 }
 
 /// Resolves names, fills in defaults and checks values.
-fn lower(
-    file: &ScenarioFile,
-    root: NodeRef<'_>,
-    diagnostics: &mut Diagnostics,
-) -> (Scenario, Teaching) {
+fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) -> ParsedScenario {
     let mut checker = check::Checker::new(diagnostics);
     if let Some(version) = file.version
         && version != VERSION
@@ -413,7 +276,7 @@ fn lower(
         }
     }
     let cluster_tree = root.get("cluster");
-    let nodes = cluster::lower(&file.cluster, cluster_tree, &mut checker);
+    let (nodes, engine_versions) = cluster::lower(&file.cluster, cluster_tree, &mut checker);
     let cluster_is_whole =
         cluster_tree.is_none_or(|tree| !tree.has_dropped_below()) && !root.has_dropped("cluster");
     let cluster_span = match root.entry("cluster") {
@@ -447,9 +310,6 @@ fn lower(
                 image::lower(name, image, tree, &mut checker),
             );
         }
-    }
-    if file.well_known_images {
-        images.insert(WELL_KNOWN_IMAGES.to_owned(), Image::default());
     }
     checker.begins = file.lesson.as_ref().map(lesson::LessonFile::begins);
     let until = checker.time(file.until, root, "until");
@@ -489,8 +349,17 @@ fn lower(
     if let Some(tree) = root.get("lesson") {
         teaching.check(&scenario, tree, &names, &mut checker);
     }
+    let operations = file.operations.as_ref().zip(root.get("operations"));
+    let operations =
+        operations.map(|(file, tree)| OperationFilter::lower(file, tree, &mut checker));
     warn_about_the_end(&scenario, diagnostics);
-    (scenario, teaching)
+    ParsedScenario {
+        scenario,
+        uses_well_known_images: file.well_known_images,
+        engine_versions,
+        operations: operations.unwrap_or_default(),
+        teaching,
+    }
 }
 
 /// Warns about steps and expectations after the end of the run.
@@ -517,13 +386,25 @@ fn warn_about_the_end(scenario: &Scenario, diagnostics: &mut Diagnostics) {
 }
 
 /// Converts a scenario back to its file form, without defaults.
-fn raise(scenario: &Scenario) -> ScenarioFile {
+fn raise(parsed: &ParsedScenario) -> ScenarioFile {
+    // No `..`: a new field must not be forgotten here.
+    let ParsedScenario {
+        scenario,
+        uses_well_known_images,
+        engine_versions,
+        operations,
+        teaching,
+    } = parsed;
     let first_manager = scenario.first_manager();
-    let mut cluster = cluster::raise(&scenario.nodes, scenario.task_history_limit);
+    let mut cluster = cluster::raise(
+        &scenario.nodes,
+        engine_versions,
+        scenario.task_history_limit,
+    );
     existing::raise(&scenario.existing, &mut cluster);
     ScenarioFile {
         version: Some(VERSION),
-        operations: None,
+        operations: operations.raise(),
         title: scenario.title.clone(),
         description: scenario.description.clone(),
         seed: (scenario.seed != 1).then_some(scenario.seed),
@@ -534,10 +415,9 @@ fn raise(scenario: &Scenario) -> ScenarioFile {
         images: scenario
             .images
             .iter()
-            .filter(|(name, _)| *name != WELL_KNOWN_IMAGES)
             .map(|(name, image)| (name.clone(), image::raise(image)))
             .collect_tree(),
-        well_known_images: scenario.images.contains_key(WELL_KNOWN_IMAGES),
+        well_known_images: *uses_well_known_images,
         files: scenario.files.clone(),
         environment: scenario.environment.clone(),
         // They are among the steps.
@@ -555,7 +435,7 @@ fn raise(scenario: &Scenario) -> ScenarioFile {
         lesson: scenario
             .lesson
             .as_ref()
-            .map(|lesson| lesson::raise(lesson, &Teaching::default(), first_manager)),
+            .map(|lesson| lesson::raise(lesson, teaching, scenario)),
         expect: scenario
             .expectations
             .iter()

@@ -6,8 +6,6 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 
 use super::check::Checker;
-use super::{Scenario, Setting};
-use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span, quoted_list};
 use crate::base::yaml::NodeRef;
 
@@ -191,7 +189,7 @@ pub(super) struct OperationsFile {
     commands: Vec<String>,
 }
 
-/// The key `operations` of a scenario file. It is no part of [`Scenario`], which callers build field by field.
+/// The key `operations` of a scenario file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct OperationFilter {
     only: Option<Vec<(Operation, Span)>>,
@@ -200,14 +198,6 @@ pub(crate) struct OperationFilter {
 }
 
 impl OperationFilter {
-    pub(crate) fn parse(
-        text: &str,
-        settings: &[Setting],
-        files: &BTreeMap<String, String>,
-    ) -> Result<Self, Diagnostics> {
-        Ok(Scenario::parse_whole(text, settings, files)?.1)
-    }
-
     /// Exactly these operations.
     pub(crate) fn only(operations: impl IntoIterator<Item = Operation>) -> Self {
         Self {

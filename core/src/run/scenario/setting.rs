@@ -5,7 +5,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use super::Scenario;
+use super::{ParsedScenario, ScenarioText};
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, nearest, quoted_list};
 use crate::base::yaml::{NodeRef, YamlDocument, first_key};
@@ -86,7 +86,9 @@ impl Setting {
             let name = format!("{parent}.{name}");
             let value = self.value.clone();
             let setting = Self { name, value };
-            let fits = Scenario::parse_with(text, std::slice::from_ref(&setting)).is_ok();
+            let fits =
+                ParsedScenario::parse(ScenarioText::new(text, std::slice::from_ref(&setting)))
+                    .is_ok();
             fits.then_some(setting.name)
         });
         let near = nearest(name, known().chain(KEYS));

@@ -3,7 +3,7 @@
 
 use super::check::{Checker, DefinedNames};
 use super::lesson::Translated;
-use super::{OperationFilter, Scenario, Step};
+use super::{Scenario, Step};
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Code;
 use crate::base::time::SimTime;
@@ -26,8 +26,6 @@ pub(crate) struct Teaching {
     pub(crate) any_of: Vec<String>,
     /// The reasons for exemptions, by [`AnswerKind::key`].
     pub(crate) exempt: BTreeMap<String, String>,
-    /// The key `operations`. No lesson uses it, but a session has to save it as it does the others.
-    pub(crate) operations: OperationFilter,
 }
 
 /// A kind of answer that the test of a lesson makes up.

@@ -8,16 +8,19 @@
 
 use std::sync::Arc;
 
+use super::setup;
 use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::run::scenario::NodeSetup;
+use crate::run::scenario::{NodeSetup, ParsedScenario};
 use crate::state::engine::Hosts;
+use crate::state::model::{Node, NodeDescription};
 
 /// All machines.
 #[derive(Clone, Debug)]
 pub(super) struct Machines {
     setups: Arc<[NodeSetup]>,
+    engine_versions: Arc<BTreeMap<String, String>>,
     by_name: Arc<BTreeMap<String, usize>>,
     states: Vec<MachineState>,
 }
@@ -52,7 +55,8 @@ pub(super) enum SwarmMembership {
 impl Machines {
     /// Creates the machines of a scenario. `nodes` are the nodes of the machines that are part of
     /// the swarm from the start, in scenario order.
-    pub(super) fn new(setups: &[NodeSetup], nodes: impl IntoIterator<Item = NodeId>) -> Self {
+    pub(super) fn new(scenario: &ParsedScenario, nodes: impl IntoIterator<Item = NodeId>) -> Self {
+        let setups = scenario.nodes.as_slice();
         let mut nodes = nodes.into_iter();
         let states = setups.iter().map(|setup| {
             let node = setup.joined.then(|| nodes.next()).flatten();
@@ -66,6 +70,7 @@ impl Machines {
             states: states.collect(),
             by_name: Arc::new(names.zip(0..).collect_tree()),
             setups: setups.into(),
+            engine_versions: Arc::new(scenario.engine_versions.clone()),
         }
     }
 
@@ -84,6 +89,16 @@ impl Machines {
     /// The machine's definition in the scenario.
     pub(super) fn setup(&self, machine: Machine) -> &NodeSetup {
         &self.setups[machine.0]
+    }
+
+    /// What the machine reports about itself.
+    pub(super) fn description(&self, machine: Machine) -> NodeDescription {
+        setup::description(self.setup(machine), &self.engine_versions)
+    }
+
+    /// The node object of one of the machines.
+    pub(super) fn new_node(&self, setup: &NodeSetup) -> Node {
+        setup::node(setup, &self.engine_versions)
     }
 
     /// The membership of a machine.

@@ -271,7 +271,7 @@ impl Stage {
             machine,
             Node {
                 listen_port,
-                ..setup::node(&setup)
+                ..self.machines.new_node(&setup)
             },
         )
     }
@@ -531,7 +531,7 @@ impl Stage {
 /// The state of a machine's engine, as the docker client sees it.
 fn engine(machines: &Machines, machine: Machine, now: SimTime) -> EngineHandle {
     let setup = machines.setup(machine);
-    let description = setup::description(setup);
+    let description = machines.description(machine);
     match machines.place(machine) {
         SwarmMembership::Member(node) => EngineHandle::member(node, description, &setup.address),
         SwarmMembership::Outside => EngineHandle::outside(description),

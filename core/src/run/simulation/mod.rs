@@ -22,6 +22,7 @@ mod limit;
 mod lines;
 mod machines;
 mod membership;
+mod options;
 mod prepared;
 mod setup;
 mod stage;
@@ -37,9 +38,9 @@ use crate::base::kernel::{Fingerprint, History, HistoryPosition, Moment, World a
 use crate::base::time::{HOUR, SimTime};
 use crate::docker::daemon::NO_NODE;
 use crate::docker::http::{Request, Response};
-use crate::run::scenario::{Action, Claim, Scenario, Step};
+use crate::run::scenario::{Action, Claim, ParsedScenario, Step};
 use crate::shell::Line;
-use crate::state::context::{Amendment, Choices, Record, Ties};
+use crate::state::context::Record;
 use crate::swarm::Swarm;
 use std::borrow::Cow;
 
@@ -52,6 +53,7 @@ pub use files::{bring_files, missing_files};
 pub(crate) use files::{bring_files_of, follow_lines};
 pub(crate) use limit::{Halt, RunLimit};
 pub use lines::{FailedLine, IdleFault};
+pub use options::{Options, RunOptions};
 pub(crate) use prepared::Prepared;
 pub(crate) use setup::{BUILT_IN, ENGINE_VERSION, STORAGE};
 pub use stage::{ContainerShell, Stage};
@@ -60,26 +62,6 @@ pub use stage::{ContainerShell, Stage};
 pub const OVERTIME_NS: u64 = HOUR;
 /// No run within [`Budget::RUN`] has more events.
 pub const EVENT_COUNT_MAX: u64 = Budget::RUN.steps();
-
-/// Options that override a scenario.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Options {
-    /// Override the scenario's random seed.
-    pub seed: Option<u64>,
-    /// Override how ties are broken.
-    pub ties: Option<Ties>,
-    /// Override the end of the run.
-    pub until: Option<SimTime>,
-    /// Settings added to all services, regardless of their commands.
-    pub amendment: Amendment,
-    /// Keep only the current state: no records and no earlier moments.
-    pub forget_past: bool,
-    /// With `forget_past`, still collect records, to be fetched with [`Simulation::take_records`].
-    pub hand_over_records: bool,
-    /// Record nothing, for runs of which only the expectations count: there are no records and no
-    /// fingerprint.
-    pub untraced: bool,
-}
 
 /// Why a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -105,47 +87,26 @@ pub struct Simulation {
 
 impl Simulation {
     /// Prepares a scenario, or returns what in it cannot be simulated.
-    pub fn new(scenario: &Scenario, options: Options) -> Result<Self, Diagnostics> {
-        Self::following(scenario, options, None)
+    pub fn start(scenario: &ParsedScenario, options: &RunOptions) -> Result<Self, Diagnostics> {
+        Self::prepared(scenario, &Prepared::new(scenario), options)
     }
 
-    /// Like [`Self::new`], with another budget than [`Budget::RUN`].
-    pub fn within(
-        scenario: &Scenario,
-        options: Options,
-        budget: Budget,
-    ) -> Result<Self, Diagnostics> {
-        Self::prepared(scenario, &Prepared::within(scenario, budget), options, None)
-    }
-
-    /// Like [`Self::new`], with choices taken from a recording.
-    pub fn following(
-        scenario: &Scenario,
-        options: Options,
-        choices: Option<Arc<Choices>>,
-    ) -> Result<Self, Diagnostics> {
-        Self::prepared(scenario, &Prepared::new(scenario), options, choices)
-    }
-
-    /// Like [`Self::following`], for one of many runs of a scenario.
+    /// Starts one of many runs of a scenario.
     pub(crate) fn prepared(
-        scenario: &Scenario,
+        scenario: &ParsedScenario,
         prepared: &Prepared,
-        options: Options,
-        choices: Option<Arc<Choices>>,
+        options: &RunOptions,
     ) -> Result<Self, Diagnostics> {
-        let stage = setup::stage(scenario, prepared, options, choices, prepared.budget)?;
-        Ok(Self::of(stage, scenario, options))
-    }
-
-    fn of(stage: Stage, scenario: &Scenario, options: Options) -> Self {
-        let until = options.until.or(scenario.until);
+        let stage = setup::stage(scenario, prepared, options)?;
         let history = if options.forget_past {
             History::without_snapshots(stage)
         } else {
             History::new(stage)
         };
-        Self { history, until }
+        Ok(Self {
+            history,
+            until: options.until.or(scenario.until),
+        })
     }
 
     /// The current state of the swarm.
@@ -305,27 +266,6 @@ impl Simulation {
         }
     }
 
-    /// Like [`Self::following`], with a leader that writes the reports of agents after a fixed delay, if one is
-    /// given, and not every 100 ms.
-    pub fn with_report_delay(
-        scenario: &Scenario,
-        options: Options,
-        choices: Option<Arc<Choices>>,
-        delay_ns: Option<u64>,
-    ) -> Result<Self, Diagnostics> {
-        let mut stage = setup::stage(
-            scenario,
-            &Prepared::new(scenario),
-            options,
-            choices,
-            Budget::RUN,
-        )?;
-        Arc::make_mut(&mut stage.swarm.kernel.settings)
-            .timing
-            .report_delay_ns = delay_ns;
-        Ok(Self::of(stage, scenario, options))
-    }
-
     /// The commands and faults applied from outside so far, with their times.
     pub fn inputs(&self) -> impl Iterator<Item = (SimTime, Action)> {
         let inputs = self.history.inputs().iter();
@@ -418,8 +358,7 @@ impl Simulation {
         let node = machines.node(machine).unwrap_or(NO_NODE);
         if !swarm.is_home(node) || swarm.kernel.store.node(node).is_none() {
             swarm.to_mut().enter_home(node);
-            swarm.to_mut().kernel.hosts.current =
-                setup::description(machines.setup(machine)).into();
+            swarm.to_mut().kernel.hosts.current = machines.description(machine).into();
         }
         swarm.is_up(node).then_some((swarm, node))
     }
@@ -573,12 +512,14 @@ pub enum Input {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::run::simulation::RunOptions;
 
     #[test]
     fn shed_records_are_recalled() {
-        let (scenario, _) = Scenario::parse("cluster: {managers: 1}").expect("it is valid");
+        let (scenario, _) = ParsedScenario::parse("cluster: {managers: 1}").expect("it is valid");
         let play = |shed: fn(&mut Simulation)| {
-            let mut run = Simulation::new(&scenario, Options::default()).expect("it can be played");
+            let mut run =
+                Simulation::start(&scenario, &RunOptions::default()).expect("it can be played");
             let mut seen = Vec::new();
             run.type_line("manager1", "docker service create -d alpine false");
             for (until, back_to) in [(20, 20), (40, 10), (30, 25)] {

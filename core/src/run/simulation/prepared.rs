@@ -2,9 +2,9 @@
 
 use std::sync::{Arc, OnceLock};
 
-use super::{Budget, setup};
+use super::setup;
 use crate::docker::call::ParsedCall;
-use crate::run::scenario::{Action, Scenario, Step};
+use crate::run::scenario::{Action, ParsedScenario, Step};
 use crate::shell::{self, Line};
 use crate::state::model::Node;
 
@@ -14,21 +14,16 @@ pub(crate) struct Prepared {
     pub(super) steps: Arc<[StagedStep]>,
     /// The nodes that are part of the swarm from the start.
     pub(super) nodes: Vec<Node>,
-    pub(super) budget: Budget,
 }
 
 impl Prepared {
-    pub(crate) fn new(scenario: &Scenario) -> Self {
-        Self::within(scenario, Budget::RUN)
-    }
-
-    /// The same with another budget for each run.
-    pub(crate) fn within(scenario: &Scenario, budget: Budget) -> Self {
+    pub(crate) fn new(scenario: &ParsedScenario) -> Self {
         let joined = scenario.nodes.iter().filter(|machine| machine.joined);
         Self {
             steps: scenario.steps.iter().cloned().map(Into::into).collect(),
-            nodes: joined.map(setup::node).collect(),
-            budget,
+            nodes: joined
+                .map(|it| setup::node(it, &scenario.engine_versions))
+                .collect(),
         }
     }
 }

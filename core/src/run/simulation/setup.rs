@@ -5,15 +5,15 @@ use std::sync::Arc;
 use super::machines::Machines;
 use super::prepared::{Prepared, StagedStep};
 use super::stage::Account;
-use super::{Options, Stage, existing, imported};
-use crate::base::budget::{Budget, Meter};
+use super::{RunOptions, Stage, existing, imported};
+use crate::base::budget::Meter;
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, StableSort as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics};
 use crate::base::ids::NodeId;
 use crate::base::units::Duration;
-use crate::run::scenario::{NodeSetup, Scenario};
+use crate::run::scenario::{NodeSetup, ParsedScenario, Scenario};
 use crate::shell::Line;
-use crate::state::context::{Choices, Components, Settings};
+use crate::state::context::{Components, Settings};
 use crate::state::engine::EngineTiming;
 use crate::state::model::{
     Annotations, Engine, Meta, Network, NetworkSpec, Node, NodeCsiInfo, NodeDescription, NodeRole,
@@ -54,11 +54,9 @@ pub(crate) const BUILT_IN: [(&str, &[&str]); 3] = [
 
 /// Builds the stage, or returns what in the scenario cannot be simulated.
 pub(super) fn stage(
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     prepared: &Prepared,
-    options: Options,
-    choices: Option<Arc<Choices>>,
-    budget: Budget,
+    options: &RunOptions,
 ) -> Result<Stage, Diagnostics> {
     let steps = Arc::clone(&prepared.steps);
     let problems = problems(scenario, &steps);
@@ -69,20 +67,23 @@ pub(super) fn stage(
         seed: options.seed.unwrap_or(scenario.seed),
         ties: options.ties.unwrap_or(scenario.ties),
         components: Components::ALL,
-        timing: timing(scenario),
+        timing: EngineTiming {
+            report_delay_ns: options.report_delay_ns,
+            ..timing(scenario)
+        },
         images: scenario
             .images
             .iter()
             .map(|(name, image)| (image_key(name, image), image.clone()))
             .collect_tree(),
-        choices,
+        choices: options.choices.clone(),
         amendment: options.amendment,
         paths: paths(scenario),
         keep_records: !options.forget_past || options.hand_over_records,
         is_traced: !options.untraced,
     };
-    let mut swarm = Swarm::new(settings);
-    swarm.kernel.meter = Meter::new(budget);
+    let mut swarm = Swarm::new(settings.with_well_known_images(scenario.uses_well_known_images));
+    swarm.kernel.meter = Meter::new(options.budget);
     if let Some(latency) = scenario.timing.network_latency {
         swarm.kernel.network = crate::state::network::HostNetwork::new(latency.0);
     }
@@ -141,7 +142,7 @@ pub(super) fn stage(
     let addresses = scenario.nodes.iter();
     let addresses = addresses.map(|it| (it.name.clone(), it.address.clone()));
     swarm.kernel.hosts.machines = addresses.collect();
-    let machines = Machines::new(&scenario.nodes, nodes);
+    let machines = Machines::new(scenario, nodes);
     let mut stage = Stage::new(swarm, machines, scenario, steps);
     stage.account = Account::new(&scenario.traffic, !options.forget_past);
     stage.supervise();
@@ -198,7 +199,10 @@ fn predefined(name: &str) -> Network {
 }
 
 /// The node description that a machine reports.
-pub(super) fn description(setup: &NodeSetup) -> NodeDescription {
+pub(super) fn description(
+    setup: &NodeSetup,
+    engine_versions: &BTreeMap<String, String>,
+) -> NodeDescription {
     let built_in = BUILT_IN.iter().flat_map(|&(kind, names)| {
         names.iter().map(move |&name| Plugin {
             kind: kind.to_owned(),
@@ -206,7 +210,7 @@ pub(super) fn description(setup: &NodeSetup) -> NodeDescription {
         })
     });
     let (storage, own): (Vec<&Plugin>, Vec<&Plugin>) =
-        setup.own_plugins().partition(|one| one.kind == STORAGE);
+        setup.plugins.iter().partition(|one| one.kind == STORAGE);
     let csi_info = storage.into_iter().map(|plugin| {
         let accessible_topology = Some(setup.labels.clone());
         let info = NodeCsiInfo {
@@ -226,7 +230,10 @@ pub(super) fn description(setup: &NodeSetup) -> NodeDescription {
             generic: setup.generic.clone(),
         }),
         engine: Some(Engine {
-            engine_version: setup.engine_version().unwrap_or(ENGINE_VERSION).to_owned(),
+            engine_version: engine_versions
+                .get(&setup.name)
+                .map_or(ENGINE_VERSION, String::as_str)
+                .to_owned(),
             labels: setup.engine_labels.clone(),
             plugins,
         }),
@@ -235,7 +242,7 @@ pub(super) fn description(setup: &NodeSetup) -> NodeDescription {
 }
 
 /// The node object of a machine.
-pub(super) fn node(setup: &NodeSetup) -> Node {
+pub(super) fn node(setup: &NodeSetup, engine_versions: &BTreeMap<String, String>) -> Node {
     Node {
         listen_port: None,
         id: NodeId(0),
@@ -248,7 +255,7 @@ pub(super) fn node(setup: &NodeSetup) -> Node {
             desired_role: setup.role,
             availability: setup.availability,
         },
-        description: Some(Arc::new(description(setup))),
+        description: Some(Arc::new(description(setup, engine_versions))),
         status: NodeStatus {
             state: NodeState::Ready,
             addr: setup.address.clone(),

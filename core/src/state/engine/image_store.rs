@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::{Image, WELL_KNOWN_IMAGES};
+use super::Image;
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 use crate::base::ids::engine_id;
 use crate::base::time::SimTime;
@@ -150,10 +150,9 @@ impl Images {
     pub fn new(declared: &BTreeMap<String, Image>) -> Self {
         let mut all = Self::default();
         let single = || {
-            declared.iter().filter(|(name, it)| {
-                ![ALL_OTHER_IMAGES, WELL_KNOWN_IMAGES].contains(&name.as_str())
-                    && it.tags.is_empty()
-            })
+            declared
+                .iter()
+                .filter(|(name, it)| *name != ALL_OTHER_IMAGES && it.tags.is_empty())
         };
         let local = |name: &str, image: &Image| {
             let mut local =

@@ -25,7 +25,7 @@ pub use image_store::{
 pub use ports::{BoundPort, HostPorts, endpoint_error};
 pub use session::{Assignments, StatusReport};
 pub use timing::{EngineTiming, STORAGE_PLUGIN_NS};
-pub(crate) use well_known::{WELL_KNOWN_IMAGES, WellKnownImage};
+pub(crate) use well_known::WellKnownImage;
 
 use crate::base::collections::BTreeMap;
 use crate::state::model::LocalVolume;

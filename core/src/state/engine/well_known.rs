@@ -14,8 +14,6 @@ use crate::base::units::Duration;
 use crate::base::yaml::YamlDocument;
 use crate::state::model::ContainerSpec;
 
-/// The entry among the images of a scenario that stands for `well_known_images: true`. No image can have this name.
-pub(crate) const WELL_KNOWN_IMAGES: &str = "(well-known)";
 /// Shorter names are too close to those of other official images: `mono`, `mongo`.
 const MISSPELLED_LENGTH_MIN: usize = 5;
 

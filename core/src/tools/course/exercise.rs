@@ -1,92 +1,69 @@
-//! A lesson with everything that its file says.
-
-use std::sync::Arc;
+//! A lesson to begin and to judge.
 
 use super::judge::{Judge, LearnerWork, Rules};
 use super::{Error, Goal, GoalState, type_lines};
-use crate::base::diagnostic::Diagnostics;
 use crate::run::console::Console;
-use crate::run::scenario::{FIRST_REVISION, Lesson, Scenario, Teaching};
+use crate::run::scenario::{FIRST_REVISION, Lesson, ParsedScenario, SharedScenario};
 use crate::run::simulation::Budget;
 
-/// A lesson as its file describes it.
-///
-/// A [`Scenario`] alone lacks the keys `id`, `revision`, `concept`, `demo`, `explanation`, `ask.because`,
-/// `any_of` and `exempt`.
+/// A scenario that is played as a lesson.
 #[derive(Clone, Debug)]
 pub struct Exercise {
-    pub(super) scenario: Scenario,
-    pub(super) teaching: Arc<Teaching>,
+    pub(crate) scenario: SharedScenario,
 }
 
-impl From<Scenario> for Exercise {
-    fn from(scenario: Scenario) -> Self {
+impl From<ParsedScenario> for Exercise {
+    fn from(scenario: ParsedScenario) -> Self {
         Self {
-            scenario,
-            teaching: Arc::default(),
+            scenario: scenario.into(),
         }
     }
 }
 
 impl Exercise {
-    /// Parses a file, as [`Scenario::parse`] does.
-    pub fn parse(text: &str) -> Result<(Self, Diagnostics), Diagnostics> {
-        let (scenario, teaching, warnings) = Scenario::parse_taught(text)?;
-        let teaching = Arc::new(teaching);
-        Ok((Self { scenario, teaching }, warnings))
-    }
-
     /// The lesson with which a session began.
     pub fn of(console: &Console) -> Self {
         Self {
-            scenario: console.script().clone(),
-            teaching: Arc::clone(&console.teaching),
+            scenario: console.shared_source().clone(),
         }
     }
 
     /// Its cluster, steps, task and goals.
-    pub fn scenario(&self) -> &Scenario {
+    pub fn source(&self) -> &ParsedScenario {
         &self.scenario
     }
 
     /// The same, to give it files or another seed.
-    pub fn scenario_mut(&mut self) -> &mut Scenario {
-        &mut self.scenario
+    pub fn source_mut(&mut self) -> &mut ParsedScenario {
+        self.scenario.make_mut()
     }
 
     /// The name that it keeps through all changes, if it has one.
     pub fn id(&self) -> Option<&str> {
-        self.teaching.id.as_deref()
+        self.scenario.teaching.id.as_deref()
     }
 
     /// Gives it an ID, unless its file has one.
     #[must_use]
     pub fn or_id(mut self, id: &str) -> Self {
-        let teaching = Arc::make_mut(&mut self.teaching);
+        let teaching = &mut self.source_mut().teaching;
         teaching.id.get_or_insert_with(|| id.to_owned());
         self
     }
 
     /// The number that grows when its goals, steps or cluster change.
     pub fn revision(&self) -> u32 {
-        self.teaching.revision.unwrap_or(FIRST_REVISION)
+        self.scenario.teaching.revision.unwrap_or(FIRST_REVISION)
     }
 
     pub(super) fn lesson(&self) -> Result<&Lesson, Error> {
         self.scenario.lesson.as_ref().ok_or(Error::NoLesson)
     }
 
-    /// A console at the start of the scenario, which need not be a lesson.
-    pub fn into_console(self, budget: Budget) -> Result<Console, Diagnostics> {
-        let mut console = Console::within(self.scenario, budget)?;
-        console.teaching = self.teaching;
-        Ok(console)
-    }
-
     /// Plays the start and returns the console in which the learner types. Each line has this budget.
     pub fn begin(&self, budget: Budget) -> Result<Console, Error> {
         let begins = self.lesson()?.begins;
-        let mut console = self.clone().into_console(budget).map_err(Error::Scenario)?;
+        let mut console = Console::start(self.source().clone(), budget).map_err(Error::Scenario)?;
         console.state_mut().go_to_moment(begins);
         // The learner reads about events from here on.
         let _ = console.type_line("events");

@@ -8,7 +8,7 @@ use crate::base::collections::StableSort as _;
 use crate::base::time::{HOUR, SECOND, SimTime};
 use crate::run::console::Console;
 use crate::run::scenario::{Action, Claim, Scenario, Step, Verb, When};
-use crate::run::simulation::{Budget, ExpectationOutcome, Options, RunLimit, Simulation};
+use crate::run::simulation::{Budget, ExpectationOutcome, RunLimit, RunOptions, Simulation};
 use crate::shell;
 use crate::state::context::Ties;
 use crate::state::model::{TaskState, UpdateState};
@@ -52,7 +52,7 @@ impl LearnerWork {
     /// The work in a console, up to its current moment.
     pub(super) fn at(console: &Console, lesson: &Scenario) -> Self {
         let now = console.simulation().moment().time;
-        Self::of(&console.scenario(), lesson, now)
+        Self::of(&console.saved(), lesson, now)
     }
 }
 
@@ -187,7 +187,8 @@ impl<'e> Judge<'e> {
 
     /// The runs in which the goals have to be reached. The first is the one that the learner has seen.
     fn hearings(&self, work: &LearnerWork) -> Vec<Hearing> {
-        let Exercise { scenario, teaching } = self.exercise;
+        let scenario = self.exercise.source();
+        let teaching = &scenario.teaching;
         let begins = self.begins();
         let hearing = |own: Vec<Step>, typed: &[Step], difference| {
             let mut steps = own;
@@ -244,13 +245,10 @@ impl<'e> Judge<'e> {
     /// Plays the lesson with these steps.
     fn play(&self, steps: Vec<Step>, work: &LearnerWork) -> Result<Vec<GoalFinding>, String> {
         let (lesson, end) = (&self.exercise.scenario, self.end(work));
-        let mut scenario = Scenario {
-            steps,
-            seed: work.seed,
-            ties: work.ties,
-            until: Some(end),
-            ..lesson.clone()
-        };
+        let mut scenario = lesson.edited(|it| {
+            (it.steps, it.until) = (steps, Some(end));
+            (it.seed, it.ties) = (work.seed, work.ties);
+        });
         if self.rules == Rules::Current {
             // Clients that stay to the end of the lesson cannot be waited out.
             let clients = scenario.traffic.iter_mut();
@@ -258,13 +256,12 @@ impl<'e> Judge<'e> {
                 client.until = client.until.max(end + CHANGE_NS_MAX + AFTER_LINE_NS);
             }
         }
-        let options = Options {
+        let options = RunOptions {
             forget_past: true,
             untraced: true,
-            ..Options::default()
+            ..self.budget.into()
         };
-        let mut run =
-            Simulation::within(&scenario, options, self.budget).map_err(|it| it.to_string())?;
+        let mut run = Simulation::start(&scenario, &options).map_err(|it| it.to_string())?;
         run.run_until(work.now);
         let claims = scenario.expectations.iter().map(|it| &it.claim);
         let has_failed: Vec<bool> = claims.map(|it| only_grows(it) && !run.holds(it)).collect();

@@ -47,7 +47,7 @@ pub(super) fn wrong_verdicts(
             wrong.push((kind, text));
         }
     }
-    let exempt = &exercise.teaching.exempt;
+    let exempt = &exercise.scenario.teaching.exempt;
     let needless = exempt
         .keys()
         .filter(|key| wrong.iter().all(|(kind, _)| kind.key() != *key))

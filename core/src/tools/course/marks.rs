@@ -4,7 +4,8 @@ use serde::Serialize;
 
 use super::judge::{Judge, LearnerWork, Rules, is_of};
 use super::{Exercise, Goal, GoalState};
-use crate::run::scenario::{Action, Expectation, Scenario, Step};
+use crate::run::scenario::OperationFilter;
+use crate::run::scenario::{Action, Expectation, ParsedScenario, Step};
 use crate::run::simulation::Budget;
 
 /// The result of a learner in a lesson.
@@ -57,25 +58,8 @@ impl Mark {
     }
 }
 
-/// Marks a session. The goals come from the teacher's lesson for which it was made, never from the
-/// session.
-pub fn mark(name: &str, session: &str, lessons: &[Scenario], language: &str) -> Mark {
-    mark_within(name, session, lessons, language, Budget::LESSON)
-}
-
-/// The same with another budget than [`Budget::LESSON`]. A session that exceeds it is not marked.
-pub fn mark_within(
-    name: &str,
-    session: &str,
-    lessons: &[Scenario],
-    language: &str,
-    budget: Budget,
-) -> Mark {
-    let lessons: Vec<Exercise> = lessons.iter().cloned().map(Exercise::from).collect();
-    mark_by_revision(name, session, &lessons, language, budget)
-}
-
-/// The same for lessons with IDs and revisions. There can be several revisions of one lesson.
+/// Marks a session. The goals come from the teacher's lesson for which it was made, never from the session. There
+/// can be several revisions of one lesson. A session that exceeds the budget, usually [`Budget::LESSON`], is not marked.
 pub fn mark_by_revision(
     name: &str,
     session: &str,
@@ -86,8 +70,8 @@ pub fn mark_by_revision(
     if session.len() as u64 > session_bytes_max(budget) {
         return Mark::too_large(name, budget);
     }
-    let session = match Exercise::parse(session) {
-        Ok((session, _)) => session,
+    let session = match ParsedScenario::parse(session) {
+        Ok((session, _)) => Exercise::from(session),
         Err(mistakes) => return Mark::unmarked(name, format!("not a session: {mistakes}")),
     };
     let lesson = match lesson_of(&session, lessons) {
@@ -95,7 +79,12 @@ pub fn mark_by_revision(
         Err(why) => return Mark::unmarked(name, why),
     };
     // Every session has a revision, unless an earlier release has saved it.
-    let rules = match session.teaching.revision.or(lesson.teaching.revision) {
+    let rules = match session
+        .scenario
+        .teaching
+        .revision
+        .or(lesson.scenario.teaching.revision)
+    {
         Some(_) => Rules::Current,
         None => Rules::First,
     };
@@ -157,7 +146,7 @@ pub const fn session_bytes_max(budget: Budget) -> u64 {
 
 /// The first part in which a session without its typed lines differs from the lesson. Texts do not count, so
 /// a teacher can reword a lesson after handing it out.
-fn altered_part(session: &Scenario, lesson: &Scenario) -> Option<&'static str> {
+fn altered_part(session: &ParsedScenario, lesson: &ParsedScenario) -> Option<&'static str> {
     fn step(step: &Step) -> impl PartialEq {
         (step.at, &step.action)
     }
@@ -165,18 +154,14 @@ fn altered_part(session: &Scenario, lesson: &Scenario) -> Option<&'static str> {
         (goal.when, &goal.claim)
     }
     // As a file, because the positions of values differ.
-    let setup = |scenario: &Scenario| {
-        let bare = Scenario {
-            title: None,
-            description: None,
-            seed: lesson.seed,
-            ties: lesson.ties,
-            until: None,
-            steps: Vec::new(),
-            lesson: None,
-            expectations: Vec::new(),
-            ..scenario.clone()
-        };
+    let setup = |scenario: &ParsedScenario| {
+        let bare = scenario.edited(|it| {
+            (it.title, it.description, it.until, it.lesson) = (None, None, None, None);
+            (it.seed, it.ties) = (lesson.seed, lesson.ties);
+            it.steps.clear();
+            it.expectations.clear();
+            it.operations = OperationFilter::default();
+        });
         bare.to_yaml()
     };
     let goals = session.expectations.iter().map(goal);

@@ -1,17 +1,17 @@
 //! Lessons that the simulator checks itself.
 //!
-//! A lesson is a [`Scenario`] with a `lesson`; its goal is the scenario's `expect`. An [`Exercise`] is a lesson
-//! with all that its file says. After each line of a learner, a copy of the session is played to the end of the
+//! A lesson is a [`Scenario`] with a `lesson`; its goal is the scenario's `expect`. An [`Exercise`] plays
+//! and judges one. After each line of a learner, a copy of the session is played to the end of the
 //! lesson ([`verdict`]), so every way that reaches the goal counts. [`Exercise::test`] checks a lesson itself: its
 //! solutions, its typical mistake, its question, its translations, and its verdicts on answers that are made up.
 //! [`marks`] judges what learners hand in, and [`author`] makes a lesson from a session.
 
-pub mod author;
+pub(crate) mod author;
 mod exercise;
 mod judge;
 mod law;
-pub mod marks;
-mod proof;
+pub(crate) mod marks;
+pub(crate) mod proof;
 mod view;
 
 use std::fmt;
@@ -19,13 +19,12 @@ use std::fmt;
 use serde::Serialize;
 
 pub use exercise::Exercise;
-pub use proof::{LANGUAGES, LessonReport, prediction, prove, right_answers};
+pub use proof::{LANGUAGES, LessonReport};
 pub use view::{GoalView, LessonView, Prediction};
 
 use crate::base::diagnostic::Diagnostics;
 use crate::run::console::Console;
 use crate::run::scenario::Scenario;
-use crate::run::simulation::Budget;
 use crate::shell;
 
 /// Why a lesson cannot begin.
@@ -111,16 +110,6 @@ impl LessonVerdict {
     pub fn is_solved(&self) -> bool {
         *self == Self::Solved
     }
-}
-
-/// Plays the start of a lesson and returns the console in which the learner types.
-pub fn begin(scenario: Scenario) -> Result<Console, Error> {
-    begin_within(scenario, Budget::RUN)
-}
-
-/// The same with another budget for each line. Sessions are judged within [`Budget::for_lesson`].
-pub fn begin_within(scenario: Scenario, budget: Budget) -> Result<Console, Error> {
-    Exercise::from(scenario).begin(budget)
 }
 
 /// Types several lines, such as a solution.

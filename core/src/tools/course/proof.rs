@@ -5,8 +5,8 @@ use super::{Error, Exercise, LessonVerdict, commands, law, type_lines};
 use crate::base::collections::StableSort as _;
 use crate::run::console::Console;
 use crate::run::report::outcome::Outcome;
-use crate::run::scenario::{Lesson, Question, Scenario, Translated};
-use crate::run::simulation::{Budget, ExpectationOutcome, Options};
+use crate::run::scenario::{Lesson, ParsedScenario, Question, Translated};
+use crate::run::simulation::{Budget, ExpectationOutcome, RunOptions};
 use crate::state::context::Ties;
 
 /// The languages in which every built-in lesson has its texts.
@@ -33,9 +33,8 @@ pub struct LessonReport {
 /// - texts: none may lack in a language of [`LANGUAGES`].
 ///
 /// [`Exercise::test`] also tries answers of its own.
-pub fn prove(scenario: &Scenario, seed_count: u64) -> Result<Vec<String>, Error> {
-    let exercise = Exercise::from(scenario.clone());
-    let mut faults = missing_texts(&texts(&exercise, exercise.lesson()?), &LANGUAGES);
+pub(crate) fn prove(exercise: &Exercise, seed_count: u64) -> Result<Vec<String>, Error> {
+    let mut faults = missing_texts(&texts(exercise, exercise.lesson()?), &LANGUAGES);
     faults.extend(exercise.faults(seed_count)?);
     Ok(faults)
 }
@@ -44,7 +43,7 @@ impl Exercise {
     /// Tests the lesson as [`prove`] does, and its verdicts on answers that are made up. Every text has to be there
     /// in each of `languages`. Without any, the texts that it has are needed in the languages of its task.
     pub fn test(&self, seed_count: u64, languages: &[&str]) -> Result<LessonReport, Error> {
-        let (lesson, teaching) = (self.lesson()?, &self.teaching);
+        let (lesson, teaching) = (self.lesson()?, &self.scenario.teaching);
         let mut texts = texts(self, lesson);
         texts.push(("concept".to_owned(), teaching.concept.clone()));
         texts.push(("explanation".to_owned(), teaching.explanation.clone()));
@@ -92,7 +91,8 @@ impl Exercise {
         for seed in 1..=seed_count.max(1) {
             let mut exercise = self.clone();
             if seed > 1 {
-                (exercise.scenario.seed, exercise.scenario.ties) = (seed, Ties::Seeded);
+                let scenario = exercise.source_mut();
+                (scenario.seed, scenario.ties) = (seed, Ties::Seeded);
             }
             let found = exercise.faults_of_seed(lesson, seed == 1)?.into_iter();
             faults.extend(found.map(|fault| match seed {
@@ -139,29 +139,33 @@ impl Exercise {
     }
 
     fn failure_of_demo(&self, mut console: Console) -> Option<String> {
-        commands(&self.teaching.demo).into_iter().find_map(|line| {
-            let answer = console.type_line(&line);
-            let said = answer.text.lines().next().unwrap_or_default();
-            (answer.exit_code != 0).then(|| {
-                format!("`demo` fails at `{line}`: {said} (add `|| true` if that is what it shows)")
+        commands(&self.scenario.teaching.demo)
+            .into_iter()
+            .find_map(|line| {
+                let answer = console.type_line(&line);
+                let said = answer.text.lines().next().unwrap_or_default();
+                (answer.exit_code != 0).then(|| {
+                    format!(
+                        "`demo` fails at `{line}`: {said} (add `|| true` if that is what it shows)"
+                    )
+                })
             })
-        })
     }
 }
 
 /// The positions of the answers that come true.
-pub fn right_answers(
-    scenario: &Scenario,
+pub(crate) fn right_answers(
+    scenario: &ParsedScenario,
     ask: &Question,
 ) -> Result<Vec<usize>, crate::base::diagnostic::Diagnostics> {
-    let outcome = Outcome::play(&prediction(scenario, ask), Options::default())?;
+    let outcome = Outcome::of_run(&prediction(scenario, ask), &RunOptions::default())?;
     let answers = outcome.expectations.iter().enumerate();
     let right = answers.filter(|(_, one)| one.judgement.outcome == ExpectationOutcome::Holds);
     Ok(right.map(|(index, _)| index).collect())
 }
 
 /// The run that answers a question: its expectations are the answers.
-pub fn prediction(scenario: &Scenario, ask: &Question) -> Scenario {
+pub(crate) fn prediction(scenario: &ParsedScenario, ask: &Question) -> ParsedScenario {
     let mut run = scenario.clone();
     run.steps.extend(ask.steps.iter().cloned());
     run.steps.order_by_key(|step| step.at);
@@ -171,7 +175,7 @@ pub fn prediction(scenario: &Scenario, ask: &Question) -> Scenario {
 }
 
 /// The texts of a lesson, each with its name.
-fn texts(Exercise { scenario, .. }: &Exercise, lesson: &Lesson) -> Vec<(String, Translated)> {
+fn texts(Exercise { scenario }: &Exercise, lesson: &Lesson) -> Vec<(String, Translated)> {
     let mut texts: Vec<(String, Translated)> = Vec::new();
     let mut title = lesson.title.clone();
     if let Some(english) = &scenario.title {

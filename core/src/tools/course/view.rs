@@ -2,9 +2,10 @@
 
 use serde::Serialize;
 
-use super::{Error, Exercise, commands, prediction, title};
+use super::proof::{prediction, right_answers};
+use super::{Error, Exercise, commands, title};
 use crate::base::time::SimTime;
-use crate::run::scenario::{Expectation, Scenario, Translated, When};
+use crate::run::scenario::{Expectation, Translated, When};
 use crate::state::message::Message;
 
 /// A lesson in one language.
@@ -92,17 +93,11 @@ pub struct Prediction {
     pub ends_ns: u64,
 }
 
-impl LessonView {
-    /// A lesson in a language. Texts that lack there are English.
-    pub fn of(scenario: &Scenario, language: &str) -> Result<Self, Error> {
-        Exercise::from(scenario.clone()).view(language)
-    }
-}
-
 impl Exercise {
     /// The lesson in a language. Texts that lack there are English.
     pub fn view(&self, language: &str) -> Result<LessonView, Error> {
-        let (scenario, lesson, teaching) = (&self.scenario, self.lesson()?, &self.teaching);
+        let (scenario, lesson, teaching) =
+            (&self.scenario, self.lesson()?, &self.scenario.teaching);
         let text = |text: &Translated| text.in_language(language).trim().to_owned();
         let ask = lesson.ask.as_ref();
         let answers = ask.into_iter().flat_map(|ask| &ask.answers);
@@ -132,16 +127,13 @@ impl Exercise {
             countdown: countdown.map(|one| text(&one.text)).unwrap_or_default(),
         })
     }
-}
-
-impl Prediction {
-    /// Plays the question of a lesson. `None` if it has none.
-    pub fn of(scenario: &Scenario) -> Result<Option<Self>, Error> {
-        let lesson = scenario.lesson.as_ref().ok_or(Error::NoLesson)?;
+    /// Plays the question of the lesson. `None` if it has none.
+    pub fn prediction(&self) -> Result<Option<Prediction>, Error> {
+        let (scenario, lesson) = (self.source(), self.lesson()?);
         let Some(ask) = &lesson.ask else {
             return Ok(None);
         };
-        let right = super::right_answers(scenario, ask).map_err(Error::Scenario)?;
+        let right = right_answers(scenario, ask).map_err(Error::Scenario)?;
         let mut run = prediction(scenario, ask);
         let ends = ask.answers.iter().map(|(_, answer)| match answer.when {
             When::At(at) | When::Eventually(at) => Some(at),
@@ -156,7 +148,7 @@ impl Prediction {
         run.steps.retain(|step| step.at <= ends);
         run.expectations.clear();
         run.lesson = None;
-        Ok(Some(Self {
+        Ok(Some(Prediction {
             yaml: run.to_yaml(),
             right,
             ends_ns: ends.as_nanos(),

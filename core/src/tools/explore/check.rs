@@ -16,8 +16,8 @@ use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::problems::{Problem, ProblemSeverity};
 use crate::run::report::verdict::{Assumption, Verdict};
-use crate::run::scenario::{Scenario, Step};
-use crate::run::simulation::{Budget, Options, Simulation};
+use crate::run::scenario::{ParsedScenario, Step};
+use crate::run::simulation::{RunOptions, Simulation};
 use crate::state::context::Ties;
 
 /// How long a scenario with a fixed end goes on after the last fault has been reverted.
@@ -71,9 +71,8 @@ pub struct Case {
 #[derive(Clone, Debug)]
 pub struct Check {
     /// The scenario, with the requirements as its expectations.
-    scenario: Scenario,
-    options: Options,
-    budget: Budget,
+    scenario: ParsedScenario,
+    options: RunOptions,
     pub(super) promises: Vec<Judged>,
     /// The problems of the scenario without any fault.
     pub(super) problems: Vec<Problem>,
@@ -91,63 +90,42 @@ pub struct Check {
 /// violations that need all of them count.
 pub type Violations = Vec<(usize, Cost)>;
 
-/// Runs a whole search, one case after the other.
-pub fn check(
-    scenario: &Scenario,
-    options: Options,
-    search: &Search,
-) -> Result<Findings, Diagnostics> {
-    check_within(scenario, options, search, Budget::RUN)
-}
-
-/// Like [`check`], with another budget for each run.
-pub(crate) fn check_within(
-    scenario: &Scenario,
-    options: Options,
-    search: &Search,
-    budget: Budget,
-) -> Result<Findings, Diagnostics> {
-    let check = Check::with_cases(scenario, options, search, CaseList::Current, budget)?;
-    let mut player = CheckPlayer::default();
-    let mut verdicts = vec![Violations::new(); check.cases.len()];
-    for number in check.play_order() {
-        verdicts[number] = player.play(&check, &check.cases[number]);
-    }
-    Ok(check.findings(verdicts))
-}
-
 impl Check {
     /// Runs a scenario without faults and lists the cases.
-    pub fn new(
-        scenario: &Scenario,
-        options: Options,
+    pub fn prepare(
+        scenario: &ParsedScenario,
+        options: &RunOptions,
         search: &Search,
     ) -> Result<Self, Diagnostics> {
-        Self::with_cases(scenario, options, search, CaseList::Current, Budget::RUN)
+        Self::with_cases(scenario, options, search, CaseList::Current)
+    }
+
+    /// Runs the whole search, one case after the other.
+    pub fn run(self) -> Findings {
+        let mut player = CheckPlayer::default();
+        let mut verdicts = vec![Violations::new(); self.cases.len()];
+        for number in self.play_order() {
+            verdicts[number] = player.play(&self, &self.cases[number]);
+        }
+        self.findings(verdicts)
     }
 
     pub(super) fn with_cases(
-        scenario: &Scenario,
-        options: Options,
+        scenario: &ParsedScenario,
+        options: &RunOptions,
         search: &Search,
         list: CaseList,
-        budget: Budget,
     ) -> Result<Self, Diagnostics> {
         let is_current = list == CaseList::Current;
         let (mut with_clients, mut left_out) = (scenario.clone(), None);
         let mut periods = Vec::new();
         if is_current {
-            (periods, left_out) = super::clients::add(&mut with_clients, options, search, budget)?;
+            (periods, left_out) = super::clients::add(&mut with_clients, options, search)?;
         }
         let scenario = &with_clients;
         periods.extend(scenario.expectations.iter().filter(|_| is_current).cloned());
-        let mut run = undisturbed::Undisturbed::play(
-            scenario,
-            options,
-            search.moment_count_max,
-            &periods,
-            budget,
-        )?;
+        let mut run =
+            undisturbed::Undisturbed::play(scenario, options, search.moment_count_max, &periods)?;
         run.outcome.verdict.cut_short.extend(left_out);
         let rounds = search.fault_count_max.clamp(1, 2) as u64;
         let longest = run.settled_at.map(|last| {
@@ -156,14 +134,7 @@ impl Check {
                 .saturating_add(RECOVERY_NS)
                 .saturating_mul(rounds)
         });
-        let promises = requirements(
-            scenario,
-            &run,
-            longest,
-            options,
-            search.only_expected,
-            budget,
-        )?;
+        let promises = requirements(scenario, &run, longest, options, search.only_expected)?;
         let problems = problems(&run, search.only_expected);
         let mut scenario = scenario.clone();
         let expectations = promises.iter().map(|judged| judged.expectation.clone());
@@ -176,10 +147,10 @@ impl Check {
             .map(|number| seed.wrapping_add(number as u64));
         let seeds: Vec<u64> = seeds.collect();
         let options = match search.seed_count {
-            0 | 1 => options,
-            _ => Options {
+            0 | 1 => options.clone(),
+            _ => RunOptions {
                 ties: Some(Ties::Seeded),
-                ..options
+                ..options.clone()
             },
         };
         Ok(Self {
@@ -187,7 +158,6 @@ impl Check {
             has_faults: search.fault_count_max > 0,
             scenario,
             options,
-            budget,
             promises,
             problems,
             single_count,
@@ -301,7 +271,7 @@ impl Check {
     }
 
     /// The scenario with the faults of a case and the requirements.
-    pub(super) fn scenario(&self, case: &Case) -> Scenario {
+    pub(super) fn scenario(&self, case: &Case) -> ParsedScenario {
         let mut scenario = self.scenario.clone();
         scenario.seed = case.seed;
         scenario.ties = self.options.ties.unwrap_or(scenario.ties);
@@ -323,7 +293,7 @@ impl Check {
     }
 
     /// The scenario of a case with one requirement as its only expectation.
-    pub(super) fn kept(&self, case: &Case, promise: usize) -> Scenario {
+    pub(super) fn kept(&self, case: &Case, promise: usize) -> ParsedScenario {
         let Judged {
             promise,
             expectation,
@@ -348,16 +318,15 @@ impl Check {
             seed,
             faults: Vec::new(),
         };
-        let options = Options {
+        let options = RunOptions {
             seed: None,
             ties: None,
             until: None,
             forget_past: true,
             untraced: true,
-            ..self.options
+            ..self.options.clone()
         };
-        Simulation::within(&self.scenario(&calm), options, self.budget)
-            .expect("the scenario has been played")
+        Simulation::start(&self.scenario(&calm), &options).expect("the scenario has been played")
     }
 }
 

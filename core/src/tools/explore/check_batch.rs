@@ -9,7 +9,7 @@ use super::check::{Case, Check, CheckPlayer, Search, Violations};
 use super::findings::Findings;
 use super::requirement::{Cost, Requirement};
 use crate::base::diagnostic::Diagnostics;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Budget;
 use crate::state::message::Message;
 
@@ -54,29 +54,11 @@ struct StoredViolation<R, M> {
 }
 
 impl CheckBatch {
-    /// Lists the runs. `scenario` is the parsed `input`.
-    pub fn new(
+    /// Lists the runs, each with this budget. `scenario` is the parsed `input`. `first_record` is empty, or what
+    /// the batch that is resumed begins with: an earlier version had other runs.
+    pub fn prepare(
         input: &BatchInput,
-        scenario: &Scenario,
-        search: &Search,
-    ) -> Result<Self, Diagnostics> {
-        Self::continuing(input, scenario, search, "")
-    }
-
-    /// The same for a batch that begins with this record. An earlier version had other runs.
-    pub fn continuing(
-        input: &BatchInput,
-        scenario: &Scenario,
-        search: &Search,
-        first_record: &str,
-    ) -> Result<Self, Diagnostics> {
-        Self::within(input, scenario, search, first_record, Budget::RUN)
-    }
-
-    /// Like [`Self::continuing`], with another budget for each run.
-    pub fn within(
-        input: &BatchInput,
-        scenario: &Scenario,
+        scenario: &ParsedScenario,
         search: &Search,
         first_record: &str,
         budget: Budget,
@@ -87,7 +69,7 @@ impl CheckBatch {
         } else {
             CaseList::Current
         };
-        let check = Check::with_cases(scenario, input.options, search, list, budget)?;
+        let check = Check::with_cases(scenario, &input.run_options(budget), search, list)?;
         Ok(Self {
             ids: input.ids(&json!({ "check": search })),
             order: check.play_order(),

@@ -8,8 +8,8 @@ use crate::base::time::{MINUTE, SECOND};
 use crate::base::units::{Duration, Rate};
 use crate::base::yaml::ScalarPlace;
 use crate::node::traffic::ClientSetup;
-use crate::run::scenario::{Claim, Expectation, Scenario, TrafficClaim, Translated, When};
-use crate::run::simulation::{Budget, Options, Simulation};
+use crate::run::scenario::{Claim, Expectation, ParsedScenario, TrafficClaim, Translated, When};
+use crate::run::simulation::{RunOptions, Simulation};
 use crate::swarm::{Entrance, ServiceStatus, Swarm};
 
 /// Requests per second, in thousandths.
@@ -24,20 +24,19 @@ const CLIENT_COUNT_MAX: usize = 64;
 
 /// Adds these clients. Returns a period in which a fault has to be tried, and what is left out.
 pub(super) fn add(
-    scenario: &mut Scenario,
-    options: Options,
+    scenario: &mut ParsedScenario,
+    options: &RunOptions,
     search: &Search,
-    budget: Budget,
 ) -> Result<(Vec<Expectation>, Option<String>), Diagnostics> {
     if !scenario.traffic.is_empty() || search.only_expected {
         return Ok((Vec::new(), None));
     }
-    let options = Options {
+    let options = RunOptions {
         forget_past: true,
         untraced: true,
-        ..options
+        ..options.clone()
     };
-    let mut run = Simulation::within(scenario, options, budget)?;
+    let mut run = Simulation::start(scenario, &options)?;
     let mut ended = run.fork();
     ended.run_to_end();
     let mut wanted = working(ended.swarm(), true);

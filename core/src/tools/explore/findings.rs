@@ -14,7 +14,7 @@ use crate::run::report::document::text;
 use crate::run::report::finding::{FindingSeverity, RatedFinding};
 use crate::run::report::problems::Problem;
 use crate::run::report::verdict::Verdict;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::state::message::{AnyOf, Message, check as message, joined};
 
 /// The version of findings as data.
@@ -188,7 +188,7 @@ impl Findings {
 
     /// The run with the worst effect as a scenario, with the requirement as its expectation. `promise`
     /// and `way` are indexes.
-    pub fn scenario(&self, promise: usize, way: usize) -> Option<Scenario> {
+    pub fn kept(&self, promise: usize, way: usize) -> Option<ParsedScenario> {
         let way = self.promises.get(promise)?.ways.get(way)?;
         Some(self.check.kept(&way.worst, promise))
     }

@@ -20,9 +20,9 @@ use crate::run::report::finding::{FindingSeverity, RatedFinding};
 use crate::run::report::outcome::Update;
 use crate::run::report::traffic;
 use crate::run::scenario::{
-    Claim, Count, Expectation, Scenario, ServiceClaim, TrafficClaim, Translated, When,
+    Claim, Count, Expectation, ParsedScenario, ServiceClaim, TrafficClaim, Translated, When,
 };
-use crate::run::simulation::{Budget, ExpectationOutcome, Options, Simulation};
+use crate::run::simulation::{ExpectationOutcome, RunOptions, Simulation};
 use crate::state::message::{Message, check as message};
 use crate::state::model::{NodeState, TaskState};
 use crate::tools::local_data::has_local_data;
@@ -108,12 +108,11 @@ impl Cost {
 /// The requirements for a scenario: the general ones, then its own. Runs with failures last up to
 /// `longest`; a general requirement that fails within that time without any failure is left out.
 pub(super) fn requirements(
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     run: &Undisturbed,
     longest: Option<SimTime>,
-    options: Options,
+    options: &RunOptions,
     only_expected: bool,
-    budget: Budget,
 ) -> Result<Vec<Judged>, Diagnostics> {
     let own = own(scenario);
     let mut promises = Vec::new();
@@ -123,13 +122,13 @@ pub(super) fn requirements(
         prolonged.until = scenario.until.max(longest);
         let expectations = implied.iter().map(|judged| judged.expectation.clone());
         prolonged.expectations = expectations.collect();
-        let options = Options {
+        let options = RunOptions {
             until: None,
             forget_past: true,
             untraced: true,
-            ..options
+            ..options.clone()
         };
-        let mut run = Simulation::within(&prolonged, options, budget)?;
+        let mut run = Simulation::start(&prolonged, &options)?;
         run.run_to_end();
         let both = implied.into_iter().enumerate();
 
@@ -141,7 +140,7 @@ pub(super) fn requirements(
 }
 
 /// The expectations of the scenario.
-fn own(scenario: &Scenario) -> Vec<Judged> {
+fn own(scenario: &ParsedScenario) -> Vec<Judged> {
     let lasting =
         |expectation: &&Expectation| matches!(expectation.when, When::Always { .. } | When::End);
     let own = scenario.expectations.iter().filter(lasting);

@@ -6,8 +6,8 @@ use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::run::report::availability::{Availability, AvailabilityWatch};
 use crate::run::report::outcome::Outcome;
-use crate::run::scenario::{Expectation, Scenario, When};
-use crate::run::simulation::{Budget, Options, Prepared, Simulation};
+use crate::run::scenario::{Expectation, ParsedScenario, When};
+use crate::run::simulation::{Prepared, RunOptions, Simulation};
 use crate::state::context::RecordKind;
 use crate::state::model::TaskState;
 use crate::state::store::Change;
@@ -37,21 +37,17 @@ impl Undisturbed {
     /// Runs a scenario and chooses at most `count_max` moments: right after tasks have changed, and when
     /// the swarm has settled. Each period of `expectations` that has none of these gets one more.
     pub(super) fn play(
-        scenario: &Scenario,
-        options: Options,
+        scenario: &ParsedScenario,
+        options: &RunOptions,
         count_max: usize,
         expectations: &[Expectation],
-        budget: Budget,
     ) -> Result<Self, Diagnostics> {
         // Expectations must not excuse a service that lacks tasks, or change what else is required.
-        let scenario = &Scenario {
-            expectations: Vec::new(),
-            ..scenario.clone()
-        };
+        let scenario = &scenario.edited(|it| it.expectations.clear());
         let mut changes: Vec<SimTime> = Vec::new();
         let outcome = Outcome::watched(
             scenario,
-            &Prepared::within(scenario, budget),
+            &Prepared::new(scenario),
             options,
             AvailabilityWatch::default(),
             |record| {
@@ -67,14 +63,13 @@ impl Undisturbed {
         let served_at = first_served(&outcome);
         changes.retain(|&at| at >= served_at);
         changes.extend(changes.last().map(|&last| last + REST_NS));
-        let mut simulation = Simulation::within(
+        let mut simulation = Simulation::start(
             scenario,
-            Options {
+            &RunOptions {
                 forget_past: true,
                 untraced: true,
-                ..options
+                ..options.clone()
             },
-            budget,
         )?;
         let chosen: Vec<SimTime> = spread(&changes, count_max).collect();
         let added = expectations.iter().filter_map(|it| match it.when {

@@ -11,8 +11,8 @@ use crate::base::diagnostic::Span;
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
 use crate::run::scenario::{
-    Action, Existing, ImportedNode, ImportedService, ImportedState, Located, NodeSetup, Scenario,
-    Step, WallTime,
+    Action, Existing, ImportedNode, ImportedService, ImportedState, Located, NodeSetup,
+    ParsedScenario, Step, WallTime,
 };
 use crate::state::api;
 use crate::state::model::{Founding, LABEL_NAMESPACE, OVERLAY};
@@ -25,7 +25,7 @@ const ADDRESS_POOL: &str = "10.0.0.0/8";
 /// A scenario in the making.
 struct Assembly<'r, 'a> {
     reader: &'r mut InspectReader<'a>,
-    scenario: Scenario,
+    scenario: ParsedScenario,
     snapshot: ImportedState,
     ids: Ids,
 }
@@ -34,18 +34,17 @@ struct Assembly<'r, 'a> {
 pub(super) fn assemble(
     found: &[InspectedObject],
     reader: &mut InspectReader<'_>,
-) -> Option<Scenario> {
+) -> Option<ParsedScenario> {
     let of = |kind: InspectedKind| {
         let all = found.iter().filter(move |one| one.kind == kind);
         all.map(|one| &one.part)
     };
     let mut whole = Assembly {
         reader,
-        scenario: Scenario {
-            title: Some("An imported cluster".to_owned()),
-            seed: 1,
-            ..Scenario::default()
-        },
+        scenario: ParsedScenario::default().edited(|it| {
+            it.title = Some("An imported cluster".to_owned());
+            it.seed = 1;
+        }),
         snapshot: ImportedState::default(),
         ids: Ids::default(),
     };
@@ -157,8 +156,8 @@ impl Assembly<'_, '_> {
                 });
             }
             self.note_change(WallTime::parse(&node.updated_at));
-            self.ids.nodes.insert(node.id, setup.name.clone());
-            self.scenario.nodes.push(setup);
+            self.ids.nodes.insert(node.id.clone(), setup.name.clone());
+            self.scenario.add_node(setup, node.engine_version());
         }
     }
 

@@ -22,7 +22,7 @@ mod task;
 mod tests;
 mod view;
 
-pub use summary::{ImportSummary, holds_secrets, shows_credentials};
+pub use summary::{ImportSummary, may_hold_secrets, shows_credentials};
 pub use view::ImportView;
 
 use crate::base::diagnostic::Diagnostics;
@@ -38,7 +38,8 @@ pub struct InspectOutput<'a> {
 /// The result of an import.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Imported {
-    /// The cluster. `None` if an input has errors.
+    /// The cluster, which converts to a [`ParsedScenario`](crate::run::scenario::ParsedScenario). `None` if an input
+    /// has errors.
     pub scenario: Option<Scenario>,
     /// For each input, its errors and what was left out.
     pub diagnostics: Vec<Diagnostics>,
@@ -58,7 +59,7 @@ pub fn import(inputs: &[InspectOutput<'_>], redact: bool) -> Imported {
         scenario = None;
     }
     Imported {
-        scenario,
+        scenario: scenario.map(Scenario::from),
         diagnostics,
     }
 }

@@ -158,9 +158,6 @@ impl Inspected {
         let address = address.or(among_managers.filter(is_known));
         let or =
             |text: &str, default: &str| if text.is_empty() { default } else { text }.to_owned();
-        let version = Some(description.engine.engine_version.as_str());
-        let version = version
-            .filter(|it| it.starts_with(|c: char| c.is_ascii_digit()) && *it != ENGINE_VERSION);
         NodeSetup {
             name: or(&description.hostname, &self.id),
             role: self.spec.role,
@@ -179,7 +176,13 @@ impl Inspected {
             joined: true,
             ..NodeSetup::default()
         }
-        .with_engine_version(version)
+    }
+
+    /// The version of its engine, unless it is the simulated one.
+    pub(super) fn engine_version(&self) -> Option<String> {
+        let version = &self.description.engine.engine_version;
+        (version.starts_with(|c: char| c.is_ascii_digit()) && version != ENGINE_VERSION)
+            .then(|| version.clone())
     }
 
     fn generic(&self) -> Vec<GenericResource> {

@@ -4,6 +4,7 @@ use std::fmt;
 
 use crate::base::credentials::{TextKind, found_in, is_password, masked};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
+use crate::run::scenario::ParsedScenario;
 use crate::run::scenario::{Action, Scenario, SpecPatch};
 use crate::state::api::ServiceSpec;
 use crate::state::model::{NodeRole, TaskState};
@@ -92,7 +93,7 @@ fn passwords(service: &ServiceSpec) -> impl Iterator<Item = String> {
 
 /// Whether the file of a scenario may hold secrets or the values of environment variables, so that only its
 /// owner should read it.
-pub fn holds_secrets(scenario: &Scenario) -> bool {
+pub fn may_hold_secrets(scenario: &ParsedScenario) -> bool {
     const SIGNS: [&str; 6] = [
         "secret",
         "environment",
@@ -108,7 +109,10 @@ pub fn holds_secrets(scenario: &Scenario) -> bool {
         Action::Run { line, .. } => Some(line),
         _ => None,
     });
-    let mut texts = lines.chain(scenario.files.values());
+    let mut texts = lines
+        .chain(scenario.files.values())
+        .map(String::as_str)
+        .chain(scenario.operations.commands());
     let mut pasts = existing.snapshot.iter().flat_map(|it| it.services.values());
     !scenario.environment.is_empty()
         || pasts.any(|it| it.specs.iter().any(SpecPatch::has_variables))

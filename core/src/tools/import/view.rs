@@ -4,6 +4,7 @@ use serde::Serialize;
 
 use super::{ImportSummary, InspectOutput, import};
 use crate::base::diagnostic::Severity;
+use crate::run::scenario::ParsedScenario;
 
 /// The result of an import, with its diagnostics in words.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -43,7 +44,7 @@ impl ImportView {
                 .push(format!("{name}:{line}: {message}{help}"));
             }
         }
-        let Some(scenario) = imported.scenario else {
+        let Some(scenario) = imported.scenario.map(ParsedScenario::from) else {
             return view;
         };
         let summary = ImportSummary::of(&scenario);

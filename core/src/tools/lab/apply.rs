@@ -6,7 +6,7 @@ use super::{
 };
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::problems;
-use crate::run::scenario::{Action, Scenario, When};
+use crate::run::scenario::{Action, When};
 use crate::run::simulation::{End, ExpectationOutcome, RunLimit, Simulation};
 use crate::tools::explore::sequences::perform::{OperationTarget, PATIENCE_NS, perform};
 use crate::tools::explore::sequences::{StoryStep, operations};
@@ -77,7 +77,7 @@ impl Session {
         let mut end = self.simulation().fork();
         end.finish();
         let mut verdict =
-            Outcome::of(&self.scenario(), &end, End::Until, Vec::new(), Vec::new()).verdict;
+            Outcome::of(&self.saved(), &end, End::Until, Vec::new(), Vec::new()).verdict;
         verdict.fail(self.console.violations().iter().cloned());
         verdict.cut_short.extend_from_slice(&self.cut_short);
         verdict
@@ -148,10 +148,8 @@ impl Session {
             return Ok(());
         }
         let named: Vec<&str> = failed().flat_map(|(it, _)| it.claim.services()).collect();
-        let scenario = Scenario {
-            description: Some(lines.join("\n")),
-            ..self.scenario()
-        };
+        let mut scenario = self.saved();
+        scenario.description = Some(lines.join("\n"));
         Err(Error::Violated(Box::new(Counterexample::new(
             self.story.clone(),
             &named,

@@ -34,8 +34,8 @@ impl Error {
     /// The run that has failed as a scenario file, for `swarmlab run` and the playground.
     pub fn replay(&self) -> Option<String> {
         match self {
-            Self::Violated(story) => Some(story.scenario.to_yaml()),
-            Self::Failed(report) => Some(report.end.scenario().to_yaml()),
+            Self::Violated(story) => Some(story.kept.to_yaml()),
+            Self::Failed(report) => Some(report.end.saved().to_yaml()),
             _ => None,
         }
     }

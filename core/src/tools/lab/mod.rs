@@ -43,7 +43,7 @@ pub use crate::run::report::outcome::Outcome;
 pub use crate::run::report::problems::Problem;
 pub use crate::run::report::verdict::{Assumption, Verdict};
 pub use crate::run::scenario::{
-    ClusterBuilder, NodeBuilder, Operation, OperationKind, Scenario, node,
+    ClusterBuilder, NodeBuilder, Operation, OperationKind, ParsedScenario, Scenario, node,
 };
 pub use crate::state::model::TaskState;
 pub use crate::tools::explore::check::Search;
@@ -52,15 +52,14 @@ pub use crate::tools::explore::sequences::{Counterexample, SequenceFindings, Seq
 use crate::tools::plan::PlanOptions;
 pub use crate::tools::sizing::Lose;
 
-use crate::base::collections::BTreeMap;
 use crate::run::report::document::Document;
 use crate::run::report::outcome_document::{self, Story};
 use crate::run::report::{availability, traffic};
 use crate::run::scenario::{Action, OperationFilter, Step, When};
 use crate::run::simulation;
-use crate::run::simulation::{Budget, Options};
+use crate::run::simulation::{Budget, RunOptions};
 use crate::tools::explore::batch::BatchInput;
-use crate::tools::explore::check::check_within;
+use crate::tools::explore::check::Check;
 use crate::tools::explore::sequences::perform::next_second;
 
 /// Returns the content of a file by its name.
@@ -69,9 +68,9 @@ type ReadFile = Arc<dyn Fn(&str) -> Option<String> + Send + Sync>;
 /// A cluster and the steps to run on it.
 #[derive(Clone)]
 pub struct Lab {
-    scenario: Result<Scenario, Error>,
+    scenario: Result<ParsedScenario, Error>,
     files: ReadFile,
-    filter: OperationFilter,
+
     /// What has to hold from the moment at which the scenario has settled.
     always: Vec<Property>,
     budget: Budget,
@@ -99,19 +98,14 @@ impl Report {
     }
 }
 
-/// The source of a scenario: its text, or a parsed [`Scenario`].
+/// The source of a scenario: its text, or a [`ParsedScenario`].
 #[derive(Clone, Debug)]
-pub struct Source(Result<Scenario, Error>, OperationFilter);
+pub struct Source(Result<ParsedScenario, Error>);
 
 impl From<&str> for Source {
     fn from(text: &str) -> Self {
-        match Scenario::parse_whole(text, &[], &BTreeMap::new()) {
-            Ok((scenario, filter, _warnings)) => Self(Ok(scenario), filter),
-            Err(mistakes) => Self(
-                Err(Error::Scenario(mistakes.render(text, "scenario", false))),
-                OperationFilter::default(),
-            ),
-        }
+        let parsed = ParsedScenario::parse(text).map(|(scenario, _warnings)| scenario);
+        Self(parsed.map_err(|mistakes| Error::Scenario(mistakes.render(text, "scenario", false))))
     }
 }
 
@@ -129,7 +123,13 @@ impl From<String> for Source {
 
 impl From<Scenario> for Source {
     fn from(scenario: Scenario) -> Self {
-        Self(Ok(scenario), OperationFilter::default())
+        ParsedScenario::from(scenario).into()
+    }
+}
+
+impl From<ParsedScenario> for Source {
+    fn from(scenario: ParsedScenario) -> Self {
+        Self(Ok(scenario))
     }
 }
 
@@ -140,36 +140,25 @@ impl From<ClusterBuilder> for Source {
             let messages: Vec<&str> = errors.iter().map(|error| &*error.message).collect();
             Error::Scenario(messages.join("\n"))
         });
-        Self(scenario, OperationFilter::default())
+        Self(scenario)
     }
 }
 
 impl From<&BatchInput> for Source {
     fn from(input: &BatchInput) -> Self {
-        let Options {
-            seed, ties, until, ..
-        } = input.options;
-        let scenario = input.scenario(&[]).map(|it| Scenario {
-            seed: seed.unwrap_or(it.seed),
-            ties: ties.unwrap_or(it.ties),
-            until: until.or(it.until),
-            ..it
-        });
-        Self(
-            scenario.map_err(Error::from),
-            OperationFilter::parse(&input.text, &input.settings, &input.files).unwrap_or_default(),
-        )
+        let options = RunOptions::from(input.options);
+        let scenario = input.parse(&[]).map_err(Error::from);
+        Self(scenario.map(|it| it.edited(|it| options.put_into(it))))
     }
 }
 
 impl Lab {
-    /// A lab for a scenario: the text of a scenario file, or a [`Scenario`]. [`run`](Self::run),
+    /// A lab for a scenario: the text of a scenario file, or a [`ParsedScenario`]. [`run`](Self::run),
     /// [`start`](Self::start) and [`check`](Self::check) return its errors.
     pub fn new(scenario: impl Into<Source>) -> Self {
-        let Source(scenario, filter) = scenario.into();
+        let Source(scenario) = scenario.into();
         Self {
             scenario,
-            filter,
             always: Vec::new(),
             budget: Budget::RUN,
             files: Arc::new(|_| None),
@@ -211,10 +200,8 @@ impl Lab {
                 on: it.first_manager().to_owned(),
                 line: questions::deployment(file).line(it, &PlanOptions::default()),
             };
-            it.steps.push(Step::new(
-                it.steps.last().map(|last| last.at).unwrap_or_default(),
-                action,
-            ));
+            let at = it.steps.last().map(|last| last.at).unwrap_or_default();
+            it.steps.push(Step::new(at, action));
         })
     }
 
@@ -233,9 +220,8 @@ impl Lab {
 
     /// Lets searches and strategies use only these operations.
     #[must_use]
-    pub fn only(mut self, operations: impl IntoIterator<Item = Operation>) -> Self {
-        self.filter = OperationFilter::only(operations);
-        self
+    pub fn only(self, operations: impl IntoIterator<Item = Operation>) -> Self {
+        self.edited(|it| it.operations = OperationFilter::only(operations))
     }
 
     /// Gives each run and each session this budget for work and memory, such as `Budget::RUN.times(10)`.
@@ -246,7 +232,7 @@ impl Lab {
         self
     }
 
-    fn edited(mut self, edit: impl FnOnce(&mut Scenario)) -> Self {
+    fn edited(mut self, edit: impl FnOnce(&mut ParsedScenario)) -> Self {
         if let Ok(scenario) = &mut self.scenario {
             edit(scenario);
         }
@@ -302,24 +288,19 @@ impl Lab {
     /// requirements that they violate. Tests assert [`Findings::hold`].
     pub fn check(&self, search: &Search) -> Result<Findings, Error> {
         let scenario = self.scenario()?;
-        Ok(check_within(
-            &scenario,
-            Options::default(),
-            search,
-            self.budget,
-        )?)
+        Ok(Check::prepare(&scenario, &self.budget.into(), search)?.run())
     }
 
     /// The lab as a scenario file, with its files, properties and operations.
     pub fn to_yaml(&self) -> Result<String, Error> {
-        Ok(self.scenario()?.to_yaml_with(&self.filter))
+        Ok(self.scenario()?.to_yaml())
     }
 
     /// The scenario with the files that its commands read.
-    fn scenario(&self) -> Result<Scenario, Error> {
+    fn scenario(&self) -> Result<ParsedScenario, Error> {
         let mut scenario = self.scenario.clone()?;
         simulation::bring_files(&mut scenario, |name| (self.files)(name));
-        let commands: Vec<_> = self.filter.commands().map(Into::into).collect();
+        let commands: Vec<_> = scenario.operations.commands().map(Into::into).collect();
         simulation::bring_files_of(&mut scenario, &commands, |name| (self.files)(name));
         if !self.always.is_empty() {
             let mut setup = Session::new(scenario.clone(), Arc::clone(&self.files), self.budget)?;

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use super::session::nanoseconds;
-use super::{Error, Lab, Operation, Scenario, SequenceFindings, SequenceSearch, Session};
-use crate::run::simulation::{Options, Simulation, bring_files_of};
+use super::{Error, Lab, Operation, ParsedScenario, SequenceFindings, SequenceSearch, Session};
+use crate::run::simulation::{Simulation, bring_files_of};
 use crate::tools::explore::sequences::{SequenceBatch, operations};
 use crate::tools::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
 use crate::tools::plan::{self, Deployment, DeploymentPlan};
@@ -27,7 +27,7 @@ impl Lab {
         let mut session = self.start()?;
         session.finish_setup()?;
         let (swarm, scenario) = (session.simulation().swarm(), session.script());
-        Ok(operations::derive(swarm, scenario, &self.filter)?)
+        Ok(operations::derive(swarm, scenario)?)
     }
 
     /// Runs the scenario and then these operations. It fails at the first broken expectation.
@@ -36,7 +36,7 @@ impl Lab {
         session.begin_story()?;
         if operations.is_empty() {
             // A strategy draws nothing from a lab that names a wrong operation, and its test must not pass.
-            operations::derive(session.simulation().swarm(), session.script(), &self.filter)?;
+            operations::derive(session.simulation().swarm(), session.script())?;
         }
         operations.iter().try_for_each(|it| session.apply(it))?;
         Ok(session)
@@ -45,8 +45,7 @@ impl Lab {
     /// Finds the shortest sequence of operations that breaks each requirement, and a remedy, as `swarmlab check
     /// --depth` does. Tests assert [`SequenceFindings::hold`].
     pub fn search(&self, search: &SequenceSearch) -> Result<SequenceFindings, Error> {
-        let (scenario, filter) = (self.scenario()?, self.filter.clone());
-        Ok(SequenceBatch::search(&scenario, filter, search)?)
+        Ok(SequenceBatch::search(&self.scenario()?, search)?)
     }
 
     /// What deploying a file as this stack would do, as `swarmlab plan` tells it.
@@ -56,9 +55,9 @@ impl Lab {
             ..deployment(file)
         };
         let scenario = self.cluster_for(std::slice::from_ref(&question))?;
-        let mut simulation = Simulation::within(&scenario, Options::default(), self.budget)?;
+        let mut simulation = Simulation::start(&scenario, &self.budget.into())?;
         simulation.run_to_end();
-        Ok(plan::plan(&simulation, &scenario, &question))
+        Ok(question.plan(&simulation, &scenario, &plan::PlanOptions::default()))
     }
 
     /// Drains and reboots each node in the best order that `swarmlab maintain` finds.
@@ -67,9 +66,8 @@ impl Lab {
             reboot_ns: nanoseconds(reboot),
             order: Order::Best,
         };
-        let rehearsal =
-            Rehearsal::within(&self.scenario()?, Options::default(), &options, self.budget)
-                .map_err(|it| Error::Scenario(it.to_string()))?;
+        let rehearsal = Rehearsal::prepare(&self.scenario()?, &self.budget.into(), &options)
+            .map_err(|it| Error::Scenario(it.to_string()))?;
         let orders = rehearsal.orders().iter();
         let played = orders.map(|(by, nodes)| rehearsal.play(*by, nodes));
         let (best, _others) = maintenance::best(played.collect());
@@ -80,7 +78,7 @@ impl Lab {
     pub fn size(&self, files: &[&str], lose: &Lose) -> Result<Sizing, Error> {
         let stacks: Vec<Deployment> = files.iter().map(|file| deployment(file)).collect();
         sizing::size(
-            &ResizableCluster::existing(self.cluster_for(&stacks)?).within(self.budget),
+            &ResizableCluster::of(self.cluster_for(&stacks)?, &self.budget.into()),
             &stacks,
             lose,
         )
@@ -88,12 +86,10 @@ impl Lab {
     }
 
     /// The scenario with the files of deployments, and without an end or expectations.
-    fn cluster_for(&self, stacks: &[Deployment]) -> Result<Scenario, Error> {
-        let mut scenario = Scenario {
-            expectations: Vec::new(),
-            until: None,
-            ..self.scenario()?
-        };
+    fn cluster_for(&self, stacks: &[Deployment]) -> Result<ParsedScenario, Error> {
+        let mut scenario = self.scenario()?;
+        scenario.expectations.clear();
+        scenario.until = None;
         let lines: Vec<_> = stacks
             .iter()
             .map(|it| {

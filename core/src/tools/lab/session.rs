@@ -15,7 +15,7 @@ use crate::run::console::Console;
 use crate::run::report::timeline::{self, TimelineEntry};
 use crate::run::report::why::{self, Why};
 use crate::run::report::{picture, problems};
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{FailedLine, Simulation};
 use crate::state::model::{SlotKey, TaskState};
 use crate::tools::explore::sequences::StoryStep;
@@ -59,8 +59,12 @@ pub struct Task {
 }
 
 impl Session {
-    pub(super) fn new(scenario: Scenario, files: ReadFile, budget: Budget) -> Result<Self, Error> {
-        let console = Console::within(scenario, budget)?;
+    pub(super) fn new(
+        scenario: ParsedScenario,
+        files: ReadFile,
+        budget: Budget,
+    ) -> Result<Self, Error> {
+        let console = Console::start(scenario, budget)?;
         Ok(Self {
             console,
             files,
@@ -236,9 +240,9 @@ impl Session {
         picture::svg(self.simulation(), self.script())
     }
 
-    /// The session so far as a scenario. [`Scenario::to_yaml`] converts it to a file for `swarmlab run`.
-    pub fn scenario(&self) -> Scenario {
-        self.console.scenario()
+    /// The session so far as a scenario. [`ParsedScenario::to_yaml`] converts it to a file for `swarmlab run`.
+    pub fn saved(&self) -> ParsedScenario {
+        self.console.saved()
     }
 
     /// The simulation itself, for everything that has no method here.
@@ -251,8 +255,8 @@ impl Session {
     }
 
     /// The scenario that is simulated.
-    pub(super) fn script(&self) -> &Scenario {
-        self.console.script()
+    pub(super) fn script(&self) -> &ParsedScenario {
+        self.console.source()
     }
 
     fn now_ns(&self) -> u64 {

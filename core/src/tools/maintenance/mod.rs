@@ -28,8 +28,8 @@ use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::availability::{self, AvailabilityWatch};
 use crate::run::report::routes::RouteResult;
 use crate::run::report::verdict::Verdict;
-use crate::run::scenario::Scenario;
-use crate::run::simulation::{Budget, End, Options, Simulation};
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::{End, RunOptions, Simulation};
 use crate::state::context::RecordKind;
 use crate::state::message::Message;
 use crate::state::model::{Availability, NodeRole};
@@ -208,31 +208,20 @@ pub struct Rehearsal {
 
 impl Rehearsal {
     /// Runs the steps of a scenario and waits until the cluster has settled.
-    pub fn new(
-        scenario: &Scenario,
-        options: Options,
+    pub fn prepare(
+        scenario: &ParsedScenario,
+        options: &RunOptions,
         question: &MaintenanceOptions,
-    ) -> Result<Self, Error> {
-        Self::within(scenario, options, question, Budget::RUN)
-    }
-
-    /// Like [`Self::new`], with another budget for each order.
-    pub fn within(
-        scenario: &Scenario,
-        options: Options,
-        question: &MaintenanceOptions,
-        budget: Budget,
     ) -> Result<Self, Error> {
         let mut scenario = scenario.clone();
         scenario.expectations.clear();
         scenario.until = None;
-        let options = Options {
+        let options = RunOptions {
             until: None,
             forget_past: true,
-            ..options
+            ..options.clone()
         };
-        let mut settled =
-            Simulation::within(&scenario, options, budget).map_err(Error::Scenario)?;
+        let mut settled = Simulation::start(&scenario, &options).map_err(Error::Scenario)?;
         let is_restless = settled.run_to_end() != End::Quiet;
         // Proxies first get the time to learn what the cluster has now.
         let began_at =
@@ -244,12 +233,11 @@ impl Rehearsal {
             MaintenanceClients::add_to(&mut scenario, &settled, times, turns);
         let restless = rehearse::restless(&settled);
         clients.always_watch(&restless);
-        let options = Options {
+        let options = RunOptions {
             hand_over_records: true,
             ..options
         };
-        let mut simulation =
-            Simulation::within(&scenario, options, budget).map_err(Error::Scenario)?;
+        let mut simulation = Simulation::start(&scenario, &options).map_err(Error::Scenario)?;
         simulation.run_until(began_at);
         let mut watch = AvailabilityWatch::default();
         for record in simulation.take_records() {

@@ -37,7 +37,7 @@ pub use document::{document, render};
 pub use external::{assume_external, assume_unread};
 pub(crate) use failures::short;
 pub use losses::Loss;
-pub use rehearsal::{rehearsal, rehearsal_with};
+
 pub use risks::{Risk, RiskKind};
 pub(crate) use risks::{is_possible_for, possible_nodes};
 pub use session::{likely_stack, plan_in_session};
@@ -324,21 +324,19 @@ pub fn json_schema() -> serde_json::Value {
     crate::run::report::schema::of::<DeploymentPlan>("swarmlab plan")
 }
 
-/// Plans a deployment from the present state of a simulation. Passwords and the values of variables are hidden.
-pub fn plan(simulation: &Simulation, scenario: &Scenario, question: &Deployment) -> DeploymentPlan {
-    plan_with(simulation, scenario, question, &PlanOptions::default())
-}
-
-/// Like [`plan`], with further options.
-pub fn plan_with(
-    simulation: &Simulation,
-    scenario: &Scenario,
-    question: &Deployment,
-    options: &PlanOptions,
-) -> DeploymentPlan {
-    let mut plan = play::play(simulation, scenario, question, options);
-    if !options.shows_values {
-        mask::hide_values(&mut plan, &simulation.swarm().kernel, question);
+impl Deployment {
+    /// Plans it from the present state of a simulation. Passwords and the values of variables are hidden, unless
+    /// the options say otherwise.
+    pub fn plan(
+        &self,
+        simulation: &Simulation,
+        scenario: &Scenario,
+        options: &PlanOptions,
+    ) -> DeploymentPlan {
+        let mut plan = play::play(simulation, scenario, self, options);
+        if !options.shows_values {
+            mask::hide_values(&mut plan, &simulation.swarm().kernel, self);
+        }
+        plan
     }
-    plan
 }

@@ -3,67 +3,53 @@
 use super::{Deployment, PlanOptions};
 use crate::base::collections::CollectTree as _;
 use crate::base::time::{SECOND, SimTime};
-use crate::run::scenario::{Action, Scenario, Step};
+use crate::run::scenario::{Action, ParsedScenario, Step};
 
 /// The folder for the files of the deployment if the cluster has other files with the same names.
 const ASIDE: &str = "new/";
 
-/// The scenario of the cluster, with the deployment as a step after it has settled. Files in `directory`
-/// get paths relative to it. Only variables that the scenario uses are kept.
-pub fn rehearsal(
-    cluster: &Scenario,
-    question: &Deployment,
-    rested_at: SimTime,
-    directory: &str,
-) -> Scenario {
-    rehearsal_with(
-        cluster,
-        question,
-        &PlanOptions::default(),
-        rested_at,
-        directory,
-    )
-}
-
-/// Like [`rehearsal`], with further flags of `docker stack deploy`.
-pub fn rehearsal_with(
-    cluster: &Scenario,
-    question: &Deployment,
-    options: &PlanOptions,
-    rested_at: SimTime,
-    directory: &str,
-) -> Scenario {
-    let (mut scenario, used) = (cluster.clone(), super::variables::used(cluster, question));
-    let inside = |name: &str| {
-        let name = name.strip_prefix(directory)?.strip_prefix('/')?;
-        Some(name.to_owned())
-    };
-    // A new version of a stack file often has the same name as the deployed one.
-    let is_taken =
-        |name: &String| inside(name).is_some_and(|name| cluster.files.contains_key(&name));
-    let folder = if cluster.files.keys().any(is_taken) {
-        ASIDE
-    } else {
-        ""
-    };
-    let called = |name: &String| match inside(name) {
-        Some(name) => format!("{folder}{name}"),
-        None => name.clone(),
-    };
-    let files = cluster.files.iter();
-    scenario.files = files
-        .map(|(name, text)| (called(name), text.clone()))
-        .collect_tree();
-    let question = Deployment {
-        files: question.files.iter().map(called).collect(),
-        ..question.clone()
-    };
-    let at = SimTime(rested_at.as_nanos().next_multiple_of(SECOND));
-    let action = Action::Run {
-        on: scenario.first_manager().to_owned(),
-        line: question.line(cluster, options),
-    };
-    scenario.steps.push(Step::new(at, action));
-    scenario.environment.retain(|name, _| used.contains(name));
-    scenario
+impl Deployment {
+    /// The scenario of the cluster, with the deployment as a step after it has settled. Files in `directory`
+    /// get paths relative to it. Only variables that the scenario uses are kept.
+    pub fn rehearsal(
+        &self,
+        cluster: &ParsedScenario,
+        options: &PlanOptions,
+        rested_at: SimTime,
+        directory: &str,
+    ) -> ParsedScenario {
+        let (mut scenario, used) = (cluster.clone(), super::variables::used(cluster, self));
+        let inside = |name: &str| {
+            let name = name.strip_prefix(directory)?.strip_prefix('/')?;
+            Some(name.to_owned())
+        };
+        // A new version of a stack file often has the same name as the deployed one.
+        let is_taken =
+            |name: &String| inside(name).is_some_and(|name| cluster.files.contains_key(&name));
+        let folder = if cluster.files.keys().any(is_taken) {
+            ASIDE
+        } else {
+            ""
+        };
+        let called = |name: &String| match inside(name) {
+            Some(name) => format!("{folder}{name}"),
+            None => name.clone(),
+        };
+        let files = cluster.files.iter();
+        scenario.files = files
+            .map(|(name, text)| (called(name), text.clone()))
+            .collect_tree();
+        let question = Self {
+            files: self.files.iter().map(called).collect(),
+            ..self.clone()
+        };
+        let at = SimTime(rested_at.as_nanos().next_multiple_of(SECOND));
+        let action = Action::Run {
+            on: scenario.first_manager().to_owned(),
+            line: question.line(cluster, options),
+        };
+        scenario.steps.push(Step::new(at, action));
+        scenario.environment.retain(|name, _| used.contains(name));
+        scenario
+    }
 }

@@ -1,8 +1,8 @@
 //! Clusters of any number of workers.
 
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
-use crate::run::scenario::{NodeSetup, Scenario, default_address};
-use crate::run::simulation::Budget;
+use crate::run::scenario::{NodeSetup, ParsedScenario, default_address};
+use crate::run::simulation::RunOptions;
 use crate::shell::HostShells;
 use crate::state::model::{Labels, NodeRole};
 use crate::tools::plan::{Deployment, assume_external, assume_nodes};
@@ -10,12 +10,12 @@ use crate::tools::plan::{Deployment, assume_external, assume_nodes};
 /// A cluster whose number of workers can change.
 #[derive(Clone, Debug)]
 pub struct ResizableCluster {
-    scenario: Scenario,
+    scenario: ParsedScenario,
     /// The stack files and their environment, if labels and external objects are assumed to exist.
     assumes: Option<HostShells>,
     /// The label of the zones, which a new cluster has three of.
     zone: Option<String>,
-    pub(super) budget: Budget,
+    pub(crate) options: RunOptions,
 }
 
 /// The zones of a new cluster.
@@ -24,30 +24,24 @@ const ZONES: [&str; 3] = ["a", "b", "c"];
 impl ResizableCluster {
     /// A cluster that exists. Workers are removed from the end, or added with the properties of the
     /// present ones.
-    pub fn existing(scenario: Scenario) -> Self {
+    pub fn of(scenario: ParsedScenario, options: &RunOptions) -> Self {
         Self {
             scenario,
             assumes: None,
             zone: None,
-            budget: Budget::RUN,
+            options: options.clone(),
         }
     }
 
-    /// A new cluster: a scenario with its managers and one worker. What the stack files ask for is
+    /// Makes it a new cluster, whose scenario has its managers and one worker. What the stack files ask for is
     /// assumed to exist. With `zone`, the nodes are in three zones, which have this label.
-    pub fn new(scenario: Scenario, client: HostShells, zone: Option<String>) -> Self {
+    #[must_use]
+    pub fn assuming(self, client: HostShells, zone: Option<String>) -> Self {
         Self {
-            scenario,
             assumes: Some(client),
             zone,
-            budget: Budget::RUN,
+            ..self
         }
-    }
-
-    /// The same, with another budget for each size that is tried.
-    #[must_use]
-    pub fn within(self, budget: Budget) -> Self {
-        Self { budget, ..self }
     }
 
     /// The files and the environment of the client that deploys.
@@ -114,7 +108,7 @@ impl ResizableCluster {
             node.address = default_address(scenario.nodes.len() + workers.len());
             node.labels
                 .retain(|key, value| !own.contains(&(key, value)));
-            scenario.nodes.push(node);
+            scenario.add_node(node, self.scenario.engine_version(&model.name));
         }
         if let Some(tasks) = &mut scenario.existing.tasks {
             // Tasks of the workers that are taken away need another node.
@@ -153,7 +147,7 @@ impl ResizableCluster {
 
 /// A cluster with a number of workers.
 pub(super) struct Grown {
-    pub(super) scenario: Scenario,
+    pub(super) scenario: ParsedScenario,
     /// What is assumed about it.
     pub(super) assumed: Vec<String>,
     /// The workers that have no name or label of their own.

@@ -22,8 +22,8 @@ use crate::base::diagnostic::Diagnostics;
 use crate::run::report::finding::{FindingSeverity, RatedFinding};
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::report::verdict::Verdict;
-use crate::run::scenario::Scenario;
-use crate::run::simulation::{Budget, Options, Simulation};
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::{RunOptions, Simulation};
 use crate::state::model::TaskName;
 use crate::tools::plan;
 use search::SizeSearch;
@@ -221,7 +221,7 @@ pub fn size(
         unavoidable: enough.unavoidable()?,
         nodes: enough.nodes(),
         assumed: enough.assumed,
-        verdict: size_verdict(&given, &enough.simulation, cluster.budget)?,
+        verdict: size_verdict(&given, &enough.simulation, &cluster.options)?,
     }
     .judged())
 }
@@ -244,20 +244,22 @@ fn in_order(cluster: &ResizableCluster, stacks: &[plan::Deployment]) -> Vec<plan
 }
 
 /// The set-up counts as it was given: a smaller cluster may lack the nodes that its steps name.
-fn size_verdict(given: &Scenario, found: &Simulation, budget: Budget) -> Result<Verdict, Error> {
-    let scenario = Scenario {
-        expectations: Vec::new(),
-        traffic: Vec::new(),
-        ..given.clone()
-    };
-    let mut cluster = Simulation::within(
+fn size_verdict(
+    given: &ParsedScenario,
+    found: &Simulation,
+    options: &RunOptions,
+) -> Result<Verdict, Error> {
+    let scenario = given.edited(|it| {
+        it.expectations.clear();
+        it.traffic.clear();
+    });
+    let mut cluster = Simulation::start(
         &scenario,
-        Options {
+        &RunOptions {
             forget_past: true,
             untraced: true,
-            ..Options::default()
+            ..options.clone()
         },
-        budget,
     )
     .map_err(Error::Scenario)?;
     cluster.run_to_end();

@@ -107,8 +107,8 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::run::scenario::Scenario;
-    use crate::run::simulation::Options;
+    use crate::run::scenario::ParsedScenario;
+    use crate::run::simulation::RunOptions;
     use crate::tools::rehearse::{self, Aftermath};
 
     const FLAGS: [&str; 12] = [
@@ -161,8 +161,9 @@ mod tests {
     }
 
     fn settled(text: &str) -> Simulation {
-        let (scenario, _) = Scenario::parse(text).expect("a scenario");
-        let mut simulation = Simulation::new(&scenario, Options::default()).expect("a cluster");
+        let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
+        let mut simulation =
+            Simulation::start(&scenario, &RunOptions::default()).expect("a cluster");
         simulation.run_to_end();
         simulation
     }

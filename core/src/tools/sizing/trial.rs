@@ -9,7 +9,7 @@ use crate::base::time::{SECOND, SimTime};
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::report::stalls::{self, StallKind};
 use crate::run::scenario::{Action, Step};
-use crate::run::simulation::{Options, Simulation};
+use crate::run::simulation::{RunOptions, Simulation};
 use crate::state::model::{Node, NodeRole, NodeState};
 use crate::tools::plan::{self, Deployment};
 use crate::tools::rehearse::{self, Aftermath, Majority, Unplaced};
@@ -323,12 +323,11 @@ fn deployed(
         scenario.steps.push(Step::new(at, action));
         at = at + SECOND;
     }
-    let options = Options {
+    let options = RunOptions {
         untraced: true,
-        ..Options::default()
+        ..cluster.options.clone()
     };
-    let mut simulation =
-        Simulation::within(&scenario, options, cluster.budget).map_err(Error::Scenario)?;
+    let mut simulation = Simulation::start(&scenario, &options).map_err(Error::Scenario)?;
     // Imported containers are first probed in this time, which each loss would otherwise repeat.
     simulation.run_until(from);
     simulation.run_to_end();

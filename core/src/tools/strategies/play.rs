@@ -8,7 +8,8 @@ use std::time::Duration;
 use super::command;
 use super::plan::{IMAGES, Plan, PlanStep};
 use crate::base::collections::StableSort as _;
-use crate::run::scenario::{Action, NodeSetup, Scenario, default_address};
+use crate::run::scenario::ParsedScenario;
+use crate::run::scenario::{Action, NodeSetup, default_address};
 use crate::shell::quoted;
 use crate::state::model::{
     GenericResource, Node, NodeRole, NodeState, Platform, ServiceMode, TaskState,
@@ -68,7 +69,7 @@ impl Plan {
     /// The plan as a scenario file. `swarmlab run` replays it with the fingerprint of
     /// [`Plan::play`].
     pub fn to_scenario(&self) -> String {
-        self.play().scenario().to_yaml()
+        self.play().saved().to_yaml()
     }
 
     fn joining(&self) -> impl Iterator<Item = &Node> {
@@ -79,14 +80,14 @@ impl Plan {
     }
 
     /// A scenario with the machines and images, without steps.
-    fn cluster(&self) -> Scenario {
+    fn cluster(&self) -> ParsedScenario {
         let images = IMAGES
             .map(|(name, what)| format!("  {name:?}: {what}\n"))
             .concat();
         let text = format!(
             "cluster: {{managers: [{{name: {MANAGER}, availability: drain}}]}}\nimages:\n{images}"
         );
-        let (mut scenario, _) = Scenario::parse(&text).expect("a scenario");
+        let (mut scenario, _) = ParsedScenario::parse(&text).expect("a scenario");
         let present = self.nodes.iter().zip(names(self.nodes.iter(), 0));
         let joining = self.joining().zip(names(self.joining(), self.nodes.len()));
         let machines = present

@@ -10,8 +10,10 @@ use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
 use swarmlab_core::model::{
     Availability, Node, NodeRole, NodeState, Platform, Service, ServiceMode, Task, UpdateState,
 };
-use swarmlab_core::scenario::{Action, NodeSetup, Scenario};
-use swarmlab_core::simulation::{Options, Simulation};
+use swarmlab_core::scenario::Scenario;
+use swarmlab_core::scenario::{Action, NodeSetup, ParsedScenario};
+use swarmlab_core::simulation::RunOptions;
+use swarmlab_core::simulation::Simulation;
 use swarmlab_core::store::{Change, Delta};
 use swarmlab_core::time::SimTime;
 
@@ -59,7 +61,7 @@ pub struct Answer {
 }
 
 /// A scenario with the cluster of a recording.
-pub fn scenario(recording: &Recording) -> Scenario {
+pub fn scenario(recording: &Recording) -> ParsedScenario {
     let nodes = recording.nodes.iter().map(|node| NodeSetup {
         name: node.hostname.clone(),
         role: if node.role == "manager" {
@@ -100,6 +102,7 @@ pub fn scenario(recording: &Recording) -> Scenario {
         files: recording.files.clone().into_iter().collect(),
         ..Scenario::default()
     }
+    .into()
 }
 
 /// Plays a recording with its choices. Each command is typed when the original took effect.
@@ -171,9 +174,10 @@ pub fn play_freely(recording: &Recording) -> anyhow::Result<(Played, Vec<Option<
 
 fn simulation(recording: &Recording, choices: Option<Choices>) -> anyhow::Result<Simulation> {
     // Recorded durations already include the wait for the next batch of reports.
-    let delay_ns = choices.is_some().then_some(FOLLOWED_REPORT_NS);
-    let (scenario, choices) = (scenario(recording), choices.map(Arc::new));
-    Simulation::with_report_delay(&scenario, Options::default(), choices, delay_ns)
+    let mut options = RunOptions::default();
+    options.report_delay_ns = choices.is_some().then_some(FOLLOWED_REPORT_NS);
+    options.choices = choices.map(Arc::new);
+    Simulation::start(&scenario(recording), &options)
         .map_err(|problems| anyhow::anyhow!("{problems:?}"))
 }
 

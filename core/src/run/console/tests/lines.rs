@@ -4,6 +4,7 @@ use expect_test::expect;
 
 use super::{check, console, replayed};
 use crate::run::console::Console;
+use crate::run::simulation::Budget;
 
 #[test]
 fn files_are_brought_as_often_as_they_change() {
@@ -188,8 +189,8 @@ fn a_line_that_returns_keeps_what_others_have_changed_meanwhile() {
     let text = "cluster: {managers: 1}\nsteps:\n\
         - run: mkdir d; GONE=1; BOTH=1; ENDED=1\n\
         - {at: 1s, run: sleep 5; OWN=2; BOTH=2; unset ENDED}\n";
-    let (scenario, _) = crate::run::scenario::Scenario::parse(text).expect("a scenario");
-    let mut console = Console::new(scenario).expect("a console");
+    let (scenario, _) = crate::run::scenario::ParsedScenario::parse(text).expect("a scenario");
+    let mut console = Console::start(scenario, Budget::RUN).expect("a console");
     for line in [
         "tick 3s",
         "cd d; NEW=3; BOTH=3; unset GONE; set -o pipefail",
@@ -211,6 +212,7 @@ fn a_session_saves_the_operations_of_its_scenario() {
     console.type_line("docker service create -d nginx");
     assert!(
         console
+            .saved()
             .to_yaml()
             .contains("operations:\n  only:\n  - outage\n")
     );

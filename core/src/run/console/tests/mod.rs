@@ -9,13 +9,13 @@ use std::fmt::Write as _;
 use expect_test::{Expect, expect};
 
 use super::*;
-use crate::run::simulation::Options;
+use crate::run::simulation::{Budget, RunOptions};
 
 const CLUSTER: &str = "cluster: {managers: 1, workers: 2}\n";
 
 fn console() -> Console {
-    let (scenario, _) = Scenario::parse(CLUSTER).expect("a right file");
-    Console::new(scenario).expect("a stage")
+    let (scenario, _) = ParsedScenario::parse(CLUSTER).expect("a right file");
+    Console::start(scenario, Budget::RUN).expect("a stage")
 }
 
 fn check(lines: &str, expected: &Expect) {
@@ -57,9 +57,9 @@ fn names_are_separated_as_scenarios_separate_them() {
 
 /// The fingerprint of the session after saving and replaying it.
 fn replayed(console: &Console) -> Fingerprint {
-    let yaml = console.scenario().to_yaml();
-    let (scenario, _) = Scenario::parse(&yaml).expect("a file that reads");
-    let mut run = Simulation::new(&scenario, Options::default()).expect("a stage");
+    let yaml = console.saved().to_yaml();
+    let (scenario, _) = ParsedScenario::parse(&yaml).expect("a file that reads");
+    let mut run = Simulation::start(&scenario, &RunOptions::default()).expect("a stage");
     run.run_to_end();
     run.fingerprint()
 }
@@ -323,8 +323,8 @@ fn an_interrupted_line_of_the_scenario() {
     let text = format!(
         "{CLUSTER}steps: [{{at: 1s, run: docker service create --name web --reserve-cpu 99 app}}]\n"
     );
-    let (scenario, _) = Scenario::parse(&text).expect("a right file");
-    let mut console = Console::new(scenario).expect("a stage");
+    let (scenario, _) = ParsedScenario::parse(&text).expect("a right file");
+    let mut console = Console::start(scenario, Budget::RUN).expect("a stage");
     console.type_line("tick 2s");
     let mut told = String::new();
     for line in ["interrupt", "interrupt worker1"] {

@@ -5,6 +5,7 @@ use std::fmt;
 use super::{ClusterFile, NodeFile, check, lower};
 use crate::base::diagnostic::{Diagnostics, Span};
 use crate::base::units::{Bytes, Cpus};
+use crate::run::scenario::ParsedScenario;
 use crate::run::scenario::Scenario;
 use crate::run::scenario::check::Checker;
 use crate::state::model::{Availability, NodeRole};
@@ -88,22 +89,26 @@ impl ClusterBuilder {
     }
 
     /// A scenario without steps. Names are checked as in a file.
-    pub(crate) fn build(self) -> Result<Scenario, Diagnostics> {
+    pub(crate) fn build(self) -> Result<ParsedScenario, Diagnostics> {
         let file = ClusterFile {
             nodes: self.0.into_iter().map(|node| node.0).collect(),
             ..ClusterFile::default()
         };
         let mut diagnostics = Diagnostics::new();
         let mut checker = Checker::new(&mut diagnostics);
-        let nodes = lower(&file, None, &mut checker);
+        let (nodes, engine_versions) = lower(&file, None, &mut checker);
         check(&nodes, Span::default(), &mut checker);
         if diagnostics.has_errors() {
             return Err(diagnostics);
         }
-        Ok(Scenario {
-            seed: 1,
-            nodes,
-            ..Scenario::default()
+        Ok(ParsedScenario {
+            scenario: Scenario {
+                seed: 1,
+                nodes,
+                ..Scenario::default()
+            },
+            engine_versions,
+            ..ParsedScenario::default()
         })
     }
 }

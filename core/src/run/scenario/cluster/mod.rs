@@ -215,16 +215,17 @@ number_or_list!(GenericFile, Amount, Names: String, "a number or a list of names
 const CPU_NANO_DEFAULT: i64 = 4_000_000_000;
 const MEMORY_BYTES_DEFAULT: u64 = 8 << 30;
 
-/// Creates the machines of a cluster.
+/// Creates the machines of a cluster, and the versions of their engines by name.
 pub(super) fn lower(
     file: &ClusterFile,
     tree: Option<NodeRef<'_>>,
     checker: &mut Checker<'_>,
-) -> Vec<NodeSetup> {
+) -> (Vec<NodeSetup>, BTreeMap<String, String>) {
     let mut builder = MachineList {
         checker,
         counters: BTreeMap::new(),
         nodes: Vec::new(),
+        engine_versions: BTreeMap::new(),
         is_full: false,
     };
     for (key, role, nodes) in [
@@ -247,8 +248,8 @@ pub(super) fn lower(
     }
     builder.add_all(&file.nodes, tree.and_then(|tree| tree.get("nodes")), None);
     let mut nodes = builder.nodes;
-    hand_out_addresses(&mut nodes, checker);
-    nodes
+    hand_out_addresses(&mut nodes, builder.checker);
+    (nodes, builder.engine_versions)
 }
 
 struct MachineList<'c, 'd> {
@@ -256,6 +257,7 @@ struct MachineList<'c, 'd> {
     /// The last number used for each name prefix.
     counters: BTreeMap<String, u32>,
     nodes: Vec<NodeSetup>,
+    engine_versions: BTreeMap<String, String>,
     is_full: bool,
 }
 
@@ -317,6 +319,9 @@ impl MachineList<'_, '_> {
                     format!("{prefix}{counter}")
                 }
             };
+            if let Some(version) = &file.engine_version {
+                self.engine_versions.insert(name.clone(), version.clone());
+            }
             self.nodes.push(NodeSetup {
                 name,
                 ..model.clone()
@@ -396,7 +401,6 @@ impl MachineList<'_, '_> {
             joined: file.joined.unwrap_or(true),
             span,
         }
-        .with_engine_version(version)
     }
 
     fn plugins(&mut self, file: &NodeFile, place: &dyn Fn(&str) -> Span) -> Vec<Plugin> {

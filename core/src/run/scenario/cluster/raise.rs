@@ -12,6 +12,7 @@ use crate::state::model::{Availability, GenericResource, NodeRole};
 /// Converts machines to the cluster section.
 pub(in crate::run::scenario) fn raise(
     nodes: &[NodeSetup],
+    engine_versions: &BTreeMap<String, String>,
     task_history_limit: Option<i64>,
 ) -> ClusterFile {
     let mut file = ClusterFile {
@@ -22,7 +23,7 @@ pub(in crate::run::scenario) fn raise(
     let mut is_plain = true;
     let mut roles = Vec::new();
     for (index, node) in nodes.iter().enumerate() {
-        let one = raise_node(node, index);
+        let one = raise_node(node, index, engine_versions.get(&node.name));
         let stem = node.name.trim_end_matches(|c: char| c.is_ascii_digit());
         let counter = counters.entry(stem.to_owned()).or_default();
         let continues = !stem.is_empty() && node.name == format!("{stem}{}", *counter + 1);
@@ -98,7 +99,7 @@ fn name_single_nodes(nodes: &mut [NodeFile]) {
     }
 }
 
-fn raise_node(node: &NodeSetup, index: usize) -> NodeFile {
+fn raise_node(node: &NodeSetup, index: usize, engine_version: Option<&String>) -> NodeFile {
     let mut generic: BTreeMap<String, GenericFile> = BTreeMap::new();
     for resource in &node.generic {
         match resource {
@@ -125,14 +126,15 @@ fn raise_node(node: &NodeSetup, index: usize) -> NodeFile {
             .then(|| node.address.clone()),
         labels: node.labels.clone(),
         engine_labels: node.engine_labels.clone(),
-        engine_version: node.engine_version().map(str::to_owned),
+        engine_version: engine_version.cloned(),
         cpus: (node.cpu_nano != CPU_NANO_DEFAULT).then_some(Cpus(node.cpu_nano)),
         memory: (memory != MEMORY_BYTES_DEFAULT).then_some(Bytes(memory)),
         generic,
         platform: (platform != "linux/x86_64").then_some(platform),
         availability: (node.availability != Availability::Active).then_some(node.availability),
         plugins: node
-            .own_plugins()
+            .plugins
+            .iter()
             .map(|plugin| format!("{}/{}", plugin.kind, plugin.name))
             .collect(),
         paths: node.paths.clone(),

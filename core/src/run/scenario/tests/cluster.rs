@@ -3,7 +3,7 @@
 use expect_test::expect;
 
 use super::check;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 
 #[test]
 fn short_forms_stay_short() {
@@ -51,7 +51,7 @@ fn short_forms_stay_short() {
 #[test]
 fn ten_thousand_nodes_are_enough() {
     let (scenario, _) =
-        Scenario::parse("cluster: {managers: 1, workers: 9999}").expect("a valid scenario");
+        ParsedScenario::parse("cluster: {managers: 1, workers: 9999}").expect("a valid scenario");
     assert_eq!(scenario.nodes.len(), 10_000);
     assert_eq!(scenario.nodes[0].address, "192.168.56.11");
     assert_eq!(scenario.nodes[9_999].address, "192.168.95.104");

@@ -1,4 +1,4 @@
-//! Scenario texts in; canonical scenario or diagnostics out.
+//! ParsedScenario texts in; canonical scenario or diagnostics out.
 
 #![allow(clippy::too_many_lines, reason = "expected texts are long")]
 
@@ -8,7 +8,7 @@ mod timeline;
 use expect_test::{Expect, expect};
 use proptest::prelude::*;
 
-use super::{Scenario, ScenarioFile};
+use super::{ParsedScenario, ScenarioFile};
 use crate::base::diagnostic::Span;
 use crate::base::yaml::ScalarPlace;
 
@@ -20,19 +20,19 @@ fn check(text: &str, want: Expect) {
 /// The warnings and the canonical form of a scenario, or its errors. The canonical form has to
 /// parse to the same scenario.
 fn outcome(text: &str) -> String {
-    let (scenario, warnings) = match Scenario::parse(text) {
+    let (scenario, warnings) = match ParsedScenario::parse(text) {
         Ok(read) => read,
         Err(errors) => return errors.render(text, "s.yaml", false),
     };
     let written = scenario.to_yaml();
-    let (again, _) = Scenario::parse(&written).unwrap_or_else(|errors| {
+    let (again, _) = ParsedScenario::parse(&written).unwrap_or_else(|errors| {
         panic!("{written}\n{}", errors.render(&written, "written", false));
     });
     assert_eq!(without_places(again), without_places(scenario), "{written}");
     warnings.render(text, "s.yaml", false) + &written
 }
 
-fn without_places(mut scenario: Scenario) -> Scenario {
+fn without_places(mut scenario: ParsedScenario) -> ParsedScenario {
     for service in &mut scenario.existing.services {
         service.span = Span::default();
     }
@@ -123,7 +123,7 @@ expect:
 /// Plain serde_yaml can read the canonical form, too.
 #[test]
 fn serde_yaml_reads_the_same() {
-    let (scenario, _) = Scenario::parse(WHOLE).expect("a valid scenario");
+    let (scenario, _) = ParsedScenario::parse(WHOLE).expect("a valid scenario");
     let written = scenario.to_yaml();
     let file: ScenarioFile = serde_yaml::from_str(&written).expect("the file can be read back");
     let again = serde_yaml::to_string(&file).expect("the file serializes");
@@ -437,10 +437,10 @@ fn top_level_keys_are_validated() {
 fn a_large_file_is_read() {
     let steps = "  - {after: 1ms, run: docker node ls}\n".repeat(100_000);
     let text = format!("cluster: {{managers: 1}}\nsteps:\n{steps}");
-    let (scenario, _) = Scenario::parse(&text).expect("a valid scenario");
+    let (scenario, _) = ParsedScenario::parse(&text).expect("a valid scenario");
     assert_eq!(scenario.steps.len(), 100_000);
     let text = text + "  - {after: 1ms, run: docker node ls}\n";
-    let errors = Scenario::parse(&text).expect_err("too many");
+    let errors = ParsedScenario::parse(&text).expect_err("too many");
     expect!["`steps` has 100001 entries; the maximum is 100000"].assert_eq(&errors[0].message);
 }
 

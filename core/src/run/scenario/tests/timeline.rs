@@ -6,7 +6,7 @@ use expect_test::expect;
 
 use super::check;
 use crate::base::diagnostic::SourceText;
-use crate::run::scenario::{Action, Scenario};
+use crate::run::scenario::{Action, ParsedScenario};
 
 #[test]
 fn steps_are_validated() {
@@ -251,7 +251,7 @@ expect:
 fn lines_of_steps_can_be_pointed_into() {
     let text = "cluster: {managers: 1}\nsteps:\n  - run: |-\n      docker service create \\\n        \
                 --nmae web nginx\n";
-    let (scenario, _) = Scenario::parse(text).expect("a valid scenario");
+    let (scenario, _) = ParsedScenario::parse(text).expect("a valid scenario");
     let step = &scenario.steps[0];
     let Action::Run { line, .. } = &step.action else {
         panic!("{step:?}");

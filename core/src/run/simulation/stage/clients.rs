@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::{Launch, NO_ENGINE, Stage};
 use crate::docker::cli::CommandOutput;
 use crate::docker::daemon::{NO_NODE, cp, exec, fetch_page};
-use crate::run::simulation::{ClientCall, setup};
+use crate::run::simulation::ClientCall;
 
 impl Stage {
     pub(super) fn serve_client(&mut self, on: &str, call: &ClientCall) {
@@ -14,7 +14,7 @@ impl Stage {
             return;
         };
         self.enter_at(machine);
-        self.swarm.kernel.hosts.current = setup::description(self.machines.setup(machine)).into();
+        self.swarm.kernel.hosts.current = self.machines.description(machine).into();
         let node = self.machines.node(machine).unwrap_or(NO_NODE);
         match call {
             ClientCall::Fetch { port, path } => self.carry_on(

@@ -7,7 +7,6 @@ use crate::base::units::Duration;
 use crate::node::agent::EngineEnd;
 use crate::run::scenario::Action;
 use crate::run::simulation::machines::SwarmMembership;
-use crate::run::simulation::setup;
 use crate::state::message::fault;
 use crate::state::network::Partition;
 
@@ -141,7 +140,7 @@ impl Stage {
         if self.swarm.kernel.store.node_count() == 0 {
             return self.note_idle_fault(fault::no_swarm_to_join(name));
         }
-        let node = setup::node(self.machines.setup(machine));
+        let node = self.machines.new_node(self.machines.setup(machine));
         self.add_node(machine, node);
     }
 

@@ -10,8 +10,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::time::{SECOND, SimTime};
 use crate::run::console::Console;
-use crate::run::scenario::{Action, Claim, Expectation, Lesson, Scenario, Step, Translated, When};
-use crate::run::simulation::{ExpectationOutcome, Options, Simulation};
+use crate::run::scenario::Teaching;
+use crate::run::scenario::{
+    Action, Claim, Expectation, Lesson, ParsedScenario, Step, Translated, When,
+};
+use crate::run::simulation::{ExpectationOutcome, RunOptions, Simulation};
 use crate::state::message::Message;
 use facts::GoalFact;
 
@@ -65,20 +68,19 @@ pub fn differences(console: &Console, begins: SimTime) -> Vec<PossibleGoal> {
 }
 
 /// The session, up to when the goals are judged.
-fn solved(console: &Console) -> Scenario {
-    Scenario {
-        until: Some(console.simulation().moment().time + AFTER_LAST_LINE_NS),
-        expectations: Vec::new(),
-        ..console.scenario()
-    }
+fn solved(console: &Console) -> ParsedScenario {
+    let mut scenario = console.saved();
+    scenario.until = Some(console.simulation().moment().time + AFTER_LAST_LINE_NS);
+    scenario.expectations.clear();
+    scenario
 }
 
 /// The session without the lines that were typed since a moment, and these lines.
-fn unsolved(console: &Console, begins: SimTime) -> (Scenario, Vec<String>) {
+fn unsolved(console: &Console, begins: SimTime) -> (ParsedScenario, Vec<String>) {
     let mut scenario = solved(console);
     let mut solution = Vec::new();
     let first_manager = scenario.first_manager().to_owned();
-    let own = &console.script().steps;
+    let own = &console.source().steps;
     let is_typed = |step: &Step| {
         let mut own = own.iter();
         !own.any(|known| (known.at, &known.action) == (step.at, &step.action))
@@ -112,12 +114,7 @@ fn at_end(claim: Claim, why: &str) -> Expectation {
 }
 
 /// Writes the lesson.
-pub fn write(console: &Console, draft: &Draft) -> Scenario {
-    write_with(console, draft, &DraftTexts::default())
-}
-
-/// Like [`write()`], with further texts.
-pub fn write_with(console: &Console, draft: &Draft, texts: &DraftTexts) -> Scenario {
+pub fn lesson(console: &Console, draft: &Draft, texts: &DraftTexts) -> ParsedScenario {
     let begins = SimTime(draft.begins_ns);
     let (mut scenario, solution) = unsolved(console, begins);
     let facts = facts(console, begins);
@@ -138,6 +135,8 @@ pub fn write_with(console: &Console, draft: &Draft, texts: &DraftTexts) -> Scena
     scenario.expectations = goals.collect();
     scenario.title = Some(draft.title.clone());
     scenario.description = None;
+    // A new lesson does not inherit the ID or the texts of one that the session began with.
+    scenario.teaching = Teaching::default();
     scenario.lesson = Some(Lesson {
         begins,
         task: translated(&draft.task),
@@ -164,7 +163,7 @@ fn facts(console: &Console, begins: SimTime) -> Vec<GoalFact> {
         return Vec::new();
     };
     let facts = facts::of(
-        console.script(),
+        console.source(),
         &with.swarm().kernel,
         &without.swarm().kernel,
     );
@@ -185,12 +184,12 @@ fn facts(console: &Console, begins: SimTime) -> Vec<GoalFact> {
     made.map(|(_, fact)| fact).collect()
 }
 
-fn play(scenario: &Scenario) -> Option<Simulation> {
-    let options = Options {
+fn play(scenario: &ParsedScenario) -> Option<Simulation> {
+    let options = RunOptions {
         forget_past: true,
-        ..Options::default()
+        ..RunOptions::default()
     };
-    let mut simulation = Simulation::new(scenario, options).ok()?;
+    let mut simulation = Simulation::start(scenario, &options).ok()?;
     simulation.run_to_end();
     Some(simulation)
 }

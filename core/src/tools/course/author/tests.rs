@@ -1,13 +1,14 @@
 //! A lesson made from a session is a lesson.
 
 use super::*;
+use crate::run::simulation::Budget;
 use crate::tools::course;
 
 #[test]
 fn what_is_made_can_be_learned() {
     let text = include_str!("../../../../../scenarios/playground.yaml");
-    let (scenario, _) = Scenario::parse(text).expect("a scenario");
-    let mut console = Console::new(scenario).expect("a console");
+    let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
+    let mut console = Console::start(scenario, Budget::RUN).expect("a console");
     console.type_line("run until 7s");
     let begins = SimTime(7_000_000_000);
     console.type_line("docker service scale web-alb=6");
@@ -19,10 +20,12 @@ fn what_is_made_can_be_learned() {
         goals: vec![(0, "There are not six.".to_owned())],
     };
     assert!(!possible.is_empty());
-    let made = write(&console, &draft).to_yaml();
-    let (lesson, _) = Scenario::parse(&made)
+    let made = lesson(&console, &draft, &DraftTexts::default()).to_yaml();
+    let (lesson, _) = ParsedScenario::parse(&made)
         .unwrap_or_else(|mistakes| panic!("{}\n{made}", mistakes.render(&made, "made", false)));
-    let start = course::begin(lesson).expect("a lesson");
+    let start = course::Exercise::from(lesson)
+        .begin(Budget::RUN)
+        .expect("a lesson");
     assert!(!course::verdict(&start, "en").is_solved());
 }
 
@@ -31,8 +34,8 @@ fn labels_networks_secrets_and_variables_are_goals() {
     let text = "cluster: {managers: 1, workers: 1}\nsteps:\n\
         - run: docker network create -d overlay old; docker node update --label-add old=1 worker1\n\
         - {at: 1s, run: docker service create -d --name web --network old -e A=1 -e B=1 nginx}\n";
-    let (scenario, _) = Scenario::parse(text).expect("a scenario");
-    let mut console = Console::new(scenario).expect("a console");
+    let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
+    let mut console = Console::start(scenario, Budget::RUN).expect("a console");
     console.type_line("run until 7s");
     let solution = [
         "docker node update --label-add disk=ssd --label-rm old worker1",
@@ -76,10 +79,12 @@ fn labels_networks_secrets_and_variables_are_goals() {
         hints: vec!["Look: \"here\"".to_owned()],
         ..DraftTexts::default()
     };
-    let made = write_with(&console, &draft, &texts).to_yaml();
-    let (lesson, _) = Scenario::parse(&made).expect("a lesson");
+    let made = lesson(&console, &draft, &texts).to_yaml();
+    let (lesson, _) = ParsedScenario::parse(&made).expect("a lesson");
     assert_eq!(lesson.lesson.as_ref().map(|it| it.hints.len()), Some(1));
-    let mut learner = course::begin(lesson).expect("a lesson");
+    let mut learner = course::Exercise::from(lesson)
+        .begin(Budget::RUN)
+        .expect("a lesson");
     let titles = course::goals(&learner, "en").into_iter().map(|it| it.title);
     assert!(titles.eq(possible.into_iter().map(|it| it.text)));
     for line in solution {

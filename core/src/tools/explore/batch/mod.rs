@@ -16,8 +16,8 @@ pub use shard::Shard;
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::SimTime;
-use crate::run::scenario::{Action, Scenario, Setting, Step};
-use crate::run::simulation::Options;
+use crate::run::scenario::{Action, ParsedScenario, Scenario, ScenarioText, Setting, Step};
+use crate::run::simulation::{Budget, Options, RunOptions};
 
 /// The maximum number of runs in a batch.
 pub const RUN_COUNT_MAX: usize = 100_000_000;
@@ -74,17 +74,22 @@ pub struct Invalid {
 
 /// Parses a scenario with settings, and returns it with its warnings. `bring` adds the files that its
 /// commands read; the settings may name variables of these.
-pub fn parse(
+pub fn load(
     text: &str,
     settings: &[Setting],
     bring: impl Fn(&mut Scenario),
-) -> Result<(Scenario, Diagnostics), Diagnostics> {
-    let (mut scenario, operations, warnings) =
-        Scenario::parse_whole(text, settings, &BTreeMap::new()).or_else(|errors| {
-            let (mut plain, _) = Scenario::parse(text).map_err(|_| errors)?;
-            bring(&mut plain);
-            Scenario::parse_whole(text, settings, &plain.files)
-        })?;
+) -> Result<(ParsedScenario, Diagnostics), Diagnostics> {
+    let overridden = ScenarioText::new(text, settings);
+    let (mut parsed, warnings) = ParsedScenario::parse(overridden).or_else(|errors| {
+        let (mut plain, _) = ParsedScenario::parse(text).map_err(|_| errors)?;
+        bring(&mut plain);
+        ParsedScenario::parse(overridden.beside(&plain.files))
+    })?;
+    let ParsedScenario {
+        scenario,
+        operations,
+        ..
+    } = &mut parsed;
     // The commands among the operations read files too.
     let (count, on) = (scenario.steps.len(), scenario.first_manager().to_owned());
     scenario.steps.extend(operations.commands().map(|line| {
@@ -96,9 +101,9 @@ pub fn parse(
             },
         )
     }));
-    bring(&mut scenario);
+    bring(scenario);
     scenario.steps.truncate(count);
-    Ok((scenario, warnings))
+    Ok((parsed, warnings))
 }
 
 /// What all runs of a batch start from.
@@ -116,14 +121,23 @@ pub struct BatchInput {
 
 impl BatchInput {
     /// Parses the scenario with further settings, and adds the files.
-    pub fn scenario(&self, further: &[Setting]) -> Result<Scenario, Diagnostics> {
+    pub fn parse(&self, further: &[Setting]) -> Result<ParsedScenario, Diagnostics> {
         let settings = [&self.settings, further].concat();
-        let (mut scenario, _) = Scenario::parse_beside(&self.text, &settings, &self.files)?;
+        let text = ScenarioText::new(&self.text, &settings).beside(&self.files);
+        let (mut scenario, _) = ParsedScenario::parse(text)?;
         for (name, content) in &self.files {
             let own = scenario.files.entry(name.clone());
             own.or_insert_with(|| content.clone());
         }
         Ok(scenario)
+    }
+
+    /// The options of its runs. The budget is not part of the input, so that a batch can go on with a larger one.
+    pub fn run_options(&self, budget: Budget) -> RunOptions {
+        RunOptions {
+            budget,
+            ..self.options.into()
+        }
     }
 
     /// The ids of a batch with this input and these parameters. The path of the scenario is not part of

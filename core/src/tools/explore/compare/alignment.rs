@@ -12,7 +12,7 @@ use crate::base::ids::{ID_LENGTH, TaskId};
 use crate::base::time::{MILLISECOND, SimTime};
 use crate::docker::cli::print::natural;
 use crate::run::report::timeline::{EntryKind, Piece, TimelineEntry, together};
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::state::context::{Record, RecordKind};
 use crate::state::model::{TaskName, TaskState, Version};
 use crate::state::store::{Change, Delta};
@@ -193,7 +193,7 @@ impl Alignment {
     pub(super) fn finish(
         mut self,
         until: &Both<SimTime>,
-        scenarios: &Both<&Scenario>,
+        scenarios: &Both<&ParsedScenario>,
     ) -> FoundDifferences {
         let lone = std::mem::take(&mut self.open);
         let own_lines: BTreeSet<String> = lone.keys().filter_map(EventSubject::line).collect_tree();
@@ -280,12 +280,13 @@ impl Alignment {
     }
 
     /// Whether both runs have the object that an event is about.
-    fn is_shared(&self, subject: &EventSubject, scenarios: &Both<&Scenario>) -> bool {
+    fn is_shared(&self, subject: &EventSubject, scenarios: &Both<&ParsedScenario>) -> bool {
         let Both { a, b } = &self.seen;
         let have_made =
             |subject: &EventSubject| a.made.contains(subject) && b.made.contains(subject);
         let have_node = |name: &str| {
-            let has = |scenario: &Scenario| scenario.nodes.iter().any(|node| node.name == name);
+            let has =
+                |scenario: &ParsedScenario| scenario.nodes.iter().any(|node| node.name == name);
             has(scenarios.a) && has(scenarios.b)
         };
         match subject {

@@ -8,11 +8,13 @@ use std::fmt::{self, Write as _};
 use serde::Serialize;
 use serde_json::{Map, Value};
 
+use crate::base::collections::FlatSet;
 use crate::base::collections::{FlatMap, StableSort as _, VecDeque};
 use crate::base::time::{SimTime, format_duration};
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
-use crate::run::scenario::{NodeSetup, Scenario};
+use crate::run::scenario::{NodeSetup, ParsedScenario};
+use crate::run::simulation::ENGINE_VERSION;
 use crate::state::message::listed;
 
 /// Longer values are not shown.
@@ -60,7 +62,7 @@ impl fmt::Display for ScenarioChange {
 }
 
 /// All differences.
-pub(super) fn between(a: &Scenario, b: &Scenario) -> Vec<ScenarioChange> {
+pub(super) fn between(a: &ParsedScenario, b: &ParsedScenario) -> Vec<ScenarioChange> {
     let mut found = Changes::default();
     found.value("seed", &a.seed.to_string(), &b.seed.to_string());
     let values = [a, b].map(|scenario| serde_json::to_value(scenario).unwrap_or_default());
@@ -71,6 +73,20 @@ pub(super) fn between(a: &Scenario, b: &Scenario) -> Vec<ScenarioChange> {
     found.field("ties", from, to, "by-name");
     found.field("until", from, to, "nothing is left to do");
     found.nodes(&a.nodes, &b.nodes);
+    let named = a.engine_versions.keys().chain(b.engine_versions.keys());
+    for name in named.collect::<FlatSet<_>>() {
+        if [a, b]
+            .iter()
+            .all(|it| it.nodes.iter().any(|node| node.name == *name))
+        {
+            let [old, new] = [a, b].map(|it| {
+                it.engine_versions
+                    .get(name)
+                    .map_or(ENGINE_VERSION, String::as_str)
+            });
+            found.value(&format!("engine version of {name}"), old, new);
+        }
+    }
     let [old, new] = [from, to].map(|file| file.get("cluster").and_then(Value::as_object));
     if let (Some(old), Some(new)) = (old, new) {
         for key in [
@@ -115,7 +131,7 @@ struct Changes(Vec<ScenarioChange>);
 type StepText = (SimTime, String);
 
 /// The steps of a scenario: commands as they are typed, the others with their keys.
-fn steps(scenario: &Scenario, file: &Map<String, Value>) -> Vec<StepText> {
+fn steps(scenario: &ParsedScenario, file: &Map<String, Value>) -> Vec<StepText> {
     let written = file.get("steps").and_then(Value::as_array);
     let steps = scenario.steps.iter().zip(written.into_iter().flatten());
     let steps = steps.map(|(step, written)| {

@@ -30,8 +30,9 @@ use crate::run::report::problems::Problem;
 use crate::run::report::timeline::{TimelineBuilder, TimelineEntry};
 use crate::run::report::verdict::Verdict;
 use crate::run::report::{availability, traffic};
+use crate::run::scenario::ParsedScenario;
 use crate::run::scenario::Scenario;
-use crate::run::simulation::{Budget, End, Options, Simulation};
+use crate::run::simulation::{End, RunOptions, Simulation};
 use alignment::Alignment;
 
 /// The version of a comparison as data.
@@ -123,13 +124,13 @@ impl Comparison {
 pub struct Comparing<'s> {
     runs: Both<ComparedRun<'s>>,
     alignment: Alignment,
-    budget: Budget,
+    options: RunOptions,
 }
 
 /// One of the two runs.
 #[derive(Debug)]
 struct ComparedRun<'s> {
-    scenario: &'s Scenario,
+    scenario: ParsedScenario,
     simulation: Simulation,
     timeline_builder: TimelineBuilder<'s>,
     watch: availability::AvailabilityWatch,
@@ -137,18 +138,25 @@ struct ComparedRun<'s> {
 }
 
 impl<'s> Comparing<'s> {
-    /// Prepares both runs. Fails if a scenario cannot be simulated.
-    pub fn new(a: &'s Scenario, b: &'s Scenario) -> Result<Self, Diagnostics> {
-        Self::within(a, b, Budget::RUN)
+    /// Prepares both runs, with the same options. Fails if a scenario cannot be simulated.
+    pub fn start(
+        a: &'s ParsedScenario,
+        b: &'s ParsedScenario,
+        options: &RunOptions,
+    ) -> Result<Self, Diagnostics> {
+        Self::of([a, b].map(|it| (&it.scenario, it.clone())), options)
     }
 
-    /// Like [`Self::new`], with another budget for each run.
-    pub fn within(a: &'s Scenario, b: &'s Scenario, budget: Budget) -> Result<Self, Diagnostics> {
+    /// The timeline of each run borrows the first scenario of its pair; the second is played.
+    pub(crate) fn of(
+        [a, b]: [(&'s Scenario, ParsedScenario); 2],
+        options: &RunOptions,
+    ) -> Result<Self, Diagnostics> {
         Ok(Self {
-            budget,
+            options: options.clone(),
             runs: Both {
-                a: ComparedRun::new(a, budget)?,
-                b: ComparedRun::new(b, budget)?,
+                a: ComparedRun::new(a, options)?,
+                b: ComparedRun::new(b, options)?,
             },
             alignment: Alignment::default(),
         })
@@ -189,13 +197,14 @@ impl<'s> Comparing<'s> {
         let Self {
             runs,
             alignment,
-            budget,
+            options,
         } = self;
-        let scenarios = runs.as_ref().map(|run| run.scenario);
+        let scenarios = runs.as_ref().map(|run| &run.scenario);
         let found = alignment.finish(&runs.as_ref().map(ComparedRun::last_seen), &scenarios);
         let placement = found
             .placement
-            .and_then(|placed| reason::explain(placed, &scenarios, budget));
+            .and_then(|placed| reason::explain(placed, &scenarios, &options));
+        let changes = changes::between(scenarios.a, scenarios.b);
         let ends = runs.map(ComparedRun::into_end);
         let (results, same) = results::compare(&ends);
         Comparison {
@@ -204,7 +213,7 @@ impl<'s> Comparing<'s> {
             ended_at_ns: ends.as_ref().map(|end| end.outcome.ended_at_ns),
             problems: ends.as_ref().map(|end| end.outcome.problems.clone()),
             verdicts: ends.as_ref().map(|end| end.outcome.verdict.clone()),
-            changes: changes::between(scenarios.a, scenarios.b),
+            changes,
             done: found.done,
             shifted: found.shifted,
             parting: found.parting,
@@ -213,11 +222,6 @@ impl<'s> Comparing<'s> {
             same,
         }
     }
-}
-
-/// Simulates two scenarios and compares the runs.
-pub fn compare(a: &Scenario, b: &Scenario) -> Result<Comparison, Diagnostics> {
-    Ok(Comparing::new(a, b)?.finish())
 }
 
 /// The first or the second run.
@@ -234,16 +238,20 @@ struct FinishedRun {
 }
 
 impl<'s> ComparedRun<'s> {
-    fn new(scenario: &'s Scenario, budget: Budget) -> Result<Self, Diagnostics> {
-        let options = Options {
+    fn new(
+        (told, mut scenario): (&'s Scenario, ParsedScenario),
+        options: &RunOptions,
+    ) -> Result<Self, Diagnostics> {
+        options.put_into(&mut scenario);
+        let options = RunOptions {
             forget_past: true,
             hand_over_records: true,
-            ..Options::default()
+            ..options.clone()
         };
         Ok(Self {
+            simulation: Simulation::start(&scenario, &options)?,
             scenario,
-            simulation: Simulation::within(scenario, options, budget)?,
-            timeline_builder: TimelineBuilder::new(scenario),
+            timeline_builder: TimelineBuilder::new(told),
             watch: availability::AvailabilityWatch::without_series(),
             end: None,
         })
@@ -262,7 +270,7 @@ impl<'s> ComparedRun<'s> {
         let services = self.watch.services(self.simulation.moment().time);
         let traffic = traffic::sums(&self.simulation);
         let end = self.end.unwrap_or(End::Quiet);
-        let outcome = Outcome::of(self.scenario, &self.simulation, end, services, traffic);
+        let outcome = Outcome::of(&self.scenario, &self.simulation, end, services, traffic);
         FinishedRun {
             simulation: self.simulation,
             outcome,

@@ -7,8 +7,8 @@ use crate::base::ids::TaskId;
 use crate::base::time::SimTime;
 use crate::manager::scheduler::explain::{Explanation, PlacementVerdict, Ranked, text};
 use crate::manager::scheduler::filters::Mismatch;
-use crate::run::scenario::Scenario;
-use crate::run::simulation::{Budget, Options, Simulation};
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::{RunOptions, Simulation};
 use crate::state::context::Ties;
 use crate::state::message::{Message, joined, placement as message};
 
@@ -48,11 +48,11 @@ pub(super) struct DivergedTask {
 /// Explains the decision of each run. Both are run again up to it, so no state has to be kept.
 pub(super) fn explain(
     placed: DivergedTask,
-    scenarios: &Both<&Scenario>,
-    budget: Budget,
+    scenarios: &Both<&ParsedScenario>,
+    options: &RunOptions,
 ) -> Option<PlacementDifference> {
     let asked = placed.decisions.zip(*scenarios);
-    let Both { a, b } = asked.map(|((at, task), scenario)| decided(scenario, at, task, budget));
+    let Both { a, b } = asked.map(|((at, task), scenario)| decided(scenario, at, task, options));
     let whys = Both { a: a?, b: b? };
     let nodes = whys.as_ref().map(node);
     let others = Both {
@@ -73,13 +73,18 @@ pub(super) fn explain(
     })
 }
 
-fn decided(scenario: &Scenario, at: SimTime, task: TaskId, budget: Budget) -> Option<Explanation> {
-    let options = Options {
+fn decided(
+    scenario: &ParsedScenario,
+    at: SimTime,
+    task: TaskId,
+    options: &RunOptions,
+) -> Option<Explanation> {
+    let options = RunOptions {
         forget_past: true,
-        ..Options::default()
+        ..options.clone()
     };
     // The scenario has been simulated before, so this does not fail.
-    let mut simulation = Simulation::within(scenario, options, budget).ok()?;
+    let mut simulation = Simulation::start(scenario, &options).ok()?;
     simulation.run_until(SimTime(at.0.saturating_sub(1)));
     if let Some(explanation) = simulation.clone().explain_next(task, at) {
         return Some(explanation);

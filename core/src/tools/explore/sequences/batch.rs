@@ -10,8 +10,8 @@ use super::{GoOn, SequenceSearch};
 use crate::base::collections::FlatSet;
 use crate::base::diagnostic::Diagnostics;
 use crate::run::report::verdict::Verdict;
-use crate::run::scenario::{OperationFilter, Scenario};
-use crate::run::simulation::Options;
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::RunOptions;
 use crate::tools::explore::batch::{
     Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line,
 };
@@ -37,29 +37,28 @@ struct SequenceRecord {
 
 impl SequenceBatch {
     /// Lists the runs, and plays all but the longest. `scenario` is the parsed `input`.
-    pub fn new(
+    pub fn prepare(
         input: &BatchInput,
-        scenario: &Scenario,
+        scenario: &ParsedScenario,
         search: &SequenceSearch,
         go_on: GoOn<'_>,
     ) -> Result<Self, Diagnostics> {
-        let filter = OperationFilter::parse(&input.text, &input.settings, &input.files)?;
         Ok(Self::of(
             input,
-            SearchSpace::new(scenario, filter, input.options, search)?,
+            SearchSpace::new(scenario, &input.options.into(), search)?,
             go_on,
         ))
     }
 
     /// Runs a whole search, and tries remedies.
     pub(crate) fn search(
-        scenario: &Scenario,
-        filter: OperationFilter,
+        scenario: &ParsedScenario,
+
         search: &SequenceSearch,
     ) -> Result<SequenceFindings, Diagnostics> {
         let batch = Self::of(
             &BatchInput::default(),
-            SearchSpace::new(scenario, filter, Options::default(), search)?,
+            SearchSpace::new(scenario, &RunOptions::default(), search)?,
             &|_, _| true,
         );
         let mut player = SequencePlayer::default();

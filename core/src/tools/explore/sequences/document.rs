@@ -40,7 +40,7 @@ impl SequenceFindings {
                             "{} ({})",
                             finding.text,
                             story
-                                .scenario
+                                .kept
                                 .title
                                 .as_deref()
                                 .unwrap_or("without any operation")

@@ -3,7 +3,7 @@
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::diagnostic::{Diagnostics, quoted_list};
 use crate::run::scenario::{
-    Claim, NodeSetup, Operation, OperationFilter, OperationKind, Scenario, default_address,
+    Claim, NodeSetup, Operation, OperationKind, ParsedScenario, Scenario, default_address,
 };
 use crate::state::model::{Availability, Node, NodeRole, NodeState, Service, ServiceMode};
 use crate::swarm::Swarm;
@@ -24,11 +24,10 @@ const ZONE_WORDS: [&str; 8] = [
 /// [`Operation::can_follow`].
 pub(crate) fn derive(
     swarm: &Swarm,
-    scenario: &Scenario,
-    filter: &OperationFilter,
+    scenario: &ParsedScenario,
 ) -> Result<Vec<Operation>, Diagnostics> {
     let joins = outsiders(swarm, scenario).map(Operation::join);
-    let joins: Vec<Operation> = joins.filter(|it| filter.allows(it)).collect();
+    let joins: Vec<Operation> = joins.filter(|it| scenario.operations.allows(it)).collect();
     let mut all = on_nodes(swarm, scenario);
     for join in &joins {
         all.extend([
@@ -38,7 +37,7 @@ pub(crate) fn derive(
         ]);
     }
     all.extend(on_services(swarm));
-    let mut all = filter.select(all, |operation| {
+    let mut all = scenario.operations.select(all, |operation| {
         if operation.can_follow([], &joins) {
             check(swarm, scenario, operation)
         } else {

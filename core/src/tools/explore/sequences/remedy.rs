@@ -13,7 +13,7 @@ use super::space::{SearchSpace, SequenceBranch, SequencePath, SequencePlayer, Se
 use super::story::Counterexample;
 use super::tree::SequenceTree;
 use crate::base::time::{MINUTE, SimTime};
-use crate::run::scenario::{NodeSetup, Operation, Scenario, Step, When};
+use crate::run::scenario::{NodeSetup, Operation, ParsedScenario, Step, When};
 use crate::run::simulation::Simulation;
 use crate::tools::explore::requirement::{Judged, Requirement};
 
@@ -43,18 +43,26 @@ pub struct TestedRemedy {
     pub stack_line: Option<String>,
     /// What was searched with it.
     pub coverage: Coverage,
-    /// The step that makes it, and the machine that it needs. None if it has to be repeated.
+    /// The step that makes it, and the machine that it needs with the version of its engine. None if it has to be
+    /// repeated.
     #[serde(skip)]
-    step: Option<(Step, Option<NodeSetup>)>,
+    step: Option<(Step, Option<AddedMachine>)>,
 }
+
+type AddedMachine = (NodeSetup, Option<String>);
 
 impl TestedRemedy {
     /// The scenario that was searched, with the change as its last step. None for a change that has to be repeated
     /// after each maintenance.
-    pub(super) fn applied_to(&self, scenario: &Scenario) -> Option<(Scenario, SimTime)> {
+    pub(super) fn applied_to(
+        &self,
+        scenario: &ParsedScenario,
+    ) -> Option<(ParsedScenario, SimTime)> {
         let (step, node) = self.step.clone()?;
         let (mut scenario, at) = (scenario.clone(), step.at);
-        scenario.nodes.extend(node);
+        if let Some((node, version)) = node {
+            scenario.add_node(node, version);
+        }
         // The search has left out what comes after the end.
         scenario.steps.retain(|it| it.at < at);
         scenario.steps.push(step);
@@ -131,12 +139,14 @@ impl SequenceBatch {
                     Ok(coverage) => {
                         let step = space.scenario.steps.get(self.space.scenario.steps.len());
                         let node = space.scenario.nodes.get(self.space.scenario.nodes.len());
+                        let node =
+                            node.map(|it| (it.clone(), space.scenario.engine_version(&it.name)));
                         trial.found = Some(TestedRemedy {
                             what: change.what(),
                             command: change.command(),
                             stack_line: change.stack_line(),
                             coverage,
-                            step: step.map(|it| (it.clone(), node.cloned())),
+                            step: step.map(|it| (it.clone(), node)),
                         });
                         break;
                     }
@@ -198,8 +208,9 @@ fn changed(
             space.afterwards = Some(Operation::update(service));
             return Some(space);
         }
-        RemedyChange::Node(node, _) => {
-            space.scenario.nodes.push(NodeSetup::clone(node));
+        RemedyChange::Node(node, model) => {
+            let version = space.scenario.engine_version(model);
+            space.scenario.add_node(NodeSetup::clone(node), version);
             let seed = start.run.swarm().kernel.settings.seed;
             (Operation::join(&node.name), space.start(seed))
         }

@@ -11,9 +11,9 @@ use crate::run::report::outcome::Outcome;
 use crate::run::report::problems;
 use crate::run::report::verdict::{AssumptionText, Verdict};
 use crate::run::scenario::{
-    Action, Claim, Count, Operation, OperationFilter, OperationKind, Scenario, Step, When,
+    Action, Claim, Count, Operation, OperationKind, ParsedScenario, Step, When,
 };
-use crate::run::simulation::{ExpectationOutcome, Options, Prepared, RunLimit, Simulation};
+use crate::run::simulation::{ExpectationOutcome, Prepared, RunLimit, RunOptions, Simulation};
 use crate::state::context::Ties;
 use crate::state::model::Availability;
 use crate::tools::explore::check;
@@ -38,11 +38,11 @@ pub(super) type SequencePath = (u64, Vec<usize>);
 #[derive(Clone, Debug)]
 pub(super) struct SearchSpace {
     /// The scenario, with clients that go on and a machine that can join.
-    pub(super) scenario: Scenario,
+    pub(super) scenario: ParsedScenario,
     /// The name of that machine, if the user's scenario has none.
     pub(super) spare: Option<String>,
     pub(super) search: SequenceSearch,
-    pub(super) filter: OperationFilter,
+
     pub(super) operations: Vec<Operation>,
     pub(super) requirements: Vec<Judged>,
     /// Expectations whose period is over before the first operation.
@@ -137,31 +137,18 @@ impl SequencePlayer {
 
 impl SearchSpace {
     pub(super) fn new(
-        scenario: &Scenario,
-        filter: OperationFilter,
-        options: Options,
+        scenario: &ParsedScenario,
+
+        options: &RunOptions,
         search: &SequenceSearch,
     ) -> Result<Self, Diagnostics> {
-        let mut scenario = Scenario {
-            seed: options.seed.unwrap_or(scenario.seed),
-            ties: if search.seed_count > 1 {
-                Ties::Seeded
-            } else {
-                options.ties.unwrap_or(scenario.ties)
-            },
-            until: options.until.or(scenario.until),
-            lesson: None,
-            ..scenario.clone()
-        };
-        let run = Undisturbed::play(&scenario, Options::default(), 0, &[], search.budget)?;
-        let mut all = requirements(
-            &scenario,
-            &run,
-            None,
-            Options::default(),
-            search.only_expected,
-            search.budget,
-        )?;
+        let mut scenario = scenario.edited(|it| options.put_into(it));
+        if search.seed_count > 1 {
+            scenario.ties = Ties::Seeded;
+        }
+        let options = &search.budget.into();
+        let run = Undisturbed::play(&scenario, options, 0, &[])?;
+        let mut all = requirements(&scenario, &run, None, options, search.only_expected)?;
         // Operations start updates of their own. One that does not end leaves a task pending.
         all.retain(|it| !matches!(it.promise, Requirement::Updated { .. }));
         let mut calm = run.outcome.verdict.without_failures();
@@ -169,11 +156,7 @@ impl SearchSpace {
         calm.add_problems(problems.iter().filter(|it| of_problem(it).is_none()));
         let calm_findings = problems.iter().filter_map(of_problem).collect();
         scenario.expectations = all.iter().map(|it| it.expectation.clone()).collect();
-        let written = Outcome::play_prepared(
-            &scenario,
-            &Prepared::within(&scenario, search.budget),
-            Options::default(),
-        )?;
+        let written = Outcome::play_prepared(&scenario, &Prepared::new(&scenario), options)?;
         scenario.steps.retain(|step| step.at <= written.ended_at_ns);
         let begins_at = all
             .iter()
@@ -184,7 +167,6 @@ impl SearchSpace {
         let mut space = Self {
             scenario,
             spare,
-            filter,
             operations: Vec::new(),
             search: SequenceSearch {
                 depth: search.depth.min(SequenceSearch::DEPTH_MAX),
@@ -205,7 +187,7 @@ impl SearchSpace {
         space.set_aside_untested(all, &written, &start);
         space.derive_operations(&start)?;
         space.try_commands(&start);
-        if space.filter.allows(&Operation::outage("")) {
+        if space.scenario.operations.allows(&Operation::outage("")) {
             let labels =
                 operations::other_labels(start.run.swarm(), &space.scenario, &space.operations);
             space.calm.assume(NO_ZONE, labels);
@@ -233,7 +215,7 @@ impl SearchSpace {
     }
 
     pub(super) fn derive_operations(&mut self, start: &SequenceBranch) -> Result<(), Diagnostics> {
-        self.operations = operations::derive(start.run.swarm(), &self.scenario, &self.filter)?;
+        self.operations = operations::derive(start.run.swarm(), &self.scenario)?;
         Ok(())
     }
 
@@ -264,19 +246,15 @@ impl SearchSpace {
             .iter()
             .map(|it| it.expectation.clone())
             .collect();
-        let scenario = Scenario {
-            seed,
-            until: None,
-            expectations,
-            ..self.scenario.clone()
-        };
-        let options = Options {
+        let scenario = self
+            .scenario
+            .edited(|it| (it.seed, it.until, it.expectations) = (seed, None, expectations));
+        let options = RunOptions {
             forget_past: true,
             untraced: true,
-            ..Options::default()
+            ..self.search.budget.into()
         };
-        let mut run = Simulation::within(&scenario, options, self.search.budget)
-            .expect("the scenario has been played");
+        let mut run = Simulation::start(&scenario, &options).expect("the scenario has been played");
         run.run_until(self.begins_at);
         let mut branch = SequenceBranch {
             run,
@@ -334,7 +312,7 @@ impl SearchSpace {
 }
 
 /// Lets clients go on during the operations if an expectation is about them, and removes them otherwise.
-fn prolong_traffic(scenario: &mut Scenario, begins_at: SimTime) {
+fn prolong_traffic(scenario: &mut ParsedScenario, begins_at: SimTime) {
     let mut claims = scenario.expectations.iter().map(|it| it.claim.strict());
     if !claims.any(|it| matches!(it, Claim::Traffic(_))) {
         scenario.traffic.clear();
@@ -345,7 +323,7 @@ fn prolong_traffic(scenario: &mut Scenario, begins_at: SimTime) {
 }
 
 /// Adds a machine that can join, unless the scenario has one. Returns its name.
-fn add_spare(scenario: &mut Scenario) -> Option<String> {
+fn add_spare(scenario: &mut ParsedScenario) -> Option<String> {
     if scenario.nodes.iter().any(|it| !it.joined) {
         return None;
     }
@@ -355,7 +333,8 @@ fn add_spare(scenario: &mut Scenario) -> Option<String> {
         .rfind(|it| it.availability == Availability::Active)?;
     let spare = operations::twin(scenario, model, "new-node");
     let name = spare.name.clone();
-    scenario.nodes.push(spare);
+    let version = scenario.engine_version(&model.name);
+    scenario.add_node(spare, version);
     Some(name)
 }
 

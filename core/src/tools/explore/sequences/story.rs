@@ -8,8 +8,9 @@ use super::perform::next_second;
 use super::space::{SearchSpace, SequencePath, SequencePlayer};
 use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
 use crate::base::time::SimTime;
-use crate::run::scenario::{Operation, Scenario, Step, When};
-use crate::run::simulation::{Budget, Halt, Options, RunLimit, Simulation};
+use crate::run::scenario::Scenario;
+use crate::run::scenario::{Operation, ParsedScenario, Step, When};
+use crate::run::simulation::{Budget, Halt, RunLimit, RunOptions, Simulation};
 use crate::state::message::Message;
 use crate::swarm::Swarm;
 use crate::tools::explore::requirement::{Cost, Judged};
@@ -28,8 +29,12 @@ pub struct Counterexample {
     pub steps: Vec<StoryStep>,
     /// What goes wrong during the last step, or after it.
     pub effect: String,
-    /// The same run as a scenario, which [`Scenario::to_yaml`] turns into a file.
+    /// The same run as a scenario, which [`ParsedScenario::to_yaml`] turns into a file.
     #[serde(skip)]
+    pub kept: ParsedScenario,
+    /// The part of it that a [`Scenario`] holds.
+    #[serde(skip)]
+    #[deprecated(note = "use `kept`")]
     pub scenario: Scenario,
     /// When each operation begins in that run.
     #[serde(skip)]
@@ -73,11 +78,12 @@ impl StoryStep {
 
 impl Counterexample {
     /// Keeps the services that are named, and a few that have moved before the last operation.
+    #[expect(deprecated, reason = "programs of earlier releases read the field")]
     pub(crate) fn new(
         mut steps: Vec<StoryStep>,
         named: &[&str],
         effect: String,
-        scenario: Scenario,
+        scenario: ParsedScenario,
     ) -> Self {
         let before = &steps[..steps.len().saturating_sub(usize::from(!named.is_empty()))];
         let has_moved = |name: &String| {
@@ -102,7 +108,8 @@ impl Counterexample {
             seed: scenario.seed,
             steps,
             effect,
-            scenario,
+            scenario: scenario.clone().into(),
+            kept: scenario,
             begins: Vec::new(),
             cost: None,
         }
@@ -209,14 +216,12 @@ impl SearchSpace {
         } else {
             branch.run.moment().time
         };
-        let mut scenario = Scenario {
-            title: (!path.is_empty()).then(|| self.name(&path)),
-            description: Some(format!("What this breaks: {}", judged.expectation.claim)),
-            seed,
-            until: Some(until),
-            expectations: vec![judged.expectation.clone()],
-            ..self.scenario.clone()
-        };
+        let mut scenario = self.scenario.edited(|it| {
+            it.title = (!path.is_empty()).then(|| self.name(&path));
+            it.description = Some(format!("What this breaks: {}", judged.expectation.claim));
+            (it.seed, it.until) = (seed, Some(until));
+            it.expectations = vec![judged.expectation.clone()];
+        });
         let is_refused = |at| branch.run.failed_lines().iter().any(|it| it.at_ns == at);
         scenario.steps.extend(branch.steps.iter().map(|step| Step {
             fails: is_refused(step.at),
@@ -257,17 +262,17 @@ impl SearchSpace {
 
 /// Plays a story: what breaking its requirement costs, and whether a task of that ever found no node.
 fn replay(
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     until: SimTime,
     judged: &Judged,
     budget: Budget,
 ) -> Option<(Option<Cost>, bool)> {
-    let options = Options {
+    let options = RunOptions {
         forget_past: true,
         untraced: true,
-        ..Options::default()
+        ..budget.into()
     };
-    let mut run = Simulation::within(scenario, options, budget).ok()?;
+    let mut run = Simulation::start(scenario, &options).ok()?;
     let named = judged.expectation.claim.services();
     let halt = run.run_while(RunLimit::until(until), |run| {
         let store = &run.swarm().kernel.store;

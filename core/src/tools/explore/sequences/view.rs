@@ -9,14 +9,14 @@ use super::{
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
 use crate::run::report::verdict::Verdict;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::state::message::Message;
 use crate::tools::explore::batch::{Batch as _, BatchInput};
 
 /// A search in progress.
 #[derive(Debug)]
 pub struct StorySearch {
-    scenario: Scenario,
+    scenario: ParsedScenario,
     batch: SequenceBatch,
     player: SequencePlayer,
     results: Vec<SequenceResult>,
@@ -82,13 +82,13 @@ pub struct RemedyView {
 impl StorySearch {
     /// Lists the runs for the text of a scenario, and plays all but the longest.
     pub fn new(text: &str, search: &SequenceSearch) -> Result<Self, Diagnostics> {
-        let (scenario, _) = Scenario::parse(text)?;
+        let (scenario, _) = ParsedScenario::parse(text)?;
         let input = BatchInput {
             text: text.to_owned(),
             ..BatchInput::default()
         };
         Ok(Self {
-            batch: SequenceBatch::new(&input, &scenario, search, &|_, _| true)?,
+            batch: SequenceBatch::prepare(&input, &scenario, search, &|_, _| true)?,
             scenario,
             player: SequencePlayer::default(),
             results: Vec::new(),
@@ -127,10 +127,14 @@ impl StorySearch {
         }
     }
 
-    /// After [`Self::finish`]: the run of the story about a requirement.
-    pub fn scenario(&self, index: usize) -> Option<&Scenario> {
-        let finding = self.findings.as_ref()?.requirements.get(index)?;
-        Some(&finding.counterexample.as_ref()?.scenario)
+    /// After [`Self::finish`]: the story about a requirement.
+    pub fn story(&self, index: usize) -> Option<&Counterexample> {
+        self.findings
+            .as_ref()?
+            .requirements
+            .get(index)?
+            .counterexample
+            .as_ref()
     }
 
     /// After [`Self::finish`]: tries remedies for a requirement, with as many runs as the search may have.
@@ -147,9 +151,7 @@ impl StorySearch {
             .as_ref()
             .and_then(|it| it.applied_to(&self.scenario));
         Some(RemedyView {
-            yaml: applied
-                .as_ref()
-                .map(|it| it.0.to_yaml_with(&self.batch.space.filter)),
+            yaml: applied.as_ref().map(|it| it.0.to_yaml()),
             at_ns: applied.map_or(0, |it| it.1.as_nanos()),
             trial,
         })

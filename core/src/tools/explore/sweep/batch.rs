@@ -5,7 +5,7 @@ use serde_json::{Map, Value};
 
 use super::{Summary, Sweep, Variation};
 use crate::run::report::outcome::Outcome;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{Budget, Prepared};
 use crate::state::context::Ties;
 use crate::tools::explore::batch::{
@@ -18,14 +18,14 @@ pub struct SweepBatch {
     ids: BatchIds,
     input: BatchInput,
     sweep: Sweep,
-    budget: Budget,
+    pub(crate) budget: Budget,
     /// The values of each variation as JSON.
     values: Vec<Vec<Value>>,
 }
 
 /// Keeps the scenario of the last variant, so that it is parsed once for all seeds.
 #[derive(Debug, Default)]
-pub struct SweepPlayer(Option<(usize, Scenario, Prepared)>);
+pub struct SweepPlayer(Option<(usize, ParsedScenario, Prepared)>);
 
 /// A run.
 #[derive(Debug, Serialize)]
@@ -57,8 +57,8 @@ struct StoredSweepRun {
 }
 
 impl SweepBatch {
-    /// The runs of a sweep over a scenario.
-    pub fn new(input: BatchInput, sweep: Sweep) -> Self {
+    /// The runs of a sweep over a scenario, each with this budget.
+    pub fn prepare(input: BatchInput, sweep: Sweep, budget: Budget) -> Self {
         let variations = sweep.variations.iter();
         let named: Vec<_> = variations
             .clone()
@@ -69,14 +69,8 @@ impl SweepBatch {
             values: variations.map(Variation::json_values).collect(),
             input,
             sweep,
-            budget: Budget::RUN,
+            budget,
         }
-    }
-
-    /// The same, with another budget for each run.
-    #[must_use]
-    pub fn within(self, budget: Budget) -> Self {
-        Self { budget, ..self }
     }
 
     /// The parameters.
@@ -116,18 +110,18 @@ impl Batch for SweepBatch {
         let known = match player.0.take() {
             Some(known) if known.0 == variant => known,
             _ => {
-                let scenario = input.scenario(&sweep.settings(number)).map_err(invalid)?;
-                let prepared = Prepared::within(&scenario, self.budget);
+                let scenario = input.parse(&sweep.settings(number)).map_err(invalid)?;
+                let prepared = Prepared::new(&scenario);
                 (variant, scenario, prepared)
             }
         };
         let (_, scenario, prepared) = player.0.insert(known);
-        let mut options = input.options;
+        let mut options = input.run_options(self.budget);
         let offset = (number % sweep.runs_per_variant()) as u64;
         let seed = options.seed.unwrap_or(scenario.seed).wrapping_add(offset);
         options.seed = Some(seed);
         options.ties = options.ties.or(sweep.seeds.map(|_| Ties::Seeded));
-        let outcome = Outcome::play_prepared(scenario, prepared, options).map_err(invalid)?;
+        let outcome = Outcome::play_prepared(scenario, prepared, &options).map_err(invalid)?;
         let summary = Summary::of(seed, &outcome);
         if let Some(records) = records {
             let values = sweep.choices(number).zip(&self.values);

@@ -4,7 +4,8 @@ use super::{Summary, Sweep};
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
 use crate::run::report::outcome::Outcome;
-use crate::run::scenario::{Scenario, Setting};
+use crate::run::scenario::ScenarioText;
+use crate::run::scenario::{ParsedScenario, Setting};
 use crate::run::simulation::Options;
 use crate::state::context::Ties;
 
@@ -66,7 +67,7 @@ impl Run {
         options: Options,
     ) -> Result<Played, Diagnostics> {
         let settings = [given, &self.settings].concat();
-        let (mut scenario, _) = Scenario::parse_with(text, &settings)?;
+        let (mut scenario, _) = ParsedScenario::parse(ScenarioText::new(text, &settings))?;
         for (name, content) in files {
             let own = scenario.files.entry(name.clone());
             own.or_insert_with(|| content.clone());
@@ -78,7 +79,7 @@ impl Run {
             options.ties = options.ties.or(Some(Ties::Seeded));
         }
         options.seed = Some(seed);
-        let outcome = Outcome::play(&scenario, options)?;
+        let outcome = Outcome::of_run(&scenario, &options.into())?;
         Ok(Played { seed, outcome })
     }
 }

@@ -6,6 +6,7 @@ use expect_test::{Expect, expect};
 
 use super::{Summary, Sweep, SweepBatch, SweepPlayer, Variation};
 use crate::run::scenario::Setting;
+use crate::run::simulation::Budget;
 use crate::tools::explore::batch::{Batch as _, BatchInput, Invalid};
 
 #[test]
@@ -91,7 +92,7 @@ fn play(sweep: &Sweep) -> Result<Vec<Summary>, Invalid> {
         text: SCENARIO.to_owned(),
         ..BatchInput::default()
     };
-    let batch = SweepBatch::new(input, sweep.clone());
+    let batch = SweepBatch::prepare(input, sweep.clone(), Budget::RUN);
     let mut player = SweepPlayer::default();
     (0..batch.run_count())
         .map(|number| batch.play(&mut player, number, None))

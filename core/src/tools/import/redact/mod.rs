@@ -11,6 +11,7 @@ mod snapshot;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose::LABEL_IMAGE;
+use crate::run::scenario::ParsedScenario;
 use crate::run::scenario::{
     Action, Existing, ExistingTask, Located, NodeSetup, Scenario, Step, default_address,
 };
@@ -21,7 +22,7 @@ use crate::state::model::{Cidr, GenericResource, Labels, OVERLAY, Platform, Plug
 use crate::state::registry::familiar;
 
 /// A scenario of the import, redacted.
-pub(super) fn redact(scenario: &Scenario) -> Scenario {
+pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
     let (mut words, existing) = (Words::default(), &scenario.existing);
     for service in &existing.services {
         let labels = service.what.labels.iter();
@@ -43,7 +44,7 @@ pub(super) fn redact(scenario: &Scenario) -> Scenario {
         }),
         _ => None,
     });
-    Scenario {
+    let redacted = Scenario {
         // The import has written the title and the notes of the steps itself.
         title: scenario.title.clone(),
         seed: scenario.seed,
@@ -71,6 +72,21 @@ pub(super) fn redact(scenario: &Scenario) -> Scenario {
                 .map(|it| words.snapshot(it, existing)),
         },
         ..Scenario::default()
+    };
+    let versions = scenario
+        .engine_versions
+        .iter()
+        .filter_map(|(node, version)| {
+            // A build of a distribution has a suffix.
+            let number = version
+                .split(|c: char| c != '.' && !c.is_ascii_digit())
+                .next()?;
+            Some((words.word("node", node), number.to_owned()))
+        });
+    ParsedScenario {
+        scenario: redacted,
+        engine_versions: versions.collect(),
+        ..ParsedScenario::default()
     }
 }
 
@@ -254,11 +270,7 @@ impl Words {
         });
         let mut generic: Vec<GenericResource> = generic.collect();
         generic.order_by(|a, b| a.kind().cmp(b.kind()));
-        // A build of a distribution has a suffix.
-        let version = node
-            .engine_version()
-            .and_then(|it| it.split(|c: char| c != '.' && !c.is_ascii_digit()).next());
-        let plugins = node.own_plugins().map(|plugin| Plugin {
+        let plugins = node.plugins.iter().map(|plugin| Plugin {
             // The import takes only docker's kinds.
             kind: plugin.kind.clone(),
             name: self.driver(&plugin.name),
@@ -281,7 +293,6 @@ impl Words {
             joined: node.joined,
             ..NodeSetup::default()
         }
-        .with_engine_version(version)
     }
 
     fn network(&mut self, network: &Network) -> Network {

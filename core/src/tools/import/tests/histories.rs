@@ -5,9 +5,9 @@ use std::fmt::Write as _;
 use proptest::prelude::*;
 
 use super::{imported, play, printed_by};
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
-use crate::tools::plan::{Deployment, DeploymentPlan, RiskKind, plan};
+use crate::tools::plan::{Deployment, DeploymentPlan, PlanOptions, RiskKind};
 
 /// Versions of a service. Their outcome does not depend on how the scheduler breaks ties.
 const VERSIONS: [&str; 12] = [
@@ -79,14 +79,14 @@ fn history() -> impl Strategy<Value = String> {
     })
 }
 
-fn planned(scenario: &Scenario, simulation: &Simulation) -> DeploymentPlan {
+fn planned(scenario: &ParsedScenario, simulation: &Simulation) -> DeploymentPlan {
     let question = Deployment {
         stack: "shop".to_owned(),
         files: vec!["next.yml".to_owned()],
         prune: false,
         assumed: Vec::new(),
     };
-    plan(simulation, scenario, &question)
+    question.plan(simulation, scenario, &PlanOptions::default())
 }
 
 /// What a plan says that depends neither on ties nor on what `of_import` assumes.

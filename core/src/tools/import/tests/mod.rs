@@ -7,9 +7,9 @@ use expect_test::expect;
 
 use super::{InspectOutput, import};
 use crate::base::diagnostic::Diagnostics;
-use crate::run::scenario::Scenario;
-use crate::run::simulation::{Options, Simulation};
-use crate::tools::plan::{ChangeKind, Deployment, plan};
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::{RunOptions, Simulation};
+use crate::tools::plan::{ChangeKind, Deployment, PlanOptions};
 
 /// A cluster with all kinds of objects.
 const CLUSTER: &str = r"
@@ -82,12 +82,12 @@ const LINES: [&str; 6] = [
     "docker inspect $(docker node ps -q $(docker node ls -q))",
 ];
 
-fn play(text: &str) -> (Scenario, Simulation) {
-    let scenario = match Scenario::parse(text) {
+fn play(text: &str) -> (ParsedScenario, Simulation) {
+    let scenario = match ParsedScenario::parse(text) {
         Ok((scenario, _)) => scenario,
         Err(problems) => panic!("{}\n{text}", problems.render(text, "scenario", false)),
     };
-    match Simulation::new(&scenario, Options::default()) {
+    match Simulation::start(&scenario, &RunOptions::default()) {
         Ok(mut simulation) => {
             simulation.run_to_end();
             (scenario, simulation)
@@ -97,11 +97,11 @@ fn play(text: &str) -> (Scenario, Simulation) {
 }
 
 /// The output of the commands in `LINES` on the first manager.
-fn inspected(scenario: &Scenario, simulation: &Simulation) -> Vec<String> {
+fn inspected(scenario: &ParsedScenario, simulation: &Simulation) -> Vec<String> {
     printed_by(scenario, simulation, &LINES)
 }
 
-fn printed_by(scenario: &Scenario, simulation: &Simulation, lines: &[&str]) -> Vec<String> {
+fn printed_by(scenario: &ParsedScenario, simulation: &Simulation, lines: &[&str]) -> Vec<String> {
     let mut fork = simulation.fork();
     let printed = lines.iter().map(|line| {
         let first = fork.records().len();
@@ -121,12 +121,12 @@ fn printed_by(scenario: &Scenario, simulation: &Simulation, lines: &[&str]) -> V
     printed.collect()
 }
 
-fn imported(texts: &[String], redact: bool) -> (Option<Scenario>, String) {
+fn imported(texts: &[String], redact: bool) -> (Option<ParsedScenario>, String) {
     let inputs: Vec<InspectOutput<'_>> = texts.iter().map(|text| InspectOutput { text }).collect();
     let imported = import(&inputs, redact);
     let said = |(text, one): (&String, &Diagnostics)| one.render(text, "input.json", false);
     let said = texts.iter().zip(&imported.diagnostics).map(said);
-    (imported.scenario, said.collect())
+    (imported.scenario.map(Into::into), said.collect())
 }
 
 /// Parses the output without what differs between swarms: ids, versions, times and allocated addresses.
@@ -197,7 +197,8 @@ fn what_is_imported_is_the_same_cluster() {
     // Deploying the same stack file reverts what was scaled, and changes nothing else.
     let mut copy = copy;
     copy.files.clone_from(&scenario.files);
-    let mut simulation = Simulation::new(&copy, Options::default()).expect("it can be simulated");
+    let mut simulation =
+        Simulation::start(&copy, &RunOptions::default()).expect("it can be simulated");
     simulation.run_to_end();
     let question = Deployment {
         assumed: Vec::new(),
@@ -205,7 +206,7 @@ fn what_is_imported_is_the_same_cluster() {
         files: vec!["shop.yml".to_owned()],
         prune: false,
     };
-    let plan = plan(&simulation, &copy, &question);
+    let plan = question.plan(&simulation, &copy, &PlanOptions::default());
     assert_eq!(plan.refusal, None);
     let changed: Vec<_> = plan
         .changes

@@ -10,6 +10,9 @@
 #![expect(deprecated, reason = "deprecated functions are exported here")]
 #![expect(missing_docs, reason = "each note names the documented item")]
 
+mod encoding;
+mod entry_points;
+
 #[doc(hidden)]
 pub mod agent {
     pub use crate::node::agent::container_events::RemovedContainers;
@@ -69,9 +72,22 @@ pub mod control {
 
 /// Lessons that the simulator checks itself.
 pub mod course {
+    pub use super::entry_points::{begin, begin_within, prediction, prove, right_answers};
     #[doc(hidden)]
     pub use crate::tools::course::LessonVerdict as Verdict;
     pub use crate::tools::course::*;
+
+    /// Makes a lesson from a session.
+    pub mod author {
+        pub use crate::compat::entry_points::{write, write_with};
+        pub use crate::tools::course::author::*;
+    }
+
+    /// Marks the sessions that learners hand in.
+    pub mod marks {
+        pub use crate::compat::entry_points::{mark, mark_within};
+        pub use crate::tools::course::marks::*;
+    }
 }
 
 /// Diagnostics: errors and warnings about a text, as plain data.
@@ -145,6 +161,7 @@ pub mod explore {
 
     /// Batches: the numbered runs of a sweep or a check, to be run in parts and on several machines.
     pub mod batch {
+        pub use crate::compat::entry_points::parse;
         #[doc(hidden)]
         pub use crate::tools::explore::batch::BatchInput as Input;
         pub use crate::tools::explore::batch::*;
@@ -153,6 +170,7 @@ pub mod explore {
     /// Fault injection: tries each fault on each node and task at every moment that matters, then several
     /// at once, and finds out which requirements they violate.
     pub mod check {
+        pub use crate::compat::entry_points::check;
         pub use crate::tools::explore::check::*;
         #[doc(hidden)]
         pub use crate::tools::explore::check::{CheckPlayer as Player, Violations as Verdict};
@@ -160,6 +178,7 @@ pub mod explore {
 
     /// Two runs side by side: where they diverge, why, and how the results differ.
     pub mod compare {
+        pub use crate::compat::entry_points::compare;
         pub use crate::tools::explore::compare::*;
         #[doc(hidden)]
         pub use crate::tools::explore::compare::{
@@ -208,6 +227,7 @@ pub mod explore {
 /// Imports a real cluster: converts the output of `docker node inspect` and similar commands to a scenario,
 /// so that a change can be rehearsed.
 pub mod import {
+    pub use crate::compat::entry_points::holds_secrets;
     pub use crate::tools::import::*;
     #[doc(hidden)]
     pub use crate::tools::import::{ImportSummary as Summary, InspectOutput as Input};
@@ -275,6 +295,7 @@ pub mod page {
 
 /// The dry run: what would `docker stack deploy` do to this cluster?
 pub mod plan {
+    pub use crate::compat::entry_points::{plan, plan_with, rehearsal, rehearsal_with};
     pub use crate::tools::plan::*;
     #[doc(hidden)]
     pub use crate::tools::plan::{
@@ -373,6 +394,7 @@ pub mod report {
 
     /// How requests would have ended with other service settings.
     pub mod what_if {
+        pub use crate::compat::entry_points::cases;
         #[doc(hidden)]
         pub use crate::run::report::what_if::WhatIfCase as Case;
         pub use crate::run::report::what_if::*;
@@ -485,7 +507,7 @@ pub mod store {
 
 /// Random clusters, services, scenes and plans for property tests.
 ///
-#[doc = include_str!("tools/strategies/guide.md")]
+#[doc = include_str!("../tools/strategies/guide.md")]
 #[cfg(feature = "proptest")]
 pub mod strategies {
     pub use crate::tools::strategies::*;

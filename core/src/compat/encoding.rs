@@ -1,0 +1,97 @@
+//! Settings for which released types have no field, and cannot get one because programs write them as literals.
+//!
+//! In a [`Scenario`] and in [`Settings`], `well_known_images: true` is an image named `(well-known)`. In a
+//! [`NodeSetup`], the version of the engine is a plugin of the kind `Engine`. A [`ParsedScenario`] has neither: they
+//! are converted here, on the way in and out.
+
+use serde::{Serialize, Serializer};
+
+use crate::run::scenario::{NodeSetup, ParsedScenario, Scenario};
+use crate::state::context::Settings;
+use crate::state::engine::Image;
+use crate::state::model::Plugin;
+
+/// No reference to an image has parentheses, so an image of this name describes no container.
+const WELL_KNOWN_IMAGES: &str = "(well-known)";
+const ENGINE: &str = "Engine";
+
+impl From<Scenario> for ParsedScenario {
+    fn from(mut scenario: Scenario) -> Self {
+        let uses_well_known_images = scenario.images.remove(WELL_KNOWN_IMAGES).is_some();
+        let versions = scenario.nodes.iter_mut().filter_map(|node| {
+            let version = node.engine_version()?.to_owned();
+            node.plugins.retain(|it| it.kind != ENGINE);
+            Some((node.name.clone(), version))
+        });
+        Self {
+            engine_versions: versions.collect(),
+            scenario,
+            uses_well_known_images,
+            ..Self::default()
+        }
+    }
+}
+
+/// Loses `operations`, and the keys of `lesson` that a [`Lesson`](crate::run::scenario::Lesson) lacks.
+impl From<ParsedScenario> for Scenario {
+    fn from(parsed: ParsedScenario) -> Self {
+        let mut scenario = parsed.scenario;
+        scenario.images.remove(WELL_KNOWN_IMAGES);
+        if parsed.uses_well_known_images {
+            scenario
+                .images
+                .insert(WELL_KNOWN_IMAGES.to_owned(), Image::default());
+        }
+        for node in &mut scenario.nodes {
+            if let Some(version) = parsed.engine_versions.get(&node.name) {
+                *node = std::mem::take(node).with_engine_version(Some(version));
+            }
+        }
+        scenario
+    }
+}
+
+impl Serialize for Scenario {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        ParsedScenario::from(self.clone()).serialize(serializer)
+    }
+}
+
+impl NodeSetup {
+    #[deprecated(note = "use `ParsedScenario::engine_versions`")]
+    pub fn engine_version(&self) -> Option<&str> {
+        let entry = self.plugins.iter().find(|it| it.kind == ENGINE);
+        entry.map(|it| it.name.as_str())
+    }
+
+    #[deprecated(note = "use `ParsedScenario::engine_versions`")]
+    #[must_use]
+    pub fn with_engine_version(mut self, version: Option<&str>) -> Self {
+        self.plugins.retain(|it| it.kind != ENGINE);
+        self.plugins.extend(version.map(|version| Plugin {
+            kind: ENGINE.to_owned(),
+            name: version.to_owned(),
+        }));
+        self
+    }
+}
+
+/// Released functions such as `agent::early_stop` get nothing but the settings, so these have to carry the switch.
+impl Settings {
+    pub(crate) fn uses_well_known_images(&self) -> bool {
+        self.images.contains_key(WELL_KNOWN_IMAGES)
+    }
+
+    pub(crate) fn with_well_known_images(mut self, is_on: bool) -> Self {
+        self.images.remove(WELL_KNOWN_IMAGES);
+        if is_on {
+            // With tags it stands for a repository, which no engine has in its store.
+            let image = Image {
+                tags: vec!["*".to_owned()],
+                ..Image::default()
+            };
+            self.images.insert(WELL_KNOWN_IMAGES.to_owned(), image);
+        }
+        self
+    }
+}

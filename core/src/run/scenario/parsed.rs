@@ -1,0 +1,139 @@
+//! A whole scenario file, and the one way to read and to write it.
+
+use std::ops::{Deref, DerefMut};
+
+use serde::{Serialize, Serializer};
+
+use super::{NodeSetup, OperationFilter, Scenario, ScenarioFile, Setting, Teaching};
+use crate::base::collections::BTreeMap;
+use crate::base::diagnostic::Diagnostics;
+use crate::base::yaml::YamlDocument;
+
+/// Everything that a scenario file says. It dereferences to its [`Scenario`].
+///
+/// ```
+/// use swarmlab_core::scenario::ParsedScenario;
+///
+/// let text = "cluster: {managers: 1}\noperations: {only: [maintain]}";
+/// let (mut scenario, _warnings) = ParsedScenario::parse(text).unwrap();
+/// scenario.seed = 7;
+/// assert!(scenario.to_yaml().contains("maintain"));
+/// ```
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ParsedScenario {
+    /// The cluster, steps, traffic and expectations.
+    pub scenario: Scenario,
+    /// Whether popular images behave as the real ones: the key `well_known_images`.
+    pub uses_well_known_images: bool,
+    /// The versions of engines, such as `29.7.0`, by the name of the machine. The others have the simulated one.
+    pub engine_versions: BTreeMap<String, String>,
+    pub(crate) operations: OperationFilter,
+    /// It is written only with [`Scenario::lesson`].
+    pub(crate) teaching: Teaching,
+}
+
+/// The text of a scenario file, with values that override those in it. Any `&str` converts to one without.
+#[derive(Clone, Copy, Debug)]
+pub struct ScenarioText<'t> {
+    text: &'t str,
+    settings: &'t [Setting],
+    files: &'t BTreeMap<String, String>,
+}
+
+impl<'t> ScenarioText<'t> {
+    /// A text with overrides. Errors about one of these have no position in the text: see [`Setting::is_meant`].
+    pub const fn new(text: &'t str, settings: &'t [Setting]) -> Self {
+        static NO_FILES: BTreeMap<String, String> = BTreeMap::new();
+        Self {
+            text,
+            settings,
+            files: &NO_FILES,
+        }
+    }
+
+    /// Lets the settings also name variables that only these files use.
+    #[must_use]
+    pub const fn beside(self, files: &'t BTreeMap<String, String>) -> Self {
+        Self { files, ..self }
+    }
+
+    fn parse(self) -> Result<(ParsedScenario, Diagnostics), Diagnostics> {
+        let mut document = YamlDocument::parse(self.text)?;
+        for setting in self.settings {
+            setting.put_into(&mut document, self.files)?;
+        }
+        let mut diagnostics = Diagnostics::new();
+        let file: Option<ScenarioFile> = document.decode(&mut diagnostics);
+        let parsed = file.map(|file| super::lower(&file, document.root(), &mut diagnostics));
+        diagnostics.sort();
+        match parsed {
+            Some(parsed) if !diagnostics.has_errors() => Ok((parsed, diagnostics)),
+            _ => Err(diagnostics),
+        }
+    }
+}
+
+impl<'t, T: AsRef<str> + ?Sized> From<&'t T> for ScenarioText<'t> {
+    fn from(text: &'t T) -> Self {
+        Self::new(text.as_ref(), &[])
+    }
+}
+
+impl ParsedScenario {
+    /// Parses a scenario file. Returns it with its warnings, or as many errors as can be found at once, sorted by
+    /// position.
+    pub fn parse<'t>(
+        text: impl Into<ScenarioText<'t>>,
+    ) -> Result<(Self, Diagnostics), Diagnostics> {
+        text.into().parse()
+    }
+
+    /// Writes YAML that parses to the same scenario. Comments, anchors and the order of steps with different times
+    /// are lost.
+    pub fn to_yaml(&self) -> String {
+        serde_yaml::to_string(self).expect("plain data always serializes")
+    }
+
+    /// A copy with changes.
+    #[must_use]
+    pub fn edited(&self, edit: impl FnOnce(&mut Self)) -> Self {
+        let mut copy = self.clone();
+        edit(&mut copy);
+        copy
+    }
+
+    /// Adds a machine with an engine of this version, or else of the simulated one.
+    pub(crate) fn add_node(&mut self, node: NodeSetup, engine_version: Option<String>) {
+        match engine_version {
+            Some(version) => self.engine_versions.insert(node.name.clone(), version),
+            None => self.engine_versions.remove(&node.name),
+        };
+        self.nodes.push(node);
+    }
+
+    /// The version of the engine of a machine, unless it is the simulated one.
+    pub(crate) fn engine_version(&self, machine: &str) -> Option<String> {
+        self.engine_versions.get(machine).cloned()
+    }
+}
+
+impl Deref for ParsedScenario {
+    type Target = Scenario;
+
+    fn deref(&self) -> &Scenario {
+        &self.scenario
+    }
+}
+
+impl DerefMut for ParsedScenario {
+    fn deref_mut(&mut self) -> &mut Scenario {
+        &mut self.scenario
+    }
+}
+
+impl Serialize for ParsedScenario {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        super::raise(self).serialize(serializer)
+    }
+}

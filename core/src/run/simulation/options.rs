@@ -1,0 +1,97 @@
+//! The options of a run.
+
+use std::sync::Arc;
+
+use crate::base::budget::Budget;
+use crate::base::time::SimTime;
+use crate::run::scenario::Scenario;
+use crate::state::context::{Amendment, Choices, Ties};
+
+/// How a scenario is run. Start from [`RunOptions::default`], and set the fields that matter.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RunOptions {
+    /// Override the scenario's random seed.
+    pub seed: Option<u64>,
+    /// Override how ties are broken.
+    pub ties: Option<Ties>,
+    /// Override the end of the run.
+    pub until: Option<SimTime>,
+    /// Settings added to all services, regardless of their commands.
+    pub amendment: Amendment,
+    /// Keep only the current state: no records and no earlier moments.
+    pub forget_past: bool,
+    /// With `forget_past`, still collect records, to be fetched with [`Simulation::take_records`].
+    pub hand_over_records: bool,
+    /// Record nothing, for runs of which only the expectations count: there are no records and no
+    /// fingerprint.
+    pub untraced: bool,
+    /// The work and memory that the run may use; [`Budget::RUN`] by default.
+    pub budget: Budget,
+    /// Decisions that are taken from a recording.
+    pub choices: Option<Arc<Choices>>,
+    /// The leader writes the reports of agents after this delay, and not every 100 ms.
+    pub report_delay_ns: Option<u64>,
+}
+
+impl RunOptions {
+    /// Gives a scenario the seed, the ties and the end that override its own.
+    pub fn put_into(&self, scenario: &mut Scenario) {
+        scenario.seed = self.seed.unwrap_or(scenario.seed);
+        scenario.ties = self.ties.unwrap_or(scenario.ties);
+        scenario.until = self.until.or(scenario.until);
+    }
+}
+
+impl Default for RunOptions {
+    fn default() -> Self {
+        Options::default().into()
+    }
+}
+
+impl From<Budget> for RunOptions {
+    fn from(budget: Budget) -> Self {
+        Self {
+            budget,
+            ..Self::default()
+        }
+    }
+}
+
+/// The part of [`RunOptions`] that programs can write as a literal, and that the input of a batch has. It gets no
+/// further fields.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Options {
+    /// Override the scenario's random seed.
+    pub seed: Option<u64>,
+    /// Override how ties are broken.
+    pub ties: Option<Ties>,
+    /// Override the end of the run.
+    pub until: Option<SimTime>,
+    /// Settings added to all services, regardless of their commands.
+    pub amendment: Amendment,
+    /// Keep only the current state: no records and no earlier moments.
+    pub forget_past: bool,
+    /// With `forget_past`, still collect records, to be fetched with [`Simulation::take_records`].
+    pub hand_over_records: bool,
+    /// Record nothing, for runs of which only the expectations count: there are no records and no
+    /// fingerprint.
+    pub untraced: bool,
+}
+
+impl From<Options> for RunOptions {
+    fn from(options: Options) -> Self {
+        Self {
+            seed: options.seed,
+            ties: options.ties,
+            until: options.until,
+            amendment: options.amendment,
+            forget_past: options.forget_past,
+            hand_over_records: options.hand_over_records,
+            untraced: options.untraced,
+            budget: Budget::RUN,
+            choices: None,
+            report_delay_ns: None,
+        }
+    }
+}
