@@ -28,28 +28,25 @@ mod tools;
 
 mod compat;
 
-// The public modules. Those that also export names of earlier releases come through `compat`.
-pub use base::{escape, time, units};
-#[doc(hidden)]
-pub use base::{ids, rng};
-#[cfg(feature = "schema")]
-pub use compat::page;
-#[cfg(feature = "proptest")]
-pub use compat::strategies;
-#[doc(hidden)]
-pub use compat::{
-    agent, api, client, collections, console, control, engine, mesh, network, raft, stack, tally,
-    terminal, traffic, yaml,
-};
-pub use compat::{
-    context, course, diagnostic, explore, import, kernel, maintenance, message, model, plan,
-    report, scenario, scheduler, sizing, store,
-};
-#[doc(hidden)]
-pub use manager::{allocator, csi, dispatcher, orchestrator};
-pub use run::simulation;
-#[doc(hidden)]
-pub use state::{ca, constraint, request_stats};
-pub use tools::lab;
+// The public modules. Their paths leave out the layer.
+pub use base::{diagnostic, escape, kernel, time, units};
+pub use manager::scheduler;
+pub use run::{report, scenario, simulation};
+pub use state::{context, message, model, store};
 #[cfg(feature = "schema")]
 pub use tools::playground_schema;
+#[cfg(feature = "proptest")]
+pub use tools::strategies;
+pub use tools::{course, explore, import, lab, maintenance, plan, sizing};
+
+// Parts of the model.
+#[doc(hidden)]
+pub use {
+    base::{collections, ids, rng, yaml},
+    manager::{allocator, control, csi, dispatcher, orchestrator},
+    node::{agent, mesh, traffic},
+    run::console,
+    state::{api, ca, constraint, engine, network, raft, request_stats},
+};
+
+pub use compat::modules::*;

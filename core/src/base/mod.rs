@@ -6,14 +6,14 @@
 //! `credentials`, `kernel`, `diagnostic`, `yaml`, `go_template`.
 
 pub(crate) mod budget;
-pub(crate) mod collections;
+pub mod collections;
 pub(crate) mod credentials;
-pub(crate) mod diagnostic;
+pub mod diagnostic;
 pub mod escape;
 pub(crate) mod go_template;
 pub mod ids;
-pub(crate) mod kernel;
+pub mod kernel;
 pub mod rng;
 pub mod time;
 pub mod units;
-pub(crate) mod yaml;
+pub mod yaml;

@@ -6,8 +6,8 @@
 //! `csi`, `dispatcher`.
 
 pub mod allocator;
-pub(crate) mod control;
+pub mod control;
 pub mod csi;
 pub mod dispatcher;
 pub mod orchestrator;
-pub(crate) mod scheduler;
+pub mod scheduler;

@@ -4,7 +4,7 @@
 //! May use: `base`, `shell`, `state`.
 //! Modules, each using only those before it: `agent`, `mesh`, `proxy`, `traffic`.
 
-pub(crate) mod agent;
-pub(crate) mod mesh;
+pub mod agent;
+pub mod mesh;
 pub(crate) mod proxy;
-pub(crate) mod traffic;
+pub mod traffic;

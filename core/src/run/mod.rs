@@ -4,7 +4,7 @@
 //! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`.
 //! Modules, each using only those before it: `scenario`, `simulation`, `report`, `console`.
 
-pub(crate) mod console;
-pub(crate) mod report;
-pub(crate) mod scenario;
+pub mod console;
+pub mod report;
+pub mod scenario;
 pub mod simulation;

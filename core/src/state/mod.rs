@@ -5,20 +5,20 @@
 //! Modules, each using only those before it: `network`, `request_stats`, `model`, `store`, `endpoints`,
 //! `constraint`, `api`, `ca`, `message`, `engine`, `raft`, `observed`, `context`, `naming`, `registry`, `template`, `payload`.
 
-pub(crate) mod api;
+pub mod api;
 pub mod ca;
 pub mod constraint;
-pub(crate) mod context;
+pub mod context;
 pub(crate) mod endpoints;
-pub(crate) mod engine;
-pub(crate) mod message;
-pub(crate) mod model;
+pub mod engine;
+pub mod message;
+pub mod model;
 pub(crate) mod naming;
-pub(crate) mod network;
+pub mod network;
 pub(crate) mod observed;
 pub(crate) mod payload;
-pub(crate) mod raft;
+pub mod raft;
 pub(crate) mod registry;
 pub mod request_stats;
-pub(crate) mod store;
+pub mod store;
 pub(crate) mod template;

@@ -5,16 +5,16 @@
 //! Modules, each using only those before it: `local_data`, `explore`, `rehearse`, `plan`, `import`,
 //! `maintenance`, `sizing`, `lab`, `course`, `playground_schema`, `strategies`.
 
-pub(crate) mod course;
-pub(crate) mod explore;
-pub(crate) mod import;
+pub mod course;
+pub mod explore;
+pub mod import;
 pub mod lab;
 mod local_data;
-pub(crate) mod maintenance;
-pub(crate) mod plan;
+pub mod maintenance;
+pub mod plan;
 #[cfg(feature = "schema")]
 pub mod playground_schema;
 mod rehearse;
-pub(crate) mod sizing;
+pub mod sizing;
 #[cfg(feature = "proptest")]
-pub(crate) mod strategies;
+pub mod strategies;

@@ -69,7 +69,7 @@ impl Layers {
             return vec![format!("{name}: {header} does not list `{}`", own[1])];
         }
         let is_allowed = |import: &Import| match &import.path[..] {
-            // A module whose public path is its own has to export its aliases itself.
+            // A module exports its own aliases, and no others.
             [folder, aliases, _] if folder == COMPAT => *aliases == format!("in_{}", own.join("_")),
             [folder, module, ..] if folder == own[0] => {
                 own_position.is_none_or(|own| position(module).is_some_and(|used| used <= own))

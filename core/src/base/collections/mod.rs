@@ -42,3 +42,5 @@ pub(crate) trait CollectTree: Iterator + Sized {
 }
 
 impl<I: Iterator> CollectTree for I {}
+
+pub use crate::compat::in_base_collections::*;

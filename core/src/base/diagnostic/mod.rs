@@ -274,6 +274,8 @@ impl From<Diagnostic> for Diagnostics {
     }
 }
 
+pub use crate::compat::in_base_diagnostic::*;
+
 #[cfg(test)]
 mod tests {
     use expect_test::{Expect, expect};

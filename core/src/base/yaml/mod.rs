@@ -26,3 +26,5 @@ pub use decode::UnknownKey;
 pub(crate) use edit::first_key;
 pub use place::{ScalarPlace, ScalarStyle};
 pub use tree::{NodeRef, YamlDocument};
+
+pub use crate::compat::in_base_yaml::*;

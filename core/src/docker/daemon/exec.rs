@@ -124,13 +124,3 @@ pub fn is_shell(words: &[String]) -> bool {
     };
     SHELLS.contains(&shell.rsplit('/').next().unwrap_or_default())
 }
-
-/// Whether a program is one of the common ones that read their input. Nothing here needs to guess that.
-pub fn reads_input(words: &[String]) -> bool {
-    const READERS: [&str; 9] = [
-        "cat", "grep", "head", "sed", "sort", "tail", "tee", "wc", "xargs",
-    ];
-    let program = words.first().and_then(|word| word.rsplit('/').next());
-    let has_file = || words[1..].iter().any(|word| word.starts_with('/'));
-    is_shell(words) || program.is_some_and(|program| READERS.contains(&program) && !has_file())
-}

@@ -31,7 +31,7 @@ mod wait;
 
 pub use container::attach::{Attachment, Until};
 pub use container::supervisor::Supervisor;
-pub use exec::{SHELLS, container_shell, is_shell, reads_input};
+pub use exec::{SHELLS, container_shell, is_shell};
 pub use inspect::MANAGER_PORT;
 pub use needs::Needs;
 pub use node::manager_status;

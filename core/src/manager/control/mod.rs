@@ -23,3 +23,5 @@ pub use network::{create_network, remove_network};
 pub use node::{check_demotion, remove_node, update_node};
 pub use service::{create_service, remove_service, rollback_service, update_service};
 pub use volume::{create_volume, remove_volume, update_volume};
+
+pub use crate::compat::in_manager_control::*;

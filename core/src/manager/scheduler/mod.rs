@@ -16,12 +16,12 @@
 //! Difference: upstream keeps deleted tasks in its queue, where they can briefly take up resources;
 //! here they are removed.
 
-pub(crate) mod explain;
-pub(crate) mod filters;
+pub mod explain;
+pub mod filters;
 pub mod generic;
 pub mod order;
-pub(crate) mod placement;
-pub(crate) mod view;
+pub mod placement;
+pub mod view;
 pub mod volumes;
 
 mod counts;

@@ -407,3 +407,5 @@ impl NodeInfo {
         }
     }
 }
+
+pub use crate::compat::in_manager_scheduler_view::*;

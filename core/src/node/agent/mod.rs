@@ -30,7 +30,7 @@ use container::StopRequest;
 pub use container::{Container, HealthState, Reception, container_id, hostname_of};
 pub(crate) use container::{KILLED, UNSEEN};
 pub use container_events::ContainerEvent;
-use container_events::RemovedContainers;
+pub use container_events::RemovedContainers;
 pub use health::{EarlyStop, early_stop};
 pub(crate) use health::{health_command, health_config};
 pub(crate) use log::LogCursor;
@@ -50,8 +50,9 @@ pub use volume::LOCAL;
 pub(crate) use volume::{adopt_volumes, check_path, stays_on_node};
 
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
-use crate::state::engine::{BoundPort, StatusReport, signal};
-use crate::state::registry::familiar;
+pub use crate::state::engine::BoundPort;
+use crate::state::engine::{StatusReport, signal};
+pub use crate::state::registry::familiar;
 
 use std::sync::Arc;
 
@@ -597,3 +598,5 @@ impl Agent {
         manager.is_some_and(|manager| manager.kill(context))
     }
 }
+
+pub use crate::compat::in_node_agent::*;

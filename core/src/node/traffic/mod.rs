@@ -427,3 +427,5 @@ fn settle(backend: &mut Backend, clients: &mut [Client], now_ns: u64) {
         backend.requests.pop_front();
     }
 }
+
+pub use crate::compat::in_node_traffic::*;

@@ -8,7 +8,7 @@ use super::Console;
 use crate::base::time::SimTime;
 use crate::docker::cli::container::ContainerExec;
 use crate::docker::daemon::find;
-pub use crate::docker::daemon::{is_shell, reads_input};
+pub use crate::docker::daemon::is_shell;
 use crate::docker::http::{Request, RequestTarget, Response};
 use crate::docker::server::look;
 use crate::node::agent::LogLine;

@@ -33,7 +33,7 @@ mod words;
 
 pub use beginning::{beginning, machines_beginning, session_beginning};
 pub use complete::Completions;
-pub use engine::{ExecOutput, ExecSession, is_shell, reads_input};
+pub use engine::{ExecOutput, ExecSession, is_shell};
 pub use play::Ahead;
 pub use ports::PublishedPort;
 pub use state::Interrupter;
@@ -439,3 +439,5 @@ fn commands_of(line: Line) -> Vec<(ListOperator, Line)> {
         vec![(ListOperator::Then, line)]
     }
 }
+
+pub use crate::compat::in_run_console::*;

@@ -496,3 +496,5 @@ impl ServiceCounts {
         }
     }
 }
+
+pub use crate::compat::in_run_report_availability::*;

@@ -7,8 +7,8 @@
 //! writes it in each format. `view`, `reasons`, `notices`, `mechanism` and `incremental` serve the page.
 
 pub mod accepted;
-pub(crate) mod availability;
-pub(crate) mod document;
+pub mod availability;
+pub mod document;
 pub mod finding;
 mod gate;
 pub mod incremental;
@@ -17,21 +17,23 @@ pub mod life;
 pub mod mechanism;
 pub mod metrics;
 pub mod notices;
-pub(crate) mod outcome;
+pub mod outcome;
 pub mod outcome_document;
 pub mod picture;
 pub(crate) mod pitfalls;
-pub(crate) mod problems;
-pub(crate) mod reasons;
+pub mod problems;
+pub mod reasons;
 pub mod requests;
-pub(crate) mod rooms;
+pub mod rooms;
 pub(crate) mod routes;
 #[cfg(feature = "schema")]
 pub mod schema;
 pub mod stalls;
-pub(crate) mod timeline;
-pub(crate) mod traffic;
+pub mod timeline;
+pub mod traffic;
 pub mod verdict;
-pub(crate) mod view;
-pub(crate) mod what_if;
+pub mod view;
+pub mod what_if;
 pub mod why;
+
+pub use crate::compat::in_run_report::*;

@@ -557,3 +557,5 @@ impl<'s> ProblemFinder<'s> {
         (now.since(to) <= every_ns.saturating_mul(2)).then_some((newest, last, every_ns))
     }
 }
+
+pub use crate::compat::in_run_report_problems::*;

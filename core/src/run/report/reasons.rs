@@ -211,3 +211,5 @@ fn words(at_ns: u64, explanation: &Explanation, service: &str) -> PlacementReaso
 fn texts(messages: &[Message]) -> Vec<String> {
     messages.iter().map(ToString::to_string).collect()
 }
+
+pub use crate::compat::in_run_report_reasons::*;

@@ -473,3 +473,5 @@ impl Spell {
         )
     }
 }
+
+pub use crate::compat::in_run_report_traffic::*;

@@ -461,3 +461,5 @@ pub fn task(simulation: &Simulation, id: TaskId) -> Option<TaskView> {
         before,
     })
 }
+
+pub use crate::compat::in_run_report_view::*;

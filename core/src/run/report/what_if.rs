@@ -152,3 +152,5 @@ impl fmt::Display for Cases {
         f.write_str(&table.render())
     }
 }
+
+pub use crate::compat::in_run_report_what_if::*;

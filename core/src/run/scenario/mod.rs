@@ -443,3 +443,5 @@ fn raise(parsed: &ParsedScenario) -> ScenarioFile {
             .collect(),
     }
 }
+
+pub use crate::compat::in_run_scenario::*;

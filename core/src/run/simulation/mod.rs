@@ -60,8 +60,6 @@ pub use stage::{ContainerShell, Stage};
 
 /// A run without `until` ends at the latest this long after its last step.
 pub const OVERTIME_NS: u64 = HOUR;
-/// No run within [`Budget::RUN`] has more events.
-pub const EVENT_COUNT_MAX: u64 = Budget::RUN.steps();
 
 /// Why a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -508,6 +506,8 @@ pub enum Input {
         input: TerminalInput,
     },
 }
+
+pub use crate::compat::in_run_simulation::*;
 
 #[cfg(test)]
 mod tests {

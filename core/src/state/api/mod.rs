@@ -100,3 +100,5 @@ pub(crate) fn constant_fields(response: &str) -> serde_json::Map<String, serde_j
         serde_json::from_str(include_str!("constants.json")).unwrap_or_default();
     all[response].as_object().cloned().unwrap_or_default()
 }
+
+pub use crate::compat::in_state_api::*;

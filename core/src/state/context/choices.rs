@@ -115,6 +115,7 @@ impl Choices {
 
     /// Notes a node that was promoted but never became a manager. That is a fault, not a choice: only the action
     /// `stall` makes it happen.
+    #[deprecated(note = "no run reads it; use the action `stall`")]
     pub fn push_stuck(&mut self, hostname: String) {
         self.stuck.insert(hostname);
     }
@@ -223,6 +224,7 @@ impl Replay {
     }
 
     /// Whether a promoted node never becomes a manager.
+    #[deprecated(note = "no run reads it; use the action `stall`")]
     pub fn is_stuck(&self, hostname: &str) -> bool {
         self.choices.stuck.contains(hostname)
     }

@@ -25,7 +25,8 @@ use std::sync::Arc;
 
 use crate::base::budget::Meter;
 use crate::base::ids::{IdTexts, NodeId, ServiceId, TaskId};
-use crate::base::kernel::{EventQueue, Timer};
+#[doc(hidden)]
+pub use crate::base::kernel::{EventQueue, Timer};
 use crate::base::rng::Stream;
 use crate::base::time::{SECOND, SimTime};
 use crate::shell::HostShells;
@@ -222,3 +223,5 @@ impl Context {
         self.queue.push(self.now + delay_ns, event)
     }
 }
+
+pub use crate::compat::in_state_context::*;

@@ -183,6 +183,8 @@ pub fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
     parts.into_iter().flatten()
 }
 
+pub use crate::compat::in_state_message::*;
+
 #[cfg(test)]
 mod tests {
     use super::*;

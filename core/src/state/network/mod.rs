@@ -121,6 +121,7 @@ impl HostNetwork {
     }
 
     /// Since when two hosts cannot communicate; none if they can.
+    #[deprecated(note = "no run reads it")]
     pub fn cut_since(&self, a: NodeId, b: NodeId) -> Option<SimTime> {
         if a == b {
             return None;
@@ -197,7 +198,7 @@ impl HostNetwork {
         self.partition_at(name, partition, SimTime::ZERO);
     }
 
-    /// Starts a partition and records its time for [`Self::cut_since`].
+    /// Starts a partition and records its time, from which gossip is cut.
     pub fn partition_at(&mut self, name: impl Into<String>, partition: Partition, now: SimTime) {
         let name = name.into();
         self.changes += 1;
@@ -320,6 +321,8 @@ impl HostNetwork {
         }
     }
 }
+
+pub use crate::compat::in_state_network::*;
 
 #[cfg(test)]
 mod tests {

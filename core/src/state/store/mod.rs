@@ -322,3 +322,5 @@ impl Store {
         self.feed.is_empty()
     }
 }
+
+pub use crate::compat::in_state_store::*;

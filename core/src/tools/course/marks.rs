@@ -175,3 +175,5 @@ fn altered_part(session: &ParsedScenario, lesson: &ParsedScenario) -> Option<&'s
         (setup(session) != setup(lesson)).then_some("cluster, images, files or clients")
     }
 }
+
+pub use crate::compat::in_tools_course_marks::*;

@@ -6,11 +6,11 @@
 //! solutions, its typical mistake, its question, its translations, and its verdicts on answers that are made up.
 //! [`marks`] judges what learners hand in, and [`author`] makes a lesson from a session.
 
-pub(crate) mod author;
+pub mod author;
 mod exercise;
 mod judge;
 mod law;
-pub(crate) mod marks;
+pub mod marks;
 pub(crate) mod proof;
 mod view;
 
@@ -146,3 +146,5 @@ pub fn title(scenario: &Scenario, language: &str) -> String {
         None => scenario.title.clone().unwrap_or_default(),
     }
 }
+
+pub use crate::compat::in_tools_course::*;

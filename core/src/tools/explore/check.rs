@@ -15,7 +15,7 @@ use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::problems::{Problem, ProblemSeverity};
-use crate::run::report::verdict::{Assumption, Verdict};
+use crate::run::report::verdict::{self, Assumption};
 use crate::run::scenario::{ParsedScenario, Step};
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::state::context::Ties;
@@ -83,7 +83,7 @@ pub struct Check {
     /// Whether failures were asked for.
     has_faults: bool,
     /// The verdict on the run without faults.
-    pub(super) calm: Verdict,
+    pub(super) calm: verdict::Verdict,
 }
 
 /// The requirements that a run violates, by number, with the effect. For a run with several faults, only
@@ -429,3 +429,5 @@ pub(super) fn problems(run: &undisturbed::Undisturbed, only_expected: bool) -> V
     });
     problems.cloned().collect()
 }
+
+pub use crate::compat::in_tools_explore_check::*;

@@ -58,3 +58,5 @@ impl fmt::Display for Mishap {
         self.message().fmt(f)
     }
 }
+
+pub use crate::compat::in_tools_explore_fault::*;

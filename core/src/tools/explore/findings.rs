@@ -363,3 +363,5 @@ fn when(case: &Case, has_one_subject: bool) -> Message {
     });
     joined(times, message::failures).unwrap_or_else(|| message::seed(&case.seed.to_string()))
 }
+
+pub use crate::compat::in_tools_explore_findings::*;

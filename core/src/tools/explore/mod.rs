@@ -8,18 +8,20 @@
 //! `sweep` varies parameters, `compare` finds where two runs diverge. `batch`
 //! numbers the runs, writes and reads their records, and merges shards.
 
-pub(crate) mod batch;
+pub mod batch;
 mod cases;
 mod causes;
-pub(crate) mod check;
+pub mod check;
 pub mod check_batch;
 mod clients;
-pub(crate) mod compare;
+pub mod compare;
 pub mod document;
-pub(crate) mod fault;
-pub(crate) mod findings;
+pub mod fault;
+pub mod findings;
 pub mod requirement;
 pub mod sequences;
 pub mod summary;
-pub(crate) mod sweep;
+pub mod sweep;
 mod undisturbed;
+
+pub use crate::compat::in_tools_explore::*;

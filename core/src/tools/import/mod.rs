@@ -75,3 +75,5 @@ pub fn unnamed_networks(inputs: &[InspectOutput<'_>]) -> Vec<String> {
     let ids = strangers.filter_map(|it| it.what.name.strip_prefix(service::STRANGER));
     ids.map(str::to_owned).collect()
 }
+
+pub use crate::compat::in_tools_import::*;

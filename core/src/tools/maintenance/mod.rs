@@ -262,3 +262,5 @@ impl Rehearsal {
         &self.orders
     }
 }
+
+pub use crate::compat::in_tools_maintenance::*;

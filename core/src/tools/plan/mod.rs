@@ -340,3 +340,5 @@ impl Deployment {
         plan
     }
 }
+
+pub use crate::compat::in_tools_plan::*;

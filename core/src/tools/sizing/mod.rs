@@ -265,3 +265,5 @@ fn size_verdict(
     cluster.run_to_end();
     Ok(Verdict::of_rehearsal(&cluster, found))
 }
+
+pub use crate::compat::in_tools_sizing::*;

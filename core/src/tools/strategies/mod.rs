@@ -1,6 +1,6 @@
 //! Random clusters, services, scenes and plans for property tests.
 //!
-//! `guide.md` is the documentation of the public module.
+#![doc = include_str!("guide.md")]
 
 mod command;
 mod describe;
@@ -18,3 +18,5 @@ pub use plan::{Plan, PlanStep, operations, plan, plan_with};
 pub use scene::{Scene, StandingTask, TaskGroup, scene, scene_with};
 pub use service::{demanding_service, service};
 pub use story::{LabStory, clusters, sequences, stories};
+
+pub use crate::compat::in_tools_strategies::*;

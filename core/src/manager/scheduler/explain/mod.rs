@@ -7,8 +7,8 @@
 //! changes that would make an unplaceable task fit. [`text`] renders it.
 
 mod recorder;
-pub(crate) mod remedy;
-pub(crate) mod text;
+pub mod remedy;
+pub mod text;
 
 use serde::Serialize;
 
@@ -218,3 +218,5 @@ impl Scheduler {
         })
     }
 }
+
+pub use crate::compat::in_manager_scheduler_explain::*;

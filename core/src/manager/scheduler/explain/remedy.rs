@@ -144,3 +144,5 @@ fn works(task: &Arc<Task>, view: &SchedulerView, ids: &IdTexts, remedy: &Remedy)
         .first_failure(view, &info, ids)
         .is_none()
 }
+
+pub use crate::compat::in_manager_scheduler_explain_remedy::*;

@@ -155,3 +155,5 @@ fn write_ranking(out: &mut String, ranking: &[Ranked]) {
     }
     write_rest(out, ranking.len(), "nodes");
 }
+
+pub use crate::compat::in_manager_scheduler_explain_text::*;

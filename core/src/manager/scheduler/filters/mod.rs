@@ -32,16 +32,22 @@ use crate::base::ids::IdTexts;
 use crate::state::message::Message;
 use crate::state::model::Task;
 pub use trial::Trial;
+#[doc(hidden)]
+pub use {
+    constraint::ConstraintFilter, host_port::HostPortFilter, max_replicas::MaxReplicasFilter,
+    platform::PlatformFilter, plugin::PluginFilter, ready::ReadyFilter, resource::ResourceFilter,
+    volumes::VolumesFilter,
+};
 
 filters! {
-    Ready = ready::ReadyFilter,
-    Resource = resource::ResourceFilter,
-    Plugin = plugin::PluginFilter,
-    Constraint = constraint::ConstraintFilter,
-    Platform = platform::PlatformFilter,
-    HostPort = host_port::HostPortFilter,
-    MaxReplicas = max_replicas::MaxReplicasFilter,
-    Volumes = volumes::VolumesFilter,
+    Ready = ReadyFilter,
+    Resource = ResourceFilter,
+    Plugin = PluginFilter,
+    Constraint = ConstraintFilter,
+    Platform = PlatformFilter,
+    HostPort = HostPortFilter,
+    MaxReplicas = MaxReplicasFilter,
+    Volumes = VolumesFilter,
 }
 
 /// A filter of the pipeline.
@@ -296,3 +302,5 @@ impl Pipeline {
         text
     }
 }
+
+pub use crate::compat::in_manager_scheduler_filters::*;

@@ -180,5 +180,7 @@ impl Document {
     }
 }
 
+pub use crate::compat::in_run_report_document::*;
+
 #[cfg(test)]
 mod tests;

@@ -166,3 +166,5 @@ impl BatchInput {
         }
     }
 }
+
+pub use crate::compat::in_tools_explore_batch::*;

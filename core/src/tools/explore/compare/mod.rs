@@ -277,3 +277,5 @@ impl<'s> ComparedRun<'s> {
         }
     }
 }
+
+pub use crate::compat::in_tools_explore_compare::*;

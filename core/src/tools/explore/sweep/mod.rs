@@ -91,3 +91,5 @@ impl Sweep {
         settings.collect()
     }
 }
+
+pub use crate::compat::in_tools_explore_sweep::*;
