@@ -14,6 +14,22 @@ const LINE_COUNT_MAX: usize = 700;
 /// Longer files that are allowed, with the reason.
 const LONG_FILES: [(&str, &str); 0] = [];
 
+/// The files at the top of the repository. Any other was most likely left there by a tool.
+const TOP_FILES: [&str; 12] = [
+    ".gitignore",
+    "CHANGELOG.md",
+    "CONTRIBUTING.md",
+    "Cargo.lock",
+    "Cargo.toml",
+    "LICENSE-APACHE",
+    "LICENSE-MIT",
+    "README.md",
+    "SECURITY.md",
+    "plan.schema.json",
+    "rustfmt.toml",
+    "scenario.schema.json",
+];
+
 /// Code that would make the core depend on more than its inputs. Clippy checks types and methods;
 /// this check also covers macros and code that is not compiled.
 const NOT_IN_CORE: [&str; 7] = [
@@ -63,8 +79,10 @@ pub fn check() -> anyhow::Result<usize> {
     let layers = layers::Layers::read(|name| std::fs::read_to_string(process::root().join(name)))?;
     let mut type_names = type_names::TypeNames::default();
     for name in list.lines() {
+        let path = process::root().join(name);
+        wrong.extend(stray(name).filter(|_| path.exists()));
         // Skip binary files, and files that are deleted but not committed yet.
-        if let Ok(text) = std::fs::read_to_string(process::root().join(name)) {
+        if let Ok(text) = std::fs::read_to_string(path) {
             count += 1;
             wrong.extend(findings(name, &text));
             wrong.extend(layers.findings(name, &text));
@@ -74,6 +92,11 @@ pub fn check() -> anyhow::Result<usize> {
     anyhow::ensure!(wrong.is_empty(), "{}", wrong.join("\n"));
     anyhow::ensure!(count > 0, "git knows no files here");
     Ok(count)
+}
+
+/// The violation of a file that lies at the top without being listed.
+fn stray(name: &str) -> Option<String> {
+    (!name.contains('/') && !TOP_FILES.contains(&name)).then(|| format!("{name}: remove it, move it into a folder, or list it in `TOP_FILES` of xtask/src/tidy.rs"))
 }
 
 /// The violations in a file.
@@ -119,6 +142,12 @@ fn findings(name: &str, text: &str) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_listed_files_lie_at_the_top() {
+        assert!(stray("first.wasm.data").is_some());
+        assert_eq!((stray("README.md"), stray("docs/a.md")), (None, None));
+    }
 
     #[test]
     fn findings_are_found() {
