@@ -7,6 +7,7 @@ mod progress;
 mod schedule;
 mod stages;
 
+use std::hash::{BuildHasher as _, RandomState};
 use std::io::{self, Write as _};
 use std::process::ExitCode;
 use std::sync::{Mutex, PoisonError};
@@ -41,6 +42,9 @@ fn stage(name: &str) -> Result<&'static Stage, String> {
     found.ok_or_else(|| "there is no such stage; `cargo xtask test --list` names them".to_owned())
 }
 
+/// The environment variable with proptest's seed.
+const SEED_VARIABLE: &str = "PROPTEST_RNG_SEED";
+
 /// How much is tested.
 #[derive(Clone, Copy, Debug, Default)]
 enum Extent {
@@ -51,6 +55,15 @@ enum Extent {
 }
 
 impl Extent {
+    /// The seed of the property tests, unless one is given. Usually it is fixed, so that the result only depends on
+    /// the code. A thorough run tries new cases.
+    fn seed(self) -> u64 {
+        match self {
+            Self::Quick | Self::Usual => 1,
+            Self::Thorough => RandomState::new().hash_one(()),
+        }
+    }
+
     /// What tells the tests about it. Without it, they are thorough.
     const fn environment(self) -> Option<(&'static str, &'static str)> {
         match self {
@@ -64,6 +77,8 @@ impl Extent {
 #[derive(Debug, Default)]
 struct Shared {
     extent: Extent,
+    /// The seed of the property tests.
+    seed: String,
     build: TestBuild,
     toolchain: Mutex<Option<Toolchain>>,
     package: Mutex<Option<wasm::Package>>,
@@ -113,12 +128,18 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
         }
     };
     let stages: Vec<&Stage> = STAGES.iter().filter(is_wanted).collect();
+    let extent = match (arguments.quick, arguments.thorough) {
+        (true, _) => Extent::Quick,
+        (_, true) => Extent::Thorough,
+        _ => Extent::Usual,
+    };
+    let seed = std::env::var(SEED_VARIABLE).unwrap_or_else(|_| extent.seed().to_string());
+    if arguments.thorough {
+        writeln!(out, "random cases: {SEED_VARIABLE}={seed}")?;
+    }
     let shared = Shared {
-        extent: match (arguments.quick, arguments.thorough) {
-            (true, _) => Extent::Quick,
-            (_, true) => Extent::Thorough,
-            _ => Extent::Usual,
-        },
+        extent,
+        seed,
         build: if stages.len() == STAGES.len() {
             TestBuild::optimised()?
         } else {

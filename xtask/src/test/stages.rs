@@ -6,6 +6,7 @@
 
 use std::process::Command;
 
+use super::SEED_VARIABLE;
 use super::{Extent, Shared};
 use crate::{api, clients, dist, install, playground, process, python, system, tidy, wasm};
 
@@ -134,9 +135,6 @@ pub(super) const STAGES: &[Stage] = &[
 /// The stages of `--quick`.
 pub(super) const QUICK: [&str; 3] = ["tidy", "fmt", "test"];
 
-/// The environment variable with proptest's seed.
-const RANDOM_CASES: &str = "PROPTEST_RNG_SEED";
-
 fn set_up(shared: &Shared) -> anyhow::Result<String> {
     let toolchain = shared.toolchain()?;
     // The minimal profile of rustup, which CI runners have, lacks these.
@@ -161,9 +159,6 @@ fn clippy(_: &Shared) -> anyhow::Result<String> {
 }
 
 /// Runs the tests, with cargo-nextest if it is installed.
-///
-/// Property tests use the same random cases each time, so that the result only depends on the code.
-/// Set another seed, or run the tests without this command, to try new ones.
 fn tests(shared: &Shared) -> anyhow::Result<String> {
     let targets: &[&str] = match shared.extent {
         Extent::Quick => &["--lib", "--test", "simulation", "--test", "docs"],
@@ -187,9 +182,7 @@ fn tests(shared: &Shared) -> anyhow::Result<String> {
 }
 
 fn run_tests(shared: &Shared, cargo: &mut Command) -> anyhow::Result<String> {
-    if std::env::var_os(RANDOM_CASES).is_none() {
-        cargo.env(RANDOM_CASES, "1");
-    }
+    cargo.env(SEED_VARIABLE, &shared.seed);
     cargo.envs(shared.extent.environment());
     cargo.arg("--no-fail-fast");
     // It takes minutes, and the stage `conformance` makes the same comparison.
