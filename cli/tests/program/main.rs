@@ -21,6 +21,7 @@ mod reliability;
 mod run;
 #[cfg(unix)]
 mod safety;
+mod saving;
 mod schemas;
 mod serve;
 mod stacks;

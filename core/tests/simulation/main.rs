@@ -43,6 +43,7 @@ mod problems;
 mod progress;
 mod proxies;
 mod rehearsals;
+mod released;
 mod requests;
 mod runner;
 mod scenarios;

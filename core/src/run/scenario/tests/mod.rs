@@ -1,4 +1,4 @@
-//! ParsedScenario texts in; canonical scenario or diagnostics out.
+//! Scenario texts in; canonical scenario or diagnostics out.
 
 #![allow(clippy::too_many_lines, reason = "expected texts are long")]
 
