@@ -300,17 +300,7 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
         checker.error(Code::InvalidValue, span, message);
     }
     let existing = existing::lower(&file.cluster, cluster_tree, &nodes, &mut checker);
-    let mut images = BTreeMap::new();
-    for (key, tree) in root.get("images").into_iter().flat_map(NodeRef::entries) {
-        let name = key.text().unwrap_or_default();
-        if let Some(image) = file.images.get(name) {
-            image::check_nodes(name, image, tree, &names, &mut checker);
-            images.insert(
-                name.to_owned(),
-                image::lower(name, image, tree, &mut checker),
-            );
-        }
-    }
+    let images = lower_images(file, root, &names, &mut checker);
     checker.begins = file.lesson.as_ref().map(lesson::LessonFile::begins);
     let until = checker.time(file.until, root, "until");
     let traffic_tree = root.get("traffic");
@@ -360,6 +350,24 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
         operations: operations.unwrap_or_default(),
         teaching,
     }
+}
+
+/// The declared images, by name as written.
+fn lower_images(
+    file: &ScenarioFile,
+    root: NodeRef<'_>,
+    names: &check::DefinedNames,
+    checker: &mut check::Checker<'_>,
+) -> BTreeMap<String, Image> {
+    let mut images = BTreeMap::new();
+    for (key, tree) in root.get("images").into_iter().flat_map(NodeRef::entries) {
+        let name = key.text().unwrap_or_default();
+        if let Some(image) = file.images.get(name) {
+            image::check_nodes(name, image, tree, names, checker);
+            images.insert(name.to_owned(), image::lower(name, image, tree, checker));
+        }
+    }
+    images
 }
 
 /// Warns about steps and expectations after the end of the run.

@@ -21,7 +21,8 @@ pub struct RunOptions {
     pub amendment: Amendment,
     /// Keep only the current state: no records and no earlier moments.
     pub forget_past: bool,
-    /// With `forget_past`, still collect records, to be fetched with [`Simulation::take_records`].
+    /// With `forget_past`, still collect records, to be fetched with
+    /// [`take_records`](super::Simulation::take_records).
     pub hand_over_records: bool,
     /// Record nothing, for runs of which only the expectations count: there are no records and no
     /// fingerprint.
@@ -72,7 +73,8 @@ pub struct Options {
     pub amendment: Amendment,
     /// Keep only the current state: no records and no earlier moments.
     pub forget_past: bool,
-    /// With `forget_past`, still collect records, to be fetched with [`Simulation::take_records`].
+    /// With `forget_past`, still collect records, to be fetched with
+    /// [`take_records`](super::Simulation::take_records).
     pub hand_over_records: bool,
     /// Record nothing, for runs of which only the expectations count: there are no records and no
     /// fingerprint.

@@ -24,15 +24,7 @@ pub struct LessonReport {
     pub missing_texts: Vec<String>,
 }
 
-/// Checks a lesson with several seeds and returns what is wrong with it:
-///
-/// - the start alone must not reach the goal;
-/// - `solution` and each way in `also` must reach it, with every seed;
-/// - `wrong` must not;
-/// - exactly one answer of `ask` must come true, with every seed;
-/// - texts: none may lack in a language of [`LANGUAGES`].
-///
-/// [`Exercise::test`] also tries answers of its own.
+/// What [`Exercise::test`] finds without answers of its own, for texts in each of [`LANGUAGES`].
 pub(crate) fn prove(exercise: &Exercise, seed_count: u64) -> Result<Vec<String>, Error> {
     let mut faults = missing_texts(&texts(exercise, exercise.lesson()?), &LANGUAGES);
     faults.extend(exercise.faults(seed_count)?);
@@ -40,8 +32,14 @@ pub(crate) fn prove(exercise: &Exercise, seed_count: u64) -> Result<Vec<String>,
 }
 
 impl Exercise {
-    /// Tests the lesson as [`prove`] does, and its verdicts on answers that are made up. Every text has to be there
-    /// in each of `languages`. Without any, the texts that it has are needed in the languages of its task.
+    /// Tests the lesson with several seeds, and its verdicts on answers that are made up:
+    ///
+    /// - the start alone must not reach the goal;
+    /// - `solution` and each way in `also` must reach it, with every seed;
+    /// - `wrong` must not;
+    /// - exactly one answer of `ask` must come true, with every seed;
+    /// - every text has to be there in each of `languages`. Without any, the texts that it has are needed in the
+    ///   languages of its task.
     pub fn test(&self, seed_count: u64, languages: &[&str]) -> Result<LessonReport, Error> {
         let (lesson, teaching) = (self.lesson()?, &self.scenario.teaching);
         let mut texts = texts(self, lesson);

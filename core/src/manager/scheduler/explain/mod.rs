@@ -1,7 +1,7 @@
 //! Explains why a task was placed on its node, or why it cannot be placed.
 //!
 //! Explanations are computed on demand: a copy of the scheduler repeats the decision with an
-//! [`Observer`] that records it. The scheduler itself pays nothing for this, and the two cannot
+//! `Observer` that records it. The scheduler itself pays nothing for this, and the two cannot
 //! disagree. The result is data: a matrix of nodes and filters with both sides of every comparison,
 //! the ranked candidates, the branches of the spread tree, SwarmKit's error text, and the smallest
 //! changes that would make an unplaceable task fit. [`text`] renders it.

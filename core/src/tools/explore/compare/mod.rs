@@ -1,6 +1,6 @@
 //! Two runs side by side: where they diverge, why, and how the results differ.
 //!
-//! Events are aligned by subject ([`alignment`]): tasks by service and slot, nodes by hostname. Object
+//! Events are aligned by subject (`alignment`): tasks by service and slot, nodes by hostname. Object
 //! numbers would not do, because one additional object shifts them. An object that only one run has is
 //! one difference, and not another one with each of its tasks.
 //!
