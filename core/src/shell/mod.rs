@@ -32,7 +32,9 @@ pub use paste::{Paste, paste};
 pub(crate) use pattern::matches as matches_pattern;
 pub use process::{Call, Printed, Process, ProcessStep};
 pub(crate) use process::{Reads, SOUGHT_FILES_MAX, Snag};
-pub(crate) use programs::out_of_scope;
+#[cfg(test)]
+pub(crate) use programs::OptionTable;
+pub(crate) use programs::{OptionError, ParsedOptions, out_of_scope};
 pub use programs::{Outside, PROGRAMS, Program, find, not_found};
 pub use state::Shell;
 pub use words::{is_script, quoted, split};

@@ -272,3 +272,28 @@ echo abc | cat -n
 X=a; { X=b; echo $X; } | cat; echo $X
 X=2; X=1 true; sh -c 'echo [$X]'
 (HOME=/srv; echo ~ ~/a "~"); mkdir home; HOME=$(pwd)/home; cd; basename $(pwd); mkdir -p x; cd x; cd - > f; wc -l < f; rm -r f x
+
+# Options
+printf 'a b\0c\0' | xargs -0 -n1 echo
+printf 'a b\0\0c' | xargs -0 printf '<%s>'; printf 'a b,c' | xargs -d, -I% echo '[%]'
+printf 'a b\nc\n' | xargs -d '\n' -n1 echo x
+printf '' | xargs echo none; printf '' | xargs -r echo none; printf '\n' | xargs -I{} echo none
+printf 'a b\nc \nd\n\ne\n' | xargs -L1 echo; printf 'a b\nc\nd\n' | xargs -L 2 echo
+echo "'a b' \"c d\"e f\\ g ''" | xargs printf '<%s>'
+echo "it's" | xargs echo
+printf '  a  b \n' | xargs -I{} echo '<{}>'; echo a b | xargs -tn1 echo 2>&1
+echo a b c | xargs --max-args=2 --no-run-if-empty -- echo -n
+seq 5 | head -n -2; seq 5 | tail -n -2; seq 5 | tail -n +4; echo abcdef | tail -c +3; echo abcdef | head -c -3
+seq 5 | head -c 1 -n 2; seq 5 | head -2; seq 5 | tail -1; seq -1 1
+echo é | wc -mc
+printf 'b 2 x\na 2 y\nc 10 z\n' > f; sort -k2,2n -k1,1r f; sort -k2,3 f; sort -r -k2,2n f; sort -nr -k2 f; sort -k2,2nr f
+printf 'a\nB\nb\n' | sort -fu; printf 'a 1\nb 1\n' | sort -ru -k2
+grep -s a nothing 2>&1; echo a > f; grep -qs a f nothing; echo $?
+printf 'x\nab a\n' | grep -on a; echo a | grep -l a; echo a | grep -H a
+printf 'a b\tc\n' | awk -F '\t' '{print $2}'; echo a::b | awk -F:: '{print $2}'
+echo a | cut -d ab -f1
+mkdir d; ls -dp d; ls -ap d
+printf -- '-%s\n' a; touch -- -f; ls; rm -- -f; ls
+touch f; chmod -x f; chmod -R 644 f; chmod -w nothing
+X=1; unset -f X; echo $X; unset -v X; echo $X
+trap -- 'echo end' EXIT; set -- a b; set -; echo $#; set --; echo $#; set -eu; set +eu; false; echo $Y

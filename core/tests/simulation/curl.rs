@@ -33,6 +33,12 @@ fn options_have_the_same_effect_on_both_transports() {
             "curl: (22) The requested URL returned error: 404\n",
             22,
         ),
+        ("curl -s --output=/dev/null URL/_ping", "", 0),
+        (
+            "curl -w '%{size_download}' URL/",
+            "curl -w %{size_download} is not simulated\n",
+            2,
+        ),
         (
             "curl --http2 URL/",
             "curl --http2 is not simulated yet\n",

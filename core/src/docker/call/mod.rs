@@ -51,7 +51,7 @@ impl ParsedCall {
             };
         }
         if program.program == Some(Outside::Curl)
-            && let Some(curl) = SocketCurl::parse(program.words.get(1..).unwrap_or_default())
+            && let Some(curl) = SocketCurl::parse(&program)
         {
             return curl.map_or_else(refused, |curl| Self::SocketCurl(Arc::new(curl)));
         }

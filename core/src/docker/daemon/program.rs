@@ -4,7 +4,7 @@ use super::{Execution, Wait};
 use crate::base::ids::{NodeId, TaskId};
 use crate::docker::cli::CommandOutput;
 use crate::docker::net_tools::fetch::{curl, nc, wget};
-use crate::docker::net_tools::{look_up, ping};
+use crate::docker::net_tools::{look_up, options_of, ping};
 use crate::docker::wait_step::WaitStep;
 use crate::node::mesh::Asker;
 use crate::shell::{Call, Outside, not_found};
@@ -36,11 +36,16 @@ pub fn ask_network(
     {
         return CommandOutput::not_simulated(ipv6::refusal(&format!("{name} {word}"))).into();
     }
+    let options = &match options_of(program) {
+        Ok(options) => options,
+        Err(refusal) => return refusal.into(),
+    };
+    let arguments: Vec<&str> = options.operands.iter().map(String::as_str).collect();
     match program.program {
-        Some(Outside::Curl) => begin(curl::start(asker, arguments).map(Wait::fetch), swarm),
-        Some(Outside::Wget) => begin(wget::start(swarm, asker, arguments).map(Wait::fetch), swarm),
-        Some(Outside::Nc) => begin(nc::start(swarm, asker, arguments).map(Wait::fetch), swarm),
-        Some(Outside::Ping) => begin(ping::start(swarm, asker, arguments).map(Wait::ping), swarm),
+        Some(Outside::Curl) => begin(curl::start(asker, options).map(Wait::fetch), swarm),
+        Some(Outside::Wget) => begin(wget::start(swarm, asker, options).map(Wait::fetch), swarm),
+        Some(Outside::Nc) => begin(nc::start(swarm, asker, options).map(Wait::fetch), swarm),
+        Some(Outside::Ping) => begin(ping::start(swarm, asker, options).map(Wait::ping), swarm),
         Some(Outside::Nslookup | Outside::Getent) if container.is_none() => {
             let why = "the names of services are known in containers: docker exec CONTAINER";
             CommandOutput::not_simulated(format!("{name} is not simulated here; {why} {name} ..."))
@@ -49,11 +54,11 @@ pub fn ask_network(
         Some(program @ (Outside::Nslookup | Outside::Getent)) => {
             let (output, host) = match program {
                 Outside::Getent => (
-                    look_up::getent(swarm, container, arguments),
+                    look_up::getent(swarm, container, &arguments),
                     arguments.last(),
                 ),
                 _ => (
-                    look_up::nslookup(swarm, container, arguments),
+                    look_up::nslookup(swarm, container, &arguments),
                     arguments.first(),
                 ),
             };

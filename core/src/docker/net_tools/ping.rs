@@ -12,6 +12,7 @@ use crate::base::time::{MICROSECOND, MILLISECOND, SECOND, SimTime};
 use crate::docker::cli::CommandOutput;
 use crate::docker::wait_step::WaitStep;
 use crate::node::mesh::{Asker, Owner};
+use crate::shell::ParsedOptions;
 use crate::swarm::Swarm;
 
 /// How long it waits for replies after the last request.
@@ -42,40 +43,18 @@ pub(in crate::docker) struct Ping {
 pub(in crate::docker) fn start(
     swarm: &mut Swarm,
     asker: Asker,
-    arguments: &[&str],
+    options: &ParsedOptions,
 ) -> Result<Ping, CommandOutput> {
-    let (mut count, mut patience_ns, mut is_quiet, mut host) = (None, PATIENCE_NS, false, None);
-    let mut arguments = arguments.iter().copied();
-    while let Some(argument) = arguments.next() {
-        let mut number = |behind: &str| {
-            let text = match behind {
-                "" => arguments.next().unwrap_or_default(),
-                behind => behind,
-            };
+    let number = |name| {
+        let number = options.value(name).map(|text| {
             text.parse::<u64>()
                 .map_err(|_| CommandOutput::refused(format!("ping: invalid number '{text}'")))
-        };
-        let read = match argument.split_at_checked(2) {
-            Some(("-c", behind)) => number(behind).map(|it| count = Some(it)),
-            Some(("-W", behind)) => {
-                number(behind).map(|it| patience_ns = it.saturating_mul(SECOND))
-            }
-            Some(("-q" | "-4", "")) => {
-                is_quiet |= argument == "-q";
-                Ok(())
-            }
-            _ if argument.starts_with('-') => {
-                let text = format!("ping {argument} is not simulated yet");
-                Err(CommandOutput::not_simulated(text))
-            }
-            _ => {
-                host = Some(argument);
-                Ok(())
-            }
-        };
-        read?;
-    }
-    let Some(host) = host else {
+        });
+        number.transpose()
+    };
+    let count = number("-c")?;
+    let patience_ns = number("-W")?.map_or(PATIENCE_NS, |it| it.saturating_mul(SECOND));
+    let Some(host) = options.operands.last() else {
         return Err(CommandOutput::refused(
             "ping: no host is given; usage: ping [-c COUNT] HOST",
         ));
@@ -87,12 +66,12 @@ pub(in crate::docker) fn start(
     };
     let ping = Ping {
         asker,
-        host: host.to_owned(),
+        host: host.clone(),
         address,
         owner,
         count,
         patience_ns,
-        is_quiet,
+        is_quiet: options.has("-q"),
         next_at: swarm.kernel.now,
         sent: 0,
         received: 0,

@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use super::super::files::{Files, absolute};
 use super::super::parse::parse;
-use super::super::programs::{self, Io, ProgramKind, ShellEffect};
+use super::super::programs::{
+    self, Io, OptionTable, ParsedOptions, Program, ProgramKind, ShellEffect,
+};
 use super::super::syntax::Script;
 use super::{Call, Frame, Process, ProcessStep, Snag, note_sought};
 use crate::base::budget::Expense;
@@ -18,9 +20,14 @@ impl Process {
         let name = words.first()?;
         let program = programs::find(name);
         let input = self.streams.input;
-        let run = match program.map(|program| &program.kind) {
-            Some(ProgramKind::Inside(run)) => run,
-            other => {
+        let (run, options) = match program {
+            Some(Program {
+                kind: ProgramKind::Inside(run),
+                options,
+                ..
+            }) => (run, options),
+            _ => {
+                let other = program.map(|program| &program.kind);
                 self.reads.files |= other.is_none();
                 if other.is_none() && name.contains('/') {
                     note_sought(&mut self.noted, &self.shell.directory, name);
@@ -51,7 +58,7 @@ impl Process {
                 }));
             }
         };
-        let next = self.run_inside(*run, words, files);
+        let next = self.run_inside(*run, *options, words, files);
         match next.filter(|_| self.interrupted.is_none())? {
             ShellEffect::Sleep(ns) => return Some(ProcessStep::Sleep(ns)),
             ShellEffect::Wait => {
@@ -77,9 +84,9 @@ impl Process {
             },
             ShellEffect::Replace(words) => self.frames.extend([Frame::Exit, Frame::Words(words)]),
             ShellEffect::Words(words) => self.frames.push(Frame::Words(words)),
-            ShellEffect::Each(mut calls) => {
+            ShellEffect::Each(mut calls, prints) => {
                 calls.reverse();
-                self.frames.push(Frame::Each(calls, 0));
+                self.frames.push(Frame::Each(calls, 0, prints));
             }
             ShellEffect::Watch(text, every_ns) => match self.parse(&text)? {
                 Ok(script) => self.watch(Arc::new(script), every_ns, "".into()),
@@ -109,6 +116,7 @@ impl Process {
     fn run_inside(
         &mut self,
         run: fn(&mut Io<'_>) -> u8,
+        table: OptionTable,
         words: Vec<String>,
         files: &mut Files,
     ) -> Option<ShellEffect> {
@@ -117,11 +125,16 @@ impl Process {
         let before =
             (is_open || !self.read_only.is_empty()).then(|| (files.clone(), self.shell.clone()));
         let allowance = self.allowance();
+        let (options, mistake) = match table.read(&words[1..]) {
+            Ok(options) => (options, None),
+            Err(mistake) => (ParsedOptions::default(), Some(mistake)),
+        };
         let mut io = Io {
             allowance: &allowance,
             read_bytes: 0,
             name,
-            arguments: &words[1..],
+            options: &options,
+            arguments: &options.operands,
             input: self
                 .streams
                 .input
@@ -139,8 +152,10 @@ impl Process {
             noted: &mut self.noted,
             next: None,
         };
-        let mut code = if io.arguments == ["--help"] && name != "echo" {
+        let mut code = if words[1..] == ["--help"] && name != "echo" {
             programs::help(&mut io)
+        } else if let Some(mistake) = mistake {
+            io.refuse(mistake.text())
         } else {
             run(&mut io)
         };

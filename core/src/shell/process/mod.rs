@@ -21,7 +21,7 @@ use std::sync::Arc;
 
 use super::expand::{Expander, Stop};
 use super::files::{Files, ReadOnlyPaths};
-use super::programs::{self, Outside};
+use super::programs::{self, OptionError, OptionTable, Outside, ParsedOptions};
 use super::state::{Shell, Variable};
 use super::syntax::{Command, CommandKind, Item, ListOperator, Script};
 use crate::base::budget::Expense;
@@ -51,6 +51,17 @@ pub struct Call {
     pub input: Option<Arc<str>>,
     /// The shell that calls it: its exported variables and its directory.
     pub shell: Shell,
+}
+
+impl Call {
+    /// Its options and operands, by the table of its program.
+    pub(crate) fn options(&self) -> Result<ParsedOptions, OptionError> {
+        let Some((name, arguments)) = self.words.split_first() else {
+            return Ok(ParsedOptions::default());
+        };
+        let table = programs::find(name).map_or(OptionTable("*"), |it| it.options);
+        table.read(arguments)
+    }
 }
 
 /// Output: whether it is on standard error, and the text.
@@ -145,8 +156,8 @@ enum Frame {
     While(Arc<Command>, bool, u8),
     /// `for`: its values, and the index of the next one.
     For(Arc<Command>, Arc<[String]>, usize),
-    /// `xargs`: the calls that are left, last first, and its exit code.
-    Each(Vec<Vec<String>>, u8),
+    /// `xargs`: the calls that are left, last first, its exit code, and whether it prints them.
+    Each(Vec<Vec<String>>, u8, bool),
     /// `watch`: a script, its interval in nanoseconds, and its last output.
     Watch(Arc<Script>, u64, Arc<str>),
     /// `exec`, `exit`: the shell ends.
@@ -400,12 +411,15 @@ impl Process {
                     self.frames.push(body);
                 }
             }
-            Frame::Each(mut calls, code) => {
+            Frame::Each(mut calls, code, prints) => {
                 let code = if is_well { code } else { 123 };
                 self.shell.status = 0;
                 match calls.pop() {
                     Some(words) => {
-                        self.frames.push(Frame::Each(calls, code));
+                        if prints {
+                            self.print(files, true, &(words.join(" ") + "\n"));
+                        }
+                        self.frames.push(Frame::Each(calls, code, prints));
                         self.frames.push(Frame::Words(words));
                     }
                     None => self.shell.status = code,

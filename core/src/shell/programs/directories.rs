@@ -39,10 +39,7 @@ pub(super) fn cd(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn ls(io: &mut Io<'_>) -> u8 {
-    let options = match io.options("1aAdp") {
-        Ok(options) => options,
-        Err(code) => return code,
-    };
+    let options = io.options;
     let mut names = options.operands.clone();
     if names.is_empty() {
         names.push(".".to_owned());
@@ -50,17 +47,19 @@ pub(super) fn ls(io: &mut Io<'_>) -> u8 {
     let (mut files, mut directories, mut code) = (Vec::new(), Vec::new(), 0);
     for name in &names {
         let path = io.path(name);
-        if io.files.is_directory(&path) && !options.has('d') {
+        if io.files.is_directory(&path) && !options.has("-d") {
             directories.push((name, path));
         } else if io.files.exists(&path) {
-            files.push(name.as_str());
+            let is_marked =
+                options.has("-p") && io.files.is_directory(&path) && !name.ends_with('/');
+            files.push((name, if is_marked { "/" } else { "" }));
         } else {
             io.complain(format!("cannot access '{name}': No such file or directory"));
             code = 2;
         }
     }
-    for name in &files {
-        let _ = writeln!(io.out, "{name}");
+    for (name, mark) in &files {
+        let _ = writeln!(io.out, "{name}{mark}");
     }
     for (index, (name, path)) in directories.iter().enumerate() {
         if !io.pay_for_files() {
@@ -74,13 +73,17 @@ pub(super) fn ls(io: &mut Io<'_>) -> u8 {
             };
             let _ = writeln!(io.out, "{gap}{name}:");
         }
-        if options.has('a') {
-            io.out += ".\n..\n";
+        if options.has("-a") {
+            io.out += if options.has("-p") {
+                "./\n../\n"
+            } else {
+                ".\n..\n"
+            };
         }
         for own in io.files.list(path) {
-            if options.has('a') || options.has('A') || !own.starts_with('.') {
+            if options.has("-a") || options.has("-A") || !own.starts_with('.') {
                 let is_marked =
-                    options.has('p') && io.files.is_directory(&crate::shell::absolute(path, &own));
+                    options.has("-p") && io.files.is_directory(&crate::shell::absolute(path, &own));
                 let _ = writeln!(io.out, "{own}{}", if is_marked { "/" } else { "" });
             }
         }
@@ -89,10 +92,7 @@ pub(super) fn ls(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn mkdir(io: &mut Io<'_>) -> u8 {
-    let options = match io.options("p") {
-        Ok(options) => options,
-        Err(code) => return code,
-    };
+    let options = io.options;
     let mut code = 0;
     for name in &options.operands {
         if !io.pay_for_files() {
@@ -101,10 +101,10 @@ pub(super) fn mkdir(io: &mut Io<'_>) -> u8 {
         let path = io.path(name);
         let parent = io.path(&format!("{path}/.."));
         if io.files.exists(&path) {
-            if !options.has('p') || !io.files.is_directory(&path) {
+            if !options.has("-p") || !io.files.is_directory(&path) {
                 code = io.complain(format!("cannot create directory '{name}': File exists"));
             }
-        } else if options.has('p') || io.files.is_directory(&parent) {
+        } else if options.has("-p") || io.files.is_directory(&parent) {
             io.write_file(&format!("{path}/"), "");
         } else {
             let why = "No such file or directory";
@@ -133,10 +133,7 @@ pub(super) fn rmdir(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn rm(io: &mut Io<'_>) -> u8 {
-    let options = match io.options("rRf") {
-        Ok(options) => options,
-        Err(code) => return code,
-    };
+    let options = io.options;
     let mut code = 0;
     for name in &options.operands {
         if !io.pay_for_files() {
@@ -145,11 +142,11 @@ pub(super) fn rm(io: &mut Io<'_>) -> u8 {
         let path = io.path(name);
         let is_directory = io.files.is_directory(&path);
         let why = if !io.files.exists(&path) {
-            if options.has('f') {
+            if options.has("-f") {
                 continue;
             }
             "No such file or directory"
-        } else if is_directory && !options.has('r') && !options.has('R') {
+        } else if is_directory && !options.has("-r") {
             "Is a directory"
         } else {
             io.files.remove(&path);
@@ -182,15 +179,12 @@ pub(super) fn mv(io: &mut Io<'_>) -> u8 {
 }
 
 fn transfer(io: &mut Io<'_>, moves: bool) -> u8 {
-    let options = match io.options(if moves { "f" } else { "rRaf" }) {
-        Ok(options) => options,
-        Err(code) => return code,
-    };
+    let options = io.options;
     let Some((target, sources)) = options.operands.split_last().filter(|it| !it.1.is_empty())
     else {
         return io.complain("missing file operand");
     };
-    let is_recursive = moves || ['r', 'R', 'a'].iter().any(|letter| options.has(*letter));
+    let is_recursive = moves || options.has("-r");
     let place = io.path(target);
     let is_directory = io.files.is_directory(&place);
     if sources.len() > 1 && !is_directory {
@@ -269,7 +263,9 @@ pub(super) fn dirname(io: &mut Io<'_>) -> u8 {
 
 pub(super) fn chmod(io: &mut Io<'_>) -> u8 {
     let mut code = 0;
-    for name in io.arguments.iter().filter(|it| *it != "-R").skip(1) {
+    // A mode such as `-x` looks like an option.
+    let mode_count = usize::from(!io.options.has("-r"));
+    for name in io.arguments.iter().skip(mode_count) {
         if !io.files.exists(&io.path(name)) {
             code = io.complain(format!("{name}: No such file or directory"));
         }

@@ -8,13 +8,10 @@ use crate::base::budget::{Allowance, Expense};
 use crate::shell::pattern::is_of_class;
 
 pub(super) fn cut(io: &mut Io<'_>) -> u8 {
-    let options = match io.options("d:f:c:s") {
-        Ok(options) => options,
-        Err(code) => return code,
-    };
-    let by_letter = options.has('c');
+    let options = io.options;
+    let by_letter = options.has("-c");
     let list = options
-        .value(if by_letter { 'c' } else { 'f' })
+        .value(if by_letter { "-c" } else { "-f" })
         .unwrap_or_default();
     let ranges: Option<Vec<(usize, usize)>> = list.split(',').map(range).collect();
     let Some(ranges) = ranges else {
@@ -25,8 +22,9 @@ pub(super) fn cut(io: &mut Io<'_>) -> u8 {
             .iter()
             .any(|(from, to)| (*from..=*to).contains(&number))
     };
-    let separator = options.value('d').and_then(|text| text.chars().next());
-    let separator = separator.unwrap_or('\t');
+    let Ok(separator) = options.value("-d").unwrap_or("\t").parse::<char>() else {
+        return io.complain("the delimiter must be a single character");
+    };
     let (text, code) = io.read_joined(&options.operands);
     if !io.allowance.spend_product(text.len(), ranges.len()) {
         return code;
@@ -46,7 +44,7 @@ pub(super) fn cut(io: &mut Io<'_>) -> u8 {
                 .map(|(_, field)| field);
             let fields: Vec<&str> = fields.collect();
             io.out += &fields.join(separator.to_string().as_str());
-        } else if options.has('s') {
+        } else if options.has("-s") {
             continue;
         } else {
             io.out += line;
@@ -68,10 +66,7 @@ fn range(text: &str) -> Option<(usize, usize)> {
 }
 
 pub(super) fn tr(io: &mut Io<'_>) -> u8 {
-    let options = match io.options("dsc") {
-        Ok(options) => options,
-        Err(code) => return code,
-    };
+    let options = io.options;
     // A range of three characters stands for up to a thousand.
     let ranges = options
         .operands
@@ -84,8 +79,8 @@ pub(super) fn tr(io: &mut Io<'_>) -> u8 {
         return 1;
     }
     let (from, to) = match options.operands.as_slice() {
-        [from] if options.has('d') || options.has('s') => (set(from), Vec::new()),
-        [from, to] if !options.has('d') => (set(from), set(to)),
+        [from] if options.has("-d") || options.has("-s") => (set(from), Vec::new()),
+        [from, to] if !options.has("-d") => (set(from), set(to)),
         _ => return io.complain("give two sets of letters, or one with -d or -s"),
     };
     let text = io.read_input();
@@ -100,16 +95,16 @@ pub(super) fn tr(io: &mut Io<'_>) -> u8 {
     for letter in text.chars() {
         let place = from.iter().position(|own| *own == letter);
         let place = match place {
-            _ if !options.has('c') => place,
+            _ if !options.has("-c") => place,
             Some(_) => None,
             None => Some(usize::MAX),
         };
         let new = match place {
-            Some(_) if options.has('d') => continue,
+            Some(_) if options.has("-d") => continue,
             Some(place) => to.get(place).or(to.last()).copied().unwrap_or(letter),
             None => letter,
         };
-        let is_squeezed = options.has('s') && (squeezed.contains(&new) != options.has('c'));
+        let is_squeezed = options.has("-s") && (squeezed.contains(&new) != options.has("-c"));
         if is_squeezed && last == Some(new) {
             continue;
         }
@@ -168,10 +163,7 @@ enum AwkPattern {
 
 /// `awk '{print $1, $NF}'`. Only patterns that select lines and `print` are supported.
 pub(super) fn awk(io: &mut Io<'_>) -> u8 {
-    let options = match io.options("F:") {
-        Ok(options) => options,
-        Err(code) => return code,
-    };
+    let options = io.options;
     let Some((program, files)) = options.operands.split_first() else {
         return io.refuse("give a program such as '{print $1}'");
     };
@@ -179,6 +171,13 @@ pub(super) fn awk(io: &mut Io<'_>) -> u8 {
         let known = "only '{print $1, $NF, \"text\"}' after NR>1 or /PATTERN/";
         return io.refuse(format!("{program} is not simulated, {known}"));
     };
+    let separator = options.value("-F").unwrap_or(" ").replace("\\t", "\t");
+    // More than one character is a regular expression.
+    if separator.len() != 1
+        && (separator.is_empty() || separator.contains(|it| "\\.[(*+?^$|".contains(it)))
+    {
+        return io.refuse(format!("-F {separator} is not simulated"));
+    }
     let (text, code) = io.read_joined(files);
     for (index, line) in text.lines().enumerate() {
         let is_chosen = match &rows {
@@ -196,9 +195,9 @@ pub(super) fn awk(io: &mut Io<'_>) -> u8 {
         if !is_chosen {
             continue;
         }
-        let fields: Vec<&str> = match options.value('F') {
-            None | Some(" ") => line.split_whitespace().collect(),
-            Some(separator) => line.split(separator).collect(),
+        let fields: Vec<&str> = match separator.as_str() {
+            " " => line.split_whitespace().collect(),
+            separator => line.split(separator).collect(),
         };
         for item in &items {
             if !io.allowance.spend(Expense::work(8)) || !io.goes_on() {

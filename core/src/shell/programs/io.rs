@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use super::ShellEffect;
+use super::{ParsedOptions, ShellEffect};
 use crate::base::budget::{Allowance, Expense};
 use crate::shell::process::{NotedFiles, note, note_sought};
 use crate::shell::{Files, Shell, Snag, absolute};
@@ -12,6 +12,8 @@ use crate::shell::{Files, Shell, Snag, absolute};
 /// The environment of a program, and its results.
 pub(in crate::shell) struct Io<'p> {
     pub(in crate::shell) name: &'p str,
+    pub(in crate::shell) options: &'p ParsedOptions,
+    /// Its operands.
     pub(in crate::shell) arguments: &'p [String],
     /// Its standard input, and how many bytes have been read.
     pub(in crate::shell) input: Option<&'p mut (Arc<str>, usize)>,
@@ -50,81 +52,9 @@ pub(in crate::shell) enum InputUse {
     Streams,
 }
 
-/// Parsed options with their values, and the operands.
-#[derive(Default)]
-pub(super) struct ParsedOptions {
-    set: Vec<(char, String)>,
-    pub(super) operands: Vec<String>,
-}
-
-impl ParsedOptions {
-    pub(super) fn has(&self, letter: char) -> bool {
-        self.set.iter().any(|(own, _)| *own == letter)
-    }
-
-    pub(super) fn value(&self, letter: char) -> Option<&str> {
-        let mut set = self.set.iter().rev();
-        set.find_map(|(own, value)| (*own == letter).then_some(value.as_str()))
-    }
-
-    pub(super) fn values(&self, letter: char) -> impl Iterator<Item = &str> {
-        let set = self.set.iter().filter(move |(own, _)| *own == letter);
-        set.map(|(_, value)| value.as_str())
-    }
-}
-
 impl Io<'_> {
-    /// Parses options as getopt does: `letters` lists the known ones, and a colon after a letter means that
-    /// it takes a value. Unknown options are errors.
-    pub(super) fn options(&mut self, letters: &str) -> Result<ParsedOptions, u8> {
-        let mut options = ParsedOptions::default();
-        let mut arguments = self.arguments.iter();
-        while let Some(argument) = arguments.next() {
-            if argument == "--" {
-                options.operands.extend(arguments.cloned());
-                break;
-            }
-            let Some(own) = argument.strip_prefix('-').filter(|own| !own.is_empty()) else {
-                options.operands.push(argument.clone());
-                continue;
-            };
-            // `head -5`
-            if letters.starts_with("n:") && own.bytes().all(|byte| byte.is_ascii_digit()) {
-                options.set.push(('n', own.to_owned()));
-                continue;
-            }
-            let mut rest = own.chars();
-            while let Some(letter) = rest.next() {
-                let at = letters.find(letter).filter(|_| letter != ':');
-                let Some(at) = at else {
-                    let text = format!("-{letter} is not simulated");
-                    return Err(self.refuse(if own.starts_with('-') {
-                        format!("{argument} is not simulated")
-                    } else {
-                        text
-                    }));
-                };
-                let mut value = String::new();
-                if letters[at + 1..].starts_with(':') {
-                    value = match rest.as_str() {
-                        "" => match arguments.next() {
-                            Some(value) => value.clone(),
-                            None => {
-                                return Err(self.refuse(format!("-{letter} requires a value")));
-                            }
-                        },
-                        rest => rest.to_owned(),
-                    };
-                    rest = "".chars();
-                }
-                options.set.push((letter, value));
-            }
-        }
-        Ok(options)
-    }
-
     /// Reports arguments that the real program may understand.
-    pub(super) fn refuse(&mut self, why: impl AsRef<str>) -> u8 {
+    pub(in crate::shell) fn refuse(&mut self, why: impl AsRef<str>) -> u8 {
         self.snag = Some(Snag::Unsupported(format!(
             "{}: {}",
             self.name,

@@ -1,26 +1,28 @@
 //! The table of the programs of machines and containers.
 //!
-//! Upstream: the POSIX.1 utilities as implemented by GNU coreutils, grep, sed and busybox. An unsupported
-//! option is an error that names it.
+//! Upstream: the POSIX.1 utilities as implemented by GNU coreutils, grep, sed and busybox. A row has the
+//! options of its program, and any other is an error that names it. Docker has its own in `docker::cli`.
 
 mod absent;
 mod directories;
 mod fields;
 mod io;
+mod options;
 mod printf;
 mod regex;
 mod search;
 mod sed;
 mod shell;
 mod text;
+mod xargs;
 
 use std::fmt::Write as _;
 
 use super::state::ShellOptions;
 
 pub(crate) use absent::out_of_scope;
-use io::ParsedOptions;
 pub(super) use io::{InputUse, Io};
+pub(crate) use options::{OptionError, OptionTable, ParsedOptions};
 
 /// A program.
 pub struct Program {
@@ -30,6 +32,7 @@ pub struct Program {
     pub usage: &'static str,
     /// What it does.
     pub about: &'static str,
+    pub(crate) options: OptionTable,
     pub(super) kind: ProgramKind,
 }
 
@@ -74,8 +77,8 @@ pub(super) enum ShellEffect {
     Replace(Vec<String>),
     /// Run another program.
     Words(Vec<String>),
-    /// Run several programs.
-    Each(Vec<Vec<String>>),
+    /// Run several programs, and print each first or not.
+    Each(Vec<Vec<String>>, bool),
     /// `watch`: a script, and how often it runs.
     Watch(String, u64),
 }
@@ -83,12 +86,14 @@ pub(super) enum ShellEffect {
 const fn inside(
     name: &'static str,
     usage: &'static str,
+    options: &'static str,
     about: &'static str,
     run: fn(&mut Io<'_>) -> u8,
 ) -> Program {
     Program {
         name,
         usage,
+        options: OptionTable(options),
         about,
         kind: ProgramKind::Inside(run),
     }
@@ -97,280 +102,465 @@ const fn inside(
 const fn outside(
     name: &'static str,
     usage: &'static str,
+    options: &'static str,
     about: &'static str,
     program: Outside,
 ) -> Program {
     Program {
         name,
         usage,
+        options: OptionTable(options),
         about,
         kind: ProgramKind::Outside(program),
     }
 }
 
+/// There are no profiles to read, and a shell without a script reads its input anyway.
+const SHELL_OPTIONS: &str = "+ -e +e -u +u -x +x -o= +o= -c ~-l|--login ~-i";
+
 /// All programs, in order of name.
 pub static PROGRAMS: &[Program] = &[
-    inside(".", "FILE", "run a file in this shell", shell::source),
-    inside(":", "", "do nothing", shell::succeed),
+    inside(".", "FILE", "+", "run a file in this shell", shell::source),
+    inside(":", "", "*", "do nothing", shell::succeed),
     inside(
         "[",
         "EXPRESSION ]",
+        "*",
         "check files and compare values",
         shell::test,
     ),
-    inside("ash", "[-c COMMANDS] [FILE]", "run a script", shell::sh),
+    inside(
+        "ash",
+        "[-c COMMANDS] [FILE]",
+        SHELL_OPTIONS,
+        "run a script",
+        shell::sh,
+    ),
     inside(
         "awk",
         "[-F SEP] '{print $N, ...}' [FILE...]",
+        "+ -F=",
         "print fields of lines",
         fields::awk,
     ),
     inside(
         "basename",
         "NAME [SUFFIX]",
+        "+",
         "the last part of a file name",
         directories::basename,
     ),
-    inside("bash", "[-c COMMANDS] [FILE]", "run a script", shell::sh),
-    inside("break", "[N]", "leave a loop", shell::leave),
-    inside("cat", "[-n] [FILE...]", "print files", text::cat),
+    inside(
+        "bash",
+        "[-c COMMANDS] [FILE]",
+        SHELL_OPTIONS,
+        "run a script",
+        shell::sh,
+    ),
+    inside("break", "[N]", "#", "leave a loop", shell::leave),
+    inside(
+        "cat",
+        "[-n] [FILE...]",
+        "-n|--number ~-u",
+        "print files",
+        text::cat,
+    ),
     inside(
         "cd",
         "[DIRECTORY]",
+        "~-L|-P",
         "change the working directory",
         directories::cd,
     ),
     inside(
         "chmod",
         "[-R] MODE FILE...",
+        "~-R|--recursive ~-r|-w|-x|-X",
         "check that files exist; they have no modes",
         directories::chmod,
     ),
     inside(
         "chown",
         "[-R] OWNER FILE...",
+        "~-R|--recursive",
         "check that files exist; they have no owners",
         directories::chmod,
     ),
-    inside("clear", "", "clear the screen", shell::clear),
+    inside("clear", "", "", "clear the screen", shell::clear),
     inside(
         "command",
         "[-v] NAME [ARG...]",
+        "+ -v -V",
         "run a program, or find it",
         shell::command,
     ),
     inside(
         "continue",
         "[N]",
+        "#",
         "start the next iteration of a loop",
         shell::leave,
     ),
-    inside("cp", "[-r] SOURCE... TARGET", "copy files", directories::cp),
+    inside(
+        "cp",
+        "[-r] SOURCE... TARGET",
+        "-r|-R|-a|--recursive ~-f",
+        "copy files",
+        directories::cp,
+    ),
     outside(
         "curl",
         "[-s] [-f] [-o FILE] [-w TEXT] [-m SEC] URL...",
+        "-s|--silent -S|--show-error -f|--fail -i|--include -I|--head -X|--request= -H|--header= \
+         -d|--data|--data-binary= --data-raw= -o|--output= -w|--write-out= -m|--max-time= \
+         --connect-timeout= --unix-socket= ~-L|--location ~-4|--ipv4 ~-N|--no-buffer ~-g|--globoff",
         "fetch pages",
         Outside::Curl,
     ),
     inside(
         "cut",
         "-d C -f LIST | -c LIST [FILE...]",
+        "-d= -f= -c= -s",
         "print parts of lines",
         fields::cut,
     ),
-    inside("dash", "[-c COMMANDS] [FILE]", "run a script", shell::sh),
-    inside("date", "[-u] [+FORMAT]", "the simulated time", printf::date),
+    inside(
+        "dash",
+        "[-c COMMANDS] [FILE]",
+        SHELL_OPTIONS,
+        "run a script",
+        shell::sh,
+    ),
+    inside(
+        "date",
+        "[-u] [+FORMAT]",
+        "~-u|--utc",
+        "the simulated time",
+        printf::date,
+    ),
     inside(
         "dirname",
         "NAME",
+        "",
         "the directory of a file name",
         directories::dirname,
     ),
-    outside("docker", "COMMAND", "see docker --help", Outside::Docker),
-    inside("echo", "[-n] [-e] [TEXT...]", "print a line", printf::echo),
+    outside(
+        "docker",
+        "COMMAND",
+        "*",
+        "see docker --help",
+        Outside::Docker,
+    ),
+    inside(
+        "echo",
+        "[-n] [-e] [TEXT...]",
+        "*",
+        "print a line",
+        printf::echo,
+    ),
     inside(
         "env",
         "[NAME=VALUE...] [PROGRAM]",
+        "+",
         "the environment, or a program with another one",
         shell::env,
     ),
-    inside("eval", "TEXT...", "run a text as commands", shell::eval),
+    inside(
+        "eval",
+        "TEXT...",
+        "+",
+        "run a text as commands",
+        shell::eval,
+    ),
     inside(
         "exec",
         "PROGRAM [ARG...]",
+        "+",
         "run a program in place of the shell",
         shell::exec,
     ),
-    inside("exit", "[CODE]", "leave the shell", shell::exit),
+    inside("exit", "[CODE]", "#", "leave the shell", shell::exit),
     inside(
         "export",
         "NAME[=VALUE]...",
+        "+ -p",
         "give variables to programs",
         shell::export,
     ),
-    inside("false", "", "fail", shell::fail),
+    inside("false", "", "*", "fail", shell::fail),
     outside(
         "getent",
         "hosts NAME",
+        "",
         "the addresses of a name",
         Outside::Getent,
     ),
     inside(
         "grep",
         "[-ivcnlqowxEFhHr] [-m N] PATTERN [FILE...]",
+        "-i -v -c -n -l -q|--quiet -o -s -w -x -E -F -h -H -r -e= -m= -A= -B= -C=",
         "print lines that match",
         search::grep,
     ),
     inside(
         "head",
         "[-n N | -c N] [FILE...]",
+        "# -n= -c= -q",
         "the first lines of files",
-        text::head,
+        text::part,
     ),
     inside(
         "hostname",
         "[-i]",
+        "-i|-I|--ip-address",
         "the name or the address of this machine",
         shell::hostname,
     ),
-    inside("ls", "[-1aAdp] [FILE...]", "list files", directories::ls),
+    inside(
+        "ls",
+        "[-1aAdp] [FILE...]",
+        "-a -A -d -p ~-1",
+        "list files",
+        directories::ls,
+    ),
     inside(
         "mkdir",
         "[-p] DIRECTORY...",
+        "-p|--parents",
         "make directories",
         directories::mkdir,
     ),
-    inside("mv", "SOURCE... TARGET", "move files", directories::mv),
+    inside(
+        "mv",
+        "SOURCE... TARGET",
+        "~-f",
+        "move files",
+        directories::mv,
+    ),
     outside(
         "nc",
         "-z [-w SEC] HOST PORT",
+        "-z -v -n -w= ~-4",
         "check that a port accepts connections",
         Outside::Nc,
     ),
     outside(
         "nslookup",
         "NAME",
+        "",
         "ask the resolver for a name",
         Outside::Nslookup,
     ),
     outside(
         "ping",
         "[-c N] [-W SEC] [-q] HOST",
+        "-c= -W= -q ~-4 ~-n",
         "check that a host is reachable",
         Outside::Ping,
     ),
     inside(
         "printenv",
         "[NAME...]",
+        "",
         "print variables of the environment",
         shell::printenv,
     ),
     inside(
         "printf",
         "FORMAT [ARG...]",
+        "+ #",
         "print formatted text",
         printf::printf,
     ),
-    inside("pwd", "", "the working directory", directories::pwd),
+    inside(
+        "pwd",
+        "",
+        "~-L|-P",
+        "the working directory",
+        directories::pwd,
+    ),
     inside(
         "read",
         "[-r] NAME...",
+        "~-r",
         "read a line into variables",
         shell::read,
     ),
-    inside("rm", "[-rf] FILE...", "remove files", directories::rm),
+    inside(
+        "rm",
+        "[-rf] FILE...",
+        "-r|-R|--recursive -f|--force",
+        "remove files",
+        directories::rm,
+    ),
     inside(
         "rmdir",
         "DIRECTORY...",
+        "",
         "remove empty directories",
         directories::rmdir,
     ),
     inside(
         "sed",
         "[-nEi] SCRIPT [FILE...]",
+        "-n -E|-r -i -e=",
         "edit lines: s///, p, d, q, a, i, c",
         sed::sed,
     ),
-    inside("seq", "[FIRST [STEP]] LAST", "print numbers", text::seq),
+    inside(
+        "seq",
+        "[FIRST [STEP]] LAST",
+        "+ #",
+        "print numbers",
+        text::seq,
+    ),
     inside(
         "set",
         "[-eux] [-o pipefail] [-- ARG...]",
+        "+ -e +e -u +u -x +x -o= +o=",
         "end at the first failure; set $1, $2, ...",
         shell::set,
     ),
-    inside("sh", "[-c COMMANDS] [FILE]", "run a script", shell::sh),
-    inside("shift", "[N]", "drop the first arguments", shell::shift),
-    inside("sleep", "TIME...", "let time pass", shell::sleep),
+    inside(
+        "sh",
+        "[-c COMMANDS] [FILE]",
+        SHELL_OPTIONS,
+        "run a script",
+        shell::sh,
+    ),
+    inside(
+        "shift",
+        "[N]",
+        "#",
+        "drop the first arguments",
+        shell::shift,
+    ),
+    inside("sleep", "TIME...", "#", "let time pass", shell::sleep),
     inside(
         "sort",
         "[-rnuf] [-t C] [-k N] [FILE...]",
+        "-r -n -u -f -t= -k=",
         "sort lines",
         text::sort,
     ),
-    inside("source", "FILE", "run a file in this shell", shell::source),
+    inside(
+        "source",
+        "FILE",
+        "+",
+        "run a file in this shell",
+        shell::source,
+    ),
     inside(
         "sudo",
         "PROGRAM [ARG...]",
+        "+ ~-E ~-H ~-n",
         "run a program as root",
         shell::sudo,
     ),
     inside(
         "tail",
         "[-n N | -n +N | -c N] [FILE...]",
+        "# -n= -c= -q -f|-F",
         "the last lines of files",
-        text::tail,
+        text::part,
     ),
     inside(
         "tee",
         "[-a] [FILE...]",
+        "-a|--append",
         "copy input to files and to the output",
         text::tee,
     ),
     inside(
         "test",
         "EXPRESSION",
+        "*",
         "check files and compare values",
         shell::test,
     ),
-    outside("top", "", "show processes", Outside::Top),
-    inside("touch", "FILE...", "make empty files", directories::touch),
-    inside("tr", "[-ds] SET [SET]", "replace letters", fields::tr),
-    inside("trap", "COMMANDS SIGNAL...", "handle signals", shell::trap),
-    inside("true", "", "succeed", shell::succeed),
+    outside("top", "", "~-b ~-d=", "show processes", Outside::Top),
+    inside(
+        "touch",
+        "FILE...",
+        "",
+        "make empty files",
+        directories::touch,
+    ),
+    inside(
+        "tr",
+        "[-ds] SET [SET]",
+        "+ -d -s -c",
+        "replace letters",
+        fields::tr,
+    ),
+    inside(
+        "trap",
+        "COMMANDS SIGNAL...",
+        "+",
+        "handle signals",
+        shell::trap,
+    ),
+    inside("true", "", "*", "succeed", shell::succeed),
     inside(
         "type",
         "NAME...",
+        "",
         "show what a name refers to",
         shell::which,
     ),
-    inside("uniq", "[-cdu] [FILE]", "drop repeated lines", text::uniq),
-    inside("unset", "NAME...", "remove variables", shell::unset),
-    inside("wait", "[$!]", "wait for `sleep N &`", shell::wait),
+    inside(
+        "uniq",
+        "[-cdu] [FILE]",
+        "-c -d -u",
+        "drop repeated lines",
+        text::uniq,
+    ),
+    inside(
+        "unset",
+        "NAME...",
+        "+ -f ~-v",
+        "remove variables",
+        shell::unset,
+    ),
+    inside("wait", "[$!]", "~-n", "wait for `sleep N &`", shell::wait),
     inside(
         "watch",
         "[-n SEC] COMMAND...",
+        "+ -n|--interval= ~-d|--differences ~-t|--no-title",
         "repeat a command, and print what changes",
         shell::watch,
     ),
     inside(
         "wc",
         "[-lwc] [FILE...]",
+        "-l -w -c -m",
         "count lines, words and bytes",
         text::wc,
     ),
     outside(
         "wget",
         "[-q] [-O FILE] [-T SEC] [--spider] URL",
+        "-q|--quiet --spider -O|--output-document= -T|--timeout= ~-t|--tries= ~-nv|--no-verbose \
+         ~--no-check-certificate",
         "fetch a page",
         Outside::Wget,
     ),
-    inside("which", "PROGRAM...", "where programs are", shell::which),
-    inside("whoami", "", "the name of the user", shell::whoami),
+    inside(
+        "which",
+        "PROGRAM...",
+        "~-a",
+        "where programs are",
+        shell::which,
+    ),
+    inside("whoami", "", "", "the name of the user", shell::whoami),
     inside(
         "xargs",
-        "[-n N] [-I TEXT] [PROGRAM [ARG...]]",
+        "[-0rt] [-d C] [-n N | -L N | -I TEXT] [PROGRAM [ARG...]]",
+        "+ -0|--null -d|--delimiter= -I= -L= -n|--max-args= -r|--no-run-if-empty -t|--verbose \
+         ~-P|--max-procs=",
         "call a program with words from input",
-        shell::xargs,
+        xargs::xargs,
     ),
 ];
 

@@ -171,10 +171,7 @@ pub(super) fn printf(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn date(io: &mut Io<'_>) -> u8 {
-    let options = match io.options("u") {
-        Ok(options) => options,
-        Err(code) => return code,
-    };
+    let options = io.options;
     let now = SimTime(io.now_ns);
     // `Thu, 01 Jan 2026 00:00:00 UTC` and `2026-01-01T00:00:00Z`
     let (long, short) = (now.to_rfc1123(), now.to_rfc3339_seconds());

@@ -43,23 +43,18 @@ enum SedAction {
 }
 
 pub(super) fn sed(io: &mut Io<'_>) -> u8 {
-    let mut options = match io.options("nErie:") {
-        Ok(options) => options,
-        Err(code) => return code,
+    let options = io.options;
+    let (script, names) = match io.arguments {
+        names if options.has("-e") => (options.values("-e").join("\n"), names),
+        [script, names @ ..] => (script.clone(), names),
+        [] => return io.refuse("no script is given"),
     };
-    let mut script = options.values('e').collect::<Vec<_>>().join("\n");
-    if !options.has('e') {
-        if options.operands.is_empty() {
-            return io.refuse("no script is given");
-        }
-        script = options.operands.remove(0);
-    }
-    let is_extended = options.has('E') || options.has('r');
-    let prints = !options.has('n');
+    let is_extended = options.has("-E");
+    let prints = !options.has("-n");
     // With -i each file is edited separately.
-    if options.has('i') {
+    if options.has("-i") {
         let mut code = 0;
-        for name in &options.operands {
+        for name in names {
             if !io.pay_for_files() {
                 break;
             }
@@ -77,7 +72,7 @@ pub(super) fn sed(io: &mut Io<'_>) -> u8 {
         }
         return code;
     }
-    let (text, code) = io.read_joined(&options.operands);
+    let (text, code) = io.read_joined(names);
     match read(&script, is_extended, io.allowance) {
         Ok(mut commands) => io.out = edit(&text, &mut commands, prints, io.allowance),
         Err(why) => return io.refuse(why),

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use super::{Io, ShellEffect, find, seconds_ns};
-use crate::base::budget::{Expense, NESTING_MAX};
+use crate::base::budget::NESTING_MAX;
 use crate::base::escape::CLEAR_SCREEN;
 use crate::shell::Snag;
 use crate::shell::parse::is_name;
@@ -37,8 +37,8 @@ pub(super) fn hostname(io: &mut Io<'_>) -> u8 {
     let name = io.files.read("/etc/hostname");
     let name = name.map_or("localhost", |name| name.trim_end());
     let said = match io.arguments {
-        [] => Some(name),
-        [option] if matches!(option.as_str(), "-i" | "-I" | "--ip-address") => {
+        [] if !io.options.has("-i") => Some(name),
+        [] => {
             let hosts = io.files.read("/etc/hosts").map_or("", |hosts| hosts);
             hosts.lines().find_map(|line| {
                 let mut words = line.split_whitespace();
@@ -82,7 +82,7 @@ pub(super) fn wait(io: &mut Io<'_>) -> u8 {
             // `$!` is always 1.
             Ok(1) => {}
             Ok(_) => return 127,
-            Err(_) if matches!(job.as_str(), "%1" | "%%" | "%+" | "-n") => {}
+            Err(_) if matches!(job.as_str(), "%1" | "%%" | "%+") => {}
             Err(_) => {
                 return io.refuse(format!(
                     "`{job}` is not a process ID; `sleep` lets time pass"
@@ -134,58 +134,39 @@ pub(super) fn leave(io: &mut Io<'_>) -> u8 {
     0
 }
 
-/// Applies the options of `set` or `sh`. Returns the other arguments, and whether there was a `-c`.
-fn read_options<'p>(
-    io: &mut Io<'p>,
-    options: &mut ShellOptions,
-) -> Result<(&'p [String], bool), u8> {
-    let (mut rest, mut has_command) = (io.arguments, false);
-    while let Some((first, after)) = rest
-        .split_first()
-        .filter(|(it, _)| it.starts_with(['-', '+']) && *it != "--")
-    {
-        rest = after;
-        for letter in first[1..].chars() {
-            let name = if letter == 'o' {
-                rest.split_off_first().map_or("", String::as_str)
-            } else {
-                ""
-            };
-            let option = match (letter, name) {
-                ('e', _) | (_, "errexit") => &mut options.exits_on_error,
-                ('u', _) | (_, "nounset") => &mut options.refuses_unset,
-                ('x', _) | (_, "xtrace") => &mut options.traces,
-                (_, "pipefail") => &mut options.pipe_fails,
-                ('c', _) if io.name != "set" => &mut has_command,
-                // There are no profiles to read, and a shell without a script reads its input anyway.
-                ('l' | 'i', _) if io.name != "set" => continue,
-                _ => {
-                    return Err(io.refuse(format!(
-                        "{} is not simulated",
-                        format!("{first} {name}").trim_end()
-                    )));
-                }
-            };
-            *option = first.starts_with('-');
-        }
+/// Applies the options of `set` or `sh`. The error is the exit code.
+fn switched(io: &mut Io<'_>, mut options: ShellOptions) -> Result<ShellOptions, u8> {
+    for (name, value) in io.options.all() {
+        let option = match (&name[1..], value) {
+            ("e", _) | ("o", "errexit") => &mut options.exits_on_error,
+            ("u", _) | ("o", "nounset") => &mut options.refuses_unset,
+            ("x", _) | ("o", "xtrace") => &mut options.traces,
+            ("o", "pipefail") => &mut options.pipe_fails,
+            ("o", _) => return Err(io.refuse(format!("{name} {value} is not simulated"))),
+            _ => continue,
+        };
+        *option = name.starts_with('-');
     }
-    Ok((rest, has_command))
+    Ok(options)
+}
+
+/// The operands of `set` or `sh`, for which a lone dash ends the options too.
+fn after_dash(operands: &[String]) -> &[String] {
+    operands.strip_prefix(&["-".to_owned()]).unwrap_or(operands)
 }
 
 pub(super) fn set(io: &mut Io<'_>) -> u8 {
-    let mut options = io.shell.options;
-    let rest = match read_options(io, &mut options) {
-        Ok((rest, _)) => rest,
+    io.shell.options = match switched(io, io.shell.options) {
+        Ok(options) => options,
         Err(code) => return code,
     };
-    io.shell.options = options;
-    if let Some(first) = rest.first() {
-        let (name, values) = (
-            io.shell.arguments.first(),
-            &rest[usize::from(first == "--")..],
-        );
-        io.shell.arguments = name.into_iter().chain(values).cloned().collect();
-    }
+    let values = match (io.options.has("--"), after_dash(io.arguments)) {
+        (true, _) => io.arguments,
+        (false, []) => return 0,
+        (false, values) => values,
+    };
+    let name = io.shell.arguments.first();
+    io.shell.arguments = name.into_iter().chain(values).cloned().collect();
     0
 }
 
@@ -206,7 +187,7 @@ pub(super) fn shift(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn export(io: &mut Io<'_>) -> u8 {
-    if matches!(io.arguments, [] | [_]) && io.arguments.first().is_none_or(|it| it == "-p") {
+    if io.arguments.is_empty() {
         for (name, value) in io.shell.environment() {
             let _ = writeln!(io.out, "export {name}='{value}'");
         }
@@ -229,7 +210,8 @@ pub(super) fn export(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn unset(io: &mut Io<'_>) -> u8 {
-    for name in io.arguments {
+    // There are no functions.
+    for name in io.arguments.iter().filter(|_| !io.options.has("-f")) {
         io.shell.unset(name);
     }
     0
@@ -286,12 +268,11 @@ pub(super) fn env(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn sh(io: &mut Io<'_>) -> u8 {
-    let mut options = ShellOptions::default();
-    let (rest, has_command) = match read_options(io, &mut options) {
-        Ok(read) => read,
+    let options = match switched(io, ShellOptions::default()) {
+        Ok(options) => options,
         Err(code) => return code,
     };
-    let rest = rest.strip_prefix(&["--".to_owned()]).unwrap_or(rest);
+    let (rest, has_command) = (after_dash(io.arguments), io.options.has("-c"));
     let own = vec![io.name.to_owned()];
     let (text, arguments) = match (rest, has_command) {
         ([], true) => return io.reject("-c requires an argument"),
@@ -333,41 +314,38 @@ pub(super) fn exec(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn sudo(io: &mut Io<'_>) -> u8 {
+    if io.arguments.first().is_some_and(|word| word.contains('=')) {
+        return env(io);
+    }
     io.next = Some(ShellEffect::Words(io.arguments.to_vec()));
     0
 }
 
 pub(super) fn command(io: &mut Io<'_>) -> u8 {
-    match io.arguments {
-        [option, names @ ..] if matches!(option.as_str(), "-v" | "-V") => {
-            io.arguments = names;
-            which(io)
-        }
-        words => {
-            io.next = Some(ShellEffect::Words(words.to_vec()));
-            0
-        }
+    if io.options.has("-v") || io.options.has("-V") {
+        return which(io);
     }
+    io.next = Some(ShellEffect::Words(io.arguments.to_vec()));
+    0
 }
 
 pub(super) fn which(io: &mut Io<'_>) -> u8 {
     let mut code = 0;
     for name in io.arguments {
-        match find(name) {
-            Some(_) => {
-                let _ = writeln!(io.out, "/usr/bin/{name}");
-            }
-            None => code = 1,
+        if find(name).is_none() {
+            code = 1;
+            continue;
         }
+        if io.options.has("-V") {
+            let _ = write!(io.out, "{name} is ");
+        }
+        let _ = writeln!(io.out, "/usr/bin/{name}");
     }
     code
 }
 
 pub(super) fn read(io: &mut Io<'_>) -> u8 {
-    let options = match io.options("r") {
-        Ok(options) => options,
-        Err(code) => return code,
-    };
+    let options = io.options;
     let line = io.read_line();
     let code = u8::from(!line.as_ref().is_some_and(|line| line.ends_with('\n')));
     let line = line.unwrap_or_default();
@@ -402,115 +380,17 @@ pub(super) fn read(io: &mut Io<'_>) -> u8 {
     code
 }
 
-pub(super) fn xargs(io: &mut Io<'_>) -> u8 {
-    // Options come before the program; those after it belong to the program.
-    let (mut most, mut placeholder, mut rest) = (usize::MAX, None, io.arguments);
-    loop {
-        match rest {
-            [option, after @ ..] if matches!(option.as_str(), "-r" | "-t" | "-0") => rest = after,
-            [option, value, after @ ..] if option == "-I" => {
-                placeholder = Some(value.clone());
-                rest = after;
-            }
-            [option, value, after @ ..] if matches!(option.as_str(), "-n" | "-L" | "-P") => {
-                let Ok(number) = value.parse::<usize>() else {
-                    return io.complain(format!("invalid number '{value}'"));
-                };
-                if option != "-P" {
-                    most = number.max(1);
-                }
-                rest = after;
-            }
-            [option, after @ ..] if option.starts_with("-n") || option.starts_with("-I") => {
-                let (letter, value) = option.split_at(2);
-                match (letter, value.parse::<usize>()) {
-                    ("-n", Ok(number)) => most = number.max(1),
-                    _ => placeholder = Some(value.to_owned()),
-                }
-                rest = after;
-            }
-            [option, ..] if option.starts_with('-') => {
-                let option = option.clone();
-                return io.refuse(format!("{option} is not simulated"));
-            }
-            _ => break,
-        }
-    }
-    let text = io.read_input();
-    let mut program = rest.to_vec();
-    if program.is_empty() {
-        program.push("echo".to_owned());
-    }
-    // Each call has a copy of the program, and each placeholder a copy of the line.
-    let (count, copies) = match &placeholder {
-        Some(it) => (
-            text.lines().count(),
-            program
-                .iter()
-                .map(|word| word.matches(it.as_str()).count())
-                .sum(),
-        ),
-        None => (text.split_whitespace().count().div_ceil(most), 1),
-    };
-    let size: usize = program.iter().map(|word| word.len() + 32).sum();
-    let size = size
-        .saturating_mul(count)
-        .saturating_add(text.len().saturating_mul(copies));
-    if !io.allowance.fits(size) || !io.allowance.spend(Expense::passing(size as u64)) {
-        return 1;
-    }
-    let calls = if let Some(placeholder) = placeholder {
-        let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
-        let calls = lines.map(|line| {
-            let words = program.iter().map(|word| word.replace(&placeholder, line));
-            words.collect()
-        });
-        calls.collect()
-    } else {
-        let words: Vec<String> = text
-            .split_whitespace()
-            .map(|word| word.trim_matches(['"', '\'']).to_owned())
-            .collect();
-        let chunks = words.chunks(most.min(words.len().max(1)));
-        let calls = chunks.map(|words| [&program, words].concat());
-        calls.collect()
-    };
-    io.next = Some(ShellEffect::Each(calls));
-    0
-}
-
 pub(super) fn watch(io: &mut Io<'_>) -> u8 {
-    let (mut every_ns, mut rest) = (2_000_000_000, io.arguments);
-    loop {
-        match rest {
-            [option, time, after @ ..] if matches!(option.as_str(), "-n" | "--interval") => {
-                let Some(ns) = seconds_ns(time) else {
-                    return io.complain(format!("failed to parse argument: '{time}'"));
-                };
-                every_ns = ns;
-                rest = after;
-            }
-            [option, after @ ..] if option.strip_prefix("-n").and_then(seconds_ns).is_some() => {
-                every_ns = option
-                    .strip_prefix("-n")
-                    .and_then(seconds_ns)
-                    .unwrap_or(every_ns);
-                rest = after;
-            }
-            [option, after @ ..] if matches!(option.as_str(), "-d" | "-t") => rest = after,
-            [option, ..] if option.starts_with('-') => {
-                let option = option.clone();
-                return io.refuse(format!("{option} is not simulated"));
-            }
-            _ => break,
-        }
-    }
-    if rest.is_empty() {
+    let time = io.options.value("-n").unwrap_or("2");
+    let Some(every_ns) = seconds_ns(time) else {
+        return io.complain(format!("failed to parse argument: '{time}'"));
+    };
+    if io.arguments.is_empty() {
         return io.refuse("usage: watch [-n SEC] COMMAND...");
     }
     // The minimum interval of the real program.
     io.next = Some(ShellEffect::Watch(
-        rest.join(" "),
+        io.arguments.join(" "),
         every_ns.max(100_000_000),
     ));
     0

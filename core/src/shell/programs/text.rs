@@ -1,21 +1,19 @@
 //! Programs that print the lines of files.
 
+use std::cmp::Ordering;
 use std::fmt::Write as _;
 
 use super::Io;
 use crate::base::collections::StableSort as _;
 
 pub(super) fn cat(io: &mut Io<'_>) -> u8 {
-    if io.arguments.is_empty() || io.arguments == ["-"] {
+    let options = io.options;
+    if (io.arguments.is_empty() || io.arguments == ["-"]) && !options.has("-n") {
         io.out = io.stream_input();
         return 0;
     }
-    let options = match io.options("nu") {
-        Ok(options) => options,
-        Err(code) => return code,
-    };
     let (text, code) = io.read_joined(&options.operands);
-    if !options.has('n') {
+    if !options.has("-n") {
         io.out = text;
         return code;
     }
@@ -25,82 +23,79 @@ pub(super) fn cat(io: &mut Io<'_>) -> u8 {
     code
 }
 
-pub(super) fn head(io: &mut Io<'_>) -> u8 {
-    part(io, |text, count, is_bytes, _| {
-        if is_bytes {
-            let count = text.floor_char_boundary(count.min(text.len()));
-            return text[..count].to_owned();
+/// `head` and `tail`: the part of each file before or after a line or a byte.
+pub(super) fn part(io: &mut Io<'_>) -> u8 {
+    let (options, is_head) = (io.options, io.name.ends_with("head"));
+    if options.has("-f") {
+        // The usual way to keep a container running.
+        if io.arguments != ["/dev/null"] {
+            return io.refuse("-f is not simulated");
         }
-        text.split_inclusive('\n').take(count).collect()
-    })
-}
-
-pub(super) fn tail(io: &mut Io<'_>) -> u8 {
-    // The usual way to keep a container running.
-    if matches!(io.arguments, [option, name] if matches!(option.as_str(), "-f" | "-F") && name == "/dev/null")
-    {
         io.next = Some(super::ShellEffect::Sleep(None));
         return 0;
     }
-    part(io, |text, count, is_bytes, from_start| {
-        if is_bytes {
-            let from = text.len().saturating_sub(count);
-            return text[text.ceil_char_boundary(from)..].to_owned();
+    let (mut count, mut is_bytes, mut names) = ("10", false, Vec::new());
+    for operand in io.arguments {
+        match operand.strip_prefix('-') {
+            // `head -5`
+            Some(number) if !number.is_empty() && !options.has("--") => count = number,
+            _ => names.push(operand.clone()),
         }
-        let lines: Vec<&str> = text.split_inclusive('\n').collect();
-        let from = if from_start {
-            count.saturating_sub(1).min(lines.len())
-        } else {
-            lines.len().saturating_sub(count)
-        };
-        lines[from..].concat()
-    })
-}
-
-/// `head` and `tail`: a part of each file, given the count, whether it counts bytes, and whether it
-/// counts from the start.
-fn part(io: &mut Io<'_>, choose: fn(&str, usize, bool, bool) -> String) -> u8 {
-    let options = match io.options("n:c:q") {
-        Ok(options) => options,
-        Err(code) => return code,
-    };
-    let is_bytes = options.has('c');
-    let count = options.value(if is_bytes { 'c' } else { 'n' });
-    let count = count.unwrap_or("10");
-    let from_start = count.starts_with('+');
-    let Ok(number) = count.trim_start_matches('+').parse() else {
+    }
+    if let Some((name, value)) = options.all().rfind(|it| matches!(it.0, "-n" | "-c")) {
+        (count, is_bytes) = (value, name == "-c");
+    }
+    let Ok(number) = count.trim_start_matches('-').parse::<usize>() else {
         return io.complain(format!("invalid number of lines: '{count}'"));
     };
-    let (texts, code) = io.read_files(&options.operands);
+    let (texts, code) = io.read_files(&names);
     for (index, (name, text)) in texts.iter().enumerate() {
-        if options.operands.len() > 1 && !options.has('q') {
+        if names.len() > 1 && !options.has("-q") {
             let gap = if index > 0 { "\n" } else { "" };
             let _ = writeln!(io.out, "{gap}==> {name} <==");
         }
-        io.out += &choose(text, number, is_bytes, from_start);
+        let lines = text.split_inclusive('\n');
+        let length = if is_bytes {
+            text.len()
+        } else {
+            lines.clone().count()
+        };
+        let before = match (is_head, count.chars().next()) {
+            (false, Some('+')) => number.saturating_sub(1),
+            (false, _) | (true, Some('-')) => length.saturating_sub(number),
+            (true, _) => number,
+        };
+        let at = if is_bytes {
+            before.min(length)
+        } else {
+            lines.take(before).map(str::len).sum()
+        };
+        io.out += if is_head {
+            &text[..text.floor_char_boundary(at)]
+        } else {
+            &text[text.ceil_char_boundary(at)..]
+        };
     }
     code
 }
 
 pub(super) fn wc(io: &mut Io<'_>) -> u8 {
-    let options = match io.options("lwcm") {
-        Ok(options) => options,
-        Err(code) => return code,
-    };
-    let is_asked = |letter| options.has(letter) || !"lwcm".chars().any(|it| options.has(it));
+    let options = io.options;
+    let is_asked = |name| options.has(name) || options.all().all(|it| it.0 == "--");
     let (texts, code) = io.read_files(&options.operands);
     let mut rows: Vec<(String, Vec<usize>)> = Vec::new();
     for (name, text) in &texts {
         let mut counts = Vec::new();
-        if is_asked('l') {
+        if is_asked("-l") {
             counts.push(text.matches('\n').count());
         }
-        if is_asked('w') {
+        if is_asked("-w") {
             counts.push(text.split_whitespace().count());
         }
-        if options.has('m') {
+        if options.has("-m") {
             counts.push(text.chars().count());
-        } else if is_asked('c') {
+        }
+        if is_asked("-c") {
             counts.push(text.len());
         }
         let name = if options.operands.is_empty() {
@@ -131,67 +126,105 @@ pub(super) fn wc(io: &mut Io<'_>) -> u8 {
     code
 }
 
-pub(super) fn sort(io: &mut Io<'_>) -> u8 {
-    let options = match io.options("rnuft:k:") {
-        Ok(options) => options,
-        Err(code) => return code,
-    };
-    let (text, code) = io.read_joined(&options.operands);
-    let mut is_reversed = options.has('r');
-    let first = options.value('k').map(|key| {
-        let end = key.find(|letter: char| !letter.is_ascii_digit());
-        let (number, rest) = key.split_at(end.unwrap_or(key.len()));
-        let is_number = options.has('n') || rest.contains('n');
-        is_reversed |= rest.contains('r');
-        let is_one = rest.contains(',');
-        (number.parse::<usize>().unwrap_or(1), is_one, is_number)
-    });
-    let separator = options.value('t').and_then(|text| text.chars().next());
-    let key = |line: &str| -> (i128, String) {
-        let (from, is_one, is_number) = first.unwrap_or((1, false, options.has('n')));
-        let fields: Vec<&str> = match separator {
-            Some(separator) => line.split(separator).collect(),
-            None => line.split_whitespace().collect(),
+/// What `sort` compares: the whole line, or its fields from one to another, counted from 1.
+#[derive(Clone, Copy)]
+struct SortKey {
+    fields: Option<(usize, usize)>,
+    is_number: bool,
+    is_reversed: bool,
+    folds_case: bool,
+}
+
+impl SortKey {
+    /// The value of `-k`, such as `2,3nr`. One without letters has those of the whole line.
+    fn parse(text: &str, whole: Self) -> Option<Self> {
+        let number = |it: &str| it.trim_end_matches(['n', 'r', 'f']).parse().ok();
+        let fields = Some(match text.split_once(',') {
+            Some((from, to)) => (number(from)?, number(to)?),
+            None => (number(text)?, usize::MAX),
+        });
+        let own = Self {
+            fields,
+            is_number: text.contains('n'),
+            is_reversed: text.contains('r'),
+            folds_case: text.contains('f'),
         };
-        let text = if first.is_some() {
-            let to = if is_one { from } else { fields.len() };
-            let fields = fields.get(from.saturating_sub(1)..to.max(from).min(fields.len()));
-            fields.unwrap_or_default().join(" ")
+        let has_letters = own.is_number || own.is_reversed || own.folds_case;
+        Some(if has_letters {
+            own
         } else {
-            line.to_owned()
-        };
-        if is_number {
-            return (leading_number(&text), String::new());
+            Self { fields, ..whole }
+        })
+    }
+
+    fn of(self, line: &str, separator: Option<&str>) -> (i128, String) {
+        let text = self.fields.map_or(line.to_owned(), |(from, to)| {
+            let fields: Vec<&str> = match separator {
+                Some(separator) => line.split(separator).collect(),
+                None => line.split_whitespace().collect(),
+            };
+            let fields = fields.get(from.saturating_sub(1)..to.min(fields.len()));
+            fields.unwrap_or_default().join(separator.unwrap_or(" "))
+        });
+        match (self.is_number, self.folds_case) {
+            (true, _) => (leading_number(&text), String::new()),
+            (_, true) => (0, text.to_uppercase()),
+            _ => (0, text),
         }
-        (
-            0,
-            if options.has('f') {
-                text.to_uppercase()
-            } else {
-                text
-            },
-        )
+    }
+}
+
+pub(super) fn sort(io: &mut Io<'_>) -> u8 {
+    let options = io.options;
+    let whole = SortKey {
+        fields: None,
+        is_number: options.has("-n"),
+        is_reversed: options.has("-r"),
+        folds_case: options.has("-f"),
     };
+    let mut keys = Vec::new();
+    for text in options.values("-k") {
+        let Some(key) = SortKey::parse(text, whole) else {
+            return io.refuse(format!("-k {text} is not simulated"));
+        };
+        keys.push(key);
+    }
+    if keys.is_empty() {
+        keys.push(whole);
+    }
+    let separator = options.value("-t");
+    if separator.is_some_and(|it| it.chars().count() != 1) {
+        return io.reject("the separator must be a single character");
+    }
+    let (text, code) = io.read_joined(&options.operands);
     let mut lines: Vec<&str> = text.lines().collect();
     // Each comparison makes both keys again.
     let depth = lines.len().max(1).ilog2() as usize;
     let longest = lines.iter().map(|line| line.len()).max().unwrap_or(0);
+    let count = lines.len().saturating_mul(keys.len());
     if !io
         .allowance
-        .spend_product(lines.len(), 8 * (depth * 16 + longest))
+        .spend_product(count, 8 * (depth * 16 + longest))
     {
         return code;
     }
+    let compare = |a: &&str, b: &&str| {
+        let mut orders = keys.iter().map(|key| {
+            let (a, b) = if key.is_reversed { (b, a) } else { (a, b) };
+            key.of(a, separator).cmp(&key.of(b, separator))
+        });
+        orders.find(|it| it.is_ne()).unwrap_or(Ordering::Equal)
+    };
     // Lines with equal keys are sorted by the whole line.
-    if !options.has('u') {
+    if !options.has("-u") {
         lines.order();
+        if whole.is_reversed {
+            lines.reverse();
+        }
     }
-    lines.order_by_key(|line| key(line));
-    if options.has('u') {
-        lines.dedup_by_key(|line| key(line));
-    }
-    if is_reversed {
-        lines.reverse();
+    lines.order_by(compare);
+    if options.has("-u") {
+        lines.dedup_by(|a, b| compare(a, b).is_eq());
     }
     for line in lines {
         let _ = writeln!(io.out, "{line}");
@@ -219,10 +252,10 @@ fn leading_number(text: &str) -> i128 {
 }
 
 pub(super) fn uniq(io: &mut Io<'_>) -> u8 {
-    let options = match io.options("cdu") {
-        Ok(options) => options,
-        Err(code) => return code,
-    };
+    let options = io.options;
+    if options.operands.len() > 1 {
+        return io.refuse("a file for the output is not simulated");
+    }
     let (text, code) = io.read_joined(&options.operands);
     let mut groups: Vec<(&str, u64)> = Vec::new();
     for line in text.lines() {
@@ -232,10 +265,10 @@ pub(super) fn uniq(io: &mut Io<'_>) -> u8 {
         }
     }
     for (line, count) in groups {
-        if (options.has('d') && count < 2) || (options.has('u') && count > 1) {
+        if (options.has("-d") && count < 2) || (options.has("-u") && count > 1) {
             continue;
         }
-        if options.has('c') {
+        if options.has("-c") {
             let _ = write!(io.out, "{count:>7} ");
         }
         let _ = writeln!(io.out, "{line}");
@@ -244,17 +277,14 @@ pub(super) fn uniq(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn tee(io: &mut Io<'_>) -> u8 {
-    let options = match io.options("a") {
-        Ok(options) => options,
-        Err(code) => return code,
-    };
+    let options = io.options;
     io.out = io.read_input();
     for name in &options.operands {
         if !io.pay_for_files() {
             break;
         }
         let path = io.path(name);
-        let before = io.files.read(&path).filter(|_| options.has('a'));
+        let before = io.files.read(&path).filter(|_| options.has("-a"));
         let content = format!("{}{}", before.map_or("", |before| before), io.out);
         io.write_file(&path, content);
     }

@@ -1,9 +1,12 @@
 //! `nc -z`, which scripts use to wait for a port (busybox `networking/nc_bloaty.c`).
 
+use std::net::Ipv4Addr;
+
 use super::{Fetch, Fetched, HttpClient, Url, seconds};
 use crate::base::time::SimTime;
 use crate::docker::cli::CommandOutput;
 use crate::node::mesh::Asker;
+use crate::shell::ParsedOptions;
 use crate::swarm::Swarm;
 
 /// A running `nc` command.
@@ -16,39 +19,24 @@ pub(in crate::docker) struct Nc {
 pub(in crate::docker) fn start(
     swarm: &Swarm,
     asker: Asker,
-    arguments: &[&str],
+    options: &ParsedOptions,
 ) -> Result<HttpClient, CommandOutput> {
     let usage = || {
         CommandOutput::not_simulated(
             "nc is not simulated, except for nc -z [-v] [-w SEC] HOST PORT",
         )
     };
-    let (mut letters, mut operands, mut timeout_ns) = (String::new(), Vec::new(), u64::MAX);
-    let mut arguments = arguments.iter().copied();
-    while let Some(argument) = arguments.next() {
-        match argument
-            .strip_prefix('-')
-            .map(|it| (it, it.split_once('w')))
-        {
-            None => operands.push(argument),
-            Some((own, None)) => letters += own,
-            Some((_, Some((own, value)))) => {
-                letters += own;
-                let value = if value.is_empty() {
-                    arguments.next()
-                } else {
-                    Some(value)
-                };
-                timeout_ns = value.and_then(seconds).ok_or_else(usage)?;
-            }
-        }
-    }
-    let is_scan = letters.contains('z') && letters.chars().all(|it| "zvn4".contains(it));
-    let (&[host, port], true) = (&operands[..], is_scan) else {
+    let timeout_ns = options.value("-w").map_or(Some(u64::MAX), seconds);
+    let ([host, port], Some(timeout_ns), true) =
+        (&options.operands[..], timeout_ns, options.has("-z"))
+    else {
         return Err(usage());
     };
+    if options.has("-n") && host.parse::<Ipv4Addr>().is_err() {
+        return Err(CommandOutput::refused(format!("nc: bad address '{host}'")));
+    }
     let url = Url {
-        host: host.to_owned(),
+        host: host.clone(),
         port: port.parse::<u16>().map_err(|_| usage())?.into(),
         path: String::new(),
     };
@@ -58,7 +46,7 @@ pub(in crate::docker) fn start(
     };
     Ok(HttpClient::Nc(Nc {
         fetch,
-        is_verbose: letters.contains('v'),
+        is_verbose: options.has("-v"),
     }))
 }
 

@@ -11,6 +11,7 @@ use super::{BadUrl, Fetch, Fetched, HttpClient, Url, seconds, write_file};
 use crate::base::time::{SECOND, SimTime};
 use crate::docker::cli::CommandOutput;
 use crate::node::mesh::{Asker, ConnectResult};
+use crate::shell::ParsedOptions;
 use crate::swarm::Swarm;
 
 /// The default timeout of wget.
@@ -38,60 +39,21 @@ fn failed(text: &str) -> CommandOutput {
 pub(in crate::docker) fn start(
     swarm: &Swarm,
     asker: Asker,
-    arguments: &[&str],
+    options: &ParsedOptions,
 ) -> Result<HttpClient, CommandOutput> {
-    let (mut is_quiet, mut is_spider, mut output) = (false, false, None);
-    let (mut timeout_ns, mut url) = (TIMEOUT_NS, None);
-    let mut arguments = arguments.iter().copied();
-    while let Some(argument) = arguments.next() {
-        let Some(mut letters) = argument.strip_prefix('-').filter(|it| !it.is_empty()) else {
-            url = Some(argument);
-            continue;
-        };
-        if argument == "--spider" {
-            is_spider = true;
-            continue;
+    let timeout_ns = options.value("-T").map_or(Some(TIMEOUT_NS), seconds);
+    let timeout_ns = timeout_ns.ok_or_else(|| failed("invalid number"))?;
+    let url = match &options.operands[..] {
+        [url] => url,
+        [] => {
+            return Err(failed(
+                "no address is given; usage: wget [-q] [-O FILE] [-T SEC] [--spider] URL",
+            ));
         }
-        let (name, value) = argument.split_once('=').unwrap_or((argument, ""));
-        let short = match name {
-            "--quiet" => Some("q"),
-            "--output-document" => Some("O"),
-            "--timeout" => Some("T"),
-            "--tries" => Some("t"),
-            // Busybox accepts these and ignores them.
-            "--no-verbose" | "-nv" | "--no-check-certificate" => continue,
-            _ => None,
-        };
-        let short = short.map(|letter| format!("{letter}{value}"));
-        letters = short.as_deref().unwrap_or(letters);
-        while let Some(letter) = letters.chars().next() {
-            letters = &letters[letter.len_utf8()..];
-            let mut value = || match std::mem::take(&mut letters) {
-                "" => arguments.next().unwrap_or_default(),
-                behind => behind,
-            };
-            match letter {
-                'q' => is_quiet = true,
-                // Busybox tries once.
-                't' => {
-                    value();
-                }
-                'O' => output = Some(value().to_owned()),
-                'T' => match seconds(value()) {
-                    Some(ns) => timeout_ns = ns,
-                    None => return Err(failed("invalid number")),
-                },
-                _ => {
-                    let text = format!("wget {argument} is not simulated yet");
-                    return Err(CommandOutput::not_simulated(text));
-                }
-            }
+        _ => {
+            let text = "wget with several URLs is not simulated";
+            return Err(CommandOutput::not_simulated(text));
         }
-    }
-    let Some(url) = url else {
-        return Err(failed(
-            "no address is given; usage: wget [-q] [-O FILE] [-T SEC] [--spider] URL",
-        ));
     };
     let url = match Url::parse(url) {
         Ok(url) => url,
@@ -108,9 +70,9 @@ pub(in crate::docker) fn start(
             tries_all: false,
             ..fetch
         },
-        is_quiet,
-        is_spider,
-        output,
+        is_quiet: options.has("-q"),
+        is_spider: options.has("--spider"),
+        output: options.value("-O").map(str::to_owned),
         has_begun: false,
         printed: CommandOutput::default(),
     };

@@ -1,6 +1,7 @@
 //! Lines in, transcripts out; and properties that hold for any lines.
 
 mod lines;
+mod options;
 mod scripts;
 mod undo;
 

@@ -8,6 +8,7 @@ mod options;
 mod output;
 mod socket;
 
+pub(in crate::docker) use options::misuse;
 pub(in crate::docker) use socket::SocketCurl;
 
 use options::CurlOptions;
@@ -18,6 +19,7 @@ use crate::base::time::{SECOND, SimTime};
 use crate::docker::cli::{CommandOutput, Failure};
 use crate::docker::http::Response;
 use crate::node::mesh::Asker;
+use crate::shell::ParsedOptions;
 use crate::swarm::Swarm;
 
 /// The default connect timeout of curl.
@@ -37,9 +39,9 @@ pub(in crate::docker) struct Curl {
 /// Starts a `curl` command.
 pub(in crate::docker) fn start(
     asker: Asker,
-    arguments: &[&str],
+    options: &ParsedOptions,
 ) -> Result<HttpClient, CommandOutput> {
-    let options = CurlOptions::parse(arguments)?;
+    let options = CurlOptions::of(options)?;
     if options.socket.is_some() {
         return Err(CommandOutput::not_simulated(
             "the socket of an engine is not simulated for the command of a container",
@@ -122,6 +124,7 @@ impl Curl {
                 }
             }
             self.options.urls.pop_front();
+            self.options.outputs.pop_front();
         }
         Ok(std::mem::take(&mut self.printed))
     }

@@ -3,9 +3,13 @@
 use crate::base::collections::VecDeque;
 use crate::docker::cli::CommandOutput;
 use crate::docker::net_tools::fetch::seconds;
+use crate::shell::ParsedOptions;
 
 /// The hint after usage errors.
 const HINT: &str = "curl: try 'curl --help' or 'curl --manual' for more information";
+
+/// The variables of `--write-out`.
+pub(super) const VARIABLES: [&str; 4] = ["http_code", "response_code", "time_total", "remote_ip"];
 
 /// A parsed `curl` command.
 #[derive(Clone, Debug, Default)]
@@ -30,8 +34,8 @@ pub(super) struct CurlOptions {
     pub(super) shows_errors: bool,
     /// `--fail`: HTTP errors fail the command.
     pub(super) fails: bool,
-    /// `--output`: the file for the pages, instead of the terminal.
-    pub(super) output: Option<String>,
+    /// `--output`: the files for the next pages, one each. The others go to the terminal.
+    pub(super) outputs: VecDeque<String>,
     /// `--write-out`: the text to print after each request.
     pub(super) write_out: String,
     /// `--max-time`: the timeout of each request.
@@ -40,18 +44,19 @@ pub(super) struct CurlOptions {
     pub(super) connect_ns: Option<u64>,
 }
 
+/// The error for an option that is used wrongly.
+pub(in crate::docker) fn misuse(option: &str, why: &str) -> CommandOutput {
+    CommandOutput::refused(format!("curl: option {option}: {why}\n{HINT}")).with_exit_code(2)
+}
+
 impl CurlOptions {
-    pub(super) fn parse(arguments: &[&str]) -> Result<Self, CommandOutput> {
-        let mut options = Self::default();
-        let mut arguments = arguments.iter().copied();
-        while let Some(argument) = arguments.next() {
-            match argument.strip_prefix('-') {
-                None | Some("") => options.urls.push_back(argument.to_owned()),
-                Some(long) if long.starts_with('-') => {
-                    options.set(argument, || arguments.next().map(str::to_owned))?;
-                }
-                Some(letters) => options.set_letters(letters, &mut arguments)?,
-            }
+    pub(super) fn of(given: &ParsedOptions) -> Result<Self, CommandOutput> {
+        let mut options = Self {
+            urls: given.operands.clone().into(),
+            ..Self::default()
+        };
+        for (option, value) in given.all() {
+            options.set(option, value)?;
         }
         if options.urls.is_empty() {
             return Err(CommandOutput::refused(HINT).with_exit_code(2));
@@ -65,84 +70,48 @@ impl CurlOptions {
         self.method.as_deref().unwrap_or(implied)
     }
 
-    /// Parses short options after one dash. The last one can be followed by its value, as in `-sm5`.
-    fn set_letters<'a>(
-        &mut self,
-        letters: &str,
-        arguments: &mut impl Iterator<Item = &'a str>,
-    ) -> Result<(), CommandOutput> {
-        for (at, letter) in letters.char_indices() {
-            let behind = &letters[at + letter.len_utf8()..];
-            let mut has_value = false;
-            self.set(&format!("-{letter}"), || {
-                has_value = true;
-                if behind.is_empty() {
-                    arguments.next().map(str::to_owned)
-                } else {
-                    Some(behind.to_owned())
-                }
-            })?;
-            if has_value {
-                break;
-            }
-        }
-        Ok(())
-    }
-
-    fn set(
-        &mut self,
-        option: &str,
-        value: impl FnOnce() -> Option<String>,
-    ) -> Result<(), CommandOutput> {
-        let value = || {
-            value().ok_or_else(|| {
-                let text = format!("curl: option {option}: requires parameter\n{HINT}");
-                CommandOutput::refused(text).with_exit_code(2)
-            })
+    fn set(&mut self, option: &str, value: &str) -> Result<(), CommandOutput> {
+        let time = || {
+            seconds(value).ok_or_else(|| misuse(option, "expected a proper numerical parameter"))
         };
-        let time = |text: String| {
-            seconds(&text).ok_or_else(|| {
-                let text =
-                    format!("curl: option {option}: expected a proper numerical parameter\n{HINT}");
-                CommandOutput::refused(text).with_exit_code(2)
-            })
+        let lacks = |what: &str| {
+            Err(CommandOutput::not_simulated(format!("curl {option} {what}")).with_exit_code(2))
         };
         match option {
-            "-s" | "--silent" => self.is_silent = true,
-            "-S" | "--show-error" => self.shows_errors = true,
-            "-f" | "--fail" => self.fails = true,
-            // These make no difference: no server redirects, no URL is a pattern, and there is only IPv4.
-            "-L" | "--location" | "-4" | "--ipv4" | "-N" | "--no-buffer" | "-g" | "--globoff" => {}
-            "--unix-socket" => self.socket = Some(value()?),
-            "-X" | "--request" => self.method = Some(value()?),
-            "-i" | "--include" => self.shows_head = true,
-            "-I" | "--head" => (self.shows_head, self.method) = (true, Some("HEAD".to_owned())),
-            "-H" | "--header" => {
-                if let Some((name, value)) = value()?.split_once(':') {
+            "-d" | "-H" | "-w" if value.starts_with('@') => {
+                return lacks("@FILE is not simulated: pass \"$(cat FILE)\"");
+            }
+            "-s" => self.is_silent = true,
+            "-S" => self.shows_errors = true,
+            "-f" => self.fails = true,
+            "--unix-socket" => self.socket = Some(value.to_owned()),
+            "-X" => self.method = Some(value.to_owned()),
+            "-i" => self.shows_head = true,
+            "-I" => (self.shows_head, self.method) = (true, Some("HEAD".to_owned())),
+            "-H" => {
+                if let Some((name, value)) = value.split_once(':') {
                     self.headers
                         .push((name.to_ascii_lowercase(), value.trim().to_owned()));
                 }
             }
-            "-d" | "--data" | "--data-binary" | "--data-raw" => {
-                let data = value()?;
-                if data.starts_with('@') && option != "--data-raw" {
-                    let text =
-                        format!("curl {option} @FILE is not simulated: pass \"$(cat FILE)\"");
-                    return Err(CommandOutput::not_simulated(text).with_exit_code(2));
-                }
+            "-d" | "--data-raw" => {
                 self.body = Some(match self.body.take() {
-                    Some(before) => format!("{before}&{data}"),
-                    None => data,
+                    Some(before) => format!("{before}&{value}"),
+                    None => value.to_owned(),
                 });
             }
-            "-o" | "--output" => self.output = Some(value()?),
-            "-w" | "--write-out" => self.write_out = value()?,
-            "-m" | "--max-time" => self.max_ns = Some(time(value()?)?),
-            "--connect-timeout" => self.connect_ns = Some(time(value()?)?),
-            option => {
-                let text = format!("curl {option} is not simulated yet");
-                return Err(CommandOutput::not_simulated(text).with_exit_code(2));
+            "-o" => self.outputs.push_back(value.to_owned()),
+            "-w" => {
+                let variables = value.split("%{").skip(1);
+                let mut names = variables.filter_map(|rest| Some(rest.split_once('}')?.0));
+                if let Some(name) = names.find(|name| !VARIABLES.contains(name)) {
+                    return lacks(&format!("%{{{name}}} is not simulated"));
+                }
+                value.clone_into(&mut self.write_out);
             }
+            "-m" => self.max_ns = Some(time()?),
+            "--connect-timeout" => self.connect_ns = Some(time()?),
+            _ => {}
         }
         Ok(())
     }

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::options::CurlOptions;
+use super::options::{CurlOptions, VARIABLES};
 use crate::docker::cli::CommandOutput;
 
 /// A request that has ended.
@@ -51,17 +51,12 @@ impl CurlOptions {
         if let Err((code, text)) = result.and_then(|it| self.deliver(&it, printed, save)) {
             self.fail(printed, code, &text);
         }
-        printed.stdout += &self
-            .write_out
-            .replace("\\n", "\n")
-            .replace("\\t", "\t")
-            .replace("%{http_code}", &status)
-            .replace("%{response_code}", &status)
-            .replace(
-                "%{time_total}",
-                &format!("{}.{:03}000", ms / 1_000, ms % 1_000),
-            )
-            .replace("%{remote_ip}", &address);
+        let time = format!("{}.{:03}000", ms / 1_000, ms % 1_000);
+        let mut text = self.write_out.replace("\\n", "\n").replace("\\t", "\t");
+        for (name, value) in VARIABLES.iter().zip([&status, &status, &time, &address]) {
+            text = text.replace(&format!("%{{{name}}}"), value);
+        }
+        printed.stdout += &text;
     }
 
     fn deliver(
@@ -78,7 +73,7 @@ impl CurlOptions {
         }
         let head = if self.shows_head { &received.head } else { "" };
         let text = format!("{head}{}", received.body);
-        match self.output.as_deref() {
+        match self.outputs.front().map(String::as_str) {
             None | Some("-") => printed.stdout += &text,
             Some(name) => save(name, &text)
                 .map_err(|_| (23, "Failure writing output to destination".to_owned()))?,

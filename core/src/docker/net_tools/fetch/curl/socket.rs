@@ -8,9 +8,12 @@ use crate::base::time::MILLISECOND;
 use crate::docker::cli::CommandOutput;
 use crate::docker::http::{Request, Response, SOCKET};
 use crate::docker::net_tools::fetch::write_file;
+use crate::docker::net_tools::options_of;
 use crate::node::mesh::Asker;
+use crate::shell::Call;
 use crate::swarm::Swarm;
 
+const OPTION: &str = "--unix-socket";
 /// The content type that curl sends by default.
 const FORM: &str = "application/x-www-form-urlencoded";
 
@@ -24,11 +27,17 @@ pub struct SocketCurl {
 
 impl SocketCurl {
     /// Parses the arguments of `curl`. None if they ask for no socket.
-    pub(in crate::docker) fn parse(arguments: &[String]) -> Option<Result<Self, CommandOutput>> {
-        let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
-        arguments
-            .contains(&"--unix-socket")
-            .then(|| CurlOptions::parse(&arguments).and_then(Self::new))
+    pub(in crate::docker) fn parse(call: &Call) -> Option<Result<Self, CommandOutput>> {
+        match options_of(call) {
+            Ok(options) => options
+                .has(OPTION)
+                .then(|| CurlOptions::of(&options).and_then(Self::new)),
+            Err(refusal) => call
+                .words
+                .iter()
+                .any(|it| it == OPTION)
+                .then_some(Err(refusal)),
+        }
     }
 
     fn new(mut options: CurlOptions) -> Result<Self, CommandOutput> {
