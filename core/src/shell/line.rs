@@ -3,13 +3,14 @@
 use std::sync::Arc;
 
 use super::parse::{SyntaxError, parse};
-use super::syntax::{Item, ListOperator, Script};
+use super::syntax::{Item, ListOperator, Part, PartKind, Script};
+use super::words::simple_words;
 
 /// A command line: its text, and the parsed script or the syntax error.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
-    text: Arc<str>,
-    script: Result<Arc<Script>, SyntaxError>,
+    pub(super) text: Arc<str>,
+    pub(super) script: Result<Arc<Script>, SyntaxError>,
 }
 
 impl Line {
@@ -30,6 +31,20 @@ impl Line {
         self.script.as_ref()
     }
 
+    /// Its words, if it is one command of which a shell expands nothing.
+    pub(crate) fn plain_words(&self) -> Option<Vec<String>> {
+        let is_plain = |part: &Part| match &part.kind {
+            PartKind::Text(text) if !part.is_quoted => {
+                let has_braces = text.contains('{') && (text.contains(',') || text.contains(".."));
+                !has_braces && !text.contains(['*', '?', '[', '~'])
+            }
+            _ => true,
+        };
+        let words = simple_words(self.script.as_ref().ok()?)?.iter();
+        let words = words.map(|word| word.literal().filter(|_| word.parts.iter().all(is_plain)));
+        words.collect()
+    }
+
     /// The pipelines of a one-line list, each with the operator before it. Anything else is returned whole.
     pub fn pipelines(&self) -> Vec<(ListOperator, Self)> {
         let items: &[Item] = self.script.as_ref().map_or(&[], |script| &script.items);
@@ -38,7 +53,10 @@ impl Line {
             return vec![(ListOperator::Then, self.clone())];
         }
         let alone = |item: &Item| {
-            let text = self.text[item.range.clone()].into();
+            let text = &self.text[item.range.clone()];
+            // A blank at the end counts only after a backslash.
+            let trimmed = Some(text.trim_end_matches([' ', '\t'])).filter(|it| !it.ends_with('\\'));
+            let text = trimmed.unwrap_or(text).into();
             let joint = ListOperator::Then;
             let items = vec![Item {
                 joint,

@@ -7,9 +7,11 @@
 //! May use: `base`.
 
 mod arithmetic;
+mod built;
 mod callees;
 mod expand;
 mod files;
+mod forecast;
 mod hosts;
 mod line;
 mod parse;
@@ -22,9 +24,11 @@ mod state;
 pub mod syntax;
 mod words;
 
+pub(crate) use built::{BuiltPipeline, literal};
 pub(crate) use expand::COMMAND_BYTES_MAX;
 pub use files::{Files, absolute, file_bytes, file_text};
 pub(crate) use files::{ReadOnlyPaths, below, differing};
+pub(crate) use forecast::{Forecast, UNKNOWN};
 pub use hosts::{HostShells, WORKING_DIRECTORY, directory};
 pub use line::Line;
 pub use parse::{SyntaxError, parse};
@@ -32,9 +36,7 @@ pub use paste::{Paste, paste};
 pub(crate) use pattern::matches as matches_pattern;
 pub use process::{Call, Printed, Process, ProcessStep};
 pub(crate) use process::{Reads, SOUGHT_FILES_MAX, Snag};
-#[cfg(test)]
-pub(crate) use programs::OptionTable;
-pub(crate) use programs::{OptionError, ParsedOptions, out_of_scope};
+pub(crate) use programs::{OptionError, OptionTable, ParsedOptions, name_of, out_of_scope};
 pub use programs::{Outside, PROGRAMS, Program, find, not_found};
 pub use state::Shell;
 pub use words::{is_script, quoted, split};

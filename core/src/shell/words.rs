@@ -2,7 +2,7 @@
 
 use super::parse::{SyntaxError, is_name, parse};
 use super::programs::find;
-use super::syntax::{Command, CommandKind, Script};
+use super::syntax::{CommandKind, Script, Word};
 
 /// Splits a simple command into words. Expansions, pipes and redirections are errors.
 pub fn split(text: &str) -> Result<Vec<String>, SyntaxError> {
@@ -10,12 +10,7 @@ pub fn split(text: &str) -> Result<Vec<String>, SyntaxError> {
     if script.items.is_empty() {
         return Ok(Vec::new());
     }
-    let words = plain(&script).and_then(|command| match &command.kind {
-        CommandKind::Simple { assignments, words } if assignments.is_empty() => {
-            words.iter().map(super::syntax::Word::literal).collect()
-        }
-        _ => None,
-    });
+    let words = simple_words(&script).and_then(|words| words.iter().map(Word::literal).collect());
     words.ok_or_else(|| SyntaxError {
         message: "this is more than one plain command".to_owned(),
         at: 0,
@@ -36,15 +31,19 @@ pub fn is_script(text: &str) -> bool {
         || is_assignment()
 }
 
-/// The only command of a script, if it has no redirections.
-fn plain(script: &Script) -> Option<&Command> {
+/// The words of the only command of a script, if it has nothing else.
+pub(super) fn simple_words(script: &Script) -> Option<&[Word]> {
     let [item] = script.items.as_slice() else {
         return None;
     };
-    match &*item.commands {
-        [command] if command.redirections.is_empty() && !item.is_background => Some(command),
-        _ => None,
-    }
+    let [command] = &*item.commands else {
+        return None;
+    };
+    let CommandKind::Simple { assignments, words } = &command.kind else {
+        return None;
+    };
+    let is_plain = assignments.is_empty() && command.redirections.is_empty();
+    (is_plain && !item.is_background && !item.is_negated).then_some(words)
 }
 
 /// Quotes a word for the shell, if necessary.

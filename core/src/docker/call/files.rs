@@ -8,11 +8,11 @@ use std::sync::Arc;
 
 use super::ParsedCall;
 use crate::base::budget::{Budget, Meter};
-use crate::docker::cli::DockerCommand;
 use crate::docker::cli::container::ContainerCommand;
 use crate::docker::cli::data_object::DataCommand;
 use crate::docker::cli::service::ServiceCommand;
 use crate::docker::cli::stack::StackCommand;
+use crate::docker::cli::{AttendedCommand, DockerCommand};
 use crate::docker::compose;
 use crate::shell::{
     Files, HostShells, Line, Process, ProcessStep, SOUGHT_FILES_MAX, WORKING_DIRECTORY, absolute,
@@ -68,8 +68,11 @@ impl DryRun {
                     let (mut caller, host) = (client.clone(), client.hostname());
                     caller.stand_in(host, &call.shell);
                     caller.set_files(files.clone());
-                    let of_compose = compose::ComposeCall::of(&call.words).map(|it| it.files());
-                    for name in of_compose.unwrap_or_else(|| ParsedCall::of(call).files(&caller)) {
+                    let read = match AttendedCommand::of(&call) {
+                        Some(AttendedCommand::Compose(Ok(command))) => compose::files_for(&command),
+                        _ => ParsedCall::of(call).files(&caller),
+                    };
+                    for name in read {
                         if name != "-" {
                             names.extend(self.on_disk(caller.directory(), &name));
                         }

@@ -7,8 +7,10 @@
 //! This module has no store and no clock. A [`DockerCommand`] is a valid request; an invalid line is an
 //! [`CommandOutput`] already. [`crate::docker::daemon`] runs commands.
 //!
-//! Left out: commands without a part in a swarm (known by name only), plugins, `docker context`.
+//! Left out: commands without a part in a swarm (known by name only), plugins but Compose, `docker context`.
 
+mod attended;
+pub(crate) mod compose;
 pub mod container;
 pub mod data_object;
 pub mod disk;
@@ -27,6 +29,7 @@ pub mod tree;
 pub mod values;
 pub mod volume;
 
+pub(crate) use attended::AttendedCommand;
 pub(crate) use engine_choice::EngineChoice;
 pub use outcome::{CommandOutput, Failure};
 
@@ -35,7 +38,6 @@ use outcome::nearest;
 use tree::{CommandSpec, ROOT};
 
 use crate::base::go_template::Template;
-#[cfg(test)]
 use crate::shell;
 
 /// The version of the modelled client.
@@ -123,7 +125,7 @@ fn parse_line(line: &str) -> Result<DockerCommand, CommandOutput> {
 pub fn parse(words: &[String]) -> Result<DockerCommand, CommandOutput> {
     let words = match words {
         [] => return Err(CommandOutput::default()),
-        [docker, rest @ ..] if docker == ROOT.name => rest,
+        [docker, rest @ ..] if shell::name_of(docker) == ROOT.name => rest,
         words => words,
     };
     // An error of the client does not depend on the cluster.

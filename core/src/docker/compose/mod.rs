@@ -40,7 +40,7 @@ pub use convert::{
 pub use error::StackError;
 pub use load::{Purpose, check_images, further_files, load};
 pub(crate) use load::{env_file, referred_files};
-pub(crate) use single_engine::ComposeCall;
+pub(crate) use single_engine::{commands_for, files_for};
 pub use types::{ServiceConfig, StackConfig};
 pub(crate) use variables::{VariableUse, variable_uses};
 pub use yaml::to_yaml;

@@ -7,11 +7,11 @@ mod pages;
 pub(super) mod ping;
 
 use crate::docker::cli::CommandOutput;
-use crate::shell::{Call, OptionError, Outside, ParsedOptions};
+use crate::shell::{Call, OptionError, Outside, ParsedOptions, name_of};
 
 /// The options and operands of one of these programs, or what it prints instead.
 pub(super) fn options_of(call: &Call) -> Result<ParsedOptions, CommandOutput> {
-    let name = call.words.first().and_then(|it| it.rsplit('/').next());
+    let name = call.words.first().map(|it| name_of(it));
     let (name, is_curl) = (
         name.unwrap_or_default(),
         call.program == Some(Outside::Curl),

@@ -79,7 +79,7 @@ impl Console {
                 let nodes = self.node_names().into_iter();
                 nodes.map(|name| format!("@{name}")).collect()
             }
-            [] | ["help"] => words::words().map(|word| word.name).collect(),
+            [] | ["help"] => words::listed().map(words::ConsoleProgram::name).collect(),
             ["docker", rest @ ..] => self.docker_words(node, rest, typed),
             ["on" | "ssh"] => self.node_names(),
             ["explain"] => self.task_names(),

@@ -3,12 +3,12 @@
 //! Each line becomes a `docker exec` command, so that it can be saved and replayed; directory and variables
 //! are passed as `-w` and `-e`. Console commands such as `tick` keep their meaning inside.
 
-use std::fmt::Write as _;
-
+use super::Console;
 use super::machine::LOGIN_COUNT_MAX;
-use super::{Console, words};
+use super::route::{Answered, shown};
+use super::words::{self, ConsoleProgramKind};
 use crate::docker::daemon::container_shell;
-use crate::shell::{Shell, quoted, split};
+use crate::shell::{self, BuiltPipeline, Files, Forecast, Line, Shell};
 
 /// The container in which lines are typed.
 #[derive(Clone, Debug)]
@@ -28,18 +28,37 @@ pub(super) struct Inside {
     outer: Option<Box<Inside>>,
 }
 
+/// Whether words name a command of the console that keeps its meaning in a container.
+fn is_own(words: &[String]) -> bool {
+    words::kind_of(words).is_some_and(|kind| kind != ConsoleProgramKind::Machine)
+}
+
 impl Inside {
-    /// The `docker exec` command for a line.
-    fn exec(&self, line: &str) -> String {
-        let mut text = "docker exec ".to_owned();
-        if self.shell.directory != self.first.directory {
-            let _ = write!(text, "-w {} ", quoted(&self.shell.directory));
+    /// What a line will do. A command of the console counts only at the start of a pipeline.
+    pub(super) fn forecast(&self, line: &Line) -> Forecast {
+        let forecast = line.forecast((&self.shell, &Files::default()), false, &|_| false);
+        Forecast {
+            may_call: forecast.heads.iter().any(|head| is_own(head)),
+            ..forecast
         }
-        for (name, value) in self.shell.variables() {
-            let is_place = matches!(name, "PWD" | "OLDPWD");
-            if !is_place && self.first.value(name) != Some(value) {
-                let _ = write!(text, "-e {} ", quoted(&format!("{name}={value}")));
-            }
+    }
+
+    /// The variables that its lines have set.
+    fn variables(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.shell.variables().filter(|(name, value)| {
+            !matches!(*name, "PWD" | "OLDPWD") && self.first.value(name) != Some(value)
+        })
+    }
+
+    /// The `docker exec` command for a line.
+    fn exec(&self, line: &Line, reads_status: bool) -> Line {
+        let mut words = vec!["docker".to_owned(), "exec".to_owned()];
+        let mut add = |flag: &str, value: &str| words.extend([flag, value].map(str::to_owned));
+        if self.shell.directory != self.first.directory {
+            add("-w", &self.shell.directory);
+        }
+        for (name, value) in self.variables() {
+            add("-e", &format!("{name}={value}"));
         }
         if let Some(user) = self
             .shell
@@ -47,9 +66,9 @@ impl Inside {
             .as_ref()
             .filter(|_| self.shell.user != self.first.user)
         {
-            let _ = write!(text, "-u {} ", quoted(user));
+            add("-u", user);
         }
-        text.push_str(&self.container);
+        words.push(self.container.clone());
         // What flags cannot pass on is restored by commands.
         let unset = self
             .first
@@ -57,19 +76,21 @@ impl Inside {
             .filter(|(name, _)| self.shell.value(name).is_none());
         let mut restored: Vec<String> = unset.map(|(name, _)| format!("unset {name}; ")).collect();
         restored.extend(
-            (self.shell.status != 0 && line.contains("$?"))
+            (self.shell.status != 0 && reads_status)
                 .then(|| format!("(exit {}); ", self.shell.status)),
         );
-        let line = &(restored.concat() + line);
         // A plain command needs no shell, except to say that its program is unknown.
-        if split(line).is_ok_and(|words| {
-            words
-                .first()
-                .is_none_or(|it| crate::shell::find(it).is_some())
-        }) {
-            return format!("{text} {line}");
+        let is_known =
+            |words: &Vec<String>| words.first().is_some_and(|it| shell::find(it).is_some());
+        match line.plain_words().filter(is_known) {
+            Some(plain) if restored.is_empty() => words.extend(plain),
+            _ => words.extend([
+                "sh".to_owned(),
+                "-c".to_owned(),
+                restored.concat() + line.text(),
+            ]),
         }
-        format!("{text} sh -c {}", quoted(line))
+        BuiltPipeline::typed(&words).line()
     }
 }
 
@@ -113,29 +134,49 @@ impl Console {
         });
     }
 
-    /// Runs a line in the container, unless it is a command of the console.
-    pub(super) fn answer_inside(&mut self, line: &str) -> Option<(String, u8)> {
-        let inside = self.inside.as_mut()?;
-        let word = line.split_whitespace().next()?;
-        if word == "exit" {
-            let mut inside = self.inside.take()?;
-            self.inside = inside.outer.take().map(|it| *it);
-            if !inside.is_main {
-                return Some((String::new(), 0));
+    /// Runs a line while the console is in a container. None if it is in none.
+    pub(super) fn answer_inside(&mut self, line: &Line) -> Option<Answered> {
+        let inside = self.inside.as_ref()?;
+        let forecast = inside.forecast(line);
+        match (forecast.head(), line.script()) {
+            ([name, rest @ ..], _) if name == "exit" => {
+                let text = if rest.is_empty() { "exit" } else { line.text() };
+                self.undoable(|console| console.leave_container(text))
             }
-            let line = format!("echo {} | docker attach {}", quoted(line), inside.container);
-            return Some(self.state.docker(&inside.node, line.as_str().into()));
+            ([name, ..], _) if name == "ssh" => {
+                let why = "ssh: this is a container; `@NODE COMMAND` runs a command on a machine, as in a second terminal\n";
+                Some((why.to_owned(), 127))
+            }
+            ([name, ..], Ok(script)) if is_own(forecast.head()) && name != "logout" => {
+                let mut shell = self.shell();
+                for (name, value) in inside.variables() {
+                    shell.set(name, value);
+                }
+                Some(shown(self.undoable(|console| {
+                    console.run_script(script, &shell, None)
+                })))
+            }
+            _ => {
+                let line = inside.exec(line, forecast.reads_status);
+                self.undoable(|console| console.exec_inside(line))
+            }
         }
-        if word == "ssh" {
-            let why = "ssh: this is a container; `@NODE COMMAND` runs a command on a machine, as in a second terminal\n";
-            return Some((why.to_owned(), 127));
+    }
+
+    /// Gives `exit` to the first process of the container, if the console stands for that.
+    fn leave_container(&mut self, exit: &str) -> Option<Answered> {
+        let mut inside = self.inside.take()?;
+        self.inside = inside.outer.take().map(|it| *it);
+        if !inside.is_main {
+            return Some(Answered::default());
         }
-        if word.starts_with(['@', '#'])
-            || words::find(word).is_some() && !words::is_of_machine(word)
-        {
-            return None;
-        }
-        let line = inside.exec(line).as_str().into();
+        let attach = BuiltPipeline::typed(&["docker", "attach", &inside.container]);
+        let line = attach.reading(Some(&format!("{exit}\n"))).line();
+        Some(self.state.docker(&inside.node, line))
+    }
+
+    fn exec_inside(&mut self, line: Line) -> Option<Answered> {
+        let inside = self.inside.as_mut()?;
         let answer = self.state.docker(&inside.node, line);
         match self.state.simulation.container_shell() {
             Some(left) => inside.shell = left.shell.clone(),

@@ -6,11 +6,11 @@
 
 use std::sync::Arc;
 
-use super::{Console, commands_of};
+use super::{Console, route};
 use crate::docker::call::DryRun;
 use crate::run::simulation::follow_lines;
 use crate::shell::{
-    COMMAND_BYTES_MAX, Files, HostShells, Line, WORKING_DIRECTORY, absolute, quoted,
+    BuiltPipeline, COMMAND_BYTES_MAX, Files, HostShells, Line, WORKING_DIRECTORY, absolute,
 };
 
 impl Console {
@@ -47,8 +47,9 @@ impl Console {
         let brought = self.state.brought.keys().map(|(_, name)| name);
         let mut dry_run = DryRun::after(self.state.scenario.files.keys().chain(brought));
         let (mut names, mut last) = (Vec::new(), None::<HostShells>);
-        for (_, command) in commands_of(line.trim().into()) {
+        for (_, command) in self.commands_of(line.trim().into()).unwrap_or_default() {
             let (node, text) = self.addressed(command.text());
+            let node = node.as_str();
             let client = last.take().filter(|client| client.hostname() == node);
             let client = last.insert(client.unwrap_or_else(|| {
                 let mut client = self.state.host(node);
@@ -78,7 +79,7 @@ impl Console {
 
     /// Writes a file to where a line will read it, unless it is already there or a command wrote another one.
     pub fn bring(&mut self, line: &str, name: &str, content: &str) {
-        let node = self.addressed(line.trim()).0.to_owned();
+        let node = self.addressed(line.trim()).0;
         self.state.hand_over_shell(&node);
         let (client, place) = (self.state.host(&node), (node, name.to_owned()));
         let path = absolute(WORKING_DIRECTORY, name);
@@ -88,13 +89,13 @@ impl Console {
             return;
         }
         let is_plain = client.path(name) == path && !name.starts_with('-');
-        let target = quoted(if is_plain { name } else { &path });
+        let target = if is_plain { name } else { &path };
         let write = if name.ends_with('/') {
-            format!("mkdir -p {target}")
+            BuiltPipeline::typed(&["mkdir", "-p", target])
         } else {
-            format!("printf %s {} > {target}", quoted(content))
+            writing(target, content)
         };
-        let (_, exit_code) = self.state.docker(&place.0, write.as_str().into());
+        let (_, exit_code) = self.state.docker(&place.0, write.line());
         if exit_code == 0 {
             let content: Arc<str> = content.into();
             Arc::make_mut(&mut self.state.brought).insert(place, content);
@@ -144,17 +145,18 @@ impl Console {
             return false;
         }
         let node = self.state.node.clone();
-        let write = format!("printf %s {} > {name}", quoted(content));
-        let (_, exit_code) =
-            self.undoable(|console| console.state.docker(&node, write.as_str().into()));
+        let write = writing(name, content).line();
+        let (_, exit_code) = self.undoable(|console| console.state.docker(&node, write));
         exit_code == 0
     }
 
     /// The node of a line, and the line without `@NODE`.
-    fn addressed<'l>(&'l self, line: &'l str) -> (&'l str, &'l str) {
-        let named = line.strip_prefix('@');
-        named
-            .and_then(|named| named.split_once(char::is_whitespace))
-            .unwrap_or((&self.state.node, line))
+    fn addressed<'l>(&self, line: &'l str) -> (String, &'l str) {
+        route::addressed(line).unwrap_or_else(|| (self.state.node.clone(), line))
     }
+}
+
+/// The command that writes a file.
+fn writing(name: &str, content: &str) -> BuiltPipeline {
+    BuiltPipeline::typed(&["printf", "%s", content]).writing(name, false)
 }

@@ -6,6 +6,8 @@ use std::fmt::Write as _;
 
 use serde_json::Value;
 
+use super::words::ConsoleCall;
+
 const USAGE: &str =
     "only `jq [-r] [-c] PATH` is simulated, with paths such as .[0].Spec.Name and .items[] | .name";
 
@@ -17,17 +19,14 @@ enum JqPart<'f> {
 }
 
 /// What `jq` prints for an input.
-pub(super) fn run(arguments: &[String], input: &str) -> Result<String, String> {
-    let (mut is_raw, mut is_compact, mut filter) = (false, false, None);
-    for argument in arguments {
-        match argument.as_str() {
-            "-r" | "--raw-output" => is_raw = true,
-            "-c" | "--compact-output" => is_compact = true,
-            text if filter.is_none() => filter = Some(text),
-            _ => return Err(USAGE.to_owned()),
-        }
-    }
-    let path = parse(filter.unwrap_or(".")).ok_or(USAGE)?;
+pub(super) fn run(it: &ConsoleCall<'_>) -> Result<String, String> {
+    let (is_raw, is_compact) = (it.options.has("-r"), it.options.has("-c"));
+    let path = match it.operands {
+        [] => Vec::new(),
+        [filter] => parse(filter).ok_or(USAGE)?,
+        _ => return Err(USAGE.to_owned()),
+    };
+    let input = it.call.input.as_deref().unwrap_or_default();
     let mut text = String::new();
     for value in serde_json::Deserializer::from_str(input).into_iter::<Value>() {
         let value = value.map_err(|why| format!("jq: parse error: {why}"))?;

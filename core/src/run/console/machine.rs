@@ -1,136 +1,181 @@
 //! The programs that operators type at a real machine, done with what the simulator has: `ssh` is `on` or `@NODE`,
-//! `systemctl` and `reboot` are faults and their repairs, and Compose is a series of docker commands.
+//! and `systemctl` and `reboot` are faults and their repairs.
 //!
-//! A saved session has those, so a scenario needs none of these programs.
+//! A saved session has those, so a scenario needs these programs only to restart an engine outside of a swarm.
 
 use std::fmt::Write as _;
+use std::sync::Arc;
 
-use super::programs::unknown;
-use super::{CallerRequest, Console, Said, jq, names_own_program, script_of};
+use super::programs::{printed, unknown};
+use super::route::refuse_at_node;
+use super::words::{Called, ConsoleCall};
+use super::{Console, Said};
 use crate::docker::cli::CommandOutput;
-use crate::docker::compose::ComposeCall;
-use crate::node::agent::Phase;
 use crate::run::scenario::Action;
-use crate::shell::{Call, Line, split};
+use crate::run::simulation::RESTART_ENGINE;
+use crate::shell::syntax::Script;
+use crate::shell::{BuiltPipeline, Call, Line, OptionTable, Printed};
 
-/// The options of `ssh` that take a value.
-const SSH_VALUES: [&str; 8] = ["-i", "-l", "-o", "-p", "-F", "-J", "-L", "-R"];
+pub(super) const SSH_OPTIONS: OptionTable =
+    OptionTable("+ -n -o= ~-i= ~-l= ~-p= ~-F= ~-J= ~-A ~-C ~-4 ~-q ~-t ~-T");
+/// The keys of `ssh -o` that have no effect, in lower case. Others can change the machine or the command.
+const SSH_KEYS: &str = "batchmode checkhostip connecttimeout forwardagent identitiesonly identityfile loglevel \
+                        passwordauthentication port serveraliveinterval stricthostkeychecking user \
+                        userknownhostsfile";
 /// The exit code of `ssh` if it gets no connection.
 const NO_CONNECTION: u8 = 255;
 /// So many connections can be inside each other.
 pub(super) const LOGIN_COUNT_MAX: usize = 16;
 
-/// The output of a program, and why it was interrupted if it was.
-type Called = (CommandOutput, String);
-
 impl Console {
-    /// Runs a call, if it is one of these programs.
-    pub(super) fn call_at_machine(
-        &mut self,
-        call: &Call,
-        request: &mut Option<CallerRequest>,
-    ) -> Option<Called> {
-        if let Some(compose) = ComposeCall::of(&call.words) {
-            return Some(self.compose(&compose, call));
-        }
-        let words: Vec<&str> = call.words.iter().map(String::as_str).collect();
-        let said = match words[..] {
-            [_, "--help"] => return None,
-            ["ssh", ref rest @ ..] | ["docker-machine", "ssh", ref rest @ ..] => {
-                return Some(self.ssh(rest, call, request));
-            }
-            ["docker-machine", "env", "-u" | "--unset"] => Ok("unset DOCKER_HOST\n".to_owned()),
-            ["docker-machine", "env", node] => self
-                .address_of(node)
-                .map(|it| format!("export DOCKER_HOST=tcp://{it}:2376\n")),
-            ["docker-machine", "ip", node] => self.address_of(node).map(|it| format!("{it}\n")),
-            ["docker-machine", ..] => Err(format!(
-                "only `docker-machine ssh|env|ip NODE` is simulated; these machines exist already: {}",
-                crate::state::message::listed(&self.node_names())
-            )),
-            ["systemctl", "daemon-reload"] => Ok(String::new()),
-            ["systemctl", verb, "docker" | "docker.service"] | ["service", "docker", verb] => {
-                self.control_engine(verb)
-            }
-            ["systemctl", ..] => {
-                Err("only `systemctl start|stop|restart|status docker` is simulated".to_owned())
-            }
-            ["service", ..] => Err(unknown("service")),
-            ["reboot"] | ["reboot", "now"] => self.reboot(),
-            ["reboot", ..] => Err("reboot takes no options here".to_owned()),
-            ["ip", "a" | "addr" | "address", ref rest @ ..] if matches!(rest, [] | ["show"]) => {
-                Ok(self.interfaces())
-            }
-            ["ip", ..] => Err("only `ip addr` is simulated".to_owned()),
-            ["jq", ..] => jq::run(&call.words[1..], call.input.as_deref().unwrap_or_default()),
-            _ => return None,
-        };
-        let output = said.map_or_else(CommandOutput::refused, CommandOutput::printed);
-        Some((output, String::new()))
-    }
-
     /// Whether `exit` leaves a container or a connection, and not the console.
     pub fn is_nested(&self) -> bool {
         self.is_inside() || !self.state.logins.is_empty()
     }
 
-    /// Returns to the machine from which `ssh` has led here, if it has.
-    pub(super) fn log_out(&mut self) -> Option<String> {
-        let back = self.state.logins.pop()?;
-        let left = std::mem::replace(&mut self.state.node, back);
-        Some(format!("Connection to {left} closed.\n"))
+    pub(super) fn ssh(&mut self, arguments: &[String], call: &Call) -> Called {
+        self.connect(arguments, call.input.clone())
+            .unwrap_or_else(|why| {
+                let output = CommandOutput::refused(format!("ssh: {why}"));
+                (output.with_exit_code(NO_CONNECTION), String::new())
+            })
     }
 
-    fn ssh(&mut self, words: &[&str], call: &Call, request: &mut Option<CallerRequest>) -> Called {
-        let refused = |why: String| {
-            let output = CommandOutput::refused(format!("ssh: {why}"));
-            (output.with_exit_code(NO_CONNECTION), String::new())
-        };
-        let mut words = words.iter().copied();
-        let host = loop {
-            match words.next() {
-                Some(option) if SSH_VALUES.contains(&option) => drop(words.next()),
-                Some(option) if option.starts_with('-') => {}
-                Some(host) => break host.rsplit('@').next().unwrap_or(host),
-                None => return refused("usage: ssh NODE [COMMAND]".to_owned()),
+    fn connect(
+        &mut self,
+        arguments: &[String],
+        mut input: Option<Arc<str>>,
+    ) -> Result<Called, String> {
+        // Options can stand on both sides of the host.
+        let before = SSH_OPTIONS.read(arguments).map_err(|it| it.text())?;
+        let (host, rest) = before
+            .operands
+            .split_first()
+            .ok_or("usage: ssh NODE [COMMAND]")?;
+        let after = SSH_OPTIONS.read(rest).map_err(|it| it.text())?;
+        for (name, value) in before.all().chain(after.all()) {
+            let key = value.split(['=', ' ']).next().unwrap_or_default();
+            if name == "-o" && !SSH_KEYS.split(' ').any(|it| it.eq_ignore_ascii_case(key)) {
+                return Err(format!("-o {key} is not simulated"));
             }
-        };
-        let mut machines = self.state.scenario.nodes.iter();
-        let at_address = machines
-            .find(|it| it.address == host)
-            .map(|it| it.name.clone());
-        let node = match at_address.map_or_else(|| self.known_node(host), Ok) {
-            Ok(node) => node,
-            Err(why) => return refused(why),
-        };
-        if !self.simulation().is_up(&node) {
-            return refused(format!("connect to host {host} port 22: No route to host"));
+            input = input.filter(|_| name != "-n");
         }
-        if self.state.logins.len() == LOGIN_COUNT_MAX {
-            return refused(format!(
+        let host = host.rsplit('@').next().unwrap_or(host);
+        let mut machines = self.state.scenario.nodes.iter();
+        let at_address = machines.find(|it| it.address == host);
+        let node = self.known_node(at_address.map_or(host, |it| &it.name))?;
+        if !self.simulation().is_up(&node) {
+            return Err(format!("connect to host {host} port 22: No route to host"));
+        }
+        // As with the real one, the other machine's shell reads the words again, or else the input.
+        let line = match (after.operands.join(" "), &input) {
+            (text, None) if text.is_empty() => {
+                return self.log_in(node).map(|()| Called::default());
+            }
+            (text, Some(_)) if text.is_empty() => BuiltPipeline::typed(&["sh"]).line(),
+            (text, _) => Line::new(text),
+        };
+        Ok(self.run_remotely(&node, &line, input))
+    }
+
+    fn log_in(&mut self, node: String) -> Result<(), String> {
+        if self.state.logins.len() >= LOGIN_COUNT_MAX {
+            return Err(format!(
                 "{LOGIN_COUNT_MAX} connections are open; `exit` closes one"
             ));
         }
-        // As with the real one, the other machine's shell reads the words again.
-        let line = Line::new(words.collect::<Vec<_>>().join(" "));
-        if !line.text().is_empty() && !names_own_program(&line) {
-            let shell = || ["sh", "-c", line.text()].map(str::to_owned).into();
-            let words = split(line.text()).unwrap_or_else(|_| shell());
-            return self.type_call(&node, call, &words, &[]);
+        let here = std::mem::replace(&mut self.state.node, node);
+        self.state.logins.push(here);
+        Ok(())
+    }
+
+    /// `@NODE` inside a script. As with ssh, the other machine gets the words and the input, and no variables.
+    pub(super) fn call_at_node(&mut self, it: &ConsoleCall<'_>) -> Result<Called, String> {
+        let (node, words) = (it.name.trim_start_matches('@'), &it.options.operands);
+        if words.is_empty() {
+            return self.switch_to(node).map(printed);
         }
+        let node = self.known_node(node)?;
+        refuse_at_node(words)?;
+        Ok(self.run_remotely(
+            &node,
+            &BuiltPipeline::typed(words).line(),
+            it.call.input.clone(),
+        ))
+    }
+
+    /// Runs a line at another node.
+    fn run_remotely(&mut self, node: &str, line: &Line, input: Option<Arc<str>>) -> Called {
+        if let Ok(script) = line.script()
+            && self.forecast(node, line, input.is_some()).may_call
+        {
+            let (printed, exit_code) = self.visit(node, script, input);
+            let mut output = CommandOutput::default().with_exit_code(exit_code);
+            for (is_error, text) in printed {
+                output.push(is_error, &text);
+            }
+            return (output, String::new());
+        }
+        let words = line.plain_words();
+        let words = words.unwrap_or_else(|| ["sh", "-c", line.text()].map(str::to_owned).into());
+        self.type_at(node, BuiltPipeline::typed(&words).reading(input.as_deref()))
+    }
+
+    /// Runs a script of the console at a node, and comes back.
+    pub(super) fn visit(
+        &mut self,
+        node: &str,
+        script: &Arc<Script>,
+        input: Option<Arc<str>>,
+    ) -> (Printed, u8) {
         let (here, depth) = (self.state.node.clone(), self.state.logins.len());
-        self.state.logins.push(here.clone());
-        self.state.node = node;
-        let Some(script) = script_of(&line).ok().filter(|_| !line.text().is_empty()) else {
-            return Called::default();
-        };
-        let (text, exit_code) = self.run_script(script, request);
+        if let Err(why) = self.log_in(node.to_owned()) {
+            return (vec![(true, format!("ssh: {why}\n"))], NO_CONNECTION);
+        }
+        let ended = self.run_script(script, &self.shell(), input);
         self.state.logins.truncate(depth);
         self.state.node = here;
-        (
-            CommandOutput::printed(text).with_exit_code(exit_code),
-            String::new(),
-        )
+        ended
+    }
+
+    pub(super) fn docker_machine(&mut self, it: &ConsoleCall<'_>) -> Result<Called, String> {
+        let arguments = it.options.operands.get(1..).unwrap_or_default();
+        let table = match it.operands {
+            ["ssh", ..] => return Ok(self.ssh(arguments, it.call)),
+            ["env", ..] => "-u|--unset",
+            ["ip", ..] => "",
+            _ => "*",
+        };
+        let own = OptionTable(table).read(arguments);
+        let own = own.map_err(|error| format!("{}: {}", it.name, error.text()))?;
+        Ok(printed(match (it.operands, &own.operands[..]) {
+            (["env", ..], []) if own.has("-u") => "unset DOCKER_HOST\n".to_owned(),
+            (["env", _], [node]) => {
+                format!("export DOCKER_HOST=tcp://{}:2376\n", self.address_of(node)?)
+            }
+            (["ip", ..], [node]) => self.address_of(node)? + "\n",
+            _ => {
+                return Err(format!(
+                    "only `docker-machine ssh|env|ip NODE` is simulated; these machines exist already: {}",
+                    crate::state::message::listed(&self.node_names())
+                ));
+            }
+        }))
+    }
+
+    pub(super) fn systemctl(&mut self, it: &ConsoleCall<'_>) -> Said {
+        match it.operands {
+            ["daemon-reload"] => Ok(String::new()),
+            [verb, "docker" | "docker.service"] => self.control_engine(verb),
+            _ => Err("only `systemctl start|stop|restart|status docker` is simulated".to_owned()),
+        }
+    }
+
+    pub(super) fn service(&mut self, it: &ConsoleCall<'_>) -> Said {
+        match it.operands {
+            ["docker", verb] => self.control_engine(verb),
+            _ => Err(unknown("service")),
+        }
     }
 
     /// `systemctl VERB docker`
@@ -155,7 +200,10 @@ impl Console {
     }
 
     /// The engine shuts down before the machine does.
-    fn reboot(&mut self) -> Said {
+    pub(super) fn reboot(&mut self, it: &ConsoleCall<'_>) -> Said {
+        if !matches!(it.operands, [] | ["now"]) {
+            return Err("usage: reboot [now]".to_owned());
+        }
         let node = || self.state.node.clone();
         let is_running = self.simulation().swarm_at(&node()).is_some();
         let mut actions = Vec::from_iter(is_running.then(|| Action::StopEngine { node: node() }));
@@ -172,8 +220,7 @@ impl Console {
         let starts = matches!(actions.last(), Some(Action::Recover { .. }));
         let Some(node) = self.simulation().node_of(name) else {
             if starts {
-                self.restart_containers();
-                return Ok(String::new());
+                return self.restart_outside();
             }
             return Err(format!(
                 "{name} is not part of a swarm; such a machine can restart, but not stay off"
@@ -193,31 +240,18 @@ impl Console {
         })
     }
 
-    /// What a restart does outside of a swarm: containers stop, and their restart policies start them again.
-    fn restart_containers(&mut self) {
+    /// Outside of a swarm, a restart concerns only the containers of the engine.
+    fn restart_outside(&mut self) -> Said {
         let node = self.state.node.clone();
-        let mut were_up = Vec::new();
-        for verb in ["stop", "start"] {
-            let mut names = String::new();
-            let containers = self.simulation().swarm().standalones().iter();
-            for it in containers.filter(|it| it.host == node) {
-                let is_meant = match (verb, it.settings.host.restart_policy.name.as_str()) {
-                    ("stop", _) => it.phase != Phase::Idle,
-                    (_, "always") => it.container.started_at.is_some(),
-                    (_, "unless-stopped") => were_up.contains(&it.task.id),
-                    (_, "on-failure") => were_up.contains(&it.task.id) && it.exits.1 != 0,
-                    _ => false,
-                };
-                if is_meant {
-                    were_up.push(it.task.id);
-                    let _ = write!(names, " {}", it.name);
-                }
-            }
-            if !names.is_empty() {
-                let line = format!("DOCKER_HOST= docker {verb}{names}");
-                self.state.enter(&node, Line::new(line));
-            }
+        let containers = self.simulation().swarm().standalones();
+        if containers.iter().all(|it| it.host != node) {
+            return Ok(String::new());
         }
+        self.moving(|state| {
+            state.enter(&node, BuiltPipeline::typed(&RESTART_ENGINE).line());
+            state.await_restart(&node);
+            Ok(String::new())
+        })
     }
 
     fn address_of(&self, name: &str) -> Said {
@@ -228,7 +262,13 @@ impl Console {
     }
 
     /// `ip addr`, with the default bridge of the engine.
-    fn interfaces(&self) -> String {
+    pub(super) fn interfaces(&self, operands: &[&str]) -> Said {
+        if !matches!(
+            operands,
+            ["a" | "addr" | "address"] | ["a" | "addr" | "address", "show"]
+        ) {
+            return Err("only `ip addr` is simulated".to_owned());
+        }
         let mut text =
             "1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536\n    inet 127.0.0.1/8 scope host lo\n"
                 .to_owned();
@@ -236,27 +276,8 @@ impl Console {
             text += "2: eth0: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500\n";
             let _ = writeln!(text, "    inet {address}/24 scope global eth0");
         }
-        text + "3: docker0: <BROADCAST,MULTICAST,UP> mtu 1500\n    inet 172.17.0.1/16 scope global docker0\n\
-                (the other bridges of docker are not simulated as interfaces; `docker network ls` lists them)\n"
-    }
-
-    /// Types the docker commands of a call of Compose, up to the first that fails.
-    fn compose(&mut self, compose: &ComposeCall<'_>, call: &Call) -> Called {
-        let node = self.state.node.clone();
-        let mut client = self.state.host(&node);
-        client.stand_in(&node, &call.shell);
-        let commands = match compose.commands(&client) {
-            Ok(commands) => commands,
-            Err(why) => return (CommandOutput::refused(why), String::new()),
-        };
-        let mut whole = CommandOutput::default();
-        for words in commands {
-            let (output, note) = self.type_call(&node, call, &words, &[]);
-            whole.append(&output);
-            if output.exit_code != 0 || !note.is_empty() {
-                return (whole, note);
-            }
-        }
-        (whole, String::new())
+        Ok(text
+            + "3: docker0: <BROADCAST,MULTICAST,UP> mtu 1500\n    inet 172.17.0.1/16 scope global docker0\n\
+                (the other bridges of docker are not simulated as interfaces; `docker network ls` lists them)\n")
     }
 }

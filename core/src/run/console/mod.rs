@@ -14,6 +14,7 @@ mod archive;
 mod beginning;
 mod complete;
 mod container;
+mod docker;
 mod engine;
 mod files;
 mod invariants;
@@ -23,6 +24,7 @@ mod overview;
 mod play;
 mod ports;
 mod programs;
+mod route;
 mod script;
 pub(crate) mod state;
 #[cfg(test)]
@@ -38,15 +40,12 @@ pub use play::Ahead;
 pub use ports::PublishedPort;
 pub use state::Interrupter;
 
-use std::sync::Arc;
-
 use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::{SimTime, parse_duration};
 use crate::run::scenario::{FIRST_REVISION, ParsedScenario, Scenario, SharedScenario};
 use crate::run::simulation::{Budget, Simulation};
-use crate::shell::syntax::{ListOperator, Script};
-use crate::shell::{Line, is_script, quoted};
+use crate::shell::syntax::ListOperator;
 use container::Inside;
 use state::ConsoleState;
 use tips::TipMemory;
@@ -98,6 +97,8 @@ pub struct Console {
     exit_code: u8,
     inside: Option<Inside>,
     tips: TipMemory,
+    /// What the running line asks of the caller.
+    request: Option<CallerRequest>,
 }
 
 /// The result of a console command; an error is a message for the user.
@@ -120,6 +121,7 @@ impl Console {
             exit_code: 0,
             inside: None,
             tips: TipMemory::default(),
+            request: None,
         })
     }
 
@@ -177,24 +179,16 @@ impl Console {
     /// Runs a line.
     pub fn type_line(&mut self, line: &str) -> Answer {
         let from = self.now();
-        let mut request = None;
         self.steps.excess = None;
         // YAML treats these as line breaks, shells do not, so a saved file would lose them.
         let line = line.replace(['\u{85}', '\u{2028}', '\u{2029}'], " ");
         self.tips.last = Some((line.as_str().into(), from));
         let (mut text, mut exit_code) = (String::new(), 0);
-        let mut commands = commands_of(line.trim().into());
-        // A command for the caller has to be the last one.
-        if let Some((_, last)) = commands.split_last()
-            && let Some((_, asks)) = last
-                .iter()
-                .find(|(_, command)| words::asks_caller(command.text()))
-        {
-            let asks = asks.text();
-            text = format!("`{asks}` has to stand at the end of a line\n");
-            exit_code = 1;
-            commands.clear();
-        }
+        let commands = self.commands_of(line.trim().into()).unwrap_or_else(|why| {
+            (text, exit_code) = (why + "\n", 1);
+            Vec::new()
+        });
+        let mut last = None;
         let mut has_failed = false;
         for (joint, command) in commands {
             let follows_failure = std::mem::take(&mut has_failed);
@@ -206,8 +200,13 @@ impl Console {
                 ListOperator::Or if exit_code == 0 => continue,
                 _ => {}
             }
+            if let (Some(_), Some(asks)) = (self.request.take(), &last) {
+                text += &(route::not_last(asks) + "\n");
+                exit_code = 1;
+                break;
+            }
             let (more, code) = self
-                .answer(&command, &mut request)
+                .answer(last.insert(command))
                 .unwrap_or_else(|refusal| (format!("{refusal}\n"), 1));
             text.push_str(&more);
             if let Some(why) = self.steps.excess.take() {
@@ -224,7 +223,7 @@ impl Console {
             exit_code,
             from,
             to: self.now(),
-            request,
+            request: self.request.take(),
         }
     }
 
@@ -276,120 +275,6 @@ impl Console {
             request: None,
         }
     }
-
-    /// Runs a command: in the container, on a machine, or in the console if it needs the programs of that.
-    fn answer(
-        &mut self,
-        typed: &Line,
-        request: &mut Option<CallerRequest>,
-    ) -> Result<(String, u8), String> {
-        let line = &**typed.text();
-        if line.lines().all(|it| it.trim_start().starts_with('#')) {
-            return Ok((String::new(), 0));
-        }
-        if self.is_inside()
-            && let Some(answer) = self.undoable(|console| console.answer_inside(line))
-        {
-            return Ok(answer);
-        }
-        let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
-        let rest = rest.trim();
-        match word.strip_prefix('@') {
-            // The rest of the pipeline is for the shell of that node, which also expands it.
-            Some(node) if !rest.is_empty() && !node.contains(['$', '"', '\'']) => {
-                let node = self.known_node(node)?;
-                let line = Line::new(rest);
-                if rest.starts_with("docker compose")
-                    || script_of(&line).is_ok_and(|it| it.names_program(words::is_of_machine))
-                {
-                    let line = format!("ssh {} {}", quoted(&node), quoted(rest));
-                    return self.run_here(&Line::new(line), request);
-                }
-                if words::is_own(rest.split_whitespace().next().unwrap_or_default()) {
-                    return Err("after `@NODE` comes a command of its shell".to_owned());
-                }
-                script_of(&line)?;
-                self.state.hand_over_shell(&node);
-                Ok(self.undoable(|console| console.run_at(&node, line)))
-            }
-            // The user is root.
-            None if word == "sudo" && !rest.is_empty() && !rest.starts_with("sudo") => {
-                self.answer(&rest.into(), request)
-            }
-            // Docker asks for the key. No command looks like one, so the next line need not be awaited.
-            None if line == "docker swarm unlock" && self.is_locked() => {
-                Ok(("Please enter unlock key:\n".to_owned(), 0))
-            }
-            None if word.starts_with("SWMKEY-") && rest.is_empty() => {
-                let line = format!("echo {} | docker swarm unlock", quoted(word));
-                self.run_here(&Line::new(line), request)
-            }
-            // It would ask for a user and a password, and any will do.
-            None if asks_for_credentials(line) => {
-                let line = format!("echo secret | {line} -u user --password-stdin");
-                let (text, exit_code) = self.run_here(&Line::new(line), request)?;
-                Ok((text + "(any user and password work here)\n", exit_code))
-            }
-            None if matches!(word, "exit" | "logout") && self.is_nested() => {
-                Ok((self.log_out().unwrap_or_default(), 0))
-            }
-            None if word == "exit" => self.run_program(word, rest, request).map(|text| (text, 0)),
-            None if !is_script(line)
-                && typed.script().is_ok()
-                && !words::is_own(word)
-                && !word.starts_with(['#', '"'])
-                && !names_own_program(typed) =>
-            {
-                Err(programs::unknown(word))
-            }
-            _ => self.run_here(typed, request),
-        }
-    }
-
-    /// Whether the manager at the current node waits for its unlock key.
-    fn is_locked(&self) -> bool {
-        let (node, swarm) = (
-            self.simulation().node_of(&self.state.node),
-            self.simulation().swarm(),
-        );
-        node.is_some_and(|node| swarm.is_up(node) && swarm.kernel.raft.awaited_key(node).is_some())
-    }
-
-    /// Runs a line in the shell of the current node.
-    fn run_here(
-        &mut self,
-        line: &Line,
-        request: &mut Option<CallerRequest>,
-    ) -> Result<(String, u8), String> {
-        let (script, node) = (script_of(line)?, self.state.node.clone());
-        // The machine does not know how the last program of the console has ended.
-        let needs_exit_code =
-            line.text().contains("$?") && self.state.host(&node).shell().status != self.exit_code;
-        if names_own_program(line) || needs_exit_code {
-            return Ok(self.undoable(|console| console.run_script(script, request)));
-        }
-        self.state.hand_over_shell(&node);
-        Ok(self.undoable(|console| {
-            let answer = console.run_at(&node, line.clone());
-            if !console
-                .simulation()
-                .unknown_programs()
-                .any(words::is_program)
-            {
-                return answer;
-            }
-            // Only running it has shown that it needs the console, as with `xargs crash`.
-            console.restart_step();
-            console.run_script(script, request)
-        }))
-    }
-
-    /// Runs a line on a machine and waits until it returns.
-    fn run_at(&mut self, node: &str, line: Line) -> (String, u8) {
-        let answer = self.state.docker(node, line);
-        self.look_inside(node);
-        answer
-    }
 }
 
 /// Parses a time or a duration.
@@ -403,41 +288,6 @@ fn short(at: SimTime) -> String {
     let text = at.to_string();
     let digits = text.trim_end_matches('s');
     format!("{}s", digits.trim_end_matches('0').trim_end_matches('.'))
-}
-
-/// The script of a line. A scenario with a syntax error is invalid, so a session must not contain one.
-fn script_of(line: &Line) -> Result<&Arc<Script>, String> {
-    line.script()
-        .map_err(|error| format!("this line cannot be read: {error}"))
-}
-
-/// Whether a line is `docker login`, at most with a registry.
-fn asks_for_credentials(line: &str) -> bool {
-    let rest = line.strip_prefix("docker login");
-    rest.is_some_and(|rest| {
-        let is_name = |it: char| it.is_ascii_alphanumeric() || ".:/-".contains(it);
-        let registry = rest.strip_prefix(' ').filter(|it| !it.starts_with('-'));
-        rest.is_empty() || registry.is_some_and(|it| it.chars().all(is_name))
-    })
-}
-
-fn names_own_program(line: &Line) -> bool {
-    // Only its second word tells Compose from other commands of docker.
-    line.script().is_ok_and(|script| {
-        script.names_program(words::is_program)
-            || line.text().contains("docker compose ") && script.names_program(|it| it == "docker")
-    })
-}
-
-/// The commands of a line, each with the operator before it, so that those for a machine are saved as they
-/// were typed. A line without programs of the console stays whole.
-fn commands_of(line: Line) -> Vec<(ListOperator, Line)> {
-    let commands = line.pipelines();
-    if names_own_program(&line) || commands.iter().any(|(_, it)| words::asks_caller(it.text())) {
-        commands
-    } else {
-        vec![(ListOperator::Then, line)]
-    }
 }
 
 pub use crate::compat::in_run_console::*;

@@ -1,72 +1,98 @@
 //! What the programs of the console do. `words` lists them.
 
 use super::state::ConsoleState;
-use super::{CallerRequest, Console, Said, moment, short, words};
+use super::words::{self, Called, ConsoleCall, ConsoleProgram, ProgramBody};
+use super::{CallerRequest, Console, Said, moment, short};
 use crate::base::diagnostic::nearest;
-use crate::docker::cli;
+use crate::docker::cli::{self, CommandOutput};
 use crate::run::report::why;
 use crate::run::scenario::{Operand, ParsedScenario, Verb};
-use crate::shell;
+use crate::shell::{self, Call};
 
 impl Console {
-    /// Runs a program of the console. `rest` has its arguments.
-    pub(super) fn run_program(
-        &mut self,
-        word: &str,
-        rest: &str,
-        request: &mut Option<CallerRequest>,
-    ) -> Said {
-        match word {
-            _ if rest == "--help" => help(word),
-            "on" => {
-                self.state.node = self.known_node(rest)?;
-                Ok(String::new())
+    /// Runs a call: here if the table has its program, or else at the current node.
+    pub(super) fn call(&mut self, call: &Call) -> Called {
+        let Some(program) = ConsoleProgram::of(call) else {
+            return self.type_here(call, &call.words, call.input.as_deref());
+        };
+        self.run_program(program, call)
+            .unwrap_or_else(|why| (CommandOutput::refused(why), String::new()))
+    }
+
+    fn run_program(&mut self, program: ConsoleProgram, call: &Call) -> Result<Called, String> {
+        let (name, arguments) = (&call.words[0], &call.words[1..]);
+        if let Some(help) = program.help().filter(|_| arguments == ["--help"]) {
+            return Ok(printed(help));
+        }
+        let options = &program.options.read(arguments);
+        let options = options
+            .as_ref()
+            .map_err(|error| format!("{name}: {}", error.text()))?;
+        let operands: Vec<&str> = options.operands.iter().map(String::as_str).collect();
+        let text = operands.join(" ");
+        let it = ConsoleCall {
+            call,
+            name,
+            options,
+            operands: &operands,
+            text: text.trim(),
+        };
+        match program.run {
+            ProgramBody::Types(run) => run(self, &it),
+            ProgramBody::Says(run) => {
+                let (output, note) = printed(run(self, &it)?);
+                let exit_code = u8::from(std::mem::take(&mut self.state.has_missed_goal));
+                Ok((output.with_exit_code(exit_code), note))
             }
-            "tick" => self.moving(|state| state.tick(rest)),
-            "run" => self.moving(|state| state.run(rest)),
-            "goto" => {
-                self.detach_steps();
-                self.moving(|state| state.go_to(rest))
-            }
-            "undo" => self.undo(),
-            "redo" => self.redo(),
-            "status" => Ok(self.status()),
-            "tasks" => Ok(self.tasks()),
-            "events" => Ok(self.state.new_events()),
-            "timeline" => Ok(self.state.all_events()),
-            "explain" => self.explain(rest),
-            "raft" => Ok(self.raft()),
-            "save" | "save!" | "load" if rest.is_empty() => Err(format!("usage: {word} FILE")),
-            "save" | "save!" => {
-                let path = rest.strip_prefix("--force ").map(str::trim_start);
-                *request = Some(CallerRequest::Save {
-                    path: path.unwrap_or(rest).to_owned(),
-                    text: self.saved().to_yaml(),
-                    overwrites: path.is_some() || word == "save!",
-                });
-                Ok(String::new())
-            }
-            "load" => {
-                let path = rest.to_owned();
-                *request = Some(CallerRequest::Load { path });
-                Ok(String::new())
-            }
-            "seed" => self.seed(rest),
-            "help" => help(rest),
-            "exit" | "quit" => {
-                *request = Some(CallerRequest::Exit);
-                Ok(String::new())
-            }
-            _ => match Verb::find(word) {
-                Some(verb) => self.act(verb, rest),
-                None => Err(unknown(word)),
+        }
+    }
+
+    pub(super) fn switch_to(&mut self, node: &str) -> Said {
+        self.state.node = self.known_node(node)?;
+        Ok(String::new())
+    }
+
+    pub(super) fn go_to(&mut self, it: &ConsoleCall<'_>) -> Said {
+        self.detach_steps();
+        self.moving(|state| state.go_to(it.text))
+    }
+
+    /// `save` and `load`
+    pub(super) fn ask_for_file(&mut self, it: &ConsoleCall<'_>) -> Said {
+        let path = it.text.to_owned();
+        if path.is_empty() {
+            return Err(format!("usage: {} FILE", it.name));
+        }
+        self.request = Some(match it.name {
+            "load" => CallerRequest::Load { path },
+            name => CallerRequest::Save {
+                path,
+                text: self.saved().to_yaml(),
+                overwrites: it.options.has("--force") || name == "save!",
             },
+        });
+        Ok(String::new())
+    }
+
+    /// Returns to the machine from which `ssh` has led here, or else ends the session.
+    pub(super) fn exit(&mut self, it: &ConsoleCall<'_>) -> Said {
+        match it.name {
+            "exit" | "logout" if let Some(back) = self.state.logins.pop() => {
+                let left = std::mem::replace(&mut self.state.node, back);
+                Ok(format!("Connection to {left} closed.\n"))
+            }
+            "logout" => Err(unknown(it.name)),
+            _ => {
+                self.request = Some(CallerRequest::Exit);
+                Ok(String::new())
+            }
         }
     }
 
     /// Runs an action, such as a fault.
-    fn act(&mut self, verb: &Verb, rest: &str) -> Said {
-        let mut words = verb.words(rest, |letter| letter == ',' || letter.is_whitespace());
+    pub(super) fn act(&mut self, it: &ConsoleCall<'_>) -> Said {
+        let verb = Verb::find(it.name).ok_or_else(|| unknown(it.name))?;
+        let mut words = verb.words(it.text, |letter| letter == ',' || letter.is_whitespace());
         if words.is_empty() && verb.operand == Operand::Terminal {
             words.push(self.state.node.clone());
         }
@@ -89,7 +115,7 @@ impl Console {
         said
     }
 
-    fn explain(&self, rest: &str) -> Said {
+    pub(super) fn explain(&self, rest: &str) -> Said {
         let words: Vec<&str> = rest.split_whitespace().collect();
         let (task, at) = match words.as_slice() {
             [task] => (*task, None),
@@ -108,7 +134,7 @@ impl Console {
         why::ask(run, task).map(|why| why::render(&why))
     }
 
-    fn seed(&mut self, rest: &str) -> Said {
+    pub(super) fn seed(&mut self, rest: &str) -> Said {
         if rest.is_empty() {
             return Ok(format!("{}\n", self.state.scenario.seed));
         }
@@ -145,6 +171,11 @@ impl Console {
     }
 }
 
+/// The result of a program that succeeds.
+pub(super) fn printed(text: String) -> Called {
+    (CommandOutput::printed(text), String::new())
+}
+
 /// The error for a line that begins with no program.
 pub(super) fn unknown(word: &str) -> String {
     let root = cli::tree::ROOT.children.iter();
@@ -154,7 +185,7 @@ pub(super) fn unknown(word: &str) -> String {
     if let Some(why) = shell::out_of_scope(word) {
         return why;
     }
-    let words: Vec<String> = words::words().map(|word| word.name).collect();
+    let words: Vec<String> = words::listed().map(ConsoleProgram::name).collect();
     let programs = shell::PROGRAMS.iter().map(|program| program.name);
     let near = nearest(word, words.iter().map(String::as_str).chain(programs));
     match near {
@@ -163,9 +194,9 @@ pub(super) fn unknown(word: &str) -> String {
     }
 }
 
-fn help(rest: &str) -> Said {
+pub(super) fn help(rest: &str) -> Said {
     if rest.is_empty() {
-        let rows: String = words::words().map(|word| word.row()).collect();
+        let rows: String = words::listed().filter_map(ConsoleProgram::help).collect();
         let names: Vec<&str> = shell::PROGRAMS.iter().map(|it| it.name).collect();
         let lines: Vec<String> = names.chunks(14).map(|it| it.join(" ")).collect();
         return Ok(format!(
@@ -180,7 +211,7 @@ fn help(rest: &str) -> Said {
         let usage = format!("{} {}", program.name, program.usage);
         return Ok(format!("  {usage:<30}  {}\n", program.about));
     }
-    words::find(rest)
-        .map(|word| word.row())
+    ConsoleProgram::named(rest)
+        .and_then(ConsoleProgram::help)
         .ok_or_else(|| unknown(rest))
 }

@@ -2,42 +2,44 @@
 //!
 //! These programs move the time and may switch the machine off, so the script cannot run on it. The
 //! console runs the same shell itself, with the files and variables of the machine, and types every call of
-//! `docker` or `curl` as a line. A saved session then has each call and each fault as a step.
+//! `docker` or `curl` as a line of its own. A saved session then has each call and each fault as a step.
 
 use std::sync::Arc;
 
+use super::Console;
 use super::state::{EVENTS_PER_LINE_MAX, FOLLOW_NS, StopReason, follow_note};
-use super::{CallerRequest, Console, words};
+use super::words::{self, Called};
 use crate::base::budget::Meter;
 use crate::docker::cli::CommandOutput;
-use crate::shell::replay::{file_changes, literal, shell_changes};
-use crate::shell::syntax::Script;
-use crate::shell::{Call, Files, INTERRUPTED, Line, Process, ProcessStep, Shell, quoted};
+use crate::shell::replay::{file_changes, shell_changes};
+use crate::shell::syntax::{ListOperator, Script};
+use crate::shell::{
+    BuiltPipeline, Call, Files, INTERRUPTED, Line, Printed, Process, ProcessStep, Shell,
+};
 
 /// The maximum number of calls and pauses in a script.
 const CALL_COUNT_MAX: u32 = 10_000;
 
 impl Console {
-    /// Runs a script until it ends. Gives its output and exit code.
+    /// Runs a script at the current node until it ends. Gives its output and exit code.
     pub(super) fn run_script(
         &mut self,
         script: &Arc<Script>,
-        request: &mut Option<CallerRequest>,
-    ) -> (String, u8) {
+        first: &Shell,
+        input: Option<Arc<str>>,
+    ) -> (Printed, u8) {
         let node = self.state.node.clone();
-        let first = self.shell();
-        let mut process = Process::new(Arc::clone(script), first.clone());
+        let mut process = Process::new(Arc::clone(script), first.clone()).with_input(input);
         let events_max = self.simulation().moment().events + EVENTS_PER_LINE_MAX;
-        let (mut text, mut returned, mut watched_ns) = (String::new(), None, 0_u64);
+        let (mut printed, mut returned, mut watched_ns) = (Printed::new(), None, 0_u64);
         let (mut has_travelled, mut meter) = (false, Meter::new(self.simulation().budget()));
         for count in 0.. {
             self.state.was_interrupted = false;
             let step = self.continue_script(&mut process, returned.take(), &mut meter);
-            text.extend(process.take_printed().into_iter().map(|(_, text)| text));
+            printed.extend(process.take_printed());
             match step {
                 ProcessStep::Ended => break,
-                _ if request.is_some() => {
-                    *request = None;
+                _ if self.request.take().is_some() => {
                     process.abort("`save`, `load` and `quit` have to be the last call of a line");
                 }
                 _ if self.simulation().is_over_budget() => break,
@@ -46,7 +48,7 @@ impl Console {
                     process.abort(&format!("stopped: more than {limits} in one line"));
                 }
                 ProcessStep::Run(call) => {
-                    let (output, note) = self.call(&call, request);
+                    let (output, note) = self.call(&call);
                     has_travelled |= output.exit_code == 0 && words::travels(&call.words);
                     if self.state.was_interrupted || !note.is_empty() {
                         process.interrupt(output.exit_code);
@@ -60,7 +62,7 @@ impl Console {
                     drop(process.abort("stopped: this would sleep forever"));
                 }
                 ProcessStep::Watch(ns) if watched_ns.saturating_add(ns) > FOLLOW_NS => {
-                    text += &follow_note();
+                    printed.push((true, follow_note()));
                     process.interrupt(INTERRUPTED);
                 }
                 ProcessStep::Watch(ns) => {
@@ -70,24 +72,28 @@ impl Console {
                 ProcessStep::Sleep(Some(ns)) => self.sleep(&mut process, ns),
             }
             if count > 0 && self.interrupter.take() {
-                text += "^C\n";
+                printed.push((true, "^C\n".to_owned()));
                 process.interrupt(INTERRUPTED);
             }
         }
         let last = process.shell();
         // After `undo`, the script still has variables that were taken back.
-        if !has_travelled && !last.has_same_state(&first) {
+        if !has_travelled && !last.has_same_state(first) {
             self.state.shells.insert(node, last.clone());
             self.steps.has_changed = true;
         }
-        (text, last.status)
+        (printed, last.status)
     }
 
     /// The shell in which the next command starts.
     pub(super) fn shell(&self) -> Shell {
-        let state = &self.state;
-        let own = state.shells.get(&state.node).cloned();
-        let mut shell = own.unwrap_or_else(|| state.host(&state.node).shell().clone());
+        self.shell_at(&self.state.node)
+    }
+
+    /// The same at any node.
+    pub(super) fn shell_at(&self, node: &str) -> Shell {
+        let own = self.state.shells.get(node).cloned();
+        let mut shell = own.unwrap_or_else(|| self.state.host(node).shell().clone());
         shell.status = self.exit_code;
         shell
     }
@@ -117,7 +123,9 @@ impl Console {
         if changes.is_empty() {
             return Ok(());
         }
-        let typed = self.state.enter(node, Line::new(changes.join(" && ")));
+        let typed = self
+            .state
+            .enter(node, Line::joined(changes, ListOperator::And));
         if typed.exit_code == 0 {
             Ok(())
         } else {
@@ -137,58 +145,31 @@ impl Console {
         }
     }
 
-    /// Runs a program. Gives its output, and why it was interrupted if it was.
-    fn call(
+    /// Types a program at the current node, with the directory and the environment of a call.
+    pub(super) fn type_here(
         &mut self,
-        call: &Call,
-        request: &mut Option<CallerRequest>,
-    ) -> (CommandOutput, String) {
-        let Some((name, arguments)) = call.words.split_first() else {
-            return Default::default();
-        };
-        if let Some(called) = self.call_at_machine(call, request) {
-            return called;
-        }
-        let said = match name.strip_prefix('@').map(|node| self.known_node(node)) {
-            Some(Ok(node)) if arguments.is_empty() => self.run_program("on", &node, request),
-            // As with ssh, the other machine gets the words and the input, and no variables.
-            Some(Ok(node)) => return self.type_call(&node, call, arguments, &[]),
-            Some(Err(why)) => Err(why),
-            None if words::is_program(name) => {
-                self.run_program(name, &arguments.join(" "), request)
-            }
-            None => {
-                let node = self.state.node.clone();
-                let [from, to] = [self.state.host(&node).shell(), &call.shell]
-                    .map(|it| it.inherited(Vec::new()));
-                return self.type_call(&node, call, &call.words, &shell_changes(&from, &to));
-            }
-        };
-        let exit_code = u8::from(std::mem::take(&mut self.state.has_missed_goal));
-        let printed = |text| CommandOutput::printed(text).with_exit_code(exit_code);
-        (
-            said.map_or_else(CommandOutput::refused, printed),
-            String::new(),
-        )
-    }
-
-    /// Types a call at a machine, in a subshell if it needs commands that set it up.
-    pub(super) fn type_call(
-        &mut self,
-        node: &str,
         call: &Call,
         words: &[String],
-        setup: &[String],
-    ) -> (CommandOutput, String) {
-        let words: Vec<String> = words.iter().map(|word| quoted(word)).collect();
-        let mut line = words.join(" ");
-        if let Some(input) = &call.input {
-            line = format!("printf %s {} | {line}", literal(input));
-        }
+        input: Option<&str>,
+    ) -> Called {
+        let node = self.state.node.clone();
+        let [from, to] =
+            [self.state.host(&node).shell(), &call.shell].map(|it| it.inherited(Vec::new()));
+        let (mut setup, mut pipeline) = (
+            shell_changes(&from, &to),
+            BuiltPipeline::typed(words).reading(input),
+        );
         if !setup.is_empty() {
-            line = format!("({}; {line})", setup.join("; "));
+            setup.push(pipeline);
+            pipeline = BuiltPipeline::subshell(setup);
         }
-        let typed = self.state.enter(node, Line::new(line));
+        self.type_at(&node, pipeline)
+    }
+
+    /// Types a pipeline at a machine, and waits until it returns.
+    pub(super) fn type_at(&mut self, node: &str, pipeline: BuiltPipeline) -> Called {
+        let typed = self.state.enter(node, pipeline.line());
+        self.look_inside(node);
         let output = CommandOutput {
             stdout: typed.stdout,
             stderr: typed.stderr,

@@ -18,6 +18,7 @@ use crate::run::scenario::{Action, ParsedScenario, Step};
 use crate::run::simulation::{
     Budget, ClientCall, ConvergenceWatch, Halt, Input, RunLimit, Simulation,
 };
+use crate::shell::syntax::ListOperator;
 use crate::shell::{HostShells, Line, Shell, replay};
 use crate::state::context::{Record, RecordKind};
 
@@ -215,7 +216,7 @@ impl ConsoleState {
         {
             let changes = replay::shell_changes(self.host(node).shell(), &shell);
             if !changes.is_empty() {
-                self.enter(node, Line::new(changes.join("; ")));
+                self.enter(node, Line::joined(changes, ListOperator::Then));
             }
         }
     }
@@ -484,6 +485,12 @@ impl ConsoleState {
             Some(halt) if halt.is_cut_short() => StopReason::TooLong,
             Some(_) => StopReason::Arrived,
         }
+    }
+
+    /// Runs until the containers of a machine have stopped and started again. A run does not wait for all of that.
+    pub(super) fn await_restart(&mut self, machine: &str) {
+        let limit = self.limit(self.now() + RUN_NS_MAX);
+        self.run_while(limit, |run| run.is_restarting(machine));
     }
 
     /// The limit of a line that starts now.

@@ -1,159 +1,209 @@
-//! The commands of the console, with their help. Those that act on the cluster are the actions of a
+//! The table of the programs that only the console has. Those that act on the cluster are the actions of a
 //! scenario.
 
+use super::machine::SSH_OPTIONS;
+use super::{Console, Said, jq, programs};
+use crate::docker::cli::{AttendedCommand, CommandOutput};
 use crate::run::scenario::Verb;
-use crate::shell;
+use crate::shell::{Call, OptionTable, ParsedOptions};
 
-/// A command of the console.
-#[derive(Clone, Debug)]
-pub(super) struct ConsoleWord {
-    pub(super) name: String,
-    /// Its operands.
+/// A program of the console.
+#[derive(Clone, Copy)]
+pub(super) struct ConsoleProgram {
+    key: &'static str,
     operands: &'static str,
+    /// Empty if the help does not list it.
     help: &'static str,
+    pub(super) options: OptionTable,
+    pub(super) kind: ConsoleProgramKind,
+    pub(super) run: ProgramBody,
 }
 
-/// Usage and help.
-type HelpRow = (&'static str, &'static str);
-
-/// The commands that the help lists before the actions.
-const SHELL: &[HelpRow] = &[
-    ("docker ...", "run a docker command at the current node"),
-    (
-        "on NODE",
-        "switch to another node; `@NODE docker ...` for one line",
-    ),
-    ("tick [5s]", "advance time, or process the next event"),
-    (
-        "run until converged|quiet|30s",
-        "run until all services have converged, nothing is left to do, or a time",
-    ),
-    ("goto 30s", "go to a time, earlier or later"),
-    ("undo", "undo the last command that changed something"),
-    ("redo", "undo an undo"),
-    ("status", "list services and nodes"),
-    ("tasks", "list the current tasks, and why pending ones wait"),
-    ("events", "show the events since the last report"),
-    ("timeline", "show all events"),
-    (
-        "explain web.3 [at 30s]",
-        "explain why a task runs on its node, or why it is pending",
-    ),
-    (
-        "raft",
-        "list the managers: role, term, log, vote, connections",
-    ),
-];
-
-/// The programs of real machines that the console stands in for.
-const MACHINE: &[HelpRow] = &[
-    (
-        "ssh NODE [COMMAND]",
-        "log in to a node until `exit`, or run a command there",
-    ),
-    (
-        "systemctl restart docker",
-        "restart the engine of this node; also start, stop and status",
-    ),
-    ("service docker restart", "the same"),
-    ("reboot", "shut this node down and start it again"),
-    ("ip addr", "show the addresses of this node"),
-    (
-        "jq [-r] PATH",
-        "print a part of a JSON text, such as .[0].Spec.Name",
-    ),
-    (
-        "docker-compose COMMAND",
-        "build, push, up -d, ps or down on this node; also `docker compose`",
-    ),
-    (
-        "docker-machine ssh NODE",
-        "the same as `ssh`; also env and ip",
-    ),
-];
-
-/// The commands that it lists after them.
-const SESSION: &[HelpRow] = &[
-    (
-        "save FILE",
-        "save the session as a scenario; `save! FILE` overwrites",
-    ),
-    ("load FILE", "start over with a scenario"),
-    (
-        "seed [N]",
-        "show the random seed, or start over with another",
-    ),
-    ("help [WORD]", "show this list, or the help of one command"),
-    ("exit", "leave (also: quit)"),
-    ("quit", "leave"),
-];
-
-/// All commands, in the order of the help.
-pub(super) fn words() -> impl Iterator<Item = ConsoleWord> {
-    let actions = Verb::ALL.iter().map(|verb| ConsoleWord {
-        name: verb.key.replace('_', "-"),
-        operands: verb.operand.usage(),
-        help: verb.help,
-    });
-    let rows = |rows: &'static [HelpRow]| {
-        rows.iter().map(|&(usage, help)| {
-            let (name, operands) = usage.split_once(' ').unwrap_or((usage, ""));
-            let name = name.to_owned();
-            ConsoleWord {
-                name,
-                operands,
-                help,
-            }
-        })
-    };
-    rows(SHELL)
-        .chain(actions)
-        .chain(rows(MACHINE))
-        .chain(rows(SESSION))
+/// Whose program it is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum ConsoleProgramKind {
+    /// Of the simulator: it means the same everywhere.
+    Simulator,
+    /// Of a real machine. A container has its own.
+    Machine,
+    /// Of a caller with files and a terminal, who acts after the line.
+    Caller,
 }
 
-/// The command with a name.
-pub(super) fn find(name: &str) -> Option<ConsoleWord> {
-    words().find(|word| word.name == name)
+#[derive(Clone, Copy)]
+pub(super) enum ProgramBody {
+    /// Returns what it prints.
+    Says(fn(&mut Console, &ConsoleCall<'_>) -> Said),
+    /// Types commands at machines, and returns their result.
+    Types(fn(&mut Console, &ConsoleCall<'_>) -> Result<Called, String>),
 }
 
-/// Whether a line needs a caller with files and a terminal.
-pub(super) fn asks_caller(line: &str) -> bool {
-    let word = line.split_whitespace().next();
-    word.is_some_and(|word| ["save", "save!", "load", "exit", "quit"].contains(&word))
+/// The output of a program, and why it was interrupted if it was.
+pub(super) type Called = (CommandOutput, String);
+
+/// A call of such a program, with its options read.
+pub(super) struct ConsoleCall<'c> {
+    pub(super) call: &'c Call,
+    pub(super) name: &'c str,
+    pub(super) options: &'c ParsedOptions,
+    pub(super) operands: &'c [&'c str],
+    /// The operands with blanks between them, for a program that has one.
+    pub(super) text: &'c str,
 }
 
-impl ConsoleWord {
-    /// A row of the help.
-    pub(super) fn row(&self) -> String {
-        let usage = format!("{} {}", self.name, self.operands);
-        format!("  {:<30}  {}\n", usage.trim_end(), self.help)
+const fn row(
+    (key, operands): (&'static str, &'static str),
+    help: &'static str,
+    options: &'static str,
+    kind: ConsoleProgramKind,
+    run: ProgramBody,
+) -> ConsoleProgram {
+    ConsoleProgram {
+        key,
+        operands,
+        help,
+        options: OptionTable(options),
+        kind,
+        run,
     }
 }
 
-/// Whether a name is a program that only the console has, or `@NODE`.
-pub(super) fn is_program(name: &str) -> bool {
-    let mut names = SHELL
+/// In the order of the help, which has the actions before `ssh`.
+#[rustfmt::skip]
+const PROGRAMS: &[ConsoleProgram] = {
+    use ConsoleProgramKind::{Caller, Machine, Simulator};
+    use ProgramBody::{Says, Types};
+    &[
+        row(("docker", "..."), "run a docker command at the current node",
+            "*", Machine, Types(Console::attend)),
+        row(("on", "NODE"), "switch to another node; `@NODE docker ...` for one line",
+            "", Simulator, Says(|console, it| console.switch_to(it.text))),
+        row(("tick", "[5s]"), "advance time, or process the next event",
+            "#", Simulator, Says(|console, it| console.moving(|state| state.tick(it.text)))),
+        row(("run", "until converged|quiet|30s"),
+            "run until all services have converged, nothing is left to do, or a time",
+            "#", Simulator, Says(|console, it| console.moving(|state| state.run(it.text)))),
+        row(("goto", "30s"), "go to a time, earlier or later",
+            "#", Simulator, Says(Console::go_to)),
+        row(("undo", ""), "undo the last command that changed something",
+            "", Simulator, Says(|console, _| console.undo())),
+        row(("redo", ""), "undo an undo",
+            "", Simulator, Says(|console, _| console.redo())),
+        row(("status", ""), "list services and nodes",
+            "", Simulator, Says(|console, _| Ok(console.status()))),
+        row(("tasks", ""), "list the current tasks, and why pending ones wait",
+            "", Simulator, Says(|console, _| Ok(console.tasks()))),
+        row(("events", ""), "show the events since the last report",
+            "", Simulator, Says(|console, _| Ok(console.state.new_events()))),
+        row(("timeline", ""), "show all events",
+            "", Simulator, Says(|console, _| Ok(console.state.all_events()))),
+        row(("explain", "web.3 [at 30s]"), "explain why a task runs on its node, or why it is pending",
+            "#", Simulator, Says(|console, it| console.explain(it.text))),
+        row(("raft", ""), "list the managers: role, term, log, vote, connections",
+            "", Simulator, Says(|console, _| Ok(console.raft()))),
+        row(("ssh", "NODE [COMMAND]"), "log in to a node until `exit`, or run a command there",
+            SSH_OPTIONS.0, Machine, Types(|console, it| Ok(console.ssh(&it.call.words[1..], it.call)))),
+        row(("systemctl", "restart docker"), "restart the engine of this node; also start, stop and status",
+            "~--no-pager", Machine, Says(Console::systemctl)),
+        row(("service", "docker restart"), "the same",
+            "+", Machine, Says(Console::service)),
+        row(("reboot", ""), "shut this node down and start it again",
+            "", Machine, Says(Console::reboot)),
+        row(("ip", "addr"), "show the addresses of this node",
+            "", Machine, Says(|console, it| console.interfaces(it.operands))),
+        row(("jq", "[-r] PATH"), "print a part of a JSON text, such as .[0].Spec.Name",
+            "-r|--raw-output -c|--compact-output", Machine, Says(|_, it| jq::run(it))),
+        row(("docker-compose", "COMMAND"), "build, push, up -d, ps or down on this node; also `docker compose`",
+            "*", Machine, Types(Console::attend)),
+        row(("docker-machine", "ssh NODE"), "the same as `ssh`; also env and ip",
+            "+", Machine, Types(Console::docker_machine)),
+        row(("save", "FILE"), "save the session as a scenario; `save! FILE` overwrites",
+            "--force", Caller, Says(Console::ask_for_file)),
+        row(("save!", "FILE"), "",
+            "--force", Caller, Says(Console::ask_for_file)),
+        row(("load", "FILE"), "start over with a scenario",
+            "", Caller, Says(Console::ask_for_file)),
+        row(("seed", "[N]"), "show the random seed, or start over with another",
+            "#", Simulator, Says(|console, it| console.seed(it.text))),
+        row(("help", "[WORD]"), "show this list, or the help of one command",
+            "+", Simulator, Says(|_, it| programs::help(it.text))),
+        row(("exit", ""), "leave (also: quit)",
+            "#", Caller, Says(Console::exit)),
+        row(("logout", ""), "",
+            "#", Caller, Says(Console::exit)),
+        row(("quit", ""), "leave",
+            "#", Caller, Says(Console::exit)),
+        row((AT_NODE, ""), "",
+            "*", Simulator, Types(Console::call_at_node)),
+        // Docker asks for the key. No command looks like one, so the next line need not be awaited.
+        row((UNLOCK_KEY, ""), "",
+            "", Machine, Types(Console::unlock)),
+    ]
+};
+
+/// These stand for all names that begin with them.
+const AT_NODE: &str = "@";
+const UNLOCK_KEY: &str = "SWMKEY-";
+
+/// The programs that the help lists, in its order.
+pub(super) fn listed() -> impl Iterator<Item = ConsoleProgram> {
+    let at = PROGRAMS.iter().position(|it| it.key == "ssh");
+    let (first, last) = PROGRAMS.split_at(at.unwrap_or(0));
+    let actions = Verb::ALL.iter().map(|verb| ConsoleProgram::of_action(verb));
+    let all = first
         .iter()
-        .chain(MACHINE)
-        .chain(SESSION)
-        .filter_map(|(usage, _)| usage.split(' ').next());
-    shell::find(name).is_none()
-        && (name.starts_with('@')
-            || name == "save!"
-            || names.any(|it| it == name)
-            || Verb::find(name).is_some())
+        .copied()
+        .chain(actions)
+        .chain(last.iter().copied());
+    all.filter(|it| !it.help.is_empty())
 }
 
-/// Whether a name is one of those programs that a real machine has too. A container has its own.
-pub(super) fn is_of_machine(name: &str) -> bool {
-    let mut usages = MACHINE.iter();
-    usages.any(|(usage, _)| usage.split(' ').next() == Some(name))
+impl ConsoleProgram {
+    fn of_action(verb: &'static Verb) -> Self {
+        let (usage, kind) = (
+            (verb.key, verb.operand.usage()),
+            ConsoleProgramKind::Simulator,
+        );
+        row(usage, verb.help, "", kind, ProgramBody::Says(Console::act))
+    }
+
+    /// The program with a name. Those of a machine have a path too.
+    pub(super) fn named(word: &str) -> Option<Self> {
+        let is_named = |it: &&Self| match it.key {
+            AT_NODE | UNLOCK_KEY => word.starts_with(it.key),
+            key if it.kind == ConsoleProgramKind::Machine => key == crate::shell::name_of(word),
+            key => key == word,
+        };
+        let row = PROGRAMS.iter().find(is_named).copied();
+        row.or_else(|| Verb::find(word).map(Self::of_action))
+    }
+
+    /// The program of a call. None if a machine runs it.
+    pub(super) fn of(call: &Call) -> Option<Self> {
+        let program = Self::named(call.words.first()?)?;
+        (call.program.is_none() || AttendedCommand::of(call).is_some()).then_some(program)
+    }
+
+    /// Its name as it is typed.
+    pub(super) fn name(self) -> String {
+        self.key.replace('_', "-")
+    }
+
+    /// Its row of the help, if it has one.
+    pub(super) fn help(self) -> Option<String> {
+        let usage = format!("{} {}", self.name(), self.operands);
+        (!self.help.is_empty()).then(|| format!("  {:<30}  {}\n", usage.trim_end(), self.help))
+    }
 }
 
-/// The same as [`is_program`], or `exit`, which leaves the console unless it is inside a compound command.
-pub(super) fn is_own(name: &str) -> bool {
-    name == "exit" || is_program(name)
+/// Whether a call of a forecast may be one for the console.
+pub(super) fn may_be_own(call: &Call) -> bool {
+    ConsoleProgram::of(call).is_some() || AttendedCommand::may_hide_in(call)
+}
+
+/// The kind of the program that words name, if the console has it.
+pub(super) fn kind_of(words: &[String]) -> Option<ConsoleProgramKind> {
+    Some(ConsoleProgram::named(words.first()?)?.kind)
 }
 
 /// Whether a call replaces the state of the console.

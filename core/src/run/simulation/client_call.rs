@@ -5,8 +5,7 @@
 use super::Input;
 use crate::docker::cli::container::ContainerExec;
 use crate::docker::daemon::cp::FileTree;
-use crate::shell::directory;
-use crate::shell::replay::literal;
+use crate::shell::{directory, literal};
 
 /// Where a saved command puts files before it copies them into a container.
 const STAGING: &str = "/run/docker-cp";

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use crate::base::collections::{BTreeMap, FlatSet};
+use crate::base::collections::BTreeMap;
 use crate::base::time::SimTime;
 use crate::docker::cli::{CommandOutput, Failure};
 use crate::run::scenario::Step;
@@ -71,8 +71,6 @@ pub(super) struct Lines {
     idle_faults: Vec<IdleFault>,
     /// A command whose whole output is wanted, with that output.
     asked: Option<(u32, Option<CommandOutput>)>,
-    /// The last command that is no step, and the programs that it has called in vain.
-    typed: Option<(u32, FlatSet<String>)>,
 }
 
 impl Lines {
@@ -93,24 +91,6 @@ impl Lines {
             is_to_fail: step.is_some_and(|step| step.fails),
         };
         self.open.insert(process, open);
-        if step.is_none() {
-            self.typed = Some((process, FlatSet::new()));
-        }
-    }
-
-    /// Notes that a command has called a program that its machine does not have.
-    pub(super) fn note_unknown_program(&mut self, process: u32, name: &str) {
-        if let Some((_, names)) = self.typed.as_mut().filter(|(typed, _)| *typed == process) {
-            names.insert(name.to_owned());
-        }
-    }
-
-    /// Those programs, of the last typed command.
-    pub(super) fn unknown_programs(&self) -> impl Iterator<Item = &str> {
-        self.typed
-            .iter()
-            .flat_map(|(_, names)| names)
-            .map(String::as_str)
     }
 
     /// Stops tracking a command after Ctrl-C: its exit code is not a failure.

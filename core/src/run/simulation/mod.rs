@@ -56,6 +56,7 @@ pub use lines::{FailedLine, IdleFault};
 pub use options::{Options, RunOptions};
 pub(crate) use prepared::Prepared;
 pub(crate) use setup::{BUILT_IN, ENGINE_VERSION, STORAGE};
+pub(crate) use stage::RESTART_ENGINE;
 pub use stage::{ContainerShell, Stage};
 
 /// A run without `until` ends at the latest this long after its last step.
@@ -329,9 +330,12 @@ impl Simulation {
         self.history.world().machines.node_by_name(machine)
     }
 
-    /// The programs that the last typed command has called on its machine, and that do not exist there.
-    pub(crate) fn unknown_programs(&self) -> impl Iterator<Item = &str> {
-        self.history.world().lines.unknown_programs()
+    /// Whether the containers of a machine still stop or start after [`RESTART_ENGINE`].
+    pub(crate) fn is_restarting(&self, machine: &str) -> bool {
+        let mut containers = self.swarm().standalones().iter();
+        let now = Some(self.moment().time);
+        self.history.world().supervisor.is_restarting(machine)
+            || containers.any(|it| it.host == machine && it.container.started_at > now)
     }
 
     /// The number of inputs so far.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::super::files::{Files, absolute};
+use super::super::files::Files;
 use super::super::parse::parse;
 use super::super::programs::{
     self, Io, OptionTable, ParsedOptions, Program, ProgramKind, ShellEffect,
@@ -20,43 +20,41 @@ impl Process {
         let name = words.first()?;
         let program = programs::find(name);
         let input = self.streams.input;
-        let (run, options) = match program {
-            Some(Program {
-                kind: ProgramKind::Inside(run),
-                options,
-                ..
-            }) => (run, options),
-            _ => {
-                let other = program.map(|program| &program.kind);
-                self.reads.files |= other.is_none();
-                if other.is_none() && name.contains('/') {
-                    note_sought(&mut self.noted, &self.shell.directory, name);
-                }
-                if other.is_none()
-                    && let Some(text) = self.find_script(name, files)
-                {
-                    let text = Arc::clone(text);
-                    self.script(&text, words, files);
-                    return None;
-                }
-                let program = match other {
-                    Some(ProgramKind::Outside(program)) => Some(*program),
-                    _ => None,
-                };
-                if self.interrupted.is_some() {
-                    return None;
-                }
-                let input = input.and_then(|input| self.inputs.get(input));
-                self.unpaid.add(Expense::work(
-                    input.map_or(0, |(text, _)| text.len() as u64),
-                ));
-                return Some(ProcessStep::Run(Call {
-                    program,
-                    input: input.map(|(text, from)| text[*from..].into()),
-                    words,
-                    shell: self.shell.clone(),
-                }));
+        let Some(Program {
+            kind: ProgramKind::Inside(run),
+            options,
+            ..
+        }) = program
+        else {
+            let other = program.map(|program| &program.kind);
+            self.reads.files |= other.is_none();
+            if other.is_none() && name.contains('/') {
+                note_sought(&mut self.noted, &self.shell.directory, name);
             }
+            if other.is_none()
+                && let Some(text) = programs::find_script(name, &self.shell, files)
+            {
+                let text = Arc::clone(text);
+                self.script(&text, words, files);
+                return None;
+            }
+            let program = match other {
+                Some(ProgramKind::Outside(program)) => Some(*program),
+                _ => None,
+            };
+            if self.interrupted.is_some() {
+                return None;
+            }
+            let input = input.and_then(|input| self.inputs.get(input));
+            self.unpaid.add(Expense::work(
+                input.map_or(0, |(text, _)| text.len() as u64),
+            ));
+            return Some(ProcessStep::Run(Call {
+                program,
+                input: input.map(|(text, from)| text[*from..].into()),
+                words,
+                shell: self.shell.clone(),
+            }));
         };
         let next = self.run_inside(*run, *options, words, files);
         match next.filter(|_| self.interrupted.is_none())? {
@@ -94,22 +92,6 @@ impl Process {
             },
         }
         None
-    }
-
-    /// The text of a shell script that is called by its path, or by its name in `PATH`.
-    fn find_script<'f>(&self, name: &str, files: &'f Files) -> Option<&'f Arc<str>> {
-        let text = if name.contains('/') {
-            files.read(&absolute(&self.shell.directory, name))?
-        } else {
-            self.shell
-                .value("PATH")?
-                .split(':')
-                .find_map(|directory| files.read(&absolute(directory, name)))?
-        };
-        let interpreter = text.lines().next().and_then(|line| line.strip_prefix("#!"));
-        interpreter
-            .is_none_or(|line| line.split_whitespace().any(|word| word.ends_with("sh")))
-            .then_some(text)
     }
 
     /// Runs a program that needs only files and the shell.

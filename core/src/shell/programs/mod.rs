@@ -17,8 +17,10 @@ mod text;
 mod xargs;
 
 use std::fmt::Write as _;
+use std::sync::Arc;
 
 use super::state::ShellOptions;
+use super::{Files, Shell, absolute};
 
 pub(crate) use absent::out_of_scope;
 pub(super) use io::{InputUse, Io};
@@ -57,7 +59,7 @@ pub enum Outside {
     Nc,
 }
 
-/// What the shell does after a program that is a part of it.
+/// What the shell does after a program that is a part of it. `forecast` follows each program that runs others.
 pub(super) enum ShellEffect {
     /// Sleep for this many nanoseconds, or forever.
     Sleep(Option<u64>),
@@ -564,12 +566,31 @@ pub static PROGRAMS: &[Program] = &[
     ),
 ];
 
-/// Finds a program by name or path.
-pub fn find(word: &str) -> Option<&'static Program> {
-    let name = match word.rsplit_once('/') {
+/// The name of a program that may be called by its path.
+pub(crate) fn name_of(word: &str) -> &str {
+    match word.rsplit_once('/') {
         Some((directory, name)) if directory.ends_with("bin") => name,
         _ => word,
+    }
+}
+
+/// The text of a shell script that is called by its path, or by its name in `PATH`.
+pub(super) fn find_script<'f>(name: &str, shell: &Shell, files: &'f Files) -> Option<&'f Arc<str>> {
+    let text = if name.contains('/') {
+        files.read(&absolute(&shell.directory, name))?
+    } else {
+        let mut directories = shell.value("PATH")?.split(':');
+        directories.find_map(|directory| files.read(&absolute(directory, name)))?
     };
+    let interpreter = text.lines().next().and_then(|line| line.strip_prefix("#!"));
+    interpreter
+        .is_none_or(|line| line.split_whitespace().any(|word| word.ends_with("sh")))
+        .then_some(text)
+}
+
+/// Finds a program by name or path.
+pub fn find(word: &str) -> Option<&'static Program> {
+    let name = name_of(word);
     let found = PROGRAMS.binary_search_by_key(&name, |program| program.name);
     found.ok().map(|at| &PROGRAMS[at])
 }

@@ -105,7 +105,7 @@ fn split(
             }
             '\\' => word.get_or_insert_default().extend(letters.next()),
             ' ' | '\t' if keeps_blanks && word.is_some() => {
-                word.get_or_insert_default().push(letter)
+                word.get_or_insert_default().push(letter);
             }
             ' ' | '\t' | '\n' => {
                 // A line that ends with a blank goes on in the next.

@@ -13,7 +13,7 @@ use crate::base::kernel::Timer;
 use crate::base::time::SimTime;
 use crate::docker::daemon::NO_NODE;
 use crate::docker::daemon::runner::{Ambience, ContainerSite, Wake};
-use crate::node::agent::{Agent, ContainerEvent, EngineState, Phase, UNSEEN};
+use crate::node::agent::{ContainerEvent, EngineState, Phase, UNSEEN};
 use crate::shell::Process;
 use crate::state::context::Event;
 use crate::swarm::Swarm;
@@ -36,6 +36,8 @@ pub struct Supervisor {
     edit_count: u64,
     /// The machines with containers: their node and the state of their engine at the last look.
     machines: FlatMap<String, (NodeId, EngineState)>,
+    /// The machines outside of a swarm whose engines shut down, and start again once their containers have stopped.
+    restarting: FlatSet<String>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -75,6 +77,18 @@ impl Supervisor {
         self.polled.insert(site.id);
     }
 
+    /// Restarts the engine of a machine outside of a swarm. That of a node follows its agent.
+    pub(crate) fn restart_engine(&mut self, swarm: &Swarm, host: &str) {
+        if swarm.standalones().iter().any(|it| it.host == host) {
+            self.restarting.insert(host.to_owned());
+        }
+    }
+
+    /// Whether that engine still waits for its containers to stop.
+    pub(crate) fn is_restarting(&self, host: &str) -> bool {
+        self.restarting.contains(host)
+    }
+
     /// Does everything that is due. `node_of` gives the current node of a machine.
     pub fn advance(&mut self, swarm: &mut Swarm, node_of: &dyn Fn(&str) -> Option<NodeId>) {
         if std::mem::replace(&mut self.edit_count, swarm.kernel.edit_count) != self.edit_count {
@@ -97,6 +111,14 @@ impl Supervisor {
         }
         // What containers do by themselves is no step for `undo`.
         swarm.kernel.edit_count = self.edit_count;
+        let has_stopped = |host: &&String| {
+            let mut containers = swarm.standalones().iter();
+            containers.all(|it| it.host != **host || it.phase == Phase::Idle)
+        };
+        if let Some(host) = self.restarting.iter().find(has_stopped).cloned() {
+            self.restarting.remove(&host);
+            self.advance(swarm, node_of);
+        }
     }
 
     /// Adds the containers that the latest changes concern.
@@ -133,7 +155,16 @@ impl Supervisor {
             watched.processes.is_none() && watched.timer.is_none() || watched.is_ending;
         let plane = swarm.plane();
         let wake = match swarm.standalones().get(id) {
-            Some(_) => watched.step(swarm, id, node_of, &mut self.ambience),
+            Some(it) => {
+                let node = node_of(&it.host).unwrap_or(NO_NODE);
+                let is_restarting = self.restarting.contains(&it.host);
+                watched.step(
+                    swarm,
+                    ContainerSite { id, node },
+                    is_restarting,
+                    &mut self.ambience,
+                )
+            }
             None => watched.step_task(swarm, id, &mut self.ambience),
         };
         let has_mounts = swarm
@@ -173,8 +204,10 @@ impl Supervisor {
                 self.polled.insert(id);
             }
             if !self.machines.contains_key(&it.host) {
-                self.machines
-                    .insert(it.host.clone(), machine(swarm, node_of(&it.host)));
+                self.machines.insert(
+                    it.host.clone(),
+                    machine(swarm, &it.host, node_of, &self.restarting),
+                );
             }
         } else if wake.is_none() {
             self.watched.remove(&id);
@@ -196,7 +229,7 @@ impl Supervisor {
             .take_while(|(at, _)| *at <= swarm.kernel.now);
         due.extend(alarms.map(|&(_, id)| id));
         for (host, known) in &mut self.machines {
-            let now = machine(swarm, node_of(host));
+            let now = machine(swarm, host, node_of, &self.restarting);
             if std::mem::replace(known, now) != now {
                 let own = swarm.standalones().iter().filter(|it| it.host == *host);
                 due.extend(own.map(|it| it.task.id));
@@ -207,14 +240,22 @@ impl Supervisor {
 }
 
 /// The node of a machine, and the state of its engine.
-fn machine(swarm: &Swarm, node: Option<NodeId>) -> (NodeId, EngineState) {
-    let node = node.unwrap_or(NO_NODE);
-    (
-        node,
-        swarm
-            .agent(node)
-            .map_or(EngineState::Runs, Agent::engine_state),
-    )
+fn machine(
+    swarm: &Swarm,
+    host: &str,
+    node_of: &dyn Fn(&str) -> Option<NodeId>,
+    restarting: &FlatSet<String>,
+) -> (NodeId, EngineState) {
+    let node = node_of(host).unwrap_or(NO_NODE);
+    (node, engine_state(swarm, node, restarting.contains(host)))
+}
+
+fn engine_state(swarm: &Swarm, node: NodeId, is_restarting: bool) -> EngineState {
+    match swarm.agent(node) {
+        Some(agent) => agent.engine_state(),
+        None if is_restarting => EngineState::Stopped,
+        None => EngineState::Runs,
+    }
 }
 
 impl SupervisedContainer {
@@ -246,16 +287,16 @@ impl SupervisedContainer {
     fn step(
         &mut self,
         swarm: &mut Swarm,
-        id: TaskId,
-        node_of: &dyn Fn(&str) -> Option<NodeId>,
+        site: ContainerSite,
+        is_restarting: bool,
         ambience: &mut Ambience,
     ) -> Option<Wake> {
-        let now = swarm.kernel.now;
-        let node = node_of(&swarm.standalones().get(id)?.host).unwrap_or(NO_NODE);
+        let (now, ContainerSite { id, node }) = (swarm.kernel.now, site);
         swarm.enter_home(node);
-        self.follow_engine(swarm, id, node);
+        let engine = engine_state(swarm, node, is_restarting);
+        self.follow_engine(swarm, site, engine);
         loop {
-            let (it, site) = (swarm.standalones().get(id)?, ContainerSite { id, node });
+            let it = swarm.standalones().get(id)?;
             let policy = &it.settings.host.restart_policy;
             // A crash loop without a limit must not keep a run going.
             let is_finite = it.restart_count == 0 || policy.maximum_retry_count > 0;
@@ -319,9 +360,14 @@ impl SupervisedContainer {
     }
 
     /// Reacts to what has happened to the machine and its engine since the last step.
-    fn follow_engine(&mut self, swarm: &mut Swarm, id: TaskId, node: NodeId) -> Option<()> {
+    fn follow_engine(
+        &mut self,
+        swarm: &mut Swarm,
+        site: ContainerSite,
+        engine: EngineState,
+    ) -> Option<()> {
+        let ContainerSite { id, node } = site;
         let (it, agent) = (swarm.standalones().get(id)?, swarm.agent(node));
-        let engine = agent.map_or(EngineState::Runs, Agent::engine_state);
         // An agent removes the container of a deleted task, running or not.
         if it.was_task() && agent.and_then(|agent| agent.container(id)).is_none() {
             destroy(swarm, id, true);

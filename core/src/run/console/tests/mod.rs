@@ -3,6 +3,7 @@
 mod lines;
 mod options;
 mod scripts;
+mod spelling;
 mod undo;
 
 use std::fmt::Write as _;
@@ -630,11 +631,11 @@ mod properties {
         #[test]
         fn any_text_is_answered(
             lines in prop::collection::vec(any::<String>(), 1..4),
-            word in 0..words::words().count(),
+            word in 0..words::listed().count(),
             cursor in 0..40usize,
         ) {
             let mut console = console();
-            let name = words::words().nth(word).expect("one of them").name;
+            let name = words::listed().nth(word).expect("one of them").name();
             for line in &lines {
                 console.type_line(line);
                 console.type_line(&format!("docker service create -d '{line}' {line}"));

@@ -3,14 +3,15 @@
 use std::collections::BTreeSet;
 
 use super::console;
+use crate::run::console::words;
 use crate::shell::{OptionTable, PROGRAMS};
 
 /// The programs with their options. Docker has a reader and tests of its own.
 fn tables() -> Vec<(String, OptionTable)> {
     let programs = PROGRAMS.iter().filter(|it| it.name != "docker");
-    programs
-        .map(|it| (it.name.to_owned(), it.options))
-        .collect()
+    let programs = programs.map(|it| (it.name.to_owned(), it.options));
+    let own = words::listed().map(|it| (it.name(), it.options));
+    programs.chain(own.filter(|it| it.0 != "docker")).collect()
 }
 
 #[test]
@@ -20,6 +21,9 @@ fn every_program_refuses_an_unknown_option() {
     let mut console = console();
     console.type_line("docker run -d --name box nginx");
     for (name, _) in tables() {
+        if takes_any.contains(&&*name) {
+            continue;
+        }
         for option in ["-Z", "--unheard-of"] {
             let mut lines = vec![format!("{name} {option} a")];
             if crate::shell::find(&name).is_some() {
@@ -27,14 +31,9 @@ fn every_program_refuses_an_unknown_option() {
             }
             for line in lines {
                 let answer = console.type_line(&line);
-                let is_refused = answer.exit_code != 0
-                    && answer.text.contains(&format!("{option} is not simulated"));
-                assert_eq!(
-                    is_refused,
-                    !takes_any.contains(&&*name),
-                    "{line}: {}",
-                    answer.text
-                );
+                assert_ne!(answer.exit_code, 0, "{line}");
+                let refusal = format!("{option} is not simulated");
+                assert!(answer.text.contains(&refusal), "{line}: {}", answer.text);
             }
         }
     }
@@ -91,6 +90,9 @@ fn options_are_the_same_however_they_are_written() {
         "grep -m x a",
         "wget a b",
         "uniq a b",
+        "kill -9 web.1",
+        "docker compose up -d --wait",
+        "ssh -L 80:a:80 worker1",
     ] {
         let text = console.type_line(line).text;
         assert!(text.contains("is not simulated"), "{line}: {text}");

@@ -1,11 +1,24 @@
-//! Finds the engine that a docker command is for.
+//! Finds the engine that a docker command is for, and restarts one outside of a swarm.
 
 use super::Stage;
 use crate::docker::cli::{CommandOutput, EngineChoice};
 use crate::run::simulation::machines::Machine;
 use crate::shell::Call;
 
+/// The command that restarts the engine of a machine outside of a swarm, where faults have no effect.
+pub(crate) const RESTART_ENGINE: [&str; 3] = ["systemctl", "restart", "docker"];
+
 impl Stage {
+    /// Begins that restart, if a call asks for it.
+    pub(super) fn restarts_engine(&mut self, machine: Machine, call: &Call) -> bool {
+        let is_asked = call.words == RESTART_ENGINE && self.machines.node(machine).is_none();
+        if is_asked {
+            let host = &self.machines.setup(machine).name;
+            self.supervisor.restart_engine(&self.swarm, host);
+        }
+        is_asked
+    }
+
     /// The machine that `--host`, `--context` or their variables name. Every machine has a context with its
     /// name, and takes connections on any port.
     pub(super) fn engine_for(

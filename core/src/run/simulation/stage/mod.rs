@@ -35,6 +35,7 @@ use crate::state::message::Message;
 use crate::state::model::{TaskName, TaskState, Version};
 use crate::swarm::Swarm;
 pub(super) use account::Account;
+pub(crate) use engines::RESTART_ENGINE;
 use pending_lines::PendingLine;
 pub use scripts::ContainerShell;
 use scripts::RunningScript;

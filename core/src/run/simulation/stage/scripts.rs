@@ -371,8 +371,8 @@ impl Stage {
             return;
         };
         let (machine, text) = (line.machine, Arc::clone(&line.text));
-        if let (None, None, Some(name)) = (container, program.program, program.words.first()) {
-            self.lines.note_unknown_program(process, name);
+        if container.is_none() && self.restarts_engine(machine, &program) {
+            return self.end(process, &CommandOutput::default());
         }
         let is_client = container.is_none() && program.program == Some(shell::Outside::Docker);
         let engine = if is_client {

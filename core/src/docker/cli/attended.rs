@@ -1,0 +1,69 @@
+//! The commands that work only where a person types: they ask a question, or need the plugin Compose.
+
+use super::compose::ComposeCommand;
+use super::image::ImageCommand;
+use super::swarm::SwarmCommand;
+use super::tree::ROOT;
+use super::{DockerCommand, flags, parse};
+use crate::shell::{Call, Outside, UNKNOWN};
+
+/// Such a command.
+#[derive(Debug)]
+pub(crate) enum AttendedCommand {
+    /// A command of Compose, or why it is refused.
+    Compose(Result<ComposeCommand, String>),
+    /// `docker login` without a password. These words do the same, and read one from their input.
+    Login(Vec<String>),
+    /// `docker swarm unlock` without an input.
+    Unlock,
+}
+
+impl AttendedCommand {
+    /// None for any other call.
+    pub(crate) fn of(call: &Call) -> Option<Self> {
+        let (name, arguments) = call.words.split_first()?;
+        if name.rsplit('/').next() == Some("docker-compose") {
+            return Some(Self::Compose(ComposeCommand::read(&[], arguments)));
+        }
+        let (global_flags, command) = split(call)?;
+        match command.first()?.as_str() {
+            "compose" => Some(Self::Compose(ComposeCommand::read(
+                global_flags,
+                &command[1..],
+            ))),
+            "login" | "swarm" if call.input.is_none() => match parse(arguments).ok()? {
+                DockerCommand::Swarm(SwarmCommand::Unlock) => Some(Self::Unlock),
+                DockerCommand::Image(ImageCommand::Login {
+                    has_user,
+                    has_password: false,
+                    password_stdin: false,
+                    ..
+                }) => {
+                    let (start, rest) = call.words.split_at(global_flags.len() + 2);
+                    let flags = ["--password-stdin", "-u", "user"].map(str::to_owned);
+                    let flags = &flags[..if has_user { 1 } else { 3 }];
+                    Some(Self::Login([start, flags, rest].concat()))
+                }
+                _ => None,
+            },
+            _ => None,
+        }
+    }
+
+    /// Whether a call of a forecast can turn out to be one, once its command is known.
+    pub(crate) fn may_hide_in(call: &Call) -> bool {
+        match split(call) {
+            Some((_, [group, name, ..])) if group == "swarm" => name.contains(UNKNOWN),
+            Some((_, [name, ..])) => name.contains(UNKNOWN),
+            _ => false,
+        }
+    }
+}
+
+/// The arguments of `docker`: its own flags, and the command.
+fn split(call: &Call) -> Option<(&[String], &[String])> {
+    let arguments = call.words.get(1..);
+    let arguments = arguments.filter(|_| call.program == Some(Outside::Docker))?;
+    let command = flags::parse(&ROOT.flags, false, arguments).ok()?.args;
+    arguments.split_at_checked(arguments.len().checked_sub(command.len())?)
+}

@@ -1,0 +1,68 @@
+//! `docker compose` and `docker-compose` (docker/compose `cmd/compose`).
+//!
+//! Left out: all commands but `build`, `push`, `up --detach`, `ps` and `down`.
+
+use crate::shell::OptionTable;
+
+const USAGE: &str = "only `docker compose [-f FILE] [-p NAME] build|push|up -d|ps|down` is simulated; \
+                     a swarm runs stacks: `docker stack deploy -c FILE STACK`";
+
+/// A command of Compose.
+#[derive(Debug)]
+pub(crate) struct ComposeCommand {
+    /// Docker's own flags before `compose`, which choose the engine.
+    pub(crate) global_flags: Vec<String>,
+    /// Empty for the default file.
+    pub(crate) files: Vec<String>,
+    pub(crate) project: Option<String>,
+    pub(crate) verb: ComposeVerb,
+    /// Empty for all.
+    pub(crate) services: Vec<String>,
+}
+
+/// What Compose is asked to do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ComposeVerb {
+    Build,
+    Push,
+    Up,
+    Ps,
+    Down { removes_volumes: bool },
+}
+
+impl ComposeCommand {
+    pub(super) fn read(global_flags: &[String], arguments: &[String]) -> Result<Self, String> {
+        let read = |table, arguments| {
+            let options = OptionTable(table).read(arguments);
+            options.map_err(|error| format!("docker compose: {}; {USAGE}", error.text()))
+        };
+        let common = read("+ -f|--file= -p|--project-name=", arguments)?;
+        let (name, arguments) = common.operands.split_first().ok_or(USAGE)?;
+        let own = read(
+            match name.as_str() {
+                "up" => "-d|--detach",
+                "down" => "-v|--volumes",
+                "build" | "push" | "ps" => "",
+                _ => "*",
+            },
+            arguments,
+        )?;
+        let verb = match name.as_str() {
+            "build" => ComposeVerb::Build,
+            "push" => ComposeVerb::Push,
+            "up" if own.has("-d") => ComposeVerb::Up,
+            "ps" => ComposeVerb::Ps,
+            "down" => ComposeVerb::Down {
+                removes_volumes: own.has("-v"),
+            },
+            _ => return Err(USAGE.to_owned()),
+        };
+        Ok(Self {
+            global_flags: global_flags.to_vec(),
+            files: common.values("-f").into_iter().map(str::to_owned).collect(),
+            project: common.value("-p").map(str::to_owned),
+            verb,
+            services: own.operands,
+        })
+    }
+}
