@@ -1,8 +1,7 @@
 //! An option of any program has its effect, is refused, or is listed as without effect.
 
-use std::collections::BTreeSet;
-
 use super::console;
+use crate::base::collections::BTreeSet;
 use crate::run::console::words;
 use crate::shell::{OptionTable, PROGRAMS};
 
