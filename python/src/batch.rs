@@ -11,8 +11,8 @@ use pyo3::prelude::*;
 use serde_json::json;
 use swarmlab::records::Journal;
 use swarmlab_core::explore::batch::{self, Batch as _, Cursor, Invalid, Shard};
-use swarmlab_core::explore::check::{Search, Violations};
-use swarmlab_core::explore::check_batch::CheckBatch;
+use swarmlab_core::explore::check::{CaseResult, Search};
+use swarmlab_core::explore::check_batch::CaseBatch;
 use swarmlab_core::explore::document::{Extent, document};
 use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::explore::findings;
@@ -52,7 +52,7 @@ impl<B: batch::Batch> Pool<B> {
 #[derive(Clone)]
 enum Runs {
     Sweep(Arc<Pool<SweepBatch>>),
-    Check(Arc<Pool<CheckBatch>>),
+    Check(Arc<Pool<CaseBatch>>),
     Sequences(Arc<Pool<SequenceBatch>>),
 }
 
@@ -164,7 +164,7 @@ impl Batch {
             ..
         } = lab.get();
         let batch = py
-            .detach(|| CheckBatch::prepare(input, scenario, &search, "", *budget))
+            .detach(|| CaseBatch::prepare(input, scenario, &search, "", *budget))
             .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))?;
         Ok(Self {
             lab,
@@ -196,7 +196,7 @@ impl Batch {
             ..
         } = lab.get();
         let batch = interruptible(py, |go_on| {
-            SequenceBatch::prepare(input, scenario, &search, go_on)
+            SequenceBatch::prepare(input, scenario, &search, "", go_on)
         })?
         .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))?;
         Ok(Self {
@@ -239,7 +239,7 @@ pub(crate) struct Results {
     cursor: Cursor,
     journal: Option<Journal>,
     summaries: Vec<Summary>,
-    verdicts: Vec<Violations>,
+    verdicts: Vec<CaseResult>,
     sequences: Vec<SequenceResult>,
 }
 

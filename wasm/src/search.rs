@@ -1,7 +1,7 @@
 //! `swarmlab check` for the playground: finds faults that break a scenario, run by run, so that a
 //! page can show the progress.
 
-use swarmlab_core::explore::check::{Check, CheckPlayer, Search as Wanted, Violations};
+use swarmlab_core::explore::check::{CaseResult, Check, CheckPlayer, Search as Wanted};
 use swarmlab_core::explore::findings::Findings;
 use swarmlab_core::explore::summary::{CauseView, Sheet};
 use swarmlab_core::scenario::ParsedScenario;
@@ -23,7 +23,7 @@ pub struct Search {
     check: Option<Check>,
     player: CheckPlayer,
     run_count: usize,
-    verdicts: Vec<Violations>,
+    verdicts: Vec<Option<CaseResult>>,
     findings: Option<Findings>,
 }
 
@@ -64,7 +64,7 @@ impl Search {
         if let Some(check) = &self.check
             && let Some(case) = check.cases().get(self.verdicts.len())
         {
-            self.verdicts.push(self.player.play(check, case));
+            self.verdicts.push(Some(self.player.observe(check, case)));
         }
         self.verdicts.len()
     }
@@ -72,8 +72,9 @@ impl Search {
     /// The result after all runs: the JSON of a `Sheet`.
     pub fn sheet(&mut self) -> String {
         if let Some(check) = self.check.take() {
-            let verdicts = std::mem::take(&mut self.verdicts);
-            self.findings = Some(check.findings(verdicts));
+            let mut verdicts = std::mem::take(&mut self.verdicts);
+            verdicts.resize(self.run_count, None);
+            self.findings = Some(check.conclude(verdicts));
         }
         text(&self.findings.as_ref().map(Sheet::of))
     }

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use serde::Serialize;
 use swarmlab_core::explore::check::Search;
-use swarmlab_core::explore::check_batch::CheckBatch;
+use swarmlab_core::explore::check_batch::CaseBatch;
 use swarmlab_core::explore::document::{Extent, document};
 use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::explore::sequences::{SequenceBatch, SequenceSearch};
@@ -66,6 +66,11 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
         Ok(ExitCode::Input)
     };
     let reports = parts.shard.is_none() && (writes_files || !streams || report.gate.is_given());
+    let first_record = parts
+        .resume
+        .as_deref()
+        .map(crate::records::first_record)
+        .unwrap_or_default();
     if let Some(depth) = arguments.depth {
         batch::catch_ctrl_c()?;
         let counter = Counter::new(0, 0);
@@ -77,18 +82,14 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
             &input,
             &scenario,
             &sequence_search(arguments, depth),
+            &first_record,
             &go_on,
         );
         drop(go_on);
         return listed.map_or_else(refuse, |batch| run_sequences(&batch, &report, reports));
     }
     let search = search(arguments);
-    let first_record = parts
-        .resume
-        .as_deref()
-        .map(crate::records::first_record)
-        .unwrap_or_default();
-    let batch = match CheckBatch::prepare(
+    let batch = match CaseBatch::prepare(
         &input,
         &scenario,
         &search,
@@ -104,27 +105,29 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
     run_faults(&batch, &report, reports)
 }
 
-fn run_faults(batch: &CheckBatch, report: &CheckReport<'_>, reports: bool) -> io::Result<ExitCode> {
+fn run_faults(batch: &CaseBatch, report: &CheckReport<'_>, reports: bool) -> io::Result<ExitCode> {
     let arguments = report.arguments;
     let mut holds = true;
     for requirement in batch.check().untested().filter(|_| !reports) {
         holds = false;
         complain!("swarmlab: not tested: {requirement}");
     }
-    for problem in batch.check().failing_problems() {
-        holds = false;
-        if !reports {
+    if !reports {
+        let verdict = batch.check().verdict();
+        holds &= verdict.passes;
+        for problem in verdict.failed.iter().chain(&verdict.not_simulated) {
             complain!("swarmlab: without any failure: {problem}");
         }
-    }
-    if !reports {
-        output::complain_of_assumptions(batch.check().assumed());
+        for what in &verdict.cut_short {
+            complain!("swarmlab: not known: {what}");
+        }
+        output::complain_of_assumptions(&verdict.assumed);
     }
     let mut verdicts = Vec::new();
     let print: Sink<'_> = &mut output::write_document;
     let sink = (arguments.format == CheckFormat::Jsonl).then_some(print);
     let end = batch::run(batch, &arguments.parts, sink, |verdict| {
-        holds &= verdict.is_empty();
+        holds &= verdict.broken.is_empty();
         verdicts.extend(reports.then_some(verdict));
     })?;
     if reports {
@@ -180,10 +183,12 @@ fn run_sequences(
             }
         }
         if reports {
-            let kept = findings
-                .requirements
-                .iter()
-                .filter_map(|it| Some((it.text.clone(), it.counterexample.as_ref()?.kept.clone())));
+            let kept = findings.requirements.iter().filter_map(|it| {
+                Some((
+                    it.requirement.to_string(),
+                    it.counterexample.as_ref()?.kept.clone(),
+                ))
+            });
             report.write(
                 &|file, extent| findings.document(file, extent),
                 &findings,

@@ -3,9 +3,9 @@
 use std::io;
 use std::path::PathBuf;
 
-use swarmlab_core::plan::{self, DeploymentPlan, PlanOptions};
+use swarmlab_core::plan::{self, DeploymentPlan, PlanOptions, SettledCluster};
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::Simulation;
+use swarmlab_core::simulation::RunOptions;
 
 use crate::args::{self, Color, Overrides};
 use crate::exit_code::ExitCode;
@@ -40,25 +40,15 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
         question.assumed.extend(nodes);
     }
     arguments.images.put_into(&mut scenario);
-    // The scenario's expectations and end do not matter here, nor do steps after `--at`.
-    scenario.expectations.clear();
-    scenario.until = None;
-    if let Some(at) = arguments.at {
-        scenario.steps.retain(|step| step.at <= at);
-    }
-    let mut simulation = match Simulation::start(&scenario, &arguments.limits.budget().into()) {
-        Ok(simulation) => simulation,
+    let mut run_options = RunOptions::from(arguments.limits.budget());
+    run_options.until = arguments.at;
+    let mut simulation = match SettledCluster::of(&scenario, &run_options) {
+        Ok(cluster) => cluster.simulation,
         Err(mistakes) => {
             complain!("swarmlab: {mistakes}");
             return Ok(wrong_input);
         }
     };
-    match arguments.at {
-        Some(at) => simulation.run_until(at),
-        None => {
-            simulation.run_to_end();
-        }
-    }
     plan::override_variables(&mut simulation, &mut scenario, &question, &client);
     let mut options = PlanOptions::default();
     options.resolve_image.clone_from(&arguments.resolve_image);
@@ -69,6 +59,9 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
     gate.apply(&mut plan.verdict)?;
     if let Some(path) = &arguments.save {
         let rested_at = simulation.moment().time;
+        if let Some(at) = arguments.at {
+            scenario.steps.retain(|step| step.at <= at);
+        }
         let mut rehearsal = question.rehearsal(&scenario, &options, rested_at, &here);
         // Of the caller's variables only those stay that are used, but of the file's all.
         rehearsal.environment.extend(own_variables);

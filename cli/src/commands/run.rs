@@ -7,8 +7,9 @@ use std::path::Path;
 
 use anstyle::{AnsiColor, Style};
 use serde::Serialize;
-use swarmlab_core::report::availability::{self, AvailabilityWatch};
+use swarmlab_core::report::availability::{self, Availability, AvailabilityWatch};
 use swarmlab_core::report::document::wrapped;
+use swarmlab_core::report::finding::FindingKind;
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::report::outcome_document::{self, Story};
 use swarmlab_core::report::problems::Problem;
@@ -370,8 +371,25 @@ impl Played<'_> {
 
     fn write_end(&self, out: &mut impl Write, arguments: &Run) -> io::Result<()> {
         self.write_problems(out, arguments.quiet)?;
-        let services = self.outcome.services.iter();
-        for service in services.filter(|service| service.lowest.is_some()) {
+        let is_outage = |service: &str| {
+            let mut findings = self.outcome.incidents();
+            findings.any(|it| it.kind == FindingKind::Outage && it.subject.name == service)
+        };
+        for finding in self.outcome.incidents() {
+            writeln!(out, "{TROUBLE}! {}{TROUBLE:#}", finding.text)?;
+            if let Some(remedy) = &finding.remedy {
+                writeln!(out, "    {DIM}→ {remedy}{DIM:#}")?;
+            }
+        }
+        // One time without any task has been told as a finding.
+        let says_more = |it: &&Availability| {
+            it.lowest.is_some_and(|lowest| {
+                let is_one_gap =
+                    lowest.running == 0 && lowest.for_ns == it.longest_ns && it.short_count == 1;
+                !is_one_gap || !is_outage(&it.service)
+            })
+        };
+        for service in self.outcome.services.iter().filter(says_more) {
             writeln!(out, "{TROUBLE}! {service}{TROUBLE:#}")?;
         }
         for stall in &self.outcome.stalls {

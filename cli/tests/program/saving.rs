@@ -51,8 +51,8 @@ fn plan_loses_no_key() {
             ];
             written(text, directory, &arguments)
         },
-        // They were about the cluster without the deployment.
-        replaces: &["until", "expect"],
+        // The end moves behind the deployment.
+        replaces: &["until"],
     });
 }
 

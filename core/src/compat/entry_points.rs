@@ -18,7 +18,6 @@ use crate::tools::course::marks::{self, Mark};
 use crate::tools::course::{self, Exercise, LessonView, Prediction, proof};
 use crate::tools::explore::batch::{self, BatchInput};
 use crate::tools::explore::check::{Check, Search};
-use crate::tools::explore::check_batch::CheckBatch;
 use crate::tools::explore::compare::{Comparing, Comparison};
 use crate::tools::explore::findings::Findings;
 use crate::tools::explore::sequences::{GoOn, SequenceBatch, SequenceSearch, StorySearch};
@@ -29,7 +28,7 @@ use crate::tools::maintenance::{self, MaintenanceOptions, Rehearsal};
 use crate::tools::plan::{Deployment, DeploymentPlan, PlanOptions};
 use crate::tools::sizing::ResizableCluster;
 
-fn whole(scenario: &Scenario) -> ParsedScenario {
+pub(super) fn whole(scenario: &Scenario) -> ParsedScenario {
     scenario.clone().into()
 }
 
@@ -206,38 +205,6 @@ impl Check {
     }
 }
 
-impl CheckBatch {
-    #[deprecated(note = "use `prepare`")]
-    pub fn new(
-        input: &BatchInput,
-        scenario: &Scenario,
-        search: &Search,
-    ) -> Result<Self, Diagnostics> {
-        Self::continuing(input, scenario, search, "")
-    }
-
-    #[deprecated(note = "use `prepare`")]
-    pub fn continuing(
-        input: &BatchInput,
-        scenario: &Scenario,
-        search: &Search,
-        first_record: &str,
-    ) -> Result<Self, Diagnostics> {
-        Self::within(input, scenario, search, first_record, Budget::RUN)
-    }
-
-    #[deprecated(note = "use `prepare`")]
-    pub fn within(
-        input: &BatchInput,
-        scenario: &Scenario,
-        search: &Search,
-        first_record: &str,
-        budget: Budget,
-    ) -> Result<Self, Diagnostics> {
-        Self::prepare(input, &whole(scenario), search, first_record, budget)
-    }
-}
-
 impl Findings {
     #[deprecated(note = "use `kept`")]
     pub fn scenario(&self, promise: usize, way: usize) -> Option<Scenario> {
@@ -261,6 +228,7 @@ impl SequenceBatch {
                 ..whole(scenario)
             },
             search,
+            "",
             go_on,
         )
     }

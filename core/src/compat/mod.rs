@@ -5,6 +5,7 @@
 #![expect(deprecated, reason = "deprecated functions are exported here")]
 #![expect(missing_docs, reason = "each note names the documented item")]
 
+mod check_batch;
 mod encoding;
 mod entry_points;
 mod functions;

@@ -317,6 +317,10 @@ pub(crate) mod in_tools_explore_check {
     pub use crate::tools::explore::check::{CheckPlayer as Player, Violations as Verdict};
 }
 
+pub(crate) mod in_tools_explore_check_batch {
+    pub use crate::compat::check_batch::CheckBatch;
+}
+
 pub(crate) mod in_tools_explore_compare {
     pub use crate::compat::entry_points::compare;
     #[doc(hidden)]

@@ -37,7 +37,7 @@ impl Swarm {
         if let Some(it) = self.agents.standalones.get_mut(container) {
             it.container.note_request(done_at);
         } else if let Some(node) = self.task_of(container).and_then(|task| task.node_id) {
-            let agent = self.agents.get_mut(node);
+            let agent = self.agents.get_mut_for(node, container);
             agent.note_request(&mut self.kernel, container, (now, done_at));
         }
     }

@@ -9,7 +9,7 @@
 //! (`managers`). `write_lock` decides when they may write, `sessions` through which manager agents
 //! reach them. `adoption` lets a swarm start with tasks that run already. `planes` holds the control
 //! planes of further swarms, of which one is entered at a time, and `split` moves nodes between the halves
-//! of a split swarm.
+//! of a split swarm. `spells` notes when services or the `quorum` were out.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`.
 
@@ -20,13 +20,16 @@ mod entrances;
 mod expiry;
 mod invariants;
 mod leader;
+pub(crate) mod local_data;
 mod managers;
 mod membership;
 mod planes;
+mod quorum;
 mod remotes;
 mod roles;
 mod service_status;
 mod sessions;
+mod spells;
 mod split;
 mod write_lock;
 
@@ -34,8 +37,10 @@ pub(crate) use adoption::OldTask;
 pub(crate) use entrances::Entrance;
 pub use invariants::Violation;
 pub use leader::Leader;
+pub(crate) use quorum::Quorum;
 pub(crate) use service_status::ServiceStatus;
 use sessions::{Direction, Sessions};
+pub(crate) use spells::{Spell, SpellKind};
 use write_lock::WriteLock;
 
 use std::convert::Infallible;
@@ -91,6 +96,7 @@ pub struct Swarm {
     signed_at: FlatMap<NodeId, SimTime>,
     /// The other swarms on the same machines.
     planes: planes::Planes,
+    spells: spells::Spells,
 }
 
 impl Swarm {
@@ -114,6 +120,7 @@ impl Swarm {
             signer: Signer::default(),
             signed_at: FlatMap::new(),
             planes: planes::Planes::default(),
+            spells: spells::Spells::default(),
         }
     }
 
@@ -349,6 +356,16 @@ impl Swarm {
         act(&mut self.kernel, self.agents.get_mut(node))
     }
 
+    /// The same for a change that concerns only the container of one task.
+    pub(crate) fn with_agent_of<R>(
+        &mut self,
+        node: NodeId,
+        task: TaskId,
+        act: impl FnOnce(&mut Context, &mut Agent) -> R,
+    ) -> R {
+        act(&mut self.kernel, self.agents.get_mut_for(node, task))
+    }
+
     /// An engine has started. If its manager is locked, nothing else starts until it is unlocked.
     fn boot(&mut self, node: NodeId) {
         if self.has_expired(node) || self.kernel.raft.wait_for_key(node) {
@@ -448,7 +465,7 @@ impl Swarm {
                 self.frozen_steps.entry(node).or_default().push(event);
             }
             Event::AgentStep { node, task } => {
-                let agent = self.agents.get_mut(node);
+                let agent = self.agents.get_mut_for(node, task);
                 let reports = agent.on_step(&mut self.kernel, task);
                 self.report(node, reports);
             }
@@ -469,12 +486,12 @@ impl Swarm {
 
     /// Applies received assignments to an agent.
     fn deliver(&mut self, node: NodeId, assignments: &Assignments) {
-        let agent = self.agents.get_mut(node);
         // Messages to a stopped engine are lost.
-        if !agent.is_up() {
+        if !self.is_up(node) {
             return;
         }
         for &task in &assignments.withdrawn {
+            let agent = self.agents.get_mut_for(node, task);
             agent.withdraw(&mut self.kernel, task);
             self.mesh.forget_files(task);
         }
@@ -483,7 +500,7 @@ impl Swarm {
             if task.status.state <= TaskState::Assigned {
                 self.proxies.note(task);
             }
-            let agent = self.agents.get_mut(node);
+            let agent = self.agents.get_mut_for(node, task.id);
             let reports = agent.assign(&mut self.kernel, node, task);
             self.report(node, reports);
         }
@@ -503,6 +520,7 @@ impl World for Swarm {
     }
 
     fn step(&mut self) -> bool {
+        self.advance_spells(self.next_at().unwrap_or_default());
         self.enter_for_next_event();
         let Some((at, event)) = self.kernel.queue.pop() else {
             return false;

@@ -250,6 +250,7 @@ impl Swarm {
     pub(super) fn note_commit(&mut self, commit: &Commit) {
         if self.is_followed() {
             self.kernel.note_commit(commit);
+            self.spells.note_commit(commit);
         } else {
             self.kernel.note_other_commit(self.plane().number(), commit);
         }

@@ -4,11 +4,14 @@
 //! heartbeat times out. `docker service ls` keeps docker's own count.
 
 use super::Swarm;
+use crate::base::time::MINUTE;
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::manager::orchestrator::task::{is_invalid_node, node_meets, parse_constraints};
 use crate::manager::orchestrator::update::UpdateSupervisor;
-use crate::node::agent::HealthState;
-use crate::state::model::{Availability, Node, Service, ServiceMode, SlotKey, Task, TaskState};
+use crate::node::agent::{Container, HealthState};
+use crate::state::model::{
+    Availability, Node, RestartCondition, Service, ServiceMode, SlotKey, Task, TaskState,
+};
 
 /// The tasks of a service at a moment. For a job, only its current iteration counts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -156,6 +159,25 @@ impl Swarm {
                     .health_at(now)
                     .is_none_or(|health| health == HealthState::Healthy)
         }) && task.node_id.is_some_and(|node| self.has_power(node))
+    }
+
+    /// Whether a service is meant to have no running task for most of the time: its tasks complete by themselves, and
+    /// are started again after a minute or more, or never.
+    pub(crate) fn runs_now_and_then(&self, service: &Service) -> bool {
+        let policy = service.spec.task.restart.unwrap_or_default();
+        let ended = self.kernel.store.tasks_of_service(service.id).filter(|it| {
+            matches!(
+                it.status.state,
+                TaskState::Complete | TaskState::Failed | TaskState::Rejected
+            )
+        });
+        !service.spec.mode.is_job()
+            && (policy.condition != RestartCondition::Any || policy.delay_ns >= MINUTE)
+            && ended.max_by_key(|it| it.id).is_some_and(|it| {
+                let container = self.cluster().container_of(it);
+                it.status.state == TaskState::Complete
+                    && !container.is_some_and(Container::is_signalled)
+            })
     }
 
     /// The node of each task of a service that serves.

@@ -2,14 +2,13 @@
 //! for tests.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`, `run`.
-//! Modules, each using only those before it: `local_data`, `explore`, `rehearse`, `plan`, `import`,
+//! Modules, each using only those before it: `rehearse`, `explore`, `plan`, `import`,
 //! `maintenance`, `sizing`, `lab`, `course`, `playground_schema`, `strategies`.
 
 pub mod course;
 pub mod explore;
 pub mod import;
 pub mod lab;
-mod local_data;
 pub mod maintenance;
 pub mod plan;
 #[cfg(feature = "schema")]

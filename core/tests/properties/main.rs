@@ -7,6 +7,7 @@
 
 mod broken;
 mod comparisons;
+mod findings;
 mod history;
 mod hostile;
 mod load;

@@ -53,6 +53,11 @@ fn one_thing_at_a_time() {
                   requests fail: people (33 of 125 fail) [power, network, engine, freeze]
                   the update does not complete: shop (paused) [network]
 
+            Also found:
+              ! if m loses power, the quorum is lost for 1m1.4s, with m away (0 of 1 left): nothing can be
+                changed, and no task is replaced
+                  → three managers survive the loss of one, and five that of two; put them into three zones
+
             What helps:
               no task serves: its tasks share a node: allow more nodes, and set `max_replicas_per_node`
               the update does not complete: `docker service update` resumes it; --update-failure-action and
@@ -91,15 +96,20 @@ expect:
             What breaks if something fails
 
               ✗ If a fails
-                  line 9: shop: serving at least 1: serving 0 for 600ms [power]
+                  shop: serving at least 1: serving 0 for 600ms [power]
               ✗ If b fails
-                  line 9: shop: serving at least 1: serving 0 for 600ms [power]
+                  shop: serving at least 1: serving 0 for 600ms [power]
               ✗ If the process of a task ends
-                  line 9: shop: serving at least 1: serving 0 for 600ms
+                  shop: serving at least 1: serving 0 for 600ms
 
             63 runs, 62 of them with one failure that lasts 5s
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
+
+            Not known:
+              ! what a failure of m does at 1 of 15 moments: a command is typed there before it would be
+                repaired
+              ! what failures do to line 8: `at` and `eventually` are judged only without any
 
             ✗ 1 of 2 requirements do not hold in every run
         "#]],
@@ -137,6 +147,11 @@ fn what_needs_two_faults_is_told_only_once() {
               ✗ If m fails
                   requests fail: people (27 of 125 fail) [power]
 
+            Also found:
+              ! if m loses power, the quorum is lost for 1m1.4s, with m away (0 of 1 left): nothing can be
+                changed, and no task is replaced
+                  → three managers survive the loss of one, and five that of two; put them into three zones
+
             What helps:
               no task serves: its tasks share a node: allow more nodes, and set `max_replicas_per_node`
               the update does not complete: `docker service update` resumes it; --update-failure-action and
@@ -171,7 +186,7 @@ expect:
             What breaks if something fails
 
               ✗ Without any failure
-                  line 5: web on manager1: running 1: running 0
+                  web on manager1: running 1: running 0
 
             20 runs without a failure
 
@@ -273,21 +288,21 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
         text,
         &wanted,
         &expect![[r#"
-        What breaks if something fails
+            What breaks if something fails
 
-          ✗ If manager1 fails
-              line 3: web: serving at least 3: serving 2 for 1m7s [power]
-          ✗ If worker1 fails
-              line 3: web: serving at least 3: serving 2 for 15.4s [power]
-          ✗ If worker2 fails
-              line 3: web: serving at least 3: serving 2 for 15.4s [power]
+              ✗ If manager1 fails
+                  web: serving at least 3: serving 2 for 1m7s [power]
+              ✗ If worker1 fails
+                  web: serving at least 3: serving 2 for 15.4s [power]
+              ✗ If worker2 fails
+                  web: serving at least 3: serving 2 for 15.4s [power]
 
-        10 runs, 9 of them with one failure that lasts 1m0s
+            10 runs, 9 of them with one failure that lasts 1m0s
 
-        Only single failures were tried. `--depth 2` also tries one operation after another.
+            Only single failures were tried. `--depth 2` also tries one operation after another.
 
-        ✗ 1 of 1 requirements do not hold in every run
-    "#]],
+            ✗ 1 of 1 requirements do not hold in every run
+        "#]],
     );
     wanted.kinds = vec![Kind::Zone];
     check(
@@ -325,14 +340,14 @@ expect: [{at: end, service: app, serving: 1}]
         text,
         &wanted,
         &expect![[r#"
-        What breaks if something fails
+            What breaks if something fails
 
-          ✗ If worker1 loses power, and after its repair worker2 loses power
-              line 3: app: serving 1: serving 0
+              ✗ If worker1 loses power, and after its repair worker2 loses power
+                  app: serving 1: serving 0
 
-        16 runs, 3 of them with one failure that lasts 1m0s, 12 with several
+            16 runs, 3 of them with one failure that lasts 1m0s, 12 with several
 
-        ✗ 1 of 1 requirements do not hold in every run
-    "#]],
+            ✗ 1 of 1 requirements do not hold in every run
+        "#]],
     );
 }

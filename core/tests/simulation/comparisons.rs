@@ -520,12 +520,15 @@ fn clients_whose_requests_fail() {
               B   20.050s  worker1: it has fewer tasks of the service (0) than manager1 (1)
 
             Results:
-                                          A            B
-              web       tasks on          manager1 1   worker1 1
-                        short of tasks    600ms        never
-                        fewest tasks      0 of 1       -
-                        last update       9.1s         6.1s
-              users     failed requests   58 of 700    0 of 700
+                                          A                       B
+              web       tasks on          manager1 1              worker1 1
+                        short of tasks    600ms                   never
+                        fewest tasks      0 of 1                  -
+                        last update       9.1s                    6.1s
+              users     failed requests   58 of 700               0 of 700
+              web       finding           web is down for 600ms   -
+              web finding:
+                B  web runs twice for 3.4s, because its update starts the new task first
         "#]],
     );
 }

@@ -7,7 +7,7 @@ use serde_json::json;
 use swarmlab_core::console::Console;
 use swarmlab_core::explore::batch::BatchInput;
 use swarmlab_core::explore::check::Search;
-use swarmlab_core::explore::check_batch::CheckBatch;
+use swarmlab_core::explore::check_batch::CaseBatch;
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
@@ -249,7 +249,7 @@ steps:
         ..BatchInput::default()
     };
     let batch =
-        CheckBatch::prepare(&input, &scenario, &Search::default(), "", BUDGET).expect("a check");
+        CaseBatch::prepare(&input, &scenario, &Search::default(), "", BUDGET).expect("a check");
     let check = batch.check();
     let verdicts = check.cases().iter().map(|it| check.play(it)).collect();
     let findings = check.clone().findings(verdicts);

@@ -17,6 +17,7 @@ mod engine_model;
 mod engines;
 mod expectations;
 mod explain;
+mod findings;
 mod first_release;
 mod flags;
 mod gossip;

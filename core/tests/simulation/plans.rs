@@ -100,15 +100,22 @@ steps:
               to place it: label worker2 x=y
 
         Lack tasks:
+          ✗ x_updated: 1 of 3 run: its tasks keep exiting and restarting; task: non-zero exit (1)
+              → the restart policy decides when it is tried again; `docker service ps --no-trunc x_updated`
+                lists every attempt
           ✗ x_updated: 1 of 3 run: task: non-zero exit (1); its update is paused, and 1 of 3 tasks is not
             replaced yet
               → `docker service update x_updated` continues, `docker service rollback x_updated` returns to
                 the previous version
-          ✗ x_crashing: 0 of 1 run: task: non-zero exit (1)
+          ✗ x_crashing: 0 of 1 run: its tasks keep exiting and restarting; task: non-zero exit (1)
+              → the restart policy decides when it is tried again; `docker service ps --no-trunc x_crashing`
+                lists every attempt
           ✗ x_lost: 0 of 1 run: task: non-zero exit (1); x_lost.1 is not replaced: the restart condition is
             none
               → `docker service update --force x_lost` starts them again
-          ✗ x_mistyped: 0 of 1 run: No such image: app:tow
+          ✗ x_mistyped: 0 of 1 run: its tasks keep exiting and restarting; No such image: app:tow
+              → the restart policy decides when it is tried again; `docker service ps --no-trunc x_mistyped`
+                lists every attempt
 
         Fewer tasks than before for a while:
           ! x_lost: as few as 0 of 1, for 14m57.9s in total

@@ -349,7 +349,7 @@ fn a_maintenance_reports_each_route_and_each_global_service_that_is_out() {
     for route in &maintenance.routes {
         let _ = writeln!(told, "{}: {:#?}", route.route, route.causes);
     }
-    let is_out = |it: &&String| it.contains("edge has no running task");
+    let is_out = |it: &&String| it.contains("edge is down for");
     assert_eq!(maintenance.verdict.failed.iter().filter(is_out).count(), 1);
     expect![[r#"
         shop.example.com: [
@@ -389,6 +389,11 @@ fn a_check_sends_clients_to_the_routes() {
           ✗ If worker1 fails
               no task serves: shop_web for 14.5s [stop]
               requests fail: shop.example.com (110 of 389 fail) [stop, data, gossip]
+
+        Also found:
+          ! if the engine of manager1 shuts down, the quorum is lost for 1m1.4s, with manager1 away (0 of 1
+            left): nothing can be changed, and no task is replaced
+              → three managers survive the loss of one, and five that of two; put them into three zones
 
         What helps:
           no task serves: replicas on several nodes would keep serving

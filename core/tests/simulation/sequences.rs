@@ -157,7 +157,7 @@ operations: {only: [outage manager2]}";
         let _ = writeln!(told, "passes: {}; {}", verdict.passes, lines.join("; "));
     }
     expect![[r#"
-        passes: false; nothing was tested: it takes an operation, and an expectation with `always` or `at: end`
+        passes: false; what failures do to line 4: `at` and `eventually` are judged only without any; nothing was tested: it takes an operation, and an expectation with `always` or `at: end`
         passes: false; m$ docker servce ls: docker: unknown command: docker servce; in 1 of the runs docker refused a command, first at `run docker servce ls`
         passes: true; in 1 of the runs docker refused a command, first at `run docker network create -d overlay once, run docker network create -d overlay once`
         passes: true; in 1 of the runs the cluster stayed busy or a node did not come back, first at `outage manager2`
@@ -175,7 +175,7 @@ fn it_says_so_if_no_remedy_helps() {
     expect![[r#"
         Search for sequences of operations
 
-          ✗ line 4: web: serving at least 1
+          ✗ web: serving at least 1
               at first web on w1
               1. maintain w1, then web on w1
               during step 1: serving 0 for 59.6s

@@ -4,6 +4,7 @@
 //! written by `cargo xtask conformance --write` instead.
 
 mod diagnostics_page;
+mod findings_page;
 mod programs_page;
 mod scenario_page;
 mod typescript;
@@ -65,6 +66,7 @@ pub fn pages() -> Vec<Page> {
         ),
         Page::new("docs/reference/scenario.md", scenario_page::text(&schema)),
         Page::new("docs/reference/diagnostics.md", diagnostics_page::text()),
+        Page::new("docs/reference/findings.md", findings_page::text()),
         Page::new("docs/reference/programs.md", programs_page::text()),
         Page::new("wasm/playground/src/core.ts", typescript::text(&types)),
     ];

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use swarmlab_core::console::Console;
 use swarmlab_core::course::{Error, Exercise, GoalState, LessonVerdict, LessonView};
+use swarmlab_core::report::finding::{self, FindingKind, FindingSeverity, FindingSubject};
 use swarmlab_core::simulation::Budget;
 
 use super::phrases::{self, Phrases};
@@ -33,6 +34,8 @@ struct OpenLesson {
     is_solved: bool,
     /// The undo steps at the last verdict. A line that leaves them as they are has only looked.
     undo_counts: (usize, usize),
+    /// The findings that the learner has been told.
+    told: Vec<(FindingKind, FindingSubject)>,
 }
 
 impl OpenLesson {
@@ -51,6 +54,7 @@ impl OpenLesson {
             view,
             start,
             hint_count: 0,
+            told: Vec::new(),
             is_solved: false,
         })
     }
@@ -175,7 +179,8 @@ impl Teacher {
         self.open.undo_counts = console.undo_counts();
         self.open.is_solved = verdict.is_solved();
         let Phrases { undo, astray, .. } = self.phrases();
-        match verdict {
+        let harm = self.harm(console);
+        harm + &match verdict {
             LessonVerdict::Solved => self.congratulate(),
             LessonVerdict::Open(goal) if has_changed && !self.exercise().is_repairable(console) => {
                 format!("\n· {}\n{astray} {undo}\n", goal.why.trim())
@@ -183,6 +188,18 @@ impl Teacher {
             LessonVerdict::Open(goal) => format!("\n· {}\n", goal.why.trim()),
             LessonVerdict::Lost(goal) => format!("\n✗ {} {undo}\n", goal.why.trim()),
         }
+    }
+
+    /// What has gone badly wrong in the learner's swarm since the lesson began, and since this was last asked.
+    fn harm(&mut self, console: &Console) -> String {
+        let mut found = finding::since(self.open.start.simulation(), console.simulation());
+        found.retain(|it| it.severity >= FindingSeverity::High);
+        let all = found.iter().map(|it| (it.kind, it.subject.clone()));
+        let told = std::mem::replace(&mut self.open.told, all.collect());
+        found.retain(|it| !told.contains(&(it.kind, it.subject.clone())));
+        found
+            .iter()
+            .fold(String::new(), |text, it| format!("{text}\n! {it}"))
     }
 
     fn congratulate(&self) -> String {

@@ -8,6 +8,7 @@ mod read_only;
 pub(crate) use files::DryRun;
 pub use files::files_of;
 pub use host::{EngineHandle, run_at_engine};
+pub(crate) use read_only::only_reads;
 
 use std::sync::Arc;
 

@@ -2,11 +2,8 @@
 //!
 //! Two runs that differ in one override show its effect. This has no counterpart upstream.
 
-use std::sync::Arc;
-
-use crate::base::time::SECOND;
 use crate::state::context::{Amendment, Settings};
-use crate::state::model::{HealthConfig, ServiceSpec, UpdateOrder};
+use crate::state::model::{ServiceSpec, SpecEdit, UpdateOrder};
 use crate::state::registry::image_of;
 
 /// Applies the overrides to a spec.
@@ -15,31 +12,18 @@ pub(super) fn amend(settings: &Settings, mut spec: ServiceSpec) -> ServiceSpec {
     if amendment == Amendment::default() || spec.mode.is_job() {
         return spec;
     }
-    let has_check = || {
-        let image = image_of(settings, &spec.task);
-        image.is_some_and(|image| image.health.is_some())
-    };
-    if amendment.health_check && spec.task.container.healthcheck.is_none() && !has_check() {
-        Arc::make_mut(&mut spec.task).container.healthcheck = Some(HealthConfig {
-            test: vec![
-                "CMD-SHELL".to_owned(),
-                "netstat -ltn | grep LISTEN".to_owned(),
-            ],
-            interval_ns: SECOND,
-            retries: 60,
-            ..HealthConfig::default()
-        });
-    }
-    if let Some(grace_ns) = amendment.stop_grace_ns {
-        let own = &mut Arc::make_mut(&mut spec.task).container.stop_grace_period_ns;
-        *own = Some(own.map_or(grace_ns, |own| own.max(grace_ns)));
-    }
-    if amendment.start_first || amendment.parallelism.is_some() {
-        let update = spec.update.get_or_insert_default();
-        if amendment.start_first {
-            update.order = UpdateOrder::StartFirst;
-        }
-        update.parallelism = amendment.parallelism.unwrap_or(update.parallelism);
+    let container = &spec.task.container;
+    let image = image_of(settings, &spec.task);
+    let has_check = container.healthcheck.is_some() || image.is_some_and(|it| it.health.is_some());
+    let is_longer = |grace_ns: &u64| container.stop_grace_period_ns < Some(*grace_ns);
+    let edits = [
+        (amendment.health_check && !has_check).then_some(SpecEdit::HealthCheck),
+        (amendment.stop_grace_ns.filter(is_longer)).map(SpecEdit::StopGrace),
+        (amendment.start_first).then_some(SpecEdit::Order(UpdateOrder::StartFirst)),
+        amendment.parallelism.map(SpecEdit::Parallelism),
+    ];
+    for edit in edits.iter().flatten() {
+        edit.apply(&mut spec);
     }
     spec
 }

@@ -390,6 +390,11 @@ impl Container {
         self.is_unhealthy
     }
 
+    /// Whether its process was told to end, and so did not end by itself.
+    pub(crate) const fn is_signalled(&self) -> bool {
+        self.signalled.is_some()
+    }
+
     /// Whether its process was sent SIGINT.
     pub(crate) fn is_interrupted(&self) -> bool {
         self.signalled.is_some_and(|it| it.signal == 2)

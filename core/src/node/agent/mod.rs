@@ -22,6 +22,7 @@ mod task_manager;
 #[cfg(test)]
 mod tests;
 mod timing;
+mod touched;
 mod volume;
 
 pub use command_line::ContainerArgv;
@@ -46,6 +47,7 @@ pub use signal::{KILL, TERM, signal_number};
 
 pub(crate) use standalone::{Phase, Standalone, Standalones};
 use timing::boot_ns;
+pub(crate) use touched::TouchedContainers;
 pub use volume::LOCAL;
 pub(crate) use volume::{adopt_volumes, check_path, stays_on_node};
 
@@ -84,6 +86,8 @@ pub struct Agents {
     by_node: Vec<Arc<Agent>>,
     /// The containers that no agent manages.
     pub(crate) standalones: Standalones,
+    /// The containers that may have changed.
+    pub(crate) touched: TouchedContainers,
 }
 
 impl Agents {
@@ -94,6 +98,17 @@ impl Agents {
 
     /// The agent of a node; created if necessary.
     pub(crate) fn get_mut(&mut self, node: NodeId) -> &mut Agent {
+        self.touched.add_node(node);
+        self.own(node)
+    }
+
+    /// The same for a change that concerns only the container of one task.
+    pub(crate) fn get_mut_for(&mut self, node: NodeId, task: TaskId) -> &mut Agent {
+        self.touched.add_task(task);
+        self.own(node)
+    }
+
+    fn own(&mut self, node: NodeId) -> &mut Agent {
         let index = node.index();
         if index >= self.by_node.len() {
             self.by_node.resize_with(index + 1, Arc::default);

@@ -9,9 +9,9 @@
 use std::sync::Arc;
 
 use crate::base::ids::{NodeId, TaskId};
-use crate::state::context::{Context, RecordKind};
-use crate::state::message::{Message, fault};
-use crate::state::model::{LocalVolume, Mount, MountType, SlotKey, Task, TaskSpec};
+use crate::state::context::{Context, LeftData, RecordKind};
+use crate::state::message::fault;
+use crate::state::model::{LocalVolume, Mount, MountType, SlotKey, Task, TaskSpec, TaskState};
 use crate::state::template::expand_templates;
 
 /// The driver of volumes on the node's own disk.
@@ -66,41 +66,38 @@ pub(crate) fn stays_on_node(volume: &LocalVolume) -> bool {
 
 /// Creates a volume unless the node has it. `task` is the new task that needs it.
 fn make(context: &mut Context, node: NodeId, task: Option<TaskId>, mount: &Mount) {
-    let name = &mount.source;
+    let (name, now) = (&mount.source, context.now);
     let host = context.machine(node).hostname.clone();
-    if context
-        .volumes
-        .get(&host)
-        .is_some_and(|volumes| volumes.contains_key(name))
-    {
-        return;
-    }
-    let driver = match mount.volume_driver.as_str() {
-        "" => LOCAL,
-        driver => driver,
-    };
-    let volume = LocalVolume {
-        driver: driver.to_owned(),
+    let volumes = context.volumes.entry(host).or_default();
+    let is_empty = !volumes.contains_key(name);
+    let volume = volumes.entry(name.clone()).or_insert_with(|| LocalVolume {
+        driver: match mount.volume_driver.as_str() {
+            "" => LOCAL.to_owned(),
+            driver => driver.to_owned(),
+        },
         labels: mount.options.volume_labels.clone(),
         options: mount.options.volume_driver_opts.clone(),
-        created_at: context.now,
-    };
-    if stays_on_node(&volume)
-        && let Some(what) = task.and_then(|task| left_behind(context, node, task, name))
-    {
-        context
-            .trace
-            .record(context.now, RecordKind::Fault { what, lost: None });
+        created_at: now,
+    });
+    let task = task.filter(|_| stays_on_node(volume));
+    if let Some(left) = task.and_then(|task| left_behind(context, node, task, name, is_empty)) {
+        if is_empty {
+            let what = fault::volume_left_behind(&left.task, name, &left.new, &left.old);
+            let fault = RecordKind::Fault { what, lost: None };
+            context.trace.record(now, fault);
+        }
+        context.incidents.note_left_data(now, left);
     }
-    context
-        .volumes
-        .entry(host)
-        .or_default()
-        .insert(name.clone(), volume);
 }
 
-/// A notice, if an earlier task in the same slot used this volume on another node.
-fn left_behind(context: &Context, node: NodeId, task: TaskId, name: &str) -> Option<Message> {
+/// The move of a task, if an earlier one in the same slot used this volume on another node.
+fn left_behind(
+    context: &Context,
+    node: NodeId,
+    task: TaskId,
+    name: &str,
+    is_empty: bool,
+) -> Option<LeftData> {
     let store = &context.store;
     let task = store.task(task)?;
     let service = store.service(task.service_id?)?;
@@ -115,12 +112,28 @@ fn left_behind(context: &Context, node: NodeId, task: TaskId, name: &str) -> Opt
     };
     let before = store.tasks_of_slot(service.id, task.slot_key());
     let before = before.filter(|other| other.id < task.id);
-    let old_node = before
-        .filter_map(|other| other.node_id)
-        .filter(has_it)
-        .last()?;
+    let old_node = if is_empty {
+        before
+            .filter_map(|other| other.node_id)
+            .filter(has_it)
+            .last()?
+    } else {
+        let uses_it = |it: &Task| it.spec.container.mounts.iter().any(|it| it.source == name);
+        let last = before.filter(|it| it.status.container.is_some() && uses_it(it));
+        let old_node = last.last()?.node_id.filter(has_it)?;
+        // A volume that another task keeps up to date is not an old copy.
+        let mut others = store.tasks_of_node(node);
+        let is_kept =
+            |it: &Arc<Task>| it.status.state == TaskState::Running && it.is_wanted() && uses_it(it);
+        (!others.any(is_kept)).then_some(old_node)?
+    };
     let host = |id: NodeId| store.node(id).map_or("?", |node| node.hostname());
-    let (old, new) = (host(old_node), host(node));
-    let task = format!("{}.{slot}", service.name());
-    Some(fault::volume_left_behind(&task, name, new, old))
+    Some(LeftData {
+        service: service.name().to_owned(),
+        task: format!("{}.{slot}", service.name()),
+        volume: name.to_owned(),
+        new: host(node).to_owned(),
+        old: host(old_node).to_owned(),
+        is_empty,
+    })
 }

@@ -39,9 +39,11 @@ impl Traffic {
             let done_ns = done_ns.max(has_calls.then_some(now_ns + LOOK_AGAIN_NS));
             if let Some(done_ns) = done_ns.filter(|ns| *ns > now_ns) {
                 let times = (SimTime(now_ns), SimTime(done_ns));
-                goes_on |= agents
-                    .get_mut(backend.node)
-                    .note_request(context, backend.task, times);
+                goes_on |= agents.get_mut_for(backend.node, backend.task).note_request(
+                    context,
+                    backend.task,
+                    times,
+                );
             }
         }
         if goes_on {

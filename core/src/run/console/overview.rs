@@ -6,7 +6,8 @@ use super::Console;
 use super::state::ConsoleState;
 use crate::base::collections::StableSort as _;
 use crate::docker::cli::print::natural;
-use crate::run::report::verdict::{IMAGE, Verdict};
+use crate::run::report::finding::{self, FindingKind, SwarmFinding};
+use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::run::report::view::raft_table;
 use crate::run::report::{problems, stalls};
 use crate::state::model::{Node, ServiceMode, Task, TaskState};
@@ -37,7 +38,7 @@ impl Console {
         tasks.map(|task| self.store().task_name(task)).collect()
     }
 
-    /// `status`: services, nodes, and what is stalled.
+    /// `status`: services, nodes, and what is wrong.
     pub(super) fn status(&self) -> String {
         let store = self.store();
         let mut text = String::new();
@@ -67,12 +68,31 @@ impl Console {
         }
         text += &self.state.stalls();
         let simulation = &self.state.simulation;
+        // The stalls have told the others.
+        let is_untold = |it: &SwarmFinding| {
+            it.kind.is_event()
+                || matches!(
+                    it.kind,
+                    FindingKind::Loop | FindingKind::Locked | FindingKind::Requests
+                )
+        };
+        for it in finding::of(simulation).into_iter().filter(is_untold) {
+            let _ = match &it.remedy {
+                _ if it.is_over => writeln!(text, "· earlier: {it}"),
+                Some(remedy) => writeln!(text, "! {it}\n  → {remedy}"),
+                None => writeln!(text, "! {it}"),
+            };
+        }
         let verdict = Verdict::of(simulation, &problems::of_containers(simulation));
         for what in verdict.not_simulated {
             let _ = writeln!(text, "! {what}");
         }
         // Users of the shell make up their images.
-        for it in verdict.assumed.iter().filter(|it| it.kind != IMAGE[0]) {
+        for it in verdict
+            .assumed
+            .iter()
+            .filter(|it| !it.is(AssumptionKind::Image))
+        {
             let _ = writeln!(text, "? assumed: {it}\n    → {}", it.remedy);
         }
         text

@@ -6,13 +6,20 @@ use super::finding::{FindingSeverity, RatedFinding};
 use super::verdict::Verdict;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 
-/// The first parts of IDs.
-const QUESTIONS: [&str; 5] = ["check/", "maintain/", "plan/", "sequences/", "size/"];
-
 impl Verdict {
     /// Sets the findings for a question, such as `check` or `plan/shop`. Those with the same ID become one, which is
     /// the worst of them.
     pub(crate) fn find(
+        &mut self,
+        question: &str,
+        findings: impl IntoIterator<Item = RatedFinding>,
+    ) {
+        self.note(question, findings);
+        self.count_findings();
+    }
+
+    /// The same for findings that decide nothing: whether it passes is known already.
+    pub(super) fn note(
         &mut self,
         question: &str,
         findings: impl IntoIterator<Item = RatedFinding>,
@@ -32,49 +39,63 @@ impl Verdict {
         self.findings = by_id.into_values().collect();
         self.findings
             .order_by_key(|it| std::cmp::Reverse(it.severity));
-        self.count_findings();
     }
 
     /// Lets accepted findings pass. With `fail_on`, the others fail if they have at least that severity; without it,
     /// as before. What keeps the question from being answered always fails.
     pub fn gate(&mut self, accepted: &AcceptedFindings, fail_on: Option<FindingSeverity>) {
         for finding in &mut self.findings {
-            finding.accepted = accepted.reason(finding).map(str::to_owned);
+            finding.accepted = accepted.reason(&self.question, finding).map(str::to_owned);
             finding.fails = finding.accepted.is_none()
                 && fail_on.map_or(finding.fails, |least| finding.severity >= least);
         }
-        let found: FlatSet<&str> = self.findings.iter().map(|it| it.id.as_str()).collect();
-        // One file may serve all commands.
-        let is_own = |id: &str| {
-            id.starts_with(&self.question) || !QUESTIONS.iter().any(|it| id.starts_with(it))
-        };
-        let stale: FlatSet<&str> = accepted
-            .ids()
-            .filter(|id| is_own(id) && !found.contains(id))
-            .collect();
-        self.stale = stale.into_iter().map(str::to_owned).collect();
+        self.stale = accepted.stale(&self.question, &self.findings);
         self.is_gated = true;
         self.count_findings();
     }
 
     fn count_findings(&mut self) {
         let failing = self.findings.iter().filter(|it| it.fails);
-        self.failed = self
-            .errors
-            .iter()
-            .chain(failing.map(|it| &it.text))
-            .cloned()
-            .collect();
+        let mut seen = FlatSet::new();
+        let texts = failing.map(|it| &it.text).filter(|it| seen.insert(*it));
+        self.failed = self.errors.iter().chain(texts).cloned().collect();
         self.passes = self.failed.is_empty() && self.not_simulated.is_empty() && !self.is_aborted;
+    }
+
+    /// Whether it has a finding that is not accepted, and more than a gap or a habit.
+    pub(crate) fn has_notable_findings(&self) -> bool {
+        let mut findings = self.findings.iter();
+        findings.any(|it| it.accepted.is_none() && it.severity > FindingSeverity::Low)
+    }
+
+    /// The section for the findings that the rest of a document does not tell.
+    pub(crate) fn other_findings(
+        &self,
+        is_told: impl Fn(&RatedFinding) -> bool,
+        has_remedies: bool,
+    ) -> Vec<DocumentPart> {
+        let told = self.findings.iter().filter(|it| is_told(it));
+        let mut seen: FlatSet<_> = told.map(RatedFinding::weakness).collect();
+        let others = self.findings.iter().filter(|it| seen.insert(it.weakness()));
+        let item = |it: &RatedFinding| {
+            if has_remedies {
+                it.item()
+            } else {
+                ListItem::judged(it.rating(), &it.text)
+            }
+        };
+        let items: Vec<ListItem> = others.map(item).collect();
+        // A gate lists all findings itself.
+        if items.is_empty() || self.is_gated {
+            return Vec::new();
+        }
+        let heading = DocumentPart::Heading("Also found".to_owned());
+        vec![heading, DocumentPart::List(items)]
     }
 
     /// Lists the findings first, and makes them the cases that fail.
     pub(super) fn show_gate(&self, document: &mut Document) {
-        let rating = |it: &RatedFinding| match (it.fails, &it.accepted) {
-            (true, _) => Rating::Bad,
-            (false, None) => Rating::Warning,
-            (false, Some(_)) => Rating::Good,
-        };
+        let rating = RatedFinding::rating;
         let lines = |it: &RatedFinding| {
             let reason = it
                 .accepted
@@ -86,9 +107,13 @@ impl Verdict {
                 .collect::<Vec<_>>()
         };
         let mut findings: Vec<&RatedFinding> = self.findings.iter().collect();
-        findings.order_by_key(|it| std::cmp::Reverse(rating(it)));
+        findings.order_by_key(|it| (std::cmp::Reverse(rating(it)), it.repeats.is_some()));
         let stale = "no such finding in this run: remove the entry if it is fixed";
-        let items = findings.iter().map(|it| {
+        // A command may have several IDs for one weakness.
+        let mut seen = FlatSet::new();
+        let mut distinct = findings.clone();
+        distinct.retain(|it| seen.insert(it.weakness()));
+        let items = distinct.iter().map(|it| {
             ListItem::judged(rating(it), format!("{} ({})", it.id, it.severity)).with(lines(it))
         });
         let items = items.chain(self.stale.iter().map(|id| {
@@ -126,7 +151,7 @@ impl Verdict {
                 .iter()
                 .map(|id| case(id, Rating::Warning, stale.to_owned(), None)),
         );
-        let count = |of: Rating| findings.iter().filter(|it| rating(it) == of).count();
+        let count = |of: Rating| distinct.iter().filter(|it| rating(it) == of).count();
         let counts = [
             (count(Rating::Bad), "failing"),
             (count(Rating::Good), "accepted"),
@@ -145,12 +170,26 @@ impl Verdict {
                 counts.join(", ")
             );
         }
-        let is_notable =
-            |it: &&RatedFinding| it.accepted.is_none() && it.severity > FindingSeverity::Low;
-        document.verdict = if findings.iter().any(is_notable) || !self.stale.is_empty() {
+        document.verdict = if self.has_notable_findings() || !self.stale.is_empty() {
             Rating::Warning
         } else {
             Rating::Good
         };
+    }
+}
+
+impl RatedFinding {
+    const fn rating(&self) -> Rating {
+        match (self.fails, &self.accepted) {
+            (true, _) => Rating::Bad,
+            (false, None) => Rating::Warning,
+            (false, Some(_)) => Rating::Good,
+        }
+    }
+
+    /// The finding and its remedy in a list.
+    pub(super) fn item(&self) -> ListItem {
+        let remedy = self.remedy.iter().map(|it| format!("→ {it}"));
+        ListItem::judged(self.rating(), &self.text).with(remedy)
     }
 }

@@ -1,12 +1,15 @@
 //! What a run shows: analyses and renderings of its state and its trace. None of them changes the run.
 //!
-//! `outcome` is the result of a run, with its `problems`. `verdict` decides the exit code of every
-//! command, and holds what was assumed; `gate` lets its `finding`s pass if they are `accepted`, and `metrics` writes
-//! it for Prometheus. `timeline` is for people, `json` for programs; `stalls` has what waits
-//! for ever, `life` and `why` explain one task. `document` has a result as headings, tables and charts, and
+//! `outcome` is the result of a run, with its `problems`. `finding` says what is wrong with its swarm, and `assumption`
+//! what can be taken for granted. `verdict` holds both, and decides the exit code of every command; `gate` lets findings
+//! pass if they are `accepted`, and `metrics` writes it for Prometheus.
+//!
+//! `timeline` is for people, `json` for programs; `stalls` has what waits for ever, and `life` and `why` explain one task.
+//! `document` has a result as headings, tables and charts, and
 //! writes it in each format. `view`, `reasons`, `notices`, `mechanism` and `incremental` serve the page.
 
 pub mod accepted;
+mod assumption;
 pub mod availability;
 pub mod document;
 pub mod finding;

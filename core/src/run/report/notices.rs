@@ -1,19 +1,20 @@
 //! Notices about a swarm: what is wrong, the consequence, and the remedy.
 //!
-//! Managers come first, then services (why their tasks fail, and what `stalls` finds), then nodes.
+//! Managers come first, then services (findings about their data, why their tasks fail, and what `stalls` finds),
+//! then nodes.
 //! Commands that would help are in backticks. Left out: what resolves itself, such as tasks that are
 //! being replaced.
 
 use serde::Serialize;
 
+use super::finding::{FindingKind, FindingSeverity, Observer};
 use super::stalls::{self, Stall};
 use crate::base::collections::FlatMap;
 use crate::base::ids::NodeId;
 use crate::run::simulation::Simulation;
 use crate::state::message::{self, CommandLine, Message, cluster};
 use crate::state::model::{Availability, Node, NodeRole, NodeState, Service, TaskState};
-use crate::state::raft::ProcessState;
-use crate::swarm::Swarm;
+use crate::swarm::{Quorum, Swarm};
 
 /// The maximum number of notices about workers. More would only repeat the same.
 const NODE_COUNT_MAX: usize = 8;
@@ -64,6 +65,11 @@ impl Notice {
 pub fn of(simulation: &Simulation) -> Vec<Notice> {
     let swarm = simulation.swarm();
     let mut notices: Vec<Notice> = of_managers(swarm).into_iter().collect();
+    // The managers have their notice, and a service that is down has the reason in its stalls and failures.
+    let events = Observer::of(simulation).events(&[]).into_iter();
+    let events = events.filter(|it| !matches!(it.kind, FindingKind::Quorum | FindingKind::Outage));
+    let present = events.filter(|it| !it.is_over && it.severity > FindingSeverity::Low);
+    notices.extend(present.map(|it| Notice::new(it.message, it.remedy)));
     let services = swarm.kernel.store.services();
     notices.extend(services.flat_map(|service| of_failures(swarm, service)));
     let stalls = stalls::of(simulation).into_iter();
@@ -80,23 +86,9 @@ pub fn of(simulation: &Simulation) -> Vec<Notice> {
 
 /// Whether managers are unreachable, and whether the rest still has a quorum.
 fn of_managers(swarm: &Swarm) -> Option<Notice> {
-    let raft = &swarm.kernel.raft;
-    let running = || {
-        raft.seats()
-            .filter(|(_, seat)| seat.process == ProcessState::Runs)
-    };
-    let reaches = |from| move |to| from == to || raft.connects(from, to);
-    // The largest group that can agree: the manager that reaches the most others, and those others.
-    let hub = running().map(|(id, _)| id).max_by_key(|&id| {
-        let others = running().filter(|&(other, _)| reaches(id)(other));
-        (others.count(), swarm.acting() == Some(id))
-    });
-    let away = raft.seats().filter(|(id, seat)| {
-        seat.process != ProcessState::Runs || !hub.is_some_and(|hub| reaches(hub)(*id))
-    });
-    let away: Vec<NodeId> = away.map(|(_, seat)| seat.host).collect();
-    let count = raft.seats().count();
-    let (left, majority) = (count - away.len(), count / 2 + 1);
+    let quorum = Quorum::of(swarm);
+    let (away, count) = (&quorum.away, quorum.total);
+    let (left, majority) = (quorum.left(), quorum.majority());
     let name = |id: &NodeId| {
         let node = swarm.kernel.store.node(*id);
         node.map_or("?", |node| node.hostname()).to_owned()

@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use super::availability::{Availability, AvailabilityWatch};
+use super::finding::{FindingKind, Observer, RatedFinding};
 use super::problems::{self, Problem, ProblemSeverity};
 use super::stalls::{self, Stall};
 use super::traffic::{self, TrafficView};
@@ -173,6 +174,10 @@ impl Outcome {
             End::Until | End::Quiet | End::TooManyEvents => {}
         }
         verdict.cut_short.extend(unreached(scenario, moment.time));
+        let observer = Observer::of(simulation).after_waiting(end == End::Overtime);
+        let observed = observer.findings().into_iter().map(RatedFinding::from);
+        let unmet = problems.iter().filter_map(Problem::unmet);
+        verdict.note("run", unmet.chain(observed));
         Self {
             verdict,
             fingerprint: simulation.fingerprint(),
@@ -197,6 +202,19 @@ impl Outcome {
     pub fn failed(&self) -> impl Iterator<Item = &Expected> {
         let expectations = self.expectations.iter();
         expectations.filter(|one| one.judgement.outcome == ExpectationOutcome::Fails)
+    }
+
+    /// The findings that its other parts do not tell: what has happened, rather than how it ends.
+    pub fn incidents(&self) -> impl Iterator<Item = &RatedFinding> {
+        let findings = || self.verdict.findings.iter();
+        let stays_down = move |outage: &RatedFinding| {
+            outage.kind == FindingKind::Outage
+                && !outage.is_over
+                && findings().any(|it| it.subject == outage.subject && it.kind.is_shortage())
+        };
+        findings().filter(move |it| {
+            it.kind == FindingKind::Locked || it.kind.is_event() && !stays_down(it)
+        })
     }
 
     /// Whether the run succeeded. A strict run fails on warnings too, for example if the cluster refused a

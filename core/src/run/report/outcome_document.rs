@@ -3,6 +3,7 @@
 use super::document::{
     Chart, Document, DocumentPart, FileLocation, ListItem, Rating, Table, TestCase,
 };
+use super::finding::RatedFinding;
 use super::outcome::{Expected, Outcome};
 use super::problems::{Problem, ProblemSeverity};
 use super::timeline::TimelineEntry;
@@ -47,6 +48,9 @@ pub fn document(outcome: &Outcome, story: Story<'_>, is_strict: bool) -> Documen
     let problems: Vec<ListItem> = outcome.problems.iter().map(problem).collect();
     let is_empty = problems.is_empty();
     section("Problems", DocumentPart::List(problems), is_empty);
+    let findings: Vec<ListItem> = outcome.incidents().map(RatedFinding::item).collect();
+    let is_empty = findings.is_empty();
+    section("Findings", DocumentPart::List(findings), is_empty);
     let expectations: Vec<ListItem> = outcome.expectations.iter().map(expectation).collect();
     let is_empty = expectations.is_empty();
     section("Expectations", DocumentPart::List(expectations), is_empty);

@@ -1,4 +1,4 @@
-//! The problems of a run: the single source of reports, JSON and exit codes.
+//! The problems of a run: what decides its exit code. What is wrong with its swarm is a `finding`.
 //!
 //! They can be determined at any time of a simulation. Missing tasks matter only at the end of a run;
 //! before that, they may still be starting.
@@ -7,6 +7,7 @@ use std::fmt;
 
 use serde::{Serialize, Serializer};
 
+use super::finding::{FindingKind, RatedFinding, SwarmFinding};
 use super::outcome::Expected;
 use super::stalls;
 use crate::base::collections::{FlatMap, StableSort as _};
@@ -17,7 +18,9 @@ use crate::manager::orchestrator::constraint_enforcer::ERR_REJECTED;
 use crate::run::scenario::{Claim, Expectation, When};
 use crate::run::simulation::{ExpectationOutcome, FailedLine, IdleFault, Judgement, Simulation};
 use crate::state::context::GapKind;
-use crate::state::message::{CommandLine, Message, listed, problem as message, service as advice};
+use crate::state::message::{
+    CommandLine, Message, finding, listed, problem as message, service as advice,
+};
 use crate::state::model::{Service, SlotKey, Task, TaskName, TaskState};
 use crate::swarm::{ServiceStatus, Swarm};
 
@@ -134,6 +137,19 @@ impl Problem {
             Self::Expectation(expected) => expected.why.as_deref(),
             _ => None,
         }
+    }
+
+    /// An expectation that does not hold as a finding, which fails.
+    pub(crate) fn unmet(&self) -> Option<RatedFinding> {
+        let Self::Expectation(expected) = self else {
+            return None;
+        };
+        let seen = finding::unmet(
+            expected.message.clone(),
+            expected.judgement.observed.clone(),
+        );
+        let finding = SwarmFinding::new(FindingKind::Expected, &expected.claim, seen);
+        Some(RatedFinding::from(finding).failing(true))
     }
 
     /// The remedy, if one is known.
@@ -323,17 +339,12 @@ pub fn of(simulation: &Simulation, expectations: &[Expectation]) -> Vec<Problem>
         .collect()
 }
 
-/// The restart loops of all services.
-pub(crate) fn loops(simulation: &Simulation) -> Vec<RestartLoop> {
-    let swarm = simulation.swarm();
-    let services = swarm
-        .kernel
-        .store
-        .services()
-        .filter(|_| !simulation.is_settled());
-    services
-        .flat_map(|it| ProblemFinder::at(swarm, it, false).restart_loops())
-        .collect()
+/// The restart loops of a service.
+pub(crate) fn loops_of(simulation: &Simulation, service: &Service) -> Vec<RestartLoop> {
+    if simulation.is_settled() {
+        return Vec::new();
+    }
+    ProblemFinder::at(simulation.swarm(), service, false).restart_loops()
 }
 
 /// The commands that have failed, or should have.

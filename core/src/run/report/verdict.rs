@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+pub use super::assumption::AssumptionKind;
 use super::document::{Document, DocumentPart, ListItem, Rating, TestCase};
 use super::finding::RatedFinding;
 use super::problems::{self, Problem};
@@ -10,8 +11,9 @@ use crate::base::credentials::{TextKind, masked};
 use crate::base::time::format_unix;
 use crate::docker::cli::Failure;
 use crate::node::agent::is_well_known;
+use crate::run::scenario::Expectation;
 use crate::run::simulation::Simulation;
-use crate::state::context::{Context, GapKind};
+use crate::state::context::Context;
 use crate::state::observed::INFO;
 use crate::state::registry::{doubts, image_of, uses_well_known};
 
@@ -33,7 +35,7 @@ pub struct Verdict {
     pub cut_short: Vec<String>,
     /// What the simulation has taken for granted, one entry for each kind.
     pub assumed: Vec<Assumption>,
-    /// What `plan`, `check`, `maintain` or `size` has found, the worst first.
+    /// What is wrong with the swarm, the worst first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub findings: Vec<RatedFinding>,
     /// The IDs of accepted findings that were not found.
@@ -112,72 +114,6 @@ impl std::fmt::Display for Assumption {
     }
 }
 
-/// The kind of an assumption, what it says, and its remedy.
-pub(crate) type AssumptionText = [&'static str; 3];
-
-pub(crate) const IMAGE: AssumptionText = [
-    "image",
-    "these images start within a second and keep running",
-    "`images.NAME` with `size`, `warm_up` or `exits`",
-];
-
-const WELL_KNOWN: AssumptionText = [
-    "well-known-image",
-    "these likely mistakes have no effect",
-    "correct them, or see their effect with `well_known_images: true`",
-];
-
-fn text_of(kind: GapKind) -> Option<AssumptionText> {
-    Some(match kind {
-        GapKind::NotSimulated | GapKind::Limit => return None,
-        GapKind::Server => [
-            "server",
-            "commands that cannot run here start a server that keeps running",
-            "`images.NAME.port` for a server, `images.NAME.exits` for a program that ends",
-        ],
-        GapKind::HealthCheck => [
-            "health-check",
-            "health checks that cannot run here pass after the warm-up",
-            "`images.NAME.health`",
-        ],
-        GapKind::Absent => [
-            "absent",
-            "images and hosts lack these files and variables",
-            "mount them as configs, or put a host's files into `files`",
-        ],
-        GapKind::Port => [
-            "port",
-            "the ports that processes listen on",
-            "`images.NAME.port`",
-        ],
-        GapKind::Answer => [
-            "answer",
-            "servers give these clients an empty or default page",
-            "`images.NAME.answer`",
-        ],
-        GapKind::Internet => [
-            "internet",
-            "`ping` finds its host on the internet and keeps running",
-            "`images.NAME.exits` if nodes have no access",
-        ],
-        GapKind::Program => [
-            "program",
-            "images have programs that their official builds lack",
-            "use an image that has them",
-        ],
-        GapKind::Route => [
-            "route",
-            "requests succeed where a route is not understood or has to be guessed",
-            "plain `Host`, `PathPrefix` and `proxy_pass` rules, or `calls`",
-        ],
-        GapKind::Template => [
-            "template",
-            "templates that are not understood are valid, and stay unexpanded",
-            "use only fields, `if`, `range`, `env`, `secret` and `config`",
-        ],
-    })
-}
-
 impl Verdict {
     /// The verdict on a simulation with these failures.
     pub(crate) fn of<'p>(
@@ -212,18 +148,24 @@ impl Verdict {
                 && !is_well_known(spec)
                 && image_of(&context.settings, spec).is_none()
         });
-        verdict.assume(IMAGE, unknown.map(|spec| spec.container.image.clone()));
+        verdict.assume(
+            AssumptionKind::Image,
+            unknown.map(|spec| spec.container.image.clone()),
+        );
         if !uses_well_known(&context.settings) {
             let doubts = context.store.services().flat_map(|it| doubts(context, it));
-            verdict.assume(WELL_KNOWN, doubts.map(|doubt| doubt.to_string()));
+            verdict.assume(
+                AssumptionKind::WellKnownImage,
+                doubts.map(|doubt| doubt.to_string()),
+            );
         }
         for (kind, subject, _, details) in context.gaps.iter() {
-            if let Some(text) = text_of(kind) {
+            if let Some(kind) = AssumptionKind::of_gap(kind) {
                 let details: Vec<String> = details
                     .iter()
                     .map(|it| masked(it, TextKind::Setting))
                     .collect();
-                verdict.assume(text, [format!("{subject} ({})", details.join(", "))]);
+                verdict.assume(kind, [format!("{subject} ({})", details.join(", "))]);
             }
         }
         verdict
@@ -236,28 +178,13 @@ impl Verdict {
             unix_s: it.unix_s,
             is_exact: it.is_exact,
         });
+        self.assume(AssumptionKind::LeftOut, observed.left_out.iter().cloned());
         self.assume(
-            [
-                "left-out",
-                "what the import has left out makes no difference",
-                "see the warnings of `swarmlab import`",
-            ],
-            observed.left_out.iter().cloned(),
-        );
-        self.assume(
-            [
-                "unread",
-                "what the engine did not show exists, with the content of the files",
-                "let the socket proxy pass these routes",
-            ],
+            AssumptionKind::Unread,
             observed.unread.iter().filter(|it| *it != INFO).cloned(),
         );
         self.assume(
-            [
-                "settings",
-                "the swarm has the default settings",
-                "import the output of `docker info` as well",
-            ],
+            AssumptionKind::Settings,
             observed
                 .unread
                 .iter()
@@ -265,11 +192,7 @@ impl Verdict {
                 .map(|_| "no autolock".to_owned()),
         );
         self.assume(
-            [
-                "unfinished",
-                "updates and starts that were in progress in the snapshot finish",
-                "import again when they have",
-            ],
+            AssumptionKind::Unfinished,
             observed.unfinished.iter().cloned(),
         );
         let failing = observed
@@ -278,20 +201,22 @@ impl Verdict {
             .filter(|it| !it.error.is_empty())
             .filter_map(|it| context.store.service(it.service));
         self.assume(
-            [
-                "failing",
-                "tasks that kept failing keep failing until their spec changes",
-                "remove their `failures` from `cluster.snapshot` if the cause is gone",
-            ],
+            AssumptionKind::Failing,
             failing.map(|it| it.name().to_owned()),
         );
     }
 
     /// The verdict on a rehearsal that has led from `cluster` to `end`. Any command that has failed while the
-    /// cluster was built fails it: the answer would be about another cluster.
-    pub(crate) fn of_rehearsal(cluster: &Simulation, end: &Simulation) -> Self {
+    /// cluster was built fails it: the answer would be about another cluster. `expectations` are those of its scenario.
+    pub(crate) fn of_rehearsal(
+        cluster: &Simulation,
+        end: &Simulation,
+        expectations: &[Expectation],
+    ) -> Self {
         let setup = problems::of_commands(cluster);
         let mut verdict = Self::of(end, setup.iter().chain(&problems::of_containers(end)));
+        let claims = expectations.iter().map(|it| it.claim.to_string());
+        verdict.assume(AssumptionKind::Expectations, claims);
         verdict.setup = setup.iter().map(ToString::to_string).collect();
         verdict
     }
@@ -303,6 +228,7 @@ impl Verdict {
             failed: Vec::new(),
             errors: Vec::new(),
             not_simulated: Vec::new(),
+            findings: Vec::new(),
             ..self.clone()
         }
     }
@@ -342,6 +268,11 @@ impl Verdict {
         (self.is_aborted, self.passes) = (true, false);
     }
 
+    /// Whether a limit has kept the question from being answered.
+    pub(crate) const fn is_aborted(&self) -> bool {
+        self.is_aborted
+    }
+
     /// Changes all texts that may quote the user's files.
     pub(crate) fn edit_texts(&mut self, edit: &dyn Fn(&mut String)) {
         let subjects = self.assumed.iter_mut().map(|it| &mut it.subjects);
@@ -355,26 +286,33 @@ impl Verdict {
         lists.into_iter().chain(subjects).flatten().for_each(edit);
         for finding in &mut self.findings {
             let file = finding.place.iter_mut().map(|it| &mut it.file);
-            file.chain([&mut finding.id, &mut finding.text])
-                .for_each(edit);
+            let names = [
+                &mut finding.id,
+                &mut finding.subject.name,
+                &mut finding.text,
+            ];
+            file.chain(names).for_each(edit);
+            for message in finding.remedy.iter_mut().chain([&mut finding.message]) {
+                message.edit_texts(edit);
+            }
         }
     }
 
     /// Adds an assumption about some subjects, if there are any.
     pub(crate) fn assume(
         &mut self,
-        [kind, what, remedy]: AssumptionText,
+        kind: AssumptionKind,
         subjects: impl IntoIterator<Item = String>,
     ) {
         let subjects: FlatSet<String> = subjects.into_iter().collect();
-        match self.assumed.iter_mut().find(|it| it.kind == kind) {
+        match self.assumed.iter_mut().find(|it| it.is(kind)) {
             Some(known) => known.subjects.extend(subjects),
             None if subjects.is_empty() => {}
             None => self.assumed.push(Assumption {
-                kind: kind.to_owned(),
-                what: what.to_owned(),
+                kind: kind.as_str().to_owned(),
+                what: kind.what().to_owned(),
                 subjects: subjects.into_iter().collect(),
-                remedy: remedy.to_owned(),
+                remedy: kind.remedy().to_owned(),
             }),
         }
     }
@@ -486,6 +424,10 @@ fn case(name: &str, verdict: Rating, lines: &[String]) -> TestCase {
 }
 
 impl Assumption {
+    pub(crate) fn is(&self, kind: AssumptionKind) -> bool {
+        self.kind == kind.as_str()
+    }
+
     /// Adds it to the assumptions of other runs, which keep one entry for each kind.
     pub fn merge_into(self, all: &mut Vec<Self>) {
         let Some(known) = all.iter_mut().find(|it| it.kind == self.kind) else {

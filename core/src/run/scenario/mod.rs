@@ -62,6 +62,7 @@ pub(crate) use spec_patch::SpecPatch;
 pub use step::Step;
 pub(crate) use teaching::{AnswerKind, FIRST_REVISION, Teaching};
 pub use timing::Timing;
+pub(crate) use traffic::CLIENT_COUNT_MAX;
 
 use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};

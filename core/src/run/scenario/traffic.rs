@@ -13,7 +13,7 @@ use crate::state::model::PortProtocol;
 use crate::state::network::ipv6;
 
 /// Maximum number of clients.
-const CLIENT_COUNT_MAX: usize = 64;
+pub(crate) const CLIENT_COUNT_MAX: usize = 1_000;
 /// Maximum number of connections that a client keeps open.
 const CONNECTION_COUNT_MAX: u32 = 10_000;
 /// Maximum number of retries per request.

@@ -7,6 +7,7 @@ mod changed;
 mod choices;
 mod event;
 mod gaps;
+mod incidents;
 mod recent;
 mod record;
 mod settings;
@@ -16,6 +17,7 @@ pub(crate) use changed::ContainerNews;
 pub use choices::{Choices, RecordedSlot, Replay, StartFailure, TaskChoice};
 pub use event::Event;
 pub(crate) use gaps::{GapKind, Gaps};
+pub(crate) use incidents::{Incidents, LeftData};
 pub use recent::RecentChanges;
 pub use record::{RaftStep, Record, RecordKind, Trace};
 pub use settings::{Amendment, Components, Settings, Ties};
@@ -89,6 +91,8 @@ pub struct Context {
     pub(crate) edit_count: u64,
     /// What the run has assumed or could not simulate.
     pub(crate) gaps: Gaps,
+    /// Harm that was done and that the state does not show.
+    pub(crate) incidents: Incidents,
     /// What the snapshot of a real cluster has shown.
     pub(crate) observed: Arc<Observed>,
     /// What the run has used of its budget.
@@ -143,6 +147,7 @@ impl Context {
             discards_output: false,
             edit_count: 0,
             gaps: Gaps::default(),
+            incidents: Incidents::default(),
             observed: Arc::default(),
             meter: Meter::default(),
             container_news: ContainerNews::default(),

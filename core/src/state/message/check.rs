@@ -18,6 +18,8 @@ messages! {
     updated(service: &str) = "the update of {service} comes to its end";
     /// No more requests fail than without failures.
     answered(client: &str) = "no request of {client} fails because of it";
+    /// No task moves away from its local volume.
+    keeps_data(service: &str) = "{service} keeps its data";
 
     /// What helps against `served`.
     spread_replicas() = "replicas on several nodes would keep serving";

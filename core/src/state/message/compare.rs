@@ -24,6 +24,8 @@ messages! {
     expected() = "expected";
     /// A pitfall in one of the runs.
     notice() = "notice";
+    /// Something that has gone wrong in one of the runs.
+    finding() = "finding";
     /// Something that waits without end in one of the runs.
     waits() = "waits";
 

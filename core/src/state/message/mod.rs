@@ -17,6 +17,7 @@ mod define;
 pub mod event;
 pub mod expect;
 pub mod fault;
+pub(crate) mod finding;
 pub mod placement;
 pub mod problem;
 mod read;
@@ -172,6 +173,7 @@ pub fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
         event::CATALOG,
         expect::CATALOG,
         fault::CATALOG,
+        finding::CATALOG,
         placement::CATALOG,
         problem::CATALOG,
         service::CATALOG,

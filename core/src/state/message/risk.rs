@@ -13,6 +13,8 @@ messages! {
         "starts without its data: the volume {volume} is no longer mounted at {target}";
     /// A task returns to a node that it has left.
     volume_outdated(volume: &str, new: &str, old: &str) = "finds an older volume {volume} on {new}: what it had last is on {old}";
+    /// A task moves to a node that does not have its volume yet.
+    volume_empty(volume: &str, new: &str, old: &str) = "finds an empty volume {volume} on {new}: what it had is on {old}";
     /// A volume without a name, which no other task gets.
     anonymous_volume(target: &str) =
         "starts without its data: each task gets a new volume at {target}, as it has no name";

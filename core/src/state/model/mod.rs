@@ -13,6 +13,7 @@ mod node;
 mod resources;
 mod runtime;
 mod service;
+mod spec_edit;
 mod task;
 mod task_name;
 mod text;
@@ -43,6 +44,7 @@ pub use service::{
     PullOptions, ResourceAmounts, ResourceRequirements, RestartCondition, RestartPolicy, Service,
     ServiceMode, ServiceSpec, TaskSpec, UpdateConfig, UpdateOrder, UpdateState, UpdateStatus,
 };
+pub(crate) use spec_edit::SpecEdit;
 pub use task::{ContainerStatus, JobIteration, SlotKey, Task, TaskState, TaskStatus};
 pub(crate) use task_name::TaskName;
 pub use text::Text;

@@ -1,12 +1,15 @@
 //! Chooses the cases of a check: single faults, or a sample of them, and random combinations.
 
+use super::batch::from_line;
 use super::check::{Case, Search};
 use super::fault::{Mishap, Target, TimedFault};
 use super::undisturbed;
-use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
+use crate::base::collections::{BTreeMap, BTreeSet, FlatSet, StableSort as _};
 use crate::base::rng::Stream;
 use crate::base::time::MINUTE;
-use crate::run::scenario::{Action, Scenario};
+use crate::run::scenario::{Action, ParsedScenario, Scenario};
+use crate::state::message::listed;
+use crate::tools::rehearse::{FailureDomain, without_reads};
 
 /// After this many draws in a row without a new combination, all count as found.
 const MISS_COUNT_MAX: usize = 200_000;
@@ -14,77 +17,106 @@ const MISS_COUNT_MAX: usize = 200_000;
 /// The time from the repair of a fault to the next one.
 const PAUSE_NS: u64 = MINUTE;
 
-/// Which cases a check has.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// Which runs a search has. Those of earlier versions are there to finish their files.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum CaseList {
-    Current,
-    /// Those of version 0.1.0, to finish its files: none for late periods, and none after a repair.
+    /// Those of 0.1.0: none for late periods, and none after a repair.
     FirstVersion,
+    /// Those of 0.2.0: steps that only read count, and so do only the labels that the cluster begins with.
+    SecondVersion,
+    Current,
 }
 
-/// All single faults in order of time.
+impl CaseList {
+    /// That of a batch that begins with this record, which may be empty.
+    pub(super) fn continuing(first_record: &str) -> Self {
+        match from_line::<serde_json::Value>(first_record) {
+            Ok(it) if it.get("job").is_none() => Self::FirstVersion,
+            Ok(it) if it.get("findings").is_none() => Self::SecondVersion,
+            _ => Self::Current,
+        }
+    }
+
+    /// What a search plays of a scenario.
+    pub(super) fn scenario(self, scenario: &ParsedScenario) -> ParsedScenario {
+        match self {
+            Self::Current => without_reads(scenario),
+            Self::FirstVersion | Self::SecondVersion => scenario.clone(),
+        }
+    }
+}
+
+/// All single faults in order of time, and a line about those that commands rule out.
 pub(super) fn singles(
     scenario: &Scenario,
     run: &undisturbed::Undisturbed,
     search: &Search,
-) -> Vec<TimedFault> {
+    list: CaseList,
+) -> (Vec<TimedFault>, Option<String>) {
     let mut faults = Vec::new();
     let kinds = |target: Target| {
         let kinds = search.kinds.iter().copied();
         kinds.filter(move |kind| kind.target() == target)
     };
-    let zones = zones(scenario);
+    let first = FailureDomain::among(scenario.nodes.iter().map(|it| (&*it.name, &it.labels)));
+    let (mut spared, mut spared_count) = (FlatSet::<&str>::new(), 0);
     for moment in &run.moments {
         let until_ns = moment.at + search.lasting_ns;
-        let is_typed_at = |name: &str| {
-            scenario.steps.iter().any(|step| {
-                let is_then = step.at >= moment.at && step.at <= until_ns;
-                is_then && matches!(&step.action, Action::Run { on, .. } if on == name)
-            })
-        };
+        let typed_at = scenario.steps.iter().filter_map(|step| match &step.action {
+            Action::Run { on, .. } if (moment.at..=until_ns).contains(&step.at) => Some(on),
+            _ => None,
+        });
+        let typed_at: FlatSet<&String> = typed_at.collect();
         let nodes = scenario.nodes.iter().map(|node| &node.name);
-        let nodes = nodes.filter(|name| !is_typed_at(name));
-        let of_nodes =
-            nodes.flat_map(|name| kinds(Target::Node).map(move |kind| (kind, name, until_ns)));
-        let zones = zones
+        let nodes = nodes.map(|name| (Target::Node, name, std::slice::from_ref(name)));
+        let domains = if list == CaseList::Current {
+            &moment.domains
+        } else {
+            &first
+        };
+        // Of labels for the same nodes, only the first counts.
+        let mut seen = FlatSet::new();
+        let zones = domains
             .iter()
-            .filter(|(_, nodes)| !nodes.iter().any(|name| is_typed_at(name)));
-        let of_zones = zones
-            .flat_map(|(label, _)| kinds(Target::Zone).map(move |kind| (kind, label, until_ns)));
-        let tasks = moment.running.iter();
-        let of_tasks =
-            tasks.flat_map(|name| kinds(Target::Task).map(move |kind| (kind, name, moment.at)));
-        let all = of_nodes.chain(of_zones).chain(of_tasks);
-        faults.extend(all.map(|(kind, subject, until_ns)| TimedFault {
-            at_ns: moment.at,
-            until_ns,
-            mishap: Mishap {
-                kind,
-                subject: subject.clone(),
-            },
-        }));
-    }
-    faults
-}
-
-/// The labels that several nodes have in common, but not all, with these nodes. Of labels for the same
-/// nodes, only the first counts.
-fn zones(scenario: &Scenario) -> Vec<(String, Vec<&str>)> {
-    let mut by_label: BTreeMap<String, Vec<&str>> = BTreeMap::new();
-    for node in &scenario.nodes {
-        for (key, value) in &node.labels {
-            let nodes = by_label.entry(format!("{key}={value}")).or_default();
-            nodes.push(&node.name);
+            .filter(|it| it.is_part && seen.insert(&it.nodes));
+        let zones = zones.map(|it| (Target::Zone, &it.label, &it.nodes[..]));
+        let tasks = moment
+            .running
+            .iter()
+            .map(|name| (Target::Task, name, &[][..]));
+        let mut spares = false;
+        for (target, subject, nodes) in nodes.chain(zones).chain(tasks) {
+            for kind in kinds(target) {
+                if nodes.iter().any(|it| typed_at.contains(&it)) {
+                    spared.insert(subject);
+                    spares = true;
+                    continue;
+                }
+                faults.push(TimedFault {
+                    at_ns: moment.at,
+                    until_ns: if target == Target::Task {
+                        moment.at
+                    } else {
+                        until_ns
+                    },
+                    mishap: Mishap {
+                        kind,
+                        subject: subject.clone(),
+                    },
+                });
+            }
         }
+        spared_count += usize::from(spares);
     }
-    let mut zones: Vec<(String, Vec<&str>)> = Vec::new();
-    for (label, nodes) in by_label {
-        let is_part = nodes.len() > 1 && nodes.len() < scenario.nodes.len();
-        if is_part && zones.iter().all(|(_, known)| *known != nodes) {
-            zones.push((label, nodes));
-        }
-    }
-    zones
+    let spared: Vec<&str> = spared.into_iter().collect();
+    let unknown = (spared_count > 0 && search.fault_count_max > 0).then(|| {
+        format!(
+            "what a failure of {} does at {spared_count} of {} moments: a command is typed there before it would be repaired",
+            listed(&spared),
+            run.moments.len()
+        )
+    });
+    (faults, unknown)
 }
 
 /// The runs without faults, then every single fault with every seed, or a random sample if there are too
@@ -121,7 +153,7 @@ pub(super) fn cases(
         cases.order();
         return cases;
     }
-    if search.fault_count_max > 1 && list == CaseList::Current {
+    if search.fault_count_max > 1 && list > CaseList::FirstVersion {
         cases.extend(in_a_row(
             singles,
             seeds,

@@ -62,7 +62,9 @@ impl EffectGroup<'_> {
     /// The greater, the worse: what does not end by itself counts first, then how long the rest lasts.
     fn harm(&self) -> (bool, usize, u64, usize) {
         let is_lasting = |effect: &&FaultEffect<'_>| match effect.promise {
-            Requirement::Recovers { .. } | Requirement::Updated { .. } => true,
+            Requirement::Recovers { .. }
+            | Requirement::Updated { .. }
+            | Requirement::KeepsData { .. } => true,
             Requirement::Expected { .. } => effect.cost.size == 0,
             _ => false,
         };
@@ -96,8 +98,19 @@ pub(super) fn groups(findings: &Findings) -> Vec<EffectGroup<'_>> {
         }
     }
     let groups = groups.into_iter().map(|(cause, effects)| {
-        let mut effects: Vec<FaultEffect<'_>> = effects.into_values().collect();
-        effects.order_by(|a, b| b.cost.size.cmp(&a.cost.size));
+        let is_shown = |number: &usize| {
+            let twin = findings.repeated_by(*number);
+            !twin.is_some_and(|it| effects.contains_key(&it))
+        };
+        let shown: FlatSet<usize> = effects.keys().copied().filter(is_shown).collect();
+        let effects = effects
+            .into_values()
+            .filter(|it| shown.contains(&it.worst.0));
+        let mut effects: Vec<FaultEffect<'_>> = effects.collect();
+        effects.order_by_key(|it| {
+            let keeps_data = matches!(it.promise, Requirement::KeepsData { .. });
+            std::cmp::Reverse((keeps_data, it.cost.size))
+        });
         EffectGroup { cause, effects }
     });
     let mut groups: Vec<EffectGroup<'_>> = groups.collect();

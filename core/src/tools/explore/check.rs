@@ -2,22 +2,23 @@
 //! at once, and finds out which requirements they violate.
 //!
 //! A node gets no fault while the scenario types a command at it: an operator would notice the fault and
-//! type the command later.
+//! type the command later. The verdict names what that leaves out. Commands that only read are not played.
 
 use serde::Serialize;
 
 use super::cases::{CaseList, cases, singles};
 use super::fault::{Kind, TimedFault};
 use super::findings::Findings;
-use super::requirement::{Cost, Judged, Requirement, requirements};
-use super::undisturbed;
+use super::requirement::{Cost, Judged, Requirement, expectations, requirements};
+use super::{as_written, rating, undisturbed};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
+use crate::run::report::finding::{Observer, RatedFinding, SwarmFinding};
 use crate::run::report::problems::{Problem, ProblemSeverity};
 use crate::run::report::verdict::{self, Assumption};
 use crate::run::scenario::{ParsedScenario, Step};
-use crate::run::simulation::{RunOptions, Simulation};
+use crate::run::simulation::{End, RunOptions, Simulation};
 use crate::state::context::Ties;
 
 /// How long a scenario with a fixed end goes on after the last fault has been reverted.
@@ -84,11 +85,30 @@ pub struct Check {
     has_faults: bool,
     /// The verdict on the run without faults.
     pub(super) calm: verdict::Verdict,
+    /// The findings of that run; none if only the scenario's expectations count.
+    pub(super) calm_findings: Option<Vec<SwarmFinding>>,
 }
 
 /// The requirements that a run violates, by number, with the effect. For a run with several faults, only
 /// violations that need all of them count.
 pub type Violations = Vec<(usize, Cost)>;
+
+/// What the faults of a case have led to.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CaseResult {
+    /// The requirements that they violate.
+    pub broken: Violations,
+    /// What is wrong in the run, and not as wrong without them. None if nobody has looked.
+    pub findings: Option<Vec<SwarmFinding>>,
+}
+
+impl From<Violations> for CaseResult {
+    fn from(broken: Violations) -> Self {
+        let findings = None;
+        Self { broken, findings }
+    }
+}
 
 impl Check {
     /// Runs a scenario without faults and lists the cases.
@@ -103,11 +123,11 @@ impl Check {
     /// Runs the whole search, one case after the other.
     pub fn run(self) -> Findings {
         let mut player = CheckPlayer::default();
-        let mut verdicts = vec![Violations::new(); self.cases.len()];
+        let mut verdicts = vec![None; self.cases.len()];
         for number in self.play_order() {
-            verdicts[number] = player.play(&self, &self.cases[number]);
+            verdicts[number] = Some(player.observe(&self, &self.cases[number]));
         }
-        self.findings(verdicts)
+        self.conclude(verdicts)
     }
 
     pub(super) fn with_cases(
@@ -116,17 +136,14 @@ impl Check {
         search: &Search,
         list: CaseList,
     ) -> Result<Self, Diagnostics> {
-        let is_current = list == CaseList::Current;
-        let (mut with_clients, mut left_out) = (scenario.clone(), None);
-        let mut periods = Vec::new();
-        if is_current {
-            (periods, left_out) = super::clients::add(&mut with_clients, options, search)?;
+        let (written, mut scenario) = (scenario, list.scenario(scenario));
+        let (mut periods, mut unknown) = (Vec::new(), Vec::new());
+        if list > CaseList::FirstVersion {
+            (periods, unknown) = super::clients::add(&mut scenario, options, search, list)?;
+            periods.extend(scenario.expectations.iter().cloned());
         }
-        let scenario = &with_clients;
-        periods.extend(scenario.expectations.iter().filter(|_| is_current).cloned());
-        let mut run =
-            undisturbed::Undisturbed::play(scenario, options, search.moment_count_max, &periods)?;
-        run.outcome.verdict.cut_short.extend(left_out);
+        let run =
+            undisturbed::Undisturbed::play(&scenario, options, search.moment_count_max, &periods)?;
         let rounds = search.fault_count_max.clamp(1, 2) as u64;
         let longest = run.settled_at.map(|last| {
             last + search
@@ -134,13 +151,14 @@ impl Check {
                 .saturating_add(RECOVERY_NS)
                 .saturating_mul(rounds)
         });
-        let promises = requirements(scenario, &run, longest, options, search.only_expected)?;
-        let problems = problems(&run, search.only_expected);
-        let mut scenario = scenario.clone();
-        let expectations = promises.iter().map(|judged| judged.expectation.clone());
-        scenario.expectations = expectations.collect();
+        let promises = requirements(&scenario, &run, longest, options, search.only_expected)?;
+        let mut problems = problems(&run, search.only_expected);
+        scenario.expectations = expectations(&promises);
         let seed = options.seed.unwrap_or(scenario.seed);
-        let singles = singles(&scenario, &run, search);
+        let (singles, spared) = singles(&scenario, &run, search, list);
+        let mut calm = run.outcome.verdict.without_failures();
+        calm.cut_short.extend(unknown.into_iter().chain(spared));
+        as_written::judge(written, options, &mut problems, &mut calm)?;
         let seed_count = usize::try_from(search.seed_count.max(1)).unwrap_or(usize::MAX);
         let single_count = singles.len().saturating_mul(seed_count);
         let seeds = (0..seed_count.min(search.run_count_max))
@@ -162,7 +180,8 @@ impl Check {
             problems,
             single_count,
             lasting_ns: search.lasting_ns,
-            calm: run.outcome.verdict,
+            calm,
+            calm_findings: (!search.only_expected).then_some(run.findings),
         })
     }
 
@@ -178,6 +197,7 @@ impl Check {
             Requirement::Served { service }
             | Requirement::Alone { service }
             | Requirement::Recovers { service }
+            | Requirement::KeepsData { service }
             | Requirement::Updated { service } => {
                 let mut services = self.scenario.existing.services.iter();
                 services
@@ -215,6 +235,21 @@ impl Check {
         })
     }
 
+    /// The verdict on the scenario without any fault, with what the cases leave out.
+    pub fn verdict(&self) -> verdict::Verdict {
+        let mut verdict = self.calm.clone();
+        let calm = self.calm_findings.as_deref().unwrap_or_default();
+        self.judge(&mut verdict, rating::rated(calm, &[], &[]));
+        verdict
+    }
+
+    /// Adds findings to a verdict, and the problems that fail it.
+    pub(super) fn judge(&self, verdict: &mut verdict::Verdict, findings: Vec<RatedFinding>) {
+        verdict.add_problems(self.problems.iter().filter(|it| it.is_mistake()));
+        let unmet = self.problems.iter().filter_map(Problem::unmet);
+        verdict.find("check", findings.into_iter().chain(unmet));
+    }
+
     /// A warning if the limit of runs excludes seeds, or all combinations of faults, that `search` asks for.
     pub fn shortfall(&self, search: &Search) -> Option<String> {
         let (limit, seeds) = (search.run_count_max as u64, search.seed_count.max(1));
@@ -247,20 +282,30 @@ impl Check {
         CheckPlayer::default().play(self, case)
     }
 
-    /// The findings from the verdicts on all cases, in their order.
+    /// The findings from the violations of all cases, in their order. [`Self::conclude`] finds more.
     pub fn findings(self, verdicts: Vec<Violations>) -> Findings {
-        Findings::new(self, verdicts)
+        self.findings_of_played(verdicts.into_iter().map(Some).collect())
     }
 
-    /// The findings from the cases that have a verdict. The others count as missing.
-    pub fn findings_of_played(mut self, verdicts: Vec<Option<Violations>>) -> Findings {
+    /// The same from the cases that have been played. The others count as missing.
+    pub fn findings_of_played(self, verdicts: Vec<Option<Violations>>) -> Findings {
+        self.conclude(
+            verdicts
+                .into_iter()
+                .map(|it| it.map(CaseResult::from))
+                .collect(),
+        )
+    }
+
+    /// The findings from the results of the cases, in their order. Those without one count as missing.
+    pub fn conclude(mut self, verdicts: Vec<Option<CaseResult>>) -> Findings {
         let total = self.cases.len();
         let cases = std::mem::take(&mut self.cases).into_iter().zip(verdicts);
         let played = cases.filter_map(|(case, verdict)| Some((case, verdict?)));
         let (cases, verdicts) = played.unzip();
         self.cases = cases;
         let missing = total - self.cases.len();
-        let mut findings = self.findings(verdicts);
+        let mut findings = Findings::new(self, verdicts);
         findings.missing = missing;
         if missing > 0 {
             findings.verdict.abort(format!(
@@ -300,13 +345,10 @@ impl Check {
             ..
         } = &self.promises[promise];
         let mut scenario = self.scenario(case);
-        scenario.expectations = vec![expectation.clone()];
+        scenario.expectations = expectation.iter().cloned().collect();
         let mishaps = case.faults.iter().map(|fault| fault.mishap.to_string());
         let mishaps: Vec<String> = mishaps.collect();
-        let broken = match promise {
-            Requirement::Expected { claim, .. } => claim.clone(),
-            promise => promise.to_string(),
-        };
+        let broken = promise.title();
         scenario.title = Some(mishaps.join(", ")).filter(|title| !title.is_empty());
         scenario.description = Some(format!("What this breaks: {broken}"));
         scenario
@@ -352,8 +394,19 @@ struct BranchPoint {
 impl CheckPlayer {
     /// Runs a case. All cases have to be of the same check.
     pub fn play(&mut self, check: &Check, case: &Case) -> Violations {
+        self.observe(check, case).broken
+    }
+
+    /// The same, with all that is wrong in the run.
+    pub fn observe(&mut self, check: &Check, case: &Case) -> CaseResult {
         self.advance(check, case);
-        let mut broken = self.broken(check, case);
+        let Some((run, end)) = self.ended(check, case) else {
+            return CaseResult::default();
+        };
+        let observer = Observer::of(&run).after_waiting(end == End::Overtime);
+        let findings =
+            (check.calm_findings.as_ref()).map(|calm| rating::beyond(calm, observer.findings()));
+        let mut broken = violations(check, case, &run);
         if case.faults.len() > 1 {
             for without in 0..case.faults.len() {
                 if broken.is_empty() {
@@ -362,14 +415,18 @@ impl CheckPlayer {
                 let mut fewer = case.clone();
                 fewer.faults.remove(without);
                 let known = self.parts.remove(&fewer).unwrap_or_else(|| {
-                    let verdict = self.broken(check, &fewer).into_iter();
+                    let ended = self.ended(check, &fewer).into_iter();
+                    let verdict = ended.flat_map(|(run, _)| violations(check, &fewer, &run));
                     verdict.map(|(promise, _)| promise).collect()
                 });
                 broken.retain(|(promise, _)| !known.contains(promise));
                 self.parts.insert(fewer, known);
             }
         }
-        broken
+        CaseResult {
+            broken,
+            findings: Some(findings.unwrap_or_default()),
+        }
     }
 
     /// Advances the run without faults to the first fault of a case.
@@ -393,39 +450,43 @@ impl CheckPlayer {
         });
     }
 
-    /// The requirements that a case violates. Its first fault must not be earlier than the present moment
-    /// of the run without faults.
-    fn broken(&self, check: &Check, case: &Case) -> Violations {
-        let Some(undisturbed) = &self.undisturbed else {
-            return Violations::new();
-        };
-        let mut run = undisturbed.run.fork();
+    /// The run of a case at its end. Its first fault must not be earlier than the present moment of the run without
+    /// faults.
+    fn ended(&self, check: &Check, case: &Case) -> Option<(Simulation, End)> {
+        let mut run = self.undisturbed.as_ref()?.run.fork();
         let mut steps: Vec<Step> = case.faults.iter().flat_map(TimedFault::steps).collect();
         steps.order_by_key(|step| step.at);
         run.add_steps(steps, check.until(case));
-        run.run_to_end();
-        let promises = check.promises.iter().enumerate();
-        let promises = promises.filter(|(_, judged)| judged.is_about(case));
-        // A run that was stopped has not shown that anything holds.
-        let stopped = || run.excess().map(|limit| Cost::new(0, limit, None));
-        promises
-            .filter_map(|(number, judged)| {
-                Some((number, stopped().or_else(|| judged.cost(number, &run))?))
-            })
-            .collect()
+        let end = run.run_to_end();
+        Some((run, end))
     }
 }
 
-/// The problems without any fault. Expectations for the end are requirements, so a case without faults
-/// reports them.
+/// The requirements that the run of a case violates.
+fn violations(check: &Check, case: &Case, run: &Simulation) -> Violations {
+    let promises = check.promises.iter().enumerate();
+    let promises = promises.filter(|(_, judged)| judged.is_about(case));
+    // A run that was stopped has not shown that anything holds.
+    let stopped = || run.excess().map(|limit| Cost::new(0, limit, None));
+    promises
+        .filter_map(|(number, judged)| {
+            Some((number, stopped().or_else(|| judged.cost(number, run))?))
+        })
+        .collect()
+}
+
+/// The problems without any fault: those of steps, and missing tasks that the observer does not take for intended.
 pub(super) fn problems(run: &undisturbed::Undisturbed, only_expected: bool) -> Vec<Problem> {
+    let is_found = |service: &String| {
+        let mut findings = run.findings.iter();
+        !only_expected && findings.any(|it| it.kind.is_shortage() && it.subject.name == *service)
+    };
     let problems = run.outcome.problems.iter();
     let problems = problems.filter(|problem| match problem {
         Problem::Line(_) | Problem::Fault(_) => true,
         Problem::Expectation(_) => false,
-        Problem::Short(_) | Problem::Loop(_) => {
-            !only_expected && problem.severity() > ProblemSeverity::Expected
-        }
+        Problem::Short(short) => is_found(&short.service),
+        Problem::Loop(endless) => is_found(&endless.service),
     });
     problems.cloned().collect()
 }

@@ -5,17 +5,18 @@ use serde_json::{Value, json};
 
 use super::batch::{Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line};
 use super::cases::CaseList;
-use super::check::{Case, Check, CheckPlayer, Search, Violations};
+use super::check::{Case, CaseResult, Check, CheckPlayer, Search};
 use super::findings::Findings;
 use super::requirement::{Cost, Requirement};
 use crate::base::diagnostic::Diagnostics;
+use crate::run::report::finding::SwarmFinding;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Budget;
 use crate::state::message::Message;
 
 /// The runs of a check, by seed and then by the time of their first fault.
 #[derive(Clone, Debug)]
-pub struct CheckBatch {
+pub struct CaseBatch {
     ids: BatchIds,
     check: Check,
     /// The index of the case of each run.
@@ -31,6 +32,7 @@ struct CheckRecord<'c> {
     #[serde(flatten)]
     case: &'c Case,
     broken: Vec<StoredViolation<&'c Requirement, &'c Message>>,
+    findings: &'c Option<Vec<SwarmFinding>>,
 }
 
 /// What is read of a record. Another version may derive other cases and requirements from a scenario, so
@@ -40,6 +42,8 @@ struct StoredCheckRun {
     run: usize,
     faults: Value,
     broken: Vec<StoredViolation<Value, Message>>,
+    /// Versions before 0.3 have none.
+    findings: Option<Vec<SwarmFinding>>,
 }
 
 /// A violated requirement: written from references, read as values.
@@ -53,7 +57,7 @@ struct StoredViolation<R, M> {
     remedy: Option<M>,
 }
 
-impl CheckBatch {
+impl CaseBatch {
     /// Lists the runs, each with this budget. `scenario` is the parsed `input`. `first_record` is empty, or what
     /// the batch that is resumed begins with: an earlier version had other runs.
     pub fn prepare(
@@ -63,12 +67,7 @@ impl CheckBatch {
         first_record: &str,
         budget: Budget,
     ) -> Result<Self, Diagnostics> {
-        let is_old = from_line::<Value>(first_record).is_ok_and(|it| it.get("job").is_none());
-        let list = if is_old {
-            CaseList::FirstVersion
-        } else {
-            CaseList::Current
-        };
+        let list = CaseList::continuing(first_record);
         let check = Check::with_cases(scenario, &input.run_options(budget), search, list)?;
         Ok(Self {
             ids: input.ids(&json!({ "check": search })),
@@ -83,18 +82,18 @@ impl CheckBatch {
     }
 
     /// The findings from the verdicts on the first runs. They do not hold unless these are all runs.
-    pub fn findings(&self, verdicts: Vec<Violations>) -> Findings {
+    pub fn findings(&self, verdicts: Vec<CaseResult>) -> Findings {
         let mut by_case = vec![None; self.order.len()];
         for (&case, verdict) in self.order.iter().zip(verdicts) {
             by_case[case] = Some(verdict);
         }
-        self.check.clone().findings_of_played(by_case)
+        self.check.clone().conclude(by_case)
     }
 }
 
-impl Batch for CheckBatch {
+impl Batch for CaseBatch {
     type Player = CheckPlayer;
-    type Summary = Violations;
+    type Summary = CaseResult;
 
     fn id(&self) -> &str {
         &self.ids.batch
@@ -113,11 +112,11 @@ impl Batch for CheckBatch {
         player: &mut CheckPlayer,
         number: usize,
         records: Option<&mut String>,
-    ) -> Result<Violations, Invalid> {
+    ) -> Result<CaseResult, Invalid> {
         let case = &self.check.cases[self.order[number]];
-        let verdict = player.play(&self.check, case);
+        let verdict = player.observe(&self.check, case);
         if let Some(records) = records {
-            let broken = verdict.iter().map(|(index, cost)| StoredViolation {
+            let broken = verdict.broken.iter().map(|(index, cost)| StoredViolation {
                 index: *index,
                 promise: &self.check.promises[*index].promise,
                 size: cost.size,
@@ -129,16 +128,18 @@ impl Batch for CheckBatch {
                 job: self.job_id(),
                 case,
                 broken: broken.collect(),
+                findings: &verdict.findings,
             }));
         }
         Ok(verdict)
     }
 
-    fn read(&self, record: &str) -> Result<Violations, String> {
+    fn read(&self, record: &str) -> Result<CaseResult, String> {
         let StoredCheckRun {
             run,
             faults,
             broken,
+            findings,
         } = from_line(record)?;
         let case = self.order.get(run).map(|&case| &self.check.cases[case]);
         if case.is_none_or(|case| json!(case.faults) != faults) {
@@ -155,6 +156,9 @@ impl Batch for CheckBatch {
                 Cost::new(one.size, one.message, one.remedy),
             ))
         });
-        broken.collect()
+        let broken = broken.collect::<Result<_, String>>()?;
+        Ok(CaseResult { broken, findings })
     }
 }
+
+pub use crate::compat::in_tools_explore_check_batch::*;

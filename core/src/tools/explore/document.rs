@@ -11,6 +11,7 @@ use crate::base::time::{briefly, format_duration};
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, TestCase,
 };
+use crate::run::report::finding::{FindingKind, RatedFinding};
 use crate::run::report::problems::ProblemSeverity;
 use crate::state::message::listed;
 
@@ -69,7 +70,7 @@ impl FaultEffect<'_> {
                 format!("{service} ({})", self.cost.text)
             }
             Requirement::Answered { client } => format!("{client} ({})", self.cost.text),
-            Requirement::Expected { .. } => self.cost.text.clone(),
+            Requirement::Expected { .. } | Requirement::KeepsData { .. } => self.cost.text.clone(),
         }
     }
 }
@@ -82,7 +83,8 @@ fn heading(promise: &Requirement) -> String {
         Requirement::Recovers { .. } => "does not recover".to_owned(),
         Requirement::Updated { .. } => "the update does not complete".to_owned(),
         Requirement::Answered { .. } => "requests fail".to_owned(),
-        promise @ Requirement::Expected { .. } => promise.to_string(),
+        Requirement::KeepsData { .. } => "data is left behind".to_owned(),
+        Requirement::Expected { claim, .. } => claim.clone(),
     }
 }
 
@@ -152,6 +154,13 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
     if !items.is_empty() {
         parts.push(DocumentPart::List(items));
     }
+    let is_told = |it: &RatedFinding| {
+        let mut broken = findings.promises.iter().filter(|it| !it.ways.is_empty());
+        // The others that fail are among the problems.
+        broken.any(|one| one.promise.is_violated_by(it))
+            || it.fails && it.kind != FindingKind::DataLeftBehind
+    };
+    parts.extend(findings.verdict.other_findings(is_told, extent.has_details));
     let broken = || findings.promises.iter().filter(|one| !one.ways.is_empty());
     if extent.has_details {
         let remedies: Vec<ListItem> = remedies(broken());
@@ -169,6 +178,7 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
     }
     let untested = findings.promises.iter().filter(|it| !it.is_tested).count();
     let (bad, all) = (broken().count(), findings.promises.len());
+    let has_others = findings.verdict.has_notable_findings();
     findings.verdict.sign(Document {
         title: match findings.title() {
             Some(title) => format!("{title}: what breaks if something fails"),
@@ -179,6 +189,9 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
                 "Interrupted with {} runs left: so far, {bad} of {all} requirements do not hold",
                 findings.missing
             ),
+            (0, true) if has_others => format!(
+                "{all} of {all} requirements hold in every run, but there are other findings"
+            ),
             (0, true) => format!("Nothing breaks: {all} of {all} requirements hold in every run"),
             (0, false) if untested > 0 => {
                 format!("{untested} of {all} requirements were not tested")
@@ -186,7 +199,11 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
             (0, false) => "The scenario has problems even without a failure".to_owned(),
             _ => format!("{bad} of {all} requirements do not hold in every run"),
         },
-        verdict: Rating::Good,
+        verdict: if has_others {
+            Rating::Warning
+        } else {
+            Rating::Good
+        },
         parts,
         cases: findings
             .promises
@@ -222,7 +239,7 @@ fn case(finding: &Finding, file: &str, line: Option<u32>) -> TestCase {
         format!("{what}: {cost} ({when})")
     });
     TestCase {
-        name: finding.promise.case_name(),
+        name: finding.promise.title().to_string(),
         verdict: if finding.ways.is_empty() && finding.is_tested {
             Rating::Good
         } else {

@@ -4,18 +4,19 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::check::{Case, Check, Violations};
+use super::check::{Case, CaseResult, Check};
 use super::document::{Extent, document};
 use super::fault::{Kind, Mishap};
+use super::rating;
 use super::requirement::{Cost, Requirement};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::units::Duration;
 use crate::run::report::document::text;
-use crate::run::report::finding::{FindingSeverity, RatedFinding};
+use crate::run::report::finding::SwarmFinding;
 use crate::run::report::problems::Problem;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
-use crate::state::message::{AnyOf, Message, check as message, joined};
+use crate::state::message::{AnyOf, Message, check as message, finding, joined};
 
 /// The version of findings as data.
 pub const SCHEMA_VERSION: u32 = 1;
@@ -78,11 +79,28 @@ pub struct Way {
 }
 
 impl Findings {
-    pub(super) fn new(check: Check, verdicts: Vec<Violations>) -> Self {
+    pub(super) fn new(check: Check, verdicts: Vec<CaseResult>) -> Self {
+        let seen = verdicts.iter().flat_map(|it| it.findings.iter().flatten());
+        let worst = rating::worst_of(seen);
+        let cause_of = |finding: &SwarmFinding| {
+            let has_it = |it: &CaseResult| it.findings.iter().flatten().any(|it| it == finding);
+            let case = &check.cases[verdicts.iter().position(has_it)?];
+            let cause = joined(
+                case.faults.iter().map(|it| it.mishap.message()),
+                message::failures,
+            )?;
+            Some(finding::after(finding.message.clone(), cause))
+        };
+        let worst = worst.iter().map(|it| SwarmFinding {
+            message: cause_of(it).unwrap_or_else(|| it.message.clone()),
+            ..it.clone()
+        });
+        let worst: Vec<SwarmFinding> = worst.collect();
+        let unobserved = verdicts.iter().filter(|it| it.findings.is_none()).count();
         let mut broken: Vec<FlatMap<Vec<&Mishap>, Broken>> = Vec::new();
         broken.resize_with(check.promises.len(), FlatMap::new);
         for (case, verdict) in check.cases.iter().zip(verdicts) {
-            for (promise, cost) in verdict {
+            for (promise, cost) in verdict.broken {
                 let ways = broken[promise].entry(mishaps(case));
                 let way = ways.or_insert_with(|| Broken {
                     count: 0,
@@ -126,30 +144,29 @@ impl Findings {
             }
         });
         let promises: Vec<Finding> = findings.collect();
-        let mut verdict = check.calm.without_failures();
-        verdict.add_problems(
-            check
-                .failing_problems()
-                .filter(|it| of_problem(it).is_none()),
-        );
-        let violated = promises.iter().filter_map(|it| {
-            let worst = it
-                .ways
-                .iter()
-                .map(|way| &way.cost)
-                .max_by_key(|cost| cost.size)?;
-            Some(
-                it.promise
-                    .finding(worst.size, format!("{}: {}", it.promise, worst.text)),
-            )
-        });
-        verdict.find(
-            "check",
-            check
-                .failing_problems()
-                .filter_map(of_problem)
-                .chain(violated),
-        );
+        let mut verdict = check.calm.clone();
+        let violated = check
+            .promises
+            .iter()
+            .zip(&promises)
+            .filter_map(|(judged, it)| {
+                let costs = it.ways.iter().map(|way| &way.cost);
+                Some((judged, costs.max_by_key(|cost| cost.size)?.clone()))
+            });
+        let violated: Vec<_> = violated.collect();
+        let calm = check.calm_findings.as_deref();
+        let rated = rating::rated(calm.unwrap_or_default(), &worst, &violated);
+        check.judge(&mut verdict, rated);
+        rating::note_unobserved(&mut verdict, calm.map_or(0, |_| unobserved));
+        // The run without any fault has told of these.
+        let is_told = |problem: &Problem| {
+            promises.iter().any(|it| {
+                matches!((&it.promise, problem), (Requirement::Expected { line, .. }, Problem::Expectation(failed)) if *line == failed.line)
+                    && it.ways.iter().any(|way| way.mishaps.is_empty())
+            })
+        };
+        let problems = check.problems.iter().filter(|it| !is_told(it));
+        let problems = problems.cloned().collect();
         for finding in promises.iter().filter(|it| !it.is_tested) {
             verdict.abort(format!(
                 "{}: no run has a failure while it applies; allow more `--runs` or another `--kind`",
@@ -171,7 +188,7 @@ impl Findings {
             verdict,
             schema_version: SCHEMA_VERSION,
             promises,
-            problems: check.problems.clone(),
+            problems,
             runs,
             missing: 0,
             single_count: check.single_count,
@@ -198,6 +215,12 @@ impl Findings {
         self.check.line_of(requirement)
     }
 
+    /// The index of the built-in requirement that an expectation repeats.
+    pub(super) fn repeated_by(&self, promise: usize) -> Option<usize> {
+        let all = &self.check.promises;
+        all.iter().position(|other| all[promise].repeats(other))
+    }
+
     /// The title of the scenario.
     pub(super) fn title(&self) -> Option<&str> {
         self.check.title()
@@ -221,25 +244,6 @@ impl Findings {
         }
         tried
     }
-}
-
-/// A problem of a service as a finding. Those of the scenario cannot be accepted.
-pub(super) fn of_problem(problem: &Problem) -> Option<RatedFinding> {
-    let (kind, service, severity) = match problem {
-        Problem::Short(short) => (
-            "short",
-            &short.service,
-            FindingSeverity::of_shortfall(short.running),
-        ),
-        Problem::Loop(endless) => ("loop", &endless.service, FindingSeverity::High),
-        Problem::Line(_) | Problem::Fault(_) | Problem::Expectation(_) => return None,
-    };
-    Some(RatedFinding::new(
-        kind,
-        service,
-        severity,
-        problem.to_string(),
-    ))
 }
 
 /// How often some failures violated a requirement, and the worst case.

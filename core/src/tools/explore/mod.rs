@@ -8,6 +8,7 @@
 //! `sweep` varies parameters, `compare` finds where two runs diverge. `batch`
 //! numbers the runs, writes and reads their records, and merges shards.
 
+mod as_written;
 pub mod batch;
 mod cases;
 mod causes;
@@ -18,6 +19,7 @@ pub mod compare;
 pub mod document;
 pub mod fault;
 pub mod findings;
+mod rating;
 pub mod requirement;
 pub mod sequences;
 pub mod summary;

@@ -2,8 +2,8 @@
 //!
 //! Some come from the scenario: its expectations for `always` and `end`. Those for a certain moment
 //! belong to the run without failures. The others apply to any swarm: services are available, recover,
-//! finish their updates and answer requests. Each is an expectation, so a run judges it like any other,
-//! and a scenario that violates it can be saved.
+//! finish their updates, answer requests and keep their data. Each but the last is an expectation, so a run judges it
+//! like any other, and a scenario that violates it fails. What is wrong in such a run is for the observer to say.
 
 use std::fmt;
 
@@ -11,12 +11,13 @@ use serde::Serialize;
 
 use super::check::Case;
 use super::undisturbed::{Undisturbed, served_since};
+use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::{Diagnostics, Span};
 use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
 use crate::base::yaml::ScalarPlace;
 use crate::run::report::availability::{Availability, Point};
-use crate::run::report::finding::{FindingSeverity, RatedFinding};
+use crate::run::report::finding::{FindingKind, RatedFinding, left_data, outage_remedy};
 use crate::run::report::outcome::Update;
 use crate::run::report::traffic;
 use crate::run::scenario::{
@@ -25,7 +26,6 @@ use crate::run::scenario::{
 use crate::run::simulation::{ExpectationOutcome, RunOptions, Simulation};
 use crate::state::message::{Message, check as message};
 use crate::state::model::{NodeState, TaskState};
-use crate::tools::local_data::has_local_data;
 
 /// Something that must hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -67,13 +67,19 @@ pub enum Requirement {
         /// The client.
         client: String,
     },
+    /// No task of a service moves away from its local volume.
+    KeepsData {
+        /// The service.
+        service: String,
+    },
 }
 
 /// A requirement with the expectation that judges it.
 #[derive(Clone, Debug)]
 pub(super) struct Judged {
     pub(super) promise: Requirement,
-    pub(super) expectation: Expectation,
+    /// None if no expectation can say it. Those come last.
+    pub(super) expectation: Option<Expectation>,
     /// Failures before this moment do not count.
     pub(super) from: SimTime,
 }
@@ -120,8 +126,7 @@ pub(super) fn requirements(
         let implied = implied(run);
         let mut prolonged = scenario.clone();
         prolonged.until = scenario.until.max(longest);
-        let expectations = implied.iter().map(|judged| judged.expectation.clone());
-        prolonged.expectations = expectations.collect();
+        prolonged.expectations = expectations(&implied);
         let options = RunOptions {
             until: None,
             forget_past: true,
@@ -136,21 +141,31 @@ pub(super) fn requirements(
         promises.extend(holding.map(|(_, judged)| judged));
     }
     promises.extend(own);
+    // They come last, so that the others have the same indexes in the records of all versions.
+    promises.order_by_key(|it| it.expectation.is_none());
     Ok(promises)
+}
+
+/// The expectations that judge some requirements, with the same indexes.
+pub(super) fn expectations(all: &[Judged]) -> Vec<Expectation> {
+    all.iter().filter_map(|it| it.expectation.clone()).collect()
+}
+
+/// Whether an expectation is a requirement. The others are about one moment of the run without failures.
+pub(super) const fn is_lasting(expectation: &Expectation) -> bool {
+    matches!(expectation.when, When::Always { .. } | When::End)
 }
 
 /// The expectations of the scenario.
 fn own(scenario: &ParsedScenario) -> Vec<Judged> {
-    let lasting =
-        |expectation: &&Expectation| matches!(expectation.when, When::Always { .. } | When::End);
-    let own = scenario.expectations.iter().filter(lasting);
+    let own = scenario.expectations.iter().filter(|it| is_lasting(it));
     own.map(|expectation| Judged {
         promise: Requirement::Expected {
             line: expectation.span.line,
             claim: expectation.claim.to_string(),
             message: expectation.claim.message(),
         },
-        expectation: expectation.clone(),
+        expectation: Some(expectation.clone()),
         from: match expectation.when {
             When::Always { from, .. } => from,
             _ => SimTime::ZERO,
@@ -183,6 +198,13 @@ fn implied(run: &Undisturbed) -> Vec<Judged> {
         };
         promises.push(judged(promise, When::End, Claim::Traffic(claim)));
     }
+    promises.extend(run.stateful.iter().map(|service| Judged {
+        promise: Requirement::KeepsData {
+            service: service.clone(),
+        },
+        expectation: None,
+        from: SimTime::ZERO,
+    }));
     promises
 }
 
@@ -245,16 +267,65 @@ fn judged(promise: Requirement, when: When, claim: Claim) -> Judged {
     };
     Judged {
         promise,
-        expectation,
+        expectation: Some(expectation),
         from,
     }
 }
 
 impl Judged {
+    pub(super) fn claim(&self) -> Option<&Claim> {
+        self.expectation.as_ref().map(|it| &it.claim)
+    }
+
+    /// When it applies.
+    pub(super) fn when(&self) -> When {
+        let always = When::Always {
+            from: self.from,
+            to: None,
+        };
+        self.expectation.as_ref().map_or(always, |it| it.when)
+    }
+
+    /// The services that it is about.
+    pub(super) fn services(&self) -> Vec<&str> {
+        match self.claim() {
+            Some(claim) => claim.services(),
+            None => vec![self.promise.subject()],
+        }
+    }
+
+    /// Whether it is an expectation of the scenario that says the same as a built-in requirement.
+    pub(super) fn repeats(&self, other: &Self) -> bool {
+        let is_own = |it: &Self| matches!(it.promise, Requirement::Expected { .. });
+        let is_at_end = |it: &Self| it.when() == When::End;
+        let is_same = match (self.claim(), other.claim()) {
+            // Failed requests add up, so it is the same whenever it is judged.
+            (Some(Claim::Traffic(own)), Some(Claim::Traffic(other))) => {
+                let at_most = |at_most| Count::Between {
+                    at_least: None,
+                    at_most,
+                };
+                let failed = own.failed.map(|it| {
+                    if it == Count::Exactly(0) {
+                        at_most(Some(0))
+                    } else {
+                        it
+                    }
+                });
+                *other
+                    == TrafficClaim {
+                        failed,
+                        ..own.clone()
+                    }
+            }
+            (own, claim) => own == claim && is_at_end(self) == is_at_end(other),
+        };
+        is_own(self) && !is_own(other) && is_same
+    }
+
     /// Whether a run has a failure while the requirement applies.
     pub(super) fn is_tested_by(&self, case: &Case) -> bool {
-        let is_over =
-            |at| matches!(self.expectation.when, When::Always { to: Some(to), .. } if to < at);
+        let is_over = |at| matches!(self.when(), When::Always { to: Some(to), .. } if to < at);
         self.is_about(case)
             && case
                 .faults
@@ -270,6 +341,11 @@ impl Judged {
 
     /// The effect of a violation in a run, if there was one. `number` is that of the expectation.
     pub(super) fn cost(&self, number: usize, run: &Simulation) -> Option<Cost> {
+        if let Requirement::KeepsData { service } = &self.promise {
+            let mut left = run.swarm().kernel.incidents.left_data(self.from);
+            let message = left_data(left.find(|it| it.service == *service)?);
+            return Some(Cost::new(0, message, self.promise.remedy()));
+        }
         let judgement = &run.judgements()[number];
         if judgement.outcome != ExpectationOutcome::Fails {
             return None;
@@ -291,6 +367,7 @@ impl Judged {
             Requirement::Expected { .. }
             | Requirement::Alone { .. }
             | Requirement::Answered { .. }
+            | Requirement::KeepsData { .. }
             | Requirement::Recovers { .. } => match self.failed_requests(run) {
                 Some((failed, sent)) => (failed, message::requests_fail(failed, sent)),
                 None => (0, seen),
@@ -304,22 +381,7 @@ impl Judged {
         let swarm = run.swarm();
         match &self.promise {
             Requirement::Served { service } => {
-                let service = swarm.kernel.store.service_by_name(service)?;
-                let tasks = swarm
-                    .kernel
-                    .store
-                    .tasks_of_service(service.id)
-                    .filter(|it| it.is_wanted());
-                let nodes: Vec<_> = tasks.map(|it| it.node_id).collect();
-                if nodes.windows(2).any(|pair| pair[0] != pair[1]) {
-                    None
-                } else if has_local_data(&service.spec.task) {
-                    Some(message::share_data())
-                } else if nodes.len() > 1 {
-                    Some(message::allow_more_nodes())
-                } else {
-                    Some(message::spread_replicas())
-                }
+                outage_remedy(swarm, swarm.kernel.store.service_by_name(service)?)
             }
             Requirement::Answered { client } => {
                 let setup = swarm.traffic.setups().find(|it| it.name == *client)?;
@@ -334,8 +396,8 @@ impl Judged {
     /// Whether it expects a number of running tasks, and some of those are on nodes that are down.
     fn counts_lost_tasks(&self, run: &Simulation) -> bool {
         let store = &run.swarm().kernel.store;
-        let service = match &self.expectation.claim {
-            Claim::Service(claim) if claim.running.is_some() => &claim.service,
+        let service = match self.claim() {
+            Some(Claim::Service(claim)) if claim.running.is_some() => &claim.service,
             _ => return false,
         };
         let tasks = store.service_by_name(service).into_iter();
@@ -349,7 +411,7 @@ impl Judged {
 
     /// The numbers of failed and of sent requests, if the requirement is about failed requests.
     fn failed_requests(&self, run: &Simulation) -> Option<(u64, u64)> {
-        let Claim::Traffic(claim) = &self.expectation.claim else {
+        let Claim::Traffic(claim) = self.claim()? else {
             return None;
         };
         claim.failed?;
@@ -375,39 +437,64 @@ impl Requirement {
             Self::Recovers { service } => message::recovers(service),
             Self::Updated { service } => message::updated(service),
             Self::Answered { client } => message::answered(client),
+            Self::KeepsData { service } => message::keeps_data(service),
         }
     }
 
-    /// Its violation as a finding. `size` is that of the worst [`Cost`].
-    pub(super) fn finding(&self, size: u64, text: String) -> RatedFinding {
-        let (kind, subject, severity) = match self {
-            Self::Expected { claim, .. } => ("expected", claim, FindingSeverity::High),
-            Self::Served { service } => ("served", service, FindingSeverity::of_outage(size)),
-            Self::Alone { service } => ("alone", service, FindingSeverity::Medium),
-            Self::Recovers { service } => ("recovers", service, FindingSeverity::Critical),
-            Self::Updated { service } => ("updated", service, FindingSeverity::Medium),
-            Self::Answered { client } => ("answered", client, FindingSeverity::Medium),
-        };
-        RatedFinding::new(kind, subject, severity, text)
-    }
-
-    /// Its name in a test report, which must not change when lines move.
-    pub(super) fn case_name(&self) -> String {
+    /// The requirement in the user's words, without its line, which may move.
+    pub(super) fn title(&self) -> Message {
         match self {
-            Self::Expected { claim, .. } => claim.clone(),
-            _ => self.to_string(),
+            Self::Expected { message, .. } => message.clone(),
+            _ => self.message(),
         }
+    }
+
+    /// Its service, its client or its claim.
+    pub(super) fn subject(&self) -> &str {
+        match self {
+            Self::Served { service }
+            | Self::Alone { service }
+            | Self::Recovers { service }
+            | Self::Updated { service }
+            | Self::KeepsData { service } => service,
+            Self::Answered { client } => client,
+            Self::Expected { claim, .. } => claim,
+        }
+    }
+
+    /// The word for it in the ID of a finding, and the kinds of findings that violate it.
+    pub(super) const fn kinds(&self) -> (&'static str, &'static [FindingKind]) {
+        use FindingKind as Kind;
+        match self {
+            Self::Expected { .. } => ("expected", &[Kind::Expected]),
+            Self::Served { .. } => ("served", &[Kind::Outage, Kind::Loop]),
+            Self::Alone { .. } => ("alone", &[Kind::RunsTwice, Kind::TwoWriters]),
+            Self::Recovers { .. } => (
+                "recovers",
+                &[
+                    Kind::Short,
+                    Kind::RestartsUsedUp,
+                    Kind::Loop,
+                    Kind::UpdateStuck,
+                ],
+            ),
+            Self::Updated { .. } => (
+                "updated",
+                &[Kind::UpdatePaused, Kind::UpdateStuck, Kind::RolledBack],
+            ),
+            Self::Answered { .. } => ("answered", &[Kind::Requests]),
+            Self::KeepsData { .. } => ("data-left-behind", &[Kind::DataLeftBehind]),
+        }
+    }
+
+    /// Whether a finding is the reason why it is violated.
+    pub(super) fn is_violated_by(&self, finding: &RatedFinding) -> bool {
+        self.kinds().1.contains(&finding.kind) && finding.subject.name == self.subject()
     }
 
     /// What helps if the requirement is violated.
     pub fn remedy(&self) -> Option<Message> {
-        match self {
-            Self::Served { .. } => Some(message::spread_replicas()),
-            Self::Alone { .. } => Some(message::refuse_second()),
-            Self::Updated { .. } => Some(message::continue_update()),
-            Self::Answered { .. } => Some(message::retry_requests()),
-            Self::Expected { .. } | Self::Recovers { .. } => None,
-        }
+        self.kinds().1[0].remedy()
     }
 }
 

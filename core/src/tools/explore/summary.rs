@@ -49,7 +49,7 @@ impl Sheet {
     /// The findings as the playground shows them.
     pub fn of(findings: &Findings) -> Self {
         let promises = findings.promises.iter().map(|finding| {
-            let (message, remedy) = (finding.promise.message(), finding.remedy());
+            let (message, remedy) = (finding.promise.title(), finding.remedy());
             PromiseView {
                 promise: message.to_string(),
                 message,

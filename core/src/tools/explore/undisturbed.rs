@@ -5,12 +5,15 @@ use crate::base::collections::FlatSet;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::run::report::availability::{Availability, AvailabilityWatch};
+use crate::run::report::finding::{Observer, SwarmFinding};
 use crate::run::report::outcome::Outcome;
 use crate::run::scenario::{Expectation, ParsedScenario, When};
-use crate::run::simulation::{Prepared, RunOptions, Simulation};
+use crate::run::simulation::{End, Prepared, RunOptions, Simulation};
 use crate::state::context::RecordKind;
 use crate::state::model::TaskState;
 use crate::state::store::Change;
+use crate::swarm::local_data::has_local_volume;
+use crate::tools::rehearse::{FailureDomain, unfinished_jobs};
 
 /// Moments are rounded to tenths of a second.
 const GRID_NS: u64 = 100 * MILLISECOND;
@@ -23,6 +26,8 @@ pub(super) struct FaultMoment {
     pub(super) at: SimTime,
     /// The tasks that run then, by name.
     pub(super) running: Vec<String>,
+    /// The labels that nodes have in common then.
+    pub(super) domains: Vec<FailureDomain>,
 }
 
 /// The run and its outcome.
@@ -31,6 +36,10 @@ pub(super) struct Undisturbed {
     pub(super) moments: Vec<FaultMoment>,
     /// The moment after the last change of a task.
     pub(super) settled_at: Option<SimTime>,
+    /// What is wrong with it.
+    pub(super) findings: Vec<SwarmFinding>,
+    /// The services whose tasks could move away from a local volume.
+    pub(super) stateful: Vec<String>,
 }
 
 impl Undisturbed {
@@ -45,7 +54,7 @@ impl Undisturbed {
         // Expectations must not excuse a service that lacks tasks, or change what else is required.
         let scenario = &scenario.edited(|it| it.expectations.clear());
         let mut changes: Vec<SimTime> = Vec::new();
-        let outcome = Outcome::watched(
+        let mut outcome = Outcome::watched(
             scenario,
             &Prepared::new(scenario),
             options,
@@ -82,6 +91,15 @@ impl Undisturbed {
             }
             _ => None,
         });
+        let mut ended = simulation.fork();
+        let has_waited = ended.run_to_end() == End::Overtime;
+        outcome
+            .verdict
+            .cut_short
+            .extend(unfinished_jobs(ended.swarm(), None));
+        let services = ended.swarm().kernel.store.services();
+        let stateful =
+            services.filter(|it| !it.spec.mode.is_of_nodes() && has_local_volume(&it.spec.task));
         let all: FlatSet<SimTime> = added.chain(chosen.iter().copied()).collect();
         let moments = all.into_iter().map(|at| {
             simulation.run_until(at);
@@ -92,11 +110,14 @@ impl Undisturbed {
             FaultMoment {
                 at,
                 running: running.map(|task| store.task_name(task)).collect(),
+                domains: FailureDomain::of(simulation.swarm()),
             }
         });
         Ok(Self {
             moments: moments.collect(),
             settled_at: changes.last().copied(),
+            findings: Observer::of(&ended).after_waiting(has_waited).findings(),
+            stateful: stateful.map(|it| it.name().to_owned()).collect(),
             outcome,
         })
     }

@@ -8,16 +8,21 @@ use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::problems;
 use crate::run::scenario::{Action, When};
 use crate::run::simulation::{End, ExpectationOutcome, RunLimit, Simulation};
-use crate::tools::explore::sequences::perform::{OperationTarget, PATIENCE_NS, perform};
+use crate::tools::explore::sequences::perform::perform;
 use crate::tools::explore::sequences::{StoryStep, operations};
+use crate::tools::rehearse::{Operator, PATIENCE_NS, Patience};
 
-impl OperationTarget for Session {
+impl Operator for Session {
     fn simulation(&self) -> &Simulation {
         self.console.simulation()
     }
 
-    fn act_at(&mut self, at: SimTime, action: Action) {
+    fn go_to(&mut self, at: SimTime) {
         self.console.state_mut().go_to_moment(at);
+    }
+
+    fn act_at(&mut self, at: SimTime, action: Action) {
+        Operator::go_to(self, at);
         self.console.state_mut().act(action);
     }
 
@@ -59,7 +64,9 @@ impl Session {
             self.bring_files(&operation.subject)?;
         }
         let failed_count = self.simulation().failed_lines().len();
-        if !perform(self, operation, MINUTE, PATIENCE_NS) {
+        // A command of the session may still be at work, so only a known cause counts.
+        let patience = Patience::among_restless(self.simulation());
+        if !perform(self, operation, MINUTE, &patience) {
             self.cut_short.push(format!(
                 "`{operation}` did not end: the cluster stayed busy, or a node did not come back"
             ));

@@ -60,7 +60,7 @@ use crate::run::simulation;
 use crate::run::simulation::{Budget, RunOptions};
 use crate::tools::explore::batch::BatchInput;
 use crate::tools::explore::check::Check;
-use crate::tools::explore::sequences::perform::next_second;
+use crate::tools::rehearse::next_second;
 
 /// Returns the content of a file by its name.
 type ReadFile = Arc<dyn Fn(&str) -> Option<String> + Send + Sync>;

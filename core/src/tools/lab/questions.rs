@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use super::session::nanoseconds;
 use super::{Error, Lab, Operation, ParsedScenario, SequenceFindings, SequenceSearch, Session};
-use crate::run::simulation::{Simulation, bring_files_of};
+use crate::run::simulation::bring_files_of;
 use crate::tools::explore::sequences::{SequenceBatch, operations};
 use crate::tools::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
-use crate::tools::plan::{self, Deployment, DeploymentPlan};
+use crate::tools::plan::{self, Deployment, DeploymentPlan, SettledCluster};
 use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
 
 /// The deployment of a file, as a stack with its name.
@@ -55,9 +55,12 @@ impl Lab {
             ..deployment(file)
         };
         let scenario = self.cluster_for(std::slice::from_ref(&question))?;
-        let mut simulation = Simulation::start(&scenario, &self.budget.into())?;
-        simulation.run_to_end();
-        Ok(question.plan(&simulation, &scenario, &plan::PlanOptions::default()))
+        let cluster = SettledCluster::of(&scenario, &self.budget.into())?;
+        Ok(question.plan(
+            &cluster.simulation,
+            &scenario,
+            &plan::PlanOptions::default(),
+        ))
     }
 
     /// Drains and reboots each node in the best order that `swarmlab maintain` finds.
@@ -85,11 +88,9 @@ impl Lab {
         .map_err(|it| Error::Scenario(it.to_string()))
     }
 
-    /// The scenario with the files of deployments, and without an end or expectations.
+    /// The scenario with the files of deployments.
     fn cluster_for(&self, stacks: &[Deployment]) -> Result<ParsedScenario, Error> {
         let mut scenario = self.scenario()?;
-        scenario.expectations.clear();
-        scenario.until = None;
         let lines: Vec<_> = stacks
             .iter()
             .map(|it| {

@@ -19,9 +19,8 @@ use crate::state::request_stats::{Counts, Sums};
 use crate::state::store::Store;
 use crate::swarm::Entrance;
 use crate::tools::plan;
+use crate::tools::rehearse::{ClientHabit, open_entrances};
 
-/// Requests per second to each published port, in thousandths.
-const RATE_MILLI: u64 = 10_000;
 /// Clients send fewer requests if there would be more than about this many in all.
 const REQUEST_COUNT: u64 = 1_000_000;
 /// Each reboot changes the table of each port on each node. Beyond this many tables, clients use fewer nodes.
@@ -211,15 +210,7 @@ fn for_entrances(
     until: SimTime,
 ) -> (Vec<MaintenanceClient>, Vec<String>) {
     let swarm = settled.swarm();
-    let entrances = swarm.entrances(true).into_iter();
-    let (broken, open): (Vec<_>, Vec<_>) = entrances.partition(|it| it.is_broken);
-    let unknown = |it: &Entrance| {
-        format!(
-            "what becomes of {}: that route already fails before the maintenance",
-            it.name
-        )
-    };
-    let mut unknown: Vec<String> = broken.iter().map(unknown).collect();
+    let (open, mut unknown) = open_entrances(swarm, true);
     let ports: FlatSet<u32> = open.iter().map(|it| it.port.published_port).collect();
     let all: Vec<&str> = swarm.kernel.store.nodes().map(|it| it.hostname()).collect();
     let most = (TABLE_COUNT_MAX / ports.len().max(1)).max(NODE_COUNT_MIN);
@@ -232,7 +223,7 @@ fn for_entrances(
     let share = all.len().div_ceil(mesh_ports.len().max(1));
     let share = share.clamp(NODE_COUNT_MIN, most);
     let client = |entrance: &Entrance| {
-        let mut setup = entrance.client(Rate(RATE_MILLI), from, until);
+        let mut setup = ClientHabit::STRICT.client(entrance, from, until);
         if !is_large {
             return MaintenanceClient::new(setup, None);
         }
@@ -276,7 +267,8 @@ fn limit_rate(clients: &mut [MaintenanceClient], store: &Store, turns: &[String]
         count += concerned.count() as u64;
     }
     let seconds = count.saturating_mul(turn_ns) / SECOND;
-    let rate = Rate((REQUEST_COUNT * 1_000 / seconds.max(1)).clamp(100, RATE_MILLI));
+    let rate =
+        Rate((REQUEST_COUNT * 1_000 / seconds.max(1)).clamp(100, ClientHabit::STRICT.rate.0));
     for client in clients {
         client.setup.rate = rate;
     }

@@ -6,7 +6,7 @@ use crate::base::time::{SECOND, SimTime, format_duration};
 use crate::run::report::document::{
     Chart, Document, DocumentPart, ListItem, Rating, Table, TestCase,
 };
-use crate::run::report::finding::OUTAGE_MIN_NS;
+use crate::run::report::finding::{FindingKind, OUTAGE_MIN_NS, RatedFinding};
 use crate::run::report::routes::RouteResult;
 use crate::state::message::listed;
 use crate::state::model::TaskName;
@@ -38,6 +38,20 @@ pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]
     section("Without a running task for a while", unserved(maintenance));
     section("Fewer tasks than before for a while", short(maintenance));
     parts.extend(RouteResult::section(&maintenance.routes));
+    let is_told = |it: &RatedFinding| {
+        let name = &it.subject.name;
+        let mut turns = maintenance.nodes.iter();
+        match it.kind {
+            FindingKind::Outage => turns
+                .flat_map(|it| &it.interruptions)
+                .any(|it| it.service == *name && it.running == 0),
+            FindingKind::Quorum => turns.any(NodeMaintenance::loses_quorum),
+            FindingKind::Short => maintenance.short.iter().any(|it| it.service == *name),
+            FindingKind::RunsTwice | FindingKind::TwoWriters => false,
+            _ => true,
+        }
+    };
+    parts.extend(maintenance.verdict.other_findings(is_told, true));
 
     let until = SimTime(maintenance.began_at.as_nanos() + maintenance.duration_ns);
     let chart = Chart::of(&maintenance.services, maintenance.began_at, until);
@@ -58,7 +72,7 @@ pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]
     })
 }
 
-pub(super) fn rounded(duration_ns: u64) -> String {
+fn rounded(duration_ns: u64) -> String {
     format_duration(duration_ns.next_multiple_of(SECOND))
 }
 
@@ -287,7 +301,17 @@ fn headline(maintenance: &Maintenance) -> String {
             "nodes do not come back",
         ),
     ];
-    let troubles: Vec<String> = troubles.into_iter().flatten().collect();
+    let mut troubles: Vec<String> = troubles.into_iter().flatten().collect();
+    if troubles.is_empty() {
+        troubles.extend(
+            maintenance
+                .verdict
+                .findings
+                .iter()
+                .find(|it| it.fails)
+                .map(|it| it.text.clone()),
+        );
+    }
     if troubles.is_empty() {
         let requests = if sent > 0 {
             ", and no request fails"
@@ -302,7 +326,21 @@ fn headline(maintenance: &Maintenance) -> String {
 
 /// What goes wrong while a node is maintained.
 fn failures(turn: &NodeMaintenance) -> Vec<String> {
-    let mut lines: Vec<String> = judge::of_turn(turn).into_iter().map(|it| it.text).collect();
+    let mut lines: Vec<String> = turn.left_behind.iter().map(ToString::to_string).collect();
+    let node = &turn.node;
+    lines.extend(
+        (turn.loses_quorum())
+            .then(|| format!("the managers lose their quorum while {node} is away")),
+    );
+    lines.extend(judge::of_reboot(turn).map(|it| it.to_string()));
+    let outages = turn.interruptions.iter().filter(|it| it.running == 0);
+    lines.extend(outages.map(|it| {
+        format!(
+            "{} has no running task for {}, with {node}",
+            it.service,
+            rounded(it.down_ns)
+        )
+    }));
     lines.extend(turn.refusals.iter().cloned());
     if turn.failed_requests > 0 {
         lines.push(format!("{} requests fail", turn.failed_requests));

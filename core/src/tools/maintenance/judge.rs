@@ -1,40 +1,51 @@
 //! The findings of a maintenance. Their subjects are services where possible: which node runs a task changes from week
 //! to week.
 
-use super::document::rounded;
 use super::{Maintenance, NodeMaintenance};
-use crate::run::report::finding::{FindingSeverity, RatedFinding};
-use crate::state::model::TaskName;
+use crate::run::report::finding::{
+    FindingKind, FindingSeverity, RatedFinding, ServiceTrouble, SwarmFinding,
+};
+use crate::state::message::finding;
 
-/// Adds the findings to the verdict on the rehearsal.
-pub(super) fn judge(maintenance: &mut Maintenance) {
+/// Adds the findings to the verdict on the rehearsal: the `troubles` at its end, and the `events` during it.
+pub(super) fn judge(
+    maintenance: &mut Maintenance,
+    troubles: &[ServiceTrouble],
+    events: Vec<SwarmFinding>,
+) {
+    let mut found: Vec<RatedFinding> = Vec::new();
+    for own in troubles.chunk_by(|a, b| a.service == b.service) {
+        found.extend(own.iter().enumerate().map(|(index, it)| {
+            let one = RatedFinding::from(it.finding());
+            let one = one.formerly("short", FindingSeverity::of_shortfall(it.running));
+            if index == 0 { one.called("short") } else { one }
+        }));
+    }
+    for event in events {
+        found.extend(of_event(maintenance, event));
+    }
     let Maintenance {
         nodes,
-        short,
         routes,
         verdict,
         ..
     } = maintenance;
-    verdict.fail(nodes.iter().flat_map(|turn| turn.refusals.clone()));
-    let short = short.iter().map(|it| {
-        RatedFinding::new(
-            "short",
-            &it.service,
-            FindingSeverity::of_shortfall(it.running),
-            it.summary(),
-        )
-    });
-    let failing = routes.iter().filter(|it| it.failed_requests > 0).map(|it| {
-        let text = format!(
-            "{}: {} of {} requests fail",
-            it.route, it.failed_requests, it.requests
-        );
-        RatedFinding::new("requests", &it.route, FindingSeverity::Medium, text)
-    });
-    verdict.find(
-        "maintain",
-        nodes.iter().flat_map(of_turn).chain(short).chain(failing),
+    let requests = (routes.iter())
+        .filter_map(|it| SwarmFinding::requests(&it.route, it.failed_requests, it.requests));
+    found.extend(
+        nodes
+            .iter()
+            .flat_map(of_reboot)
+            .chain(requests)
+            .map(RatedFinding::from),
     );
+    let found = found.into_iter().map(|it| {
+        // Two tasks for a moment are no reason to call a maintenance off.
+        let fails = it.kind != FindingKind::RunsTwice;
+        it.failing(fails)
+    });
+    verdict.fail(nodes.iter().flat_map(|turn| turn.refusals.clone()));
+    verdict.find("maintain", found);
     let busy: Vec<&str> = nodes
         .iter()
         .filter(|it| it.is_cut_short)
@@ -48,54 +59,37 @@ pub(super) fn judge(maintenance: &mut Maintenance) {
     }
 }
 
-/// What goes wrong while a node is maintained, apart from requests and commands.
-pub(super) fn of_turn(turn: &NodeMaintenance) -> Vec<RatedFinding> {
+/// An event with the turn in which it begins. A lost quorum has an ID for each node that costs it.
+fn of_event(maintenance: &Maintenance, mut event: SwarmFinding) -> Vec<RatedFinding> {
+    let turns = || maintenance.nodes.iter();
+    if event.kind == FindingKind::Quorum && turns().any(NodeMaintenance::loses_quorum) {
+        let costly = turns().filter(|it| it.loses_quorum());
+        let one = RatedFinding::from(event);
+        return costly
+            .map(|it| one.clone().with_id("quorum", &it.node))
+            .collect();
+    }
+    let turn = turns().rfind(|it| maintenance.began_at + it.after_ns <= event.from);
+    if let Some(turn) = turn.filter(|_| event.lasting_ns > 0) {
+        event.message = finding::while_away(event.message, &turn.node);
+    }
+    let interruptions = turns().flat_map(|it| &it.interruptions);
+    let own = interruptions.filter(|it| it.service == event.subject.name && it.running == 0);
+    let down_ns = own.map(|it| it.down_ns).max();
+    vec![
+        match down_ns.filter(|_| event.kind == FindingKind::Outage) {
+            Some(down_ns) => {
+                RatedFinding::from(event).formerly("outage", FindingSeverity::of_outage(down_ns))
+            }
+            None => event.into(),
+        },
+    ]
+}
+
+/// What goes wrong with the node of a turn.
+pub(super) fn of_reboot(turn: &NodeMaintenance) -> impl Iterator<Item = SwarmFinding> {
     let node = &turn.node;
-    let of_node = [
-        (
-            turn.loses_quorum(),
-            "quorum",
-            format!("the managers lose their quorum while {node} is away"),
-        ),
-        (
-            turn.is_locked,
-            "locked",
-            format!("{node} stays locked after its reboot and needs `docker swarm unlock`"),
-        ),
-        (
-            !turn.is_back,
-            "not-back",
-            format!("{node} does not become ready again"),
-        ),
-    ];
-    let of_node = of_node.into_iter().filter(|(happens, ..)| *happens);
-    let of_node =
-        of_node.map(|(_, kind, text)| RatedFinding::new(kind, node, FindingSeverity::High, text));
-    let data = turn.left_behind.iter().map(|it| {
-        let task = it.arg("task").map(ToString::to_string).unwrap_or_default();
-        RatedFinding::new(
-            "data-left-behind",
-            TaskName::parse(&task).service,
-            FindingSeverity::Critical,
-            it.to_string(),
-        )
-    });
-    let outages = turn
-        .interruptions
-        .iter()
-        .filter(|it| it.running == 0)
-        .map(|it| {
-            let text = format!(
-                "{} has no running task for {}, with {node}",
-                it.service,
-                rounded(it.down_ns)
-            );
-            RatedFinding::new(
-                "outage",
-                &it.service,
-                FindingSeverity::of_outage(it.down_ns),
-                text,
-            )
-        });
-    data.chain(of_node).chain(outages).collect()
+    let not_back = || SwarmFinding::new(FindingKind::NotBack, node, finding::not_back(node));
+    let locked = turn.is_locked.then(|| SwarmFinding::locked(node));
+    locked.into_iter().chain((!turn.is_back).then(not_back))
 }

@@ -28,13 +28,12 @@ use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::availability::{self, AvailabilityWatch};
 use crate::run::report::routes::RouteResult;
 use crate::run::report::verdict::Verdict;
-use crate::run::scenario::ParsedScenario;
-use crate::run::simulation::{End, RunOptions, Simulation};
-use crate::state::context::RecordKind;
+use crate::run::scenario::{Expectation, ParsedScenario};
+use crate::run::simulation::{RunOptions, Simulation};
 use crate::state::message::Message;
 use crate::state::model::{Availability, NodeRole};
 use crate::tools::plan::{Interruption, Shortfall, Unplaced};
-use crate::tools::rehearse;
+use crate::tools::rehearse::{self, Patience, SettledCluster, proxy_wait_ns};
 use clients::MaintenanceClients;
 
 /// The version of this format.
@@ -199,8 +198,9 @@ pub struct Rehearsal {
     orders: Vec<(OrderBy, Vec<String>)>,
     /// The services whose tasks come and go by themselves, such as one that crashes.
     restless: FlatSet<ServiceId>,
-    /// Whether anything in the cluster never comes to rest.
-    is_restless: bool,
+    patience: Patience,
+    /// The expectations of the scenario, which it does not judge.
+    expectations: Vec<Expectation>,
     clients: MaintenanceClients,
     /// What the clients do not find out.
     unasked: Vec<String>,
@@ -213,19 +213,16 @@ impl Rehearsal {
         options: &RunOptions,
         question: &MaintenanceOptions,
     ) -> Result<Self, Error> {
-        let mut scenario = scenario.clone();
-        scenario.expectations.clear();
-        scenario.until = None;
         let options = RunOptions {
             until: None,
             forget_past: true,
             ..options.clone()
         };
-        let mut settled = Simulation::start(&scenario, &options).map_err(Error::Scenario)?;
-        let is_restless = settled.run_to_end() != End::Quiet;
+        let expectations = scenario.expectations.clone();
+        let cluster = SettledCluster::of(scenario, &options).map_err(Error::Scenario)?;
+        let (mut scenario, settled) = (cluster.scenario, cluster.simulation);
         // Proxies first get the time to learn what the cluster has now.
-        let began_at =
-            settled.moment().time + settled.swarm().proxies.refresh_ns().min(10 * MINUTE);
+        let began_at = settled.moment().time + proxy_wait_ns(settled.swarm());
         let orders = question.order.candidates(settled.swarm())?;
         let turns = orders.first().map_or(&[][..], |(_, nodes)| nodes);
         let times = (began_at, question.reboot_ns.saturating_add(MINUTE));
@@ -252,7 +249,8 @@ impl Rehearsal {
             orders,
             restless,
             clients,
-            is_restless,
+            patience: Patience::of(&settled),
+            expectations,
             unasked,
         })
     }

@@ -4,32 +4,21 @@ use std::sync::Arc;
 
 use super::clients::MaintenanceClients;
 use super::{
-    Maintenance, Managers, NodeMaintenance, OrderBy, RecordKind, Rehearsal, SCHEMA_VERSION, judge,
-    script,
+    Maintenance, Managers, NodeMaintenance, OrderBy, Rehearsal, SCHEMA_VERSION, judge, script,
 };
-use crate::base::collections::FlatSet;
-use crate::base::ids::{NodeId, ServiceId};
-use crate::base::time::{MINUTE, SECOND, SimTime};
+use crate::base::ids::NodeId;
+use crate::base::time::SimTime;
 use crate::run::report::availability::AvailabilityWatch;
-use crate::run::report::stalls;
+use crate::run::report::finding::{Observer, ServiceTrouble, SwarmFinding, left_data};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Action;
-use crate::run::simulation::{Halt, RunLimit, Simulation};
-use crate::shell::quoted;
-use crate::state::ca;
+use crate::run::simulation::{RunLimit, Simulation};
+use crate::state::context::RecordKind;
 use crate::state::message::Message;
-use crate::state::model::{Availability, Node, NodeRole, NodeState, ServiceMode, Task, TaskState};
+use crate::state::model::{Node, NodeRole, ServiceMode, Task, TaskState};
 use crate::state::store::Change;
-use crate::swarm::ServiceStatus;
-use crate::tools::plan::{self, Interruption};
-use crate::tools::rehearse::{self, Majority, Unplaced};
-
-/// How long an operator waits for the cluster to settle after each change.
-const PATIENCE_NS: u64 = 15 * MINUTE;
-/// How often an operator looks at a cluster that never comes to rest.
-const POLL_NS: u64 = SECOND;
-/// How long an engine has to shut down before its machine is off.
-const SHUTDOWN_NS: u64 = SECOND;
+use crate::tools::plan::{Interruption, Shortfall};
+use crate::tools::rehearse::{self, Majority, NodeTurn, Operator, Patience, Unplaced};
 
 impl Rehearsal {
     /// Maintains the nodes in this order.
@@ -53,15 +42,9 @@ impl Rehearsal {
             .iter()
             .filter_map(|id| Some(store.service(*id)?.name()))
             .collect();
-        let mut short = plan::short(run.simulation.swarm(), None);
-        let short_before = plan::short(self.simulation.swarm(), None);
-        short.retain(|one| {
-            short_before
-                .iter()
-                .all(|known| known.service != one.service)
-                && !restless.contains(&one.service.as_str())
-        });
-        let mut verdict = Verdict::of_rehearsal(&self.simulation, &run.simulation);
+        let (troubles, events) = self.observe(&run.simulation, &restless);
+        let mut verdict =
+            Verdict::of_rehearsal(&self.simulation, &run.simulation, &self.expectations);
         verdict.cut_short.extend(self.unasked.iter().cloned());
         verdict.cut_short.extend(restless.iter().map(|it| {
             format!("what becomes of {it}: its tasks keep restarting before the maintenance starts")
@@ -75,7 +58,7 @@ impl Rehearsal {
             requests: counts.sent,
             failed_requests: counts.failed(),
             routes: run.clients.into_routes(&run.simulation),
-            short,
+            short: troubles.iter().filter_map(Shortfall::of).collect(),
             services: run.of_all.services(now),
             began_at,
             verdict,
@@ -84,9 +67,39 @@ impl Rehearsal {
         maintenance
             .services
             .retain(|it| !self.restless.contains(&it.id));
-        judge::judge(&mut maintenance);
+        judge::judge(&mut maintenance, &troubles, events);
         maintenance.script = script::script(&maintenance, self.simulation.swarm(), &restless);
         maintenance
+    }
+
+    /// What is wrong at the end of a maintenance and was not before, and what has happened during it.
+    fn observe(
+        &self,
+        end: &Simulation,
+        restless: &[&str],
+    ) -> (Vec<ServiceTrouble>, Vec<SwarmFinding>) {
+        let began_at = self.simulation.moment().time;
+        let observer = |run| Observer::of(run).since(began_at).after_waiting(true);
+        let troubles = |run: &Simulation| -> Vec<ServiceTrouble> {
+            let services = run.swarm().kernel.store.services();
+            let observer = Observer::of(run).since(began_at).after_waiting(true);
+            services.flat_map(|it| observer.troubles(it)).collect()
+        };
+        let (known, mut troubles) = (troubles(&self.simulation), troubles(end));
+        let (ongoing, mut events) = (
+            observer(&self.simulation).events(&known),
+            observer(end).events(&troubles),
+        );
+        troubles.retain(|one| {
+            let is_known = |it: &ServiceTrouble| {
+                (it.kind, &it.service) == (one.kind, &one.service) && it.running <= one.running
+            };
+            !known.iter().any(is_known) && !restless.contains(&&*one.service)
+        });
+        events.retain(|one| {
+            !ongoing.iter().any(|it| it.is_like(one)) && !restless.contains(&&*one.subject.name)
+        });
+        (troubles, events)
     }
 
     fn start(&self, clients: MaintenanceClients) -> MaintenanceRun<'_> {
@@ -95,9 +108,8 @@ impl Rehearsal {
             clients,
             of_turn: self.watch.clone(),
             of_all: self.watch.clone(),
-            left_behind: Vec::new(),
             reboot_ns: self.reboot_ns,
-            restless: self.is_restless.then_some(&self.restless),
+            patience: &self.patience,
             waited_before: rehearse::unplaced(self.simulation.swarm(), None),
         }
     }
@@ -111,10 +123,8 @@ struct MaintenanceRun<'r> {
     of_turn: AvailabilityWatch,
     /// The same since the maintenance began.
     of_all: AvailabilityWatch,
-    left_behind: Vec<Message>,
     reboot_ns: u64,
-    /// If the cluster never comes to rest, the services that are the reason.
-    restless: Option<&'r FlatSet<ServiceId>>,
+    patience: &'r Patience,
     /// The tasks that waited for a node before the maintenance.
     waited_before: Vec<Unplaced>,
 }
@@ -131,8 +141,9 @@ impl MaintenanceRun<'_> {
         self.of_turn.begin_anew(from);
         let running_before = self.running_on(id);
         let mut only_here = self.global_services();
-        self.set_availability(name, Availability::Drain);
-        let drain = self.settle(id);
+        let turn = NodeTurn::of(self.simulation.swarm(), name);
+        turn.drain(self);
+        let has_drained = self.settle();
         let drained_at = self.now();
         let elsewhere = self.global_services();
         only_here.retain(|service| !elsewhere.contains(service));
@@ -145,27 +156,16 @@ impl MaintenanceRun<'_> {
                 quorum: majority.quorum,
             }
         });
-        self.reboot(name);
-        let is_ready = |run: &Simulation| {
-            let context = &run.swarm().kernel;
-            // Without a leader, the store still shows the state from before.
-            context.raft.leader().is_some()
-                && context
-                    .store
-                    .node(id)
-                    .is_some_and(|node| node.status.state == NodeState::Ready)
-        };
-        self.wait(|run| is_ready(run) || run.swarm().kernel.raft.awaited_key(id).is_some());
-        let is_locked = self.unlock(id, name);
-        let is_back = self.wait(is_ready) == Halt::Condition;
-        self.set_availability(name, availability);
-        let recovery = self.settle(id);
+        let reboot_ns = self.reboot_ns;
+        let reboot = turn.reboot(self, reboot_ns);
+        turn.restore(self, from);
+        let has_recovered = self.settle();
         let now = self.now();
         let services = self
             .of_turn
             .services(now)
             .into_iter()
-            .filter(|it| !self.is_restless(it.id));
+            .filter(|it| !self.patience.is_restless(it.id));
         let mut interruptions: Vec<_> = services.filter_map(Interruption::of).collect();
         // A global service wants no task on a drained node, so it lacks none, even if that was its only one.
         interruptions.retain(|it| !only_here.contains(&it.service));
@@ -188,12 +188,12 @@ impl MaintenanceRun<'_> {
             failed_requests: self.failed_requests() - failed_before,
             interruptions,
             unplaced,
-            left_behind: std::mem::take(&mut self.left_behind),
+            left_behind: self.left_behind(from),
             managers,
             refusals: refusals.map(ToString::to_string).collect(),
-            is_back,
-            is_locked,
-            is_cut_short: drain.is_cut_short() || recovery.is_cut_short(),
+            is_back: reboot.is_back,
+            is_locked: reboot.was_locked,
+            is_cut_short: !has_drained || !has_recovered,
         })
     }
 
@@ -220,7 +220,7 @@ impl MaintenanceRun<'_> {
         let global = store.services().filter(|service| {
             let mut tasks = store.tasks_of_service(service.id);
             matches!(service.spec.mode, ServiceMode::Global)
-                && !self.is_restless(service.id)
+                && !self.patience.is_restless(service.id)
                 && tasks.any(serves)
         });
         global.map(|service| service.name().to_owned()).collect()
@@ -231,102 +231,23 @@ impl MaintenanceRun<'_> {
         self.clients.counts(&self.simulation).failed()
     }
 
-    /// Types the command at another manager, or at the node itself if it is the only one.
-    fn set_availability(&mut self, name: &str, availability: Availability) {
-        let other = self.node(|node| {
-            node.role == NodeRole::Manager
-                && node.status.state == NodeState::Ready
-                && node.hostname() != name
-        });
-        let on = other.map_or(name, |node| node.hostname()).to_owned();
-        let line = command(name, availability);
-        self.simulation.type_line(&on, &line);
-    }
-
-    /// Shuts the machine down and starts it again.
-    fn reboot(&mut self, name: &str) {
-        let node = || name.to_owned();
-        let off_at = self.now() + SHUTDOWN_NS;
-        let on_at = self.now() + self.reboot_ns.max(SHUTDOWN_NS);
-        self.simulation.act(Action::StopEngine { node: node() });
-        self.run_until(off_at);
-        self.simulation.act(Action::Crash { node: node() });
-        self.run_until(on_at);
-        self.simulation.act(Action::Recover { node: node() });
-    }
-
-    /// Enters the key at a manager that is locked, and returns whether it was.
-    fn unlock(&mut self, id: NodeId, name: &str) -> bool {
+    /// The tasks that have moved away from their data since a moment.
+    fn left_behind(&self, since: SimTime) -> Vec<Message> {
         let context = &self.simulation.swarm().kernel;
-        let key = context
-            .raft
-            .awaited_key(id)
-            .map(|it| ca::unlock_key(context.settings.seed, it));
-        if let Some(key) = &key {
-            self.simulation
-                .type_line(name, &format!("echo {key} | docker swarm unlock"));
-        }
-        key.is_some()
+        let left = context.incidents.left_data(since).filter(|it| {
+            let service = context.store.service_by_name(&it.service);
+            service.is_none_or(|it| !self.patience.is_restless(it.id))
+        });
+        left.map(left_data).collect()
     }
 
-    fn is_restless(&self, service: ServiceId) -> bool {
-        self.restless.is_some_and(|it| it.contains(&service))
-    }
-
-    /// Waits until a change of the availability of a node has had its effect, and the new tasks have warmed up.
-    fn settle(&mut self, node: NodeId) -> Halt {
-        let mut halt = Halt::TimeLimit;
-        if self.restless.is_none() {
-            halt = self.wait(Simulation::is_settled);
-        } else {
-            let limit = self.now() + PATIENCE_NS;
-            while halt == Halt::TimeLimit
-                && self.now() < limit
-                && self.simulation.over_budget().is_none()
-            {
-                self.run_until(self.now() + POLL_NS);
-                halt = if self.has_its_tasks(node) {
-                    Halt::Condition
-                } else {
-                    halt
-                };
-            }
-        }
+    /// Waits until the last change has had its effect, and the new tasks have warmed up. False if that takes too long.
+    fn settle(&mut self) -> bool {
+        let has_settled = self.patience.settle(self, &|_| true);
         if let Some(warm_at) = self.of_all.warm_at() {
-            self.run_until(warm_at.max(self.now()));
+            self.go_to(warm_at.max(self.now()));
         }
-        halt
-    }
-
-    /// What the script waits for: a drained node runs nothing, and each task runs that has a node.
-    fn has_its_tasks(&self, node: NodeId) -> bool {
-        let swarm = self.simulation.swarm();
-        let store = &swarm.kernel.store;
-        let is_drained = store
-            .node(node)
-            .is_some_and(|it| it.spec.availability == Availability::Drain);
-        let mut watched = store.services().filter(|it| !self.is_restless(it.id));
-        (!is_drained || self.running_on(node) == 0)
-            && watched.all(|service| {
-                let starting = store
-                    .tasks_of_service(service.id)
-                    .filter(|it| it.is_wanted() && it.status.state < TaskState::Running);
-                starting.count() <= stalls::unplaced(swarm, service).len()
-                    && !ServiceStatus::of(swarm, service).is_in_flux
-            })
-    }
-
-    fn run_until(&mut self, moment: SimTime) {
-        self.simulation.run_until(moment);
-        self.see_records();
-    }
-
-    /// Waits for something to happen, as long as an operator would.
-    fn wait(&mut self, has_happened: impl Fn(&Simulation) -> bool) -> Halt {
-        let limit = RunLimit::until(self.now() + PATIENCE_NS);
-        let halt = self.simulation.run_while(limit, |run| !has_happened(run));
-        self.see_records();
-        halt
+        has_settled
     }
 
     fn see_records(&mut self) {
@@ -339,24 +260,39 @@ impl MaintenanceRun<'_> {
             {
                 self.clients.see_change(service);
             }
-            let is_own = rehearse::service_of(&self.simulation.swarm().kernel.store, &record)
-                .is_none_or(|it| !self.is_restless(it));
-            if let RecordKind::Fault { what, .. } = record.what
-                && is_own
-                && plan::is_left_behind(&what)
-            {
-                self.left_behind.push(what);
-            }
         }
+    }
+}
+
+impl Operator for MaintenanceRun<'_> {
+    fn simulation(&self) -> &Simulation {
+        &self.simulation
+    }
+
+    fn go_to(&mut self, at: SimTime) {
+        self.simulation.run_until(at);
+        self.see_records();
+    }
+
+    fn act_at(&mut self, at: SimTime, action: Action) {
+        if at > self.now() {
+            self.go_to(at);
+        }
+        self.simulation.act(action);
+    }
+
+    fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool {
+        let halt = (self.simulation).run_while(RunLimit::until(limit), |run| !is_done(run));
+        self.see_records();
+        !halt.is_cut_short()
+    }
+
+    /// A script does not wait for the clock.
+    fn next_moment(&self) -> SimTime {
+        self.now()
     }
 }
 
 fn serves(task: &Arc<Task>) -> bool {
     task.status.state == TaskState::Running && task.is_wanted()
-}
-
-/// The command that changes the availability of a node.
-fn command(name: &str, availability: Availability) -> String {
-    let (name, availability) = (quoted(name), availability.as_str());
-    format!("docker node update --availability {availability} {name}")
 }

@@ -8,10 +8,10 @@ use crate::shell::quoted;
 use crate::state::constraint::{self, NODE_LABEL_PREFIX, strip_prefix_fold};
 use crate::state::context::Context;
 use crate::state::model::{Node, NodeState, Service, ServiceMode};
+use crate::swarm::local_data::is_local_volume;
 use crate::swarm::{ServiceStatus, Swarm};
-use crate::tools::local_data::is_local_volume;
 use crate::tools::plan::possible_nodes;
-use crate::tools::rehearse::{Unplaced, runs_now_and_then};
+use crate::tools::rehearse::Unplaced;
 
 const HEAD: &str = r#"#!/bin/sh
 # Drains and reboots the nodes of a swarm one after the other, as `swarmlab maintain` has rehearsed it.
@@ -51,7 +51,7 @@ pub(super) fn script(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]
         let status = ServiceStatus::of(swarm, it);
         status.is_job
             || status.running < status.wanted
-            || runs_now_and_then(store, it)
+            || swarm.runs_now_and_then(it)
             || restless.contains(&it.name())
     });
     let movable = names(&|it| {

@@ -4,36 +4,23 @@ use super::belongs;
 use super::changes::ObjectChange;
 use super::risks::{Risk, RiskKind};
 use crate::base::collections::FlatSet;
-use crate::state::context::{Context, Record, RecordKind};
-use crate::state::message::{Message, fault, risk as message};
+use crate::state::context::{Context, LeftData};
+use crate::state::message::risk as message;
 use crate::state::model::{Mount, MountType, Service, Task, TaskState};
 use crate::state::store::Store;
-use crate::tools::local_data::is_local_volume;
+use crate::swarm::local_data::is_local_volume;
 
-/// Whether a fault is that a task has moved and its volume has not.
-pub(crate) fn is_left_behind(fault: &Message) -> bool {
-    fault.code() == "fault.volume_left_behind"
-}
-
-/// Volumes that a moved task finds empty, because the data is on the previous node.
-pub(super) fn left_behind<'r>(records: impl Iterator<Item = &'r Record>) -> Vec<Risk> {
-    let faults = records.filter_map(|record| match &record.what {
-        RecordKind::Fault { what, .. } if is_left_behind(what) => Some(what),
-        _ => None,
-    });
-    faults.map(moved).collect()
-}
-
-fn moved(what: &Message) -> Risk {
-    let task = what.arg("task").map(ToString::to_string);
-    let (task, text) = (task.unwrap_or_default(), what.to_string());
-    // The task is the subject of the risk already.
-    let text = text.strip_prefix(&task).unwrap_or(&text).trim_start();
-    Risk::told(
-        RiskKind::DataLeftBehind,
-        &task,
-        message::data_left_behind(text),
-    )
+/// A volume that a moved task finds empty or outdated, because the data is on the previous node.
+pub(super) fn left_behind(left: &LeftData) -> Risk {
+    let LeftData {
+        volume, new, old, ..
+    } = left;
+    let message = if left.is_empty {
+        message::volume_empty(volume, new, old)
+    } else {
+        message::volume_outdated(volume, new, old)
+    };
+    Risk::told(RiskKind::DataLeftBehind, &left.task, message)
 }
 
 /// Volumes that the services of a stack no longer mount, and those that docker does not change.
@@ -51,10 +38,7 @@ pub(super) fn of_specs(
             .any(|it| it.name == old.name() && it.replaced_tasks > 0);
         match after.store.service(old.id) {
             None => risks.extend(pruned(&before.store, &after.store, old)),
-            Some(new) if is_replaced => {
-                risks.extend(unmounted(old, new));
-                risks.extend(outdated(before, &after.store, new));
-            }
+            Some(new) if is_replaced => risks.extend(unmounted(old, new)),
             Some(_) => {}
         }
     }
@@ -97,12 +81,11 @@ fn pruned(before: &Store, after: &Store, old: &Service) -> Vec<Risk> {
             }
             risks.push(
                 match users(after, volume).find(|(task, _)| before.task(task.id).is_none()) {
-                    Some((task, on)) => moved(&fault::volume_left_behind(
+                    Some((task, on)) => Risk::told(
+                        RiskKind::DataLeftBehind,
                         &after.task_name(task),
-                        volume,
-                        on,
-                        node,
-                    )),
+                        message::volume_empty(volume, on, node),
+                    ),
                     None => Risk::told(
                         RiskKind::DataPruned,
                         old.name(),
@@ -131,47 +114,6 @@ fn unmounted(old: &Service, new: &Service) -> Vec<Risk> {
     });
     lost.map(|it| Risk::told(RiskKind::DataLeftBehind, new.name(), it))
         .collect()
-}
-
-/// Tasks that move to a node that has a volume of the same name from earlier.
-fn outdated(before: &Context, after: &Store, service: &Service) -> Vec<Risk> {
-    let mut risks = Vec::new();
-    for volume in mounts(service)
-        .filter(|it| is_local_volume(it))
-        .map(|it| &it.source)
-    {
-        for (task, node) in
-            users(after, volume).filter(|(task, _)| task.service_id == Some(service.id))
-        {
-            let earlier = before.store.tasks_of_slot(service.id, task.slot_key());
-            let earlier = earlier.filter(|it| {
-                it.status.container.is_some()
-                    && it
-                        .spec
-                        .container
-                        .mounts
-                        .iter()
-                        .any(|it| it.source == *volume)
-            });
-            let last = earlier
-                .max_by_key(|it| it.id)
-                .and_then(|it| before.store.node(it.node_id?));
-            let is_unused = before
-                .volumes
-                .get(node)
-                .is_some_and(|it| it.contains_key(volume))
-                && users(&before.store, volume).all(|(_, on)| on != node);
-            if let Some(last) = last.filter(|it| it.hostname() != node && is_unused) {
-                let message = message::volume_outdated(volume, node, last.hostname());
-                risks.push(Risk::told(
-                    RiskKind::DataLeftBehind,
-                    &after.task_name(task),
-                    message,
-                ));
-            }
-        }
-    }
-    risks
 }
 
 /// An engine uses the volume that it has, whatever a mount says (moby `volume/service/store.go`).

@@ -59,7 +59,7 @@ pub fn document(plan: &DeploymentPlan) -> Document {
         let cut = plan
             .cut_routes
             .iter()
-            .map(|it| ListItem::judged(Rating::Bad, &it.text));
+            .map(|it| ListItem::judged(Rating::Bad, it.message.to_string()));
         section("Cut off from its proxy or caller", cut.collect());
         section("Fewer tasks than before for a while", interruptions(plan));
         let (new, known): (Vec<&Risk>, Vec<&Risk>) =

@@ -24,7 +24,7 @@ pub(super) fn rating(plan: &DeploymentPlan) -> Rating {
 pub(super) fn unseen(plan: &DeploymentPlan) -> Vec<&'static str> {
     let assumed = UNSEEN
         .iter()
-        .filter(|(kind, _)| plan.verdict.assumed.iter().any(|it| it.kind == *kind));
+        .filter(|(kind, _)| plan.verdict.assumed.iter().any(|it| it.is(*kind)));
     assumed.map(|(_, what)| *what).collect()
 }
 

@@ -1,20 +1,22 @@
 //! The verdict on a plan: its findings, and what it takes for granted.
 
-use super::{ChangeKind, DeploymentPlan, EXISTING, PlanOptions};
-use crate::base::time::{briefly, format_duration};
+use super::{ChangeKind, DeploymentPlan, PlanOptions, RiskKind};
 use crate::docker::compose::{self, StackConfig};
-use crate::run::report::finding::{FindingSeverity, RatedFinding};
-use crate::run::report::verdict::IMAGE;
+use crate::run::report::finding::{
+    FindingKind, FindingSeverity, RatedFinding, ServiceTrouble, SubjectKind, SwarmFinding,
+};
+use crate::run::report::verdict::AssumptionKind;
 use crate::run::scenario::Scenario;
 use crate::state::context::Context;
+use crate::state::message::finding;
 use crate::state::model::TaskName;
-use crate::tools::local_data::is_local_volume;
+use crate::swarm::local_data::is_local_volume;
 
 /// The kinds of assumptions under which a service counts as unchanged.
-pub(super) const UNSEEN: [(&str, &str); 3] = [
-    ("tag", "a tag has moved"),
-    ("content", "a secret or config has changed"),
-    ("defaults", "a default was written out"),
+pub(super) const UNSEEN: [(AssumptionKind, &str); 3] = [
+    (AssumptionKind::Tag, "a tag has moved"),
+    (AssumptionKind::Content, "a secret or config has changed"),
+    (AssumptionKind::Defaults, "a default was written out"),
 ];
 
 /// Adds what a snapshot cannot tell about the objects that the files name.
@@ -74,144 +76,129 @@ pub(super) fn assume_unseen(
             .any(|it| it.what.name == *name && it.what.data.is_empty())
     });
     let verdict = &mut plan.verdict;
-    verdict.assume(
-        [
-            "volume",
-            "no node has these volumes yet; a snapshot shows only those that tasks use",
-            "look with `docker volume ls` on each node",
-        ],
-        volumes,
-    );
-    verdict.assume(
-        [
-            UNSEEN[0].0,
-            "these tags still name the images that run; a moved tag replaces all tasks",
-            "write digests, or deploy with `--resolve-image changed`",
-        ],
-        tags,
-    );
-    verdict.assume(
-        [
-            UNSEEN[1].0,
-            "the files have the content that the swarm has; docker refuses another",
-            "give changed content a new name",
-        ],
-        unseen.map(|(name, _)| name),
-    );
-    verdict.assume(
-        [
-            UNSEEN[2].0,
-            "a restart policy or grace period that has its default is written as it was before",
-            "import with `--from-docker`: `docker service inspect` fills in defaults",
-        ],
-        unsure,
-    );
+    verdict.assume(AssumptionKind::Volume, volumes);
+    verdict.assume(AssumptionKind::Tag, tags);
+    verdict.assume(AssumptionKind::Content, unseen.map(|(name, _)| name));
+    verdict.assume(AssumptionKind::Defaults, unsure);
 }
 
-/// Adds the findings and the other assumptions.
-pub(super) fn judge(plan: &mut DeploymentPlan) {
-    let findings = findings(plan);
+/// Adds the findings and the other assumptions. `troubles` are those of the stack's services, and `observed` is what
+/// the deployment has brought about anywhere.
+pub(super) fn judge(
+    plan: &mut DeploymentPlan,
+    troubles: &[ServiceTrouble],
+    observed: Vec<SwarmFinding>,
+) {
+    let mut findings = of_troubles(plan, troubles);
+    let observed = observed.into_iter().filter(|it| {
+        let mut told = findings.iter();
+        !told.any(|told| told.weakness() == (it.kind, &it.subject))
+    });
+    let observed: Vec<RatedFinding> = observed.map(|it| of_observed(plan, it)).collect();
+    findings.extend(
+        observed
+            .into_iter()
+            .chain(of_routes(plan))
+            .chain(of_risks(plan)),
+    );
+    let findings = findings.into_iter().map(|it| {
+        let is_service = it.subject.kind == SubjectKind::Service;
+        let place = plan.places.get(&it.subject.name).filter(|_| is_service);
+        it.at(place.cloned())
+    });
+    let findings: Vec<RatedFinding> = findings.collect();
     let verdict = &mut plan.verdict;
     verdict.fail(plan.refusal.clone());
     verdict.find(&format!("plan/{}", plan.stack), findings);
     verdict.cut_short.extend_from_slice(&plan.unknown);
-    verdict.assumed.retain(|it| it.kind != IMAGE[0]);
+    verdict.assumed.retain(|it| !it.is(AssumptionKind::Image));
     if plan.changes.iter().any(|it| it.action != ChangeKind::Keep) && !plan.timeline.is_empty() {
         verdict.assume(
-            [
-                IMAGE[0],
-                "these images are on every node and start within a second",
-                "`--image-size`, `--start-time`",
-            ],
+            AssumptionKind::DeployedImage,
             plan.undescribed_images.clone(),
         );
     }
-    verdict.assume(EXISTING, plan.assumed.clone());
+    verdict.assume(AssumptionKind::Existing, plan.assumed.clone());
     verdict.assume(
-        [
-            "placement",
-            "tasks run where the scheduler would put them",
-            "import the tasks as well",
-        ],
+        AssumptionKind::Placement,
         plan.guessed_placement
             .then(|| "all services of the cluster".to_owned()),
     );
 }
 
-fn findings(plan: &DeploymentPlan) -> Vec<RatedFinding> {
-    let about = |kind: &str, service: &str, severity, text: String| {
-        RatedFinding::new(kind, service, severity, text).at(plan.places.get(service).cloned())
-    };
-    let unplaced = plan.unplaced.iter().map(|one| RatedFinding {
-        fails: !one.may_fit,
-        ..about(
-            "unplaced",
-            one.service(),
-            if one.may_fit {
-                FindingSeverity::Medium
-            } else {
-                FindingSeverity::High
-            },
-            format!("{}: {}", one.task, one.why),
-        )
-    });
-    let short = plan.short.iter().map(|one| {
-        about(
-            "short",
-            &one.service,
-            FindingSeverity::of_shortfall(one.running),
-            one.summary(),
-        )
-    });
-    let broken = plan
-        .routes
-        .iter()
-        .filter(|it| it.stays_broken)
-        .map(|route| {
-            let cut = plan.cut_routes.iter().find(|it| it.route == route.route);
-            let text = cut.map_or_else(
-                || format!("{} keeps failing requests", route.route),
-                |it| it.text.clone(),
-            );
-            RatedFinding {
-                fails: cut.is_some(),
-                ..RatedFinding::new("route", &route.route, FindingSeverity::High, text)
-            }
-        });
-    let outages = plan
-        .interruptions
-        .iter()
-        .filter(|it| it.running == 0)
-        .map(|one| {
-            let text = format!(
-                "{} has no task for {}",
-                one.service,
-                format_duration(briefly(one.down_ns))
-            );
-            about(
-                "outage",
-                &one.service,
-                FindingSeverity::of_outage(one.down_ns),
-                text,
-            )
-            .advisory()
-        });
-    let risks = plan.risks.iter().map(|risk| {
-        let ((kind, severity), subject) = (risk.kind.rated(), &risk.subject);
-        let service =
-            Some(TaskName::parse(subject).service).filter(|it| plan.places.contains_key(*it));
-        about(
-            kind,
-            service.unwrap_or(subject),
-            severity,
-            format!("{subject}: {}", risk.text),
-        )
-        .advisory()
-    });
-    unplaced
-        .chain(short)
-        .chain(broken)
-        .chain(outages)
-        .chain(risks)
-        .collect()
+/// What is wrong with the services of the stack at the end. All of it fails.
+fn of_troubles(plan: &DeploymentPlan, troubles: &[ServiceTrouble]) -> Vec<RatedFinding> {
+    let mut found = Vec::new();
+    for own in troubles.chunk_by(|a, b| a.service == b.service) {
+        let short = own.iter().filter(|it| !it.is_unplaced);
+        found.extend(short.enumerate().map(|(index, it)| {
+            let one = RatedFinding::from(it.finding()).failing(true);
+            let one = one.formerly("short", FindingSeverity::of_shortfall(it.running));
+            if index == 0 { one.called("short") } else { one }
+        }));
+        let Some(task) = plan
+            .unplaced
+            .iter()
+            .find(|it| it.service() == own[0].service)
+        else {
+            continue;
+        };
+        let is_cause =
+            |it: &&ServiceTrouble| it.kind.is_shortage() || it.kind == FindingKind::UpdateStuck;
+        let mut one = own.iter().find(is_cause).unwrap_or(&own[0]).finding();
+        one.remedy = task.messages.first().cloned().or(one.remedy);
+        let mut former = FindingSeverity::High;
+        if task.may_fit {
+            (former, one.severity) = (FindingSeverity::Medium, FindingSeverity::Medium);
+        }
+        let one = RatedFinding::from(one).called("unplaced");
+        found.push(one.formerly("unplaced", former).failing(!task.may_fit));
+    }
+    found
+}
+
+fn of_observed(plan: &DeploymentPlan, one: SwarmFinding) -> RatedFinding {
+    let mut interruptions = plan.interruptions.iter();
+    let own = interruptions.find(|it| it.service == one.subject.name && it.running == 0);
+    match own.filter(|_| one.kind == FindingKind::Outage) {
+        Some(own) => {
+            RatedFinding::from(one).formerly("outage", FindingSeverity::of_outage(own.down_ns))
+        }
+        None => one.into(),
+    }
+}
+
+/// The requests that fail meanwhile, and the routes that stay broken.
+fn of_routes(plan: &DeploymentPlan) -> impl Iterator<Item = RatedFinding> {
+    plan.routes.iter().filter_map(|it| {
+        if !it.stays_broken {
+            return SwarmFinding::requests(&it.route, it.failed_requests, it.requests)
+                .map(Into::into);
+        }
+        let cut = plan.cut_routes.iter().find(|cut| cut.route == it.route);
+        let message = cut.map_or_else(|| finding::route_broken(&it.route), |it| it.message.clone());
+        let one = RatedFinding::from(SwarmFinding::new(FindingKind::Route, &it.route, message));
+        Some(one.failing(cut.is_some()))
+    })
+}
+
+fn of_risks(plan: &DeploymentPlan) -> impl Iterator<Item = RatedFinding> {
+    plan.risks.iter().map(|risk| {
+        let (kind, subject) = (risk.kind.finding(), &risk.subject);
+        let service = TaskName::parse(subject).service;
+        let is_task = plan.places.contains_key(service) || kind == FindingKind::DataLeftBehind;
+        let name = if is_task { service } else { subject };
+        let message = finding::about(subject, risk.message.clone());
+        let mut one = SwarmFinding::new(kind, name, message);
+        // It has no other node for replicas.
+        one.remedy.take_if(|_| risk.kind == RiskKind::OneNode);
+        let one = RatedFinding::from(one);
+        match risk.kind {
+            RiskKind::OneNode => one
+                .called("one-node")
+                .formerly("one-node", FindingSeverity::Medium),
+            RiskKind::Quorum => one.with_id("quorum", name),
+            _ => one.with_id(kind.as_str(), name),
+        }
+    })
 }

@@ -130,11 +130,14 @@ impl HiddenValues {
                 .chain(&mut plan.assumed),
         );
         texts.extend(plan.timeline.iter_mut().map(|event| &mut event.text));
-        texts.extend(plan.cut_routes.iter_mut().map(|it| &mut it.text));
         for route in &mut plan.routes {
             texts.extend(route.causes.iter_mut().chain([&mut route.route]));
         }
-        let mut messages = Vec::new();
+        let mut messages: Vec<_> = plan
+            .cut_routes
+            .iter_mut()
+            .map(|it| &mut it.message)
+            .collect();
         let lost = plan.losses.iter_mut().flat_map(|loss| &mut loss.unplaced);
         for task in plan.unplaced.iter_mut().chain(lost) {
             texts.extend(task.remedies.iter_mut().chain([&mut task.why]));

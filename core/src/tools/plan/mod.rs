@@ -13,7 +13,6 @@ mod changes;
 mod data;
 mod document;
 mod external;
-mod failures;
 mod headline;
 mod judge;
 mod losses;
@@ -29,13 +28,11 @@ mod variables;
 
 use serde::Serialize;
 
-pub use super::rehearse::Unplaced;
+pub use super::rehearse::{SettledCluster, Unplaced};
 pub use assume_nodes::assume_nodes;
 pub use changes::{ChangeKind, Field, ObjectChange};
-pub(crate) use data::is_left_behind;
 pub use document::{document, render};
 pub use external::{assume_external, assume_unread};
-pub(crate) use failures::short;
 pub use losses::Loss;
 
 pub use risks::{Risk, RiskKind};
@@ -48,8 +45,9 @@ use crate::base::time::MINUTE;
 use crate::docker::compose::{self, Purpose};
 use crate::run::report::availability::Availability;
 use crate::run::report::document::FileLocation;
+use crate::run::report::finding::ServiceTrouble;
 use crate::run::report::routes::RouteResult;
-use crate::run::report::verdict::{AssumptionText, Verdict};
+use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
 use crate::shell::{HostShells, quoted};
@@ -252,21 +250,28 @@ pub struct Shortfall {
     pub remedy: Option<Message>,
 }
 
-/// What the stack files need, if no cluster is given.
-pub(crate) const EXISTING: AssumptionText = [
-    "existing",
-    "what the files refer to exists",
-    "`--against` with your cluster",
-];
-
 impl Shortfall {
     /// `web: 1 of 3 run: why`
-    pub(crate) fn summary(&self) -> String {
+    fn summary(&self) -> String {
         let colon = if self.why.is_empty() { "" } else { ": " };
         format!(
             "{}: {} of {} run{colon}{}",
             self.service, self.running, self.wanted, self.why
         )
+    }
+
+    /// The view of a trouble. None for tasks without a node, which have a view of their own.
+    pub(crate) fn of(trouble: &ServiceTrouble) -> Option<Self> {
+        let text = |it: &Option<Message>| it.as_ref().map(ToString::to_string).unwrap_or_default();
+        (!trouble.is_unplaced).then(|| Self {
+            service: trouble.service.clone(),
+            running: trouble.running,
+            wanted: trouble.wanted,
+            why: text(&trouble.why),
+            way_out: text(&trouble.remedy),
+            message: trouble.why.clone(),
+            remedy: trouble.remedy.clone(),
+        })
     }
 }
 

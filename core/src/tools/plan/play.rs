@@ -3,7 +3,7 @@
 use super::risks::Risk;
 use super::{
     Deployment, DeploymentPlan, Interruption, Loss, PlanEvent, PlanOptions, SCHEMA_VERSION,
-    Unplaced, WATCH_NS, changes, data, failures, judge, losses, networks, requests, risks,
+    Shortfall, Unplaced, WATCH_NS, changes, data, judge, losses, networks, requests, risks,
 };
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
@@ -11,15 +11,16 @@ use crate::base::time::{MINUTE, SimTime, format_duration};
 use crate::docker::compose::{self, Purpose, StackConfig};
 use crate::run::report::availability::AvailabilityWatch;
 use crate::run::report::document::FileLocation;
+use crate::run::report::finding::{Observer, ServiceTrouble, SwarmFinding};
 use crate::run::report::verdict::Verdict;
 use crate::run::report::{picture, timeline};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{RunLimit, Simulation};
 use crate::state::context::{Context, Record, RecordKind};
-use crate::state::model::Service;
+use crate::state::model::{Service, TaskName};
 use crate::state::registry::image_of;
-use crate::state::store::Store;
-use crate::swarm::{ServiceStatus, Swarm};
+use crate::state::store::{Change, Store};
+use crate::swarm::ServiceStatus;
 use crate::tools::rehearse::{self, belongs, unplaced};
 
 /// Beside services that never rest, the others have settled if they have not changed for this long.
@@ -50,9 +51,13 @@ pub(super) fn play(
     let changes = changes::between(&before.store, &deployed, stack, run.records());
 
     let (losses, mut unknown) = losses::losses(fork);
-    unknown.extend(unfinished_jobs(fork.swarm(), stack));
+    unknown.extend(rehearse::unfinished_jobs(fork.swarm(), Some(stack)));
     let mut risks = compared_risks(simulation, context, &losses, stack);
-    risks.extend(data::left_behind(run.own_records()));
+    let left = context.incidents.left_data(run.begun_at);
+    risks.extend(
+        left.filter(|it| !run.ignores(&it.service))
+            .map(data::left_behind),
+    );
     risks.extend(data::of_specs(before, context, stack, &changes));
     risks.extend(requests::port_changes(&before.store, context));
     let (routes, cut_routes) = requests::send(simulation, fork, settled_at, stack, deploy);
@@ -89,7 +94,9 @@ pub(super) fn play(
             .map(|service| service.name().to_owned())
             .collect()
     };
-    let short = failures::of_deployment(simulation, fork, stack);
+    let observer = Observer::of(fork).since(run.begun_at).after_waiting(true);
+    let troubles: Vec<ServiceTrouble> = own().flat_map(|it| observer.troubles(it)).collect();
+    let short: Vec<Shortfall> = troubles.iter().filter_map(Shortfall::of).collect();
     if settled_at.is_none() && short.is_empty() {
         unknown.push(format!(
             "what happens after {}: the cluster is still busy",
@@ -127,12 +134,12 @@ pub(super) fn play(
         reserves: reserves(&context.store),
         losses,
         unknown,
-        verdict: Verdict::of_rehearsal(simulation, fork),
+        verdict: Verdict::of_rehearsal(simulation, fork, &scenario.expectations),
     };
     if let Ok(config) = &config {
         judge::assume_unseen(&mut plan, before, scenario, config, options);
     }
-    judge::judge(&mut plan);
+    judge::judge(&mut plan, &troubles, run.findings(simulation, warm_at));
     plan
 }
 
@@ -163,7 +170,7 @@ impl DeploymentRun {
 
     /// Whether the deployment may have caused a record.
     fn is_own(&self, record: &Record) -> bool {
-        let service = rehearse::service_of(&self.fork.swarm().kernel.store, record);
+        let service = service_of(&self.fork.swarm().kernel.store, record);
         match &record.what {
             RecordKind::Command { .. } | RecordKind::Output { .. } | RecordKind::Exit { .. } => {
                 false
@@ -171,6 +178,21 @@ impl DeploymentRun {
             _ if self.ignored.is_empty() => true,
             _ => service.is_some_and(|it| !self.ignored.contains(&it)),
         }
+    }
+
+    /// Whether a service comes and goes without the deployment.
+    fn ignores(&self, service: &str) -> bool {
+        let service = self.fork.swarm().kernel.store.service_by_name(service);
+        service.is_some_and(|it| self.ignored.contains(&it.id))
+    }
+
+    /// What the observer finds until the last task is warm, and has not found before the deployment.
+    fn findings(&self, before: &Simulation, warm_at: SimTime) -> Vec<SwarmFinding> {
+        let mut warm = self.fork.fork();
+        warm.run_until(warm_at.max(warm.moment().time));
+        let mut found = Observer::of(&warm).after_waiting(true).news(before);
+        found.retain(|it| !self.ignores(&it.subject.name));
+        found
     }
 
     fn own_records(&self) -> impl Iterator<Item = &Record> {
@@ -191,7 +213,7 @@ impl DeploymentRun {
         let restless = rehearse::restless(before);
         let is_ignored = |it: &Service| {
             if belongs(&it.spec.annotations.labels, stack) {
-                rehearse::runs_now_and_then(store, it)
+                self.fork.swarm().runs_now_and_then(it)
             } else {
                 restless.contains(&it.id)
             }
@@ -224,7 +246,7 @@ impl DeploymentRun {
             let is_done = context
                 .store
                 .service(it.id)
-                .is_some_and(|it| rehearse::runs_now_and_then(&context.store, it));
+                .is_some_and(|it| self.fork.swarm().runs_now_and_then(it));
             !is_done && !self.ignored.contains(&it.id)
         });
         let mut all: Vec<Interruption> =
@@ -249,6 +271,19 @@ impl DeploymentRun {
                 text: line.text.clone(),
             })
             .collect()
+    }
+}
+
+/// The service that a record is about.
+fn service_of(store: &Store, record: &Record) -> Option<ServiceId> {
+    match &record.what {
+        RecordKind::Change(Change::Task(delta)) => delta.object().service_id,
+        RecordKind::Change(Change::Service(delta)) => Some(delta.object().id),
+        RecordKind::Fault { what, .. } => {
+            let task = what.arg("task")?.to_string();
+            Some(store.service_by_name(TaskName::parse(&task).service)?.id)
+        }
+        _ => None,
     }
 }
 
@@ -355,25 +390,4 @@ fn said(records: &[Record], told: &str) -> (Option<String>, Vec<String>) {
     let lines = warnings.lines().map(str::trim);
     let lines = lines.filter(|line| !line.is_empty());
     (refusal, lines.map(str::to_owned).collect())
-}
-
-/// A line for each job of a stack that has started and not ended. The image decides whether it ever does.
-fn unfinished_jobs(swarm: &Swarm, stack: &str) -> Vec<String> {
-    let own = swarm
-        .kernel
-        .store
-        .services()
-        .filter(|service| belongs(&service.spec.annotations.labels, stack));
-    let unfinished = own.filter(|service| {
-        let status = ServiceStatus::of(swarm, service);
-        status.is_job && status.running > 0
-    });
-    unfinished
-        .map(|job| {
-            format!(
-                "whether the job {} completes: it still runs when the simulation ends",
-                job.name()
-            )
-        })
-        .collect()
 }

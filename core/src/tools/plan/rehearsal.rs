@@ -1,7 +1,7 @@
 //! The deployment as a scenario, for `check`, `sweep` and `compare`.
 
-use super::{Deployment, PlanOptions};
-use crate::base::collections::CollectTree as _;
+use super::{Deployment, PlanOptions, WATCH_NS};
+use crate::base::collections::{CollectTree as _, StableSort as _};
 use crate::base::time::{SECOND, SimTime};
 use crate::run::scenario::{Action, ParsedScenario, Step};
 
@@ -49,6 +49,9 @@ impl Deployment {
             line: question.line(cluster, options),
         };
         scenario.steps.push(Step::new(at, action));
+        // Steps that only read may come later.
+        scenario.steps.order_by_key(|step| step.at);
+        scenario.until = scenario.until.map(|until| until.max(at + WATCH_NS));
         scenario.environment.retain(|name, _| used.contains(name));
         scenario
     }

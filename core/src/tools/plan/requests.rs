@@ -3,21 +3,19 @@
 use super::risks::{Risk, RiskKind};
 use super::{WATCH_NS, belongs};
 use crate::base::time::{SECOND, SimTime};
-use crate::base::units::Rate;
 use crate::node::mesh::loses_changed_ports;
 use crate::run::report::routes::RouteResult;
 use crate::run::report::traffic;
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
 use crate::state::endpoints::ingress_ports;
-use crate::state::message::risk as message;
+use crate::state::message::{Message, finding, risk as message};
 use crate::state::model::{Service, TaskState, UpdateOrder};
 use crate::state::request_stats::Cause;
 use crate::state::store::Store;
 use crate::swarm::Entrance;
+use crate::tools::rehearse::{ClientHabit, proxy_wait_ns};
 
-/// Requests per second to each entrance, in thousandths.
-const RATE: Rate = Rate(10_000);
 /// How long gossip and the load balancer may take to catch up with a swarm that has settled.
 const CATCH_UP_NS: u64 = 3 * SECOND;
 /// How long the entrances are tried after that.
@@ -27,7 +25,7 @@ const PROBE_NS: u64 = 3 * SECOND;
 #[derive(Clone, Debug)]
 pub(super) struct CutRoute {
     pub(super) route: String,
-    pub(super) text: String,
+    pub(super) message: Message,
 }
 
 /// The results of the requests, and the routes that the deployment breaks for good.
@@ -65,7 +63,7 @@ pub(super) fn send(
             .any(|it| it.name == entrance.name && !it.is_broken)
     };
     // Proxies first get the time to learn what the cluster has now.
-    let wait_ns = |run: &Simulation| run.swarm().proxies.refresh_ns().min(WATCH_NS) + CATCH_UP_NS;
+    let wait_ns = |run: &Simulation| proxy_wait_ns(run.swarm()) + CATCH_UP_NS;
     let begins_at = before.moment().time + wait_ns(before);
     let warm_ups = swarm
         .kernel
@@ -80,8 +78,8 @@ pub(super) fn send(
     let clients = entrances.iter().flat_map(|it| {
         let from = if worked(it) { begins_at } else { probes_at };
         [
-            it.client(RATE, from, ends_at),
-            it.client(RATE, probes_at, ends_at),
+            ClientHabit::STRICT.client(it, from, ends_at),
+            ClientHabit::STRICT.client(it, probes_at, ends_at),
         ]
     });
     let clients: Vec<_> = clients.collect();
@@ -109,7 +107,7 @@ pub(super) fn send(
             let why = crate::state::message::traffic::off_network(&cut.service);
             broken.push(CutRoute {
                 route: views[0].client.clone(),
-                text: format!("{} is out: {why}", entrance.name),
+                message: finding::route_cut(&entrance.name, why),
             });
         }
     }

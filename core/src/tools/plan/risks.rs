@@ -9,7 +9,7 @@ use crate::base::time::format_duration;
 use crate::base::units::Duration;
 use crate::docker::compose::{self, ServiceConfig, StackConfig};
 use crate::manager::orchestrator::task::{node_meets, parse_constraints};
-use crate::run::report::finding::FindingSeverity;
+use crate::run::report::finding::FindingKind;
 use crate::run::report::pitfalls;
 use crate::run::report::rooms::NodeCapacity;
 use crate::state::context::Context;
@@ -18,7 +18,7 @@ use crate::state::model::{
     Availability, MountType, Node, NodeRole, NodeState, PublishMode, RestartCondition, Service,
     ServiceMode, TaskName, TaskState, UpdateOrder,
 };
-use crate::tools::local_data::{host_path, is_local_volume};
+use crate::swarm::local_data::{host_path, is_local_volume};
 use crate::tools::rehearse::Majority;
 
 /// A kind of risk, the worst first.
@@ -77,34 +77,33 @@ pub enum RiskKind {
 }
 
 impl RiskKind {
-    /// Its name in the ID of a finding, and its severity.
-    pub(super) const fn rated(self) -> (&'static str, FindingSeverity) {
-        use FindingSeverity::{Critical, High, Low, Medium};
+    /// The kind of finding that it is, or is the risk of.
+    pub(super) const fn finding(self) -> FindingKind {
         match self {
-            Self::DataLeftBehind => ("data-left-behind", Critical),
-            Self::DataPruned => ("data-pruned", Critical),
-            Self::NameTaken => ("name-taken", High),
-            Self::UpdateStuck => ("update-stuck", High),
-            Self::TwoWriters => ("two-writers", High),
-            Self::PortChange => ("port-change", High),
-            Self::NetworkKept => ("network-kept", Medium),
-            Self::VolumeKept => ("volume-kept", Medium),
-            Self::NodeLoss => ("node-loss", Medium),
-            Self::OneNode => ("one-node", Medium),
-            Self::NeverRestarts => ("never-restarts", Medium),
-            Self::SameNode => ("same-node", Medium),
-            Self::LocalVolume => ("local-volume", Medium),
-            Self::Update => ("update", Medium),
-            Self::TwoInSlot => ("two-in-slot", Medium),
-            Self::HostPort => ("host-port", Medium),
-            Self::Quorum => ("quorum", Medium),
-            Self::RestartWindow => ("restart-window", Low),
-            Self::BindMount => ("bind-mount", Low),
-            Self::DependsOn => ("depends-on", Low),
-            Self::SingleManager => ("single-manager", Low),
-            Self::OneTask => ("one-task", Low),
-            Self::NoHealthCheck => ("no-health-check", Low),
-            Self::BusyManagers => ("busy-managers", Low),
+            Self::DataLeftBehind => FindingKind::DataLeftBehind,
+            Self::DataPruned => FindingKind::DataPruned,
+            Self::NameTaken => FindingKind::NameTaken,
+            Self::UpdateStuck => FindingKind::UpdateStuck,
+            Self::TwoWriters => FindingKind::TwoWriters,
+            Self::PortChange => FindingKind::PortChange,
+            Self::NetworkKept => FindingKind::NetworkKept,
+            Self::VolumeKept => FindingKind::VolumeKept,
+            Self::NodeLoss => FindingKind::NodeLoss,
+            Self::OneNode => FindingKind::Outage,
+            Self::NeverRestarts => FindingKind::NeverRestarts,
+            Self::SameNode => FindingKind::SameNode,
+            Self::LocalVolume => FindingKind::LocalVolume,
+            Self::Update => FindingKind::UpdateStopsAll,
+            Self::TwoInSlot => FindingKind::TwoInSlot,
+            Self::HostPort => FindingKind::HostPort,
+            Self::Quorum => FindingKind::QuorumAtRisk,
+            Self::RestartWindow => FindingKind::RestartWindow,
+            Self::BindMount => FindingKind::BindMount,
+            Self::DependsOn => FindingKind::DependsOn,
+            Self::SingleManager => FindingKind::SingleManager,
+            Self::OneTask => FindingKind::OneTask,
+            Self::NoHealthCheck => FindingKind::NoHealthCheck,
+            Self::BusyManagers => FindingKind::BusyManagers,
         }
     }
 }

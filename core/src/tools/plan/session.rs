@@ -1,12 +1,13 @@
 //! The plan for stack files that are on a machine of a console.
 
-use super::{Deployment, DeploymentPlan, PlanOptions, assume_unread, override_variables};
+use super::{
+    Deployment, DeploymentPlan, PlanOptions, SettledCluster, assume_unread, override_variables,
+};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{SECOND, SimTime};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose::{self, Purpose};
 use crate::run::console::Console;
-use crate::run::simulation::Simulation;
 use crate::shell::{WORKING_DIRECTORY, absolute};
 
 /// The plan deploys at the first manager, which gets a copy of the console's files here.
@@ -21,7 +22,7 @@ pub fn plan_in_session(
     let (mut scenario, now) = (console.saved(), console.simulation().moment().time);
     scenario.expectations.clear();
     scenario.steps.retain(|step| step.at <= now);
-    (scenario.until, scenario.lesson) = (None, None);
+    scenario.lesson = None;
     let mut client = console.host();
     for (name, text) in console.files() {
         let path = absolute(COPIES, &name);
@@ -35,8 +36,7 @@ pub fn plan_in_session(
     };
     question.assumed = assume_unread(&mut scenario, &client, &question.files);
     let budget = console.simulation().budget();
-    let mut simulation = Simulation::start(&scenario, &budget.into())?;
-    simulation.run_to_end();
+    let mut simulation = SettledCluster::of(&scenario, &budget.into())?.simulation;
     // Otherwise the milliseconds that typed lines take would show in the durations of the plan.
     let rested_at = simulation.moment().time.as_nanos();
     simulation.run_until(SimTime(rested_at.next_multiple_of(SECOND)));

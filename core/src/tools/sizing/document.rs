@@ -79,7 +79,7 @@ fn workers(count: usize) -> String {
     format!("{count} worker{plural}")
 }
 
-pub(super) fn headline(sizing: &Sizing) -> String {
+fn headline(sizing: &Sizing) -> String {
     let plural = if sizing.managers == 1 { "" } else { "s" };
     let managers = format!("{} manager{plural}", sizing.managers);
     let answer = match (sizing.workers, sizing.present_workers) {
@@ -119,7 +119,7 @@ fn item(verdict: Rating, obstacle: &Obstacle) -> ListItem {
     ListItem::judged(verdict, sentence(obstacle)).with(remedy)
 }
 
-pub(super) fn sentence(obstacle: &Obstacle) -> String {
+fn sentence(obstacle: &Obstacle) -> String {
     let Obstacle {
         lost, subject, why, ..
     } = obstacle;

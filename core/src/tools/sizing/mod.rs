@@ -19,13 +19,13 @@ pub use document::document;
 
 use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::Diagnostics;
-use crate::run::report::finding::{FindingSeverity, RatedFinding};
+use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
 use crate::run::report::rooms::NodeCapacity;
-use crate::run::report::verdict::Verdict;
+use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
-use crate::state::model::TaskName;
-use crate::tools::plan;
+use crate::state::message::finding;
+use crate::tools::plan::{self, SettledCluster};
 use search::SizeSearch;
 use trial::Bound;
 
@@ -148,35 +148,23 @@ impl Sizing {
         self.verdict.passes
     }
 
-    /// Adds its findings to the verdict on the rehearsal.
-    fn judged(mut self) -> Self {
-        let is_enough = self.workers.is_some_and(|workers| {
-            self.present_workers
-                .is_none_or(|present| workers <= present)
-        });
-        let small = (!is_enough).then(|| {
-            RatedFinding::new(
-                "too-small",
-                "cluster",
-                FindingSeverity::High,
-                document::headline(&self),
-            )
-        });
-        let unavoidable = self.unavoidable.iter().map(|one| {
-            let (service, text) = (
-                TaskName::parse(&one.subject).service,
-                document::sentence(one),
-            );
-            match one.lost {
-                None => RatedFinding::new("unplaced", service, FindingSeverity::High, text),
-                Some(_) => {
-                    RatedFinding::new("loss", service, FindingSeverity::Medium, text).advisory()
-                }
+    /// Adds its findings to the verdict on the rehearsal. `unavoidable` are those that no size removes.
+    fn judged(mut self, unavoidable: Vec<RatedFinding>) -> Self {
+        let small = match (self.workers, self.present_workers) {
+            (None, _) => Some(finding::no_size(ADDED_MAX as u64)),
+            (Some(needed), Some(present)) if needed > present => {
+                Some(finding::too_small(needed as u64, present as u64))
             }
+            (Some(_), _) => None,
+        };
+        let small = small.map(|message| {
+            let one = RatedFinding::from(SwarmFinding::new(FindingKind::TooSmall, "", message));
+            one.with_id("too-small", "cluster").failing(true)
         });
         self.verdict
             .find("size", small.into_iter().chain(unavoidable));
-        self.verdict.assume(plan::EXISTING, self.assumed.clone());
+        self.verdict
+            .assume(AssumptionKind::Existing, self.assumed.clone());
         self
     }
 }
@@ -207,6 +195,7 @@ pub fn size(
         Some((_, trial)) => trial.obstacles()?,
         None => Vec::new(),
     };
+    let (unavoidable, findings) = enough.unavoidable()?.into_iter().unzip();
     Ok(Sizing {
         schema_version: SCHEMA_VERSION,
         lose: match lose {
@@ -218,12 +207,12 @@ pub fn size(
         workers: is_found.then_some(most),
         present_workers: present,
         limit,
-        unavoidable: enough.unavoidable()?,
+        unavoidable,
         nodes: enough.nodes(),
         assumed: enough.assumed,
         verdict: size_verdict(&given, &enough.simulation, &cluster.options)?,
     }
-    .judged())
+    .judged(findings))
 }
 
 /// The stacks by name, each after those whose networks it uses. What fits depends on the order of deployment, and the
@@ -249,21 +238,18 @@ fn size_verdict(
     found: &Simulation,
     options: &RunOptions,
 ) -> Result<Verdict, Error> {
-    let scenario = given.edited(|it| {
-        it.expectations.clear();
-        it.traffic.clear();
-    });
-    let mut cluster = Simulation::start(
-        &scenario,
-        &RunOptions {
-            forget_past: true,
-            untraced: true,
-            ..options.clone()
-        },
-    )
-    .map_err(Error::Scenario)?;
-    cluster.run_to_end();
-    Ok(Verdict::of_rehearsal(&cluster, found))
+    let options = RunOptions {
+        forget_past: true,
+        untraced: true,
+        ..options.clone()
+    };
+    let scenario = given.edited(|it| it.traffic.clear());
+    let cluster = SettledCluster::of(&scenario, &options).map_err(Error::Scenario)?;
+    Ok(Verdict::of_rehearsal(
+        &cluster.simulation,
+        found,
+        &given.expectations,
+    ))
 }
 
 pub use crate::compat::in_tools_sizing::*;

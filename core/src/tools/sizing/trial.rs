@@ -6,13 +6,19 @@ use super::{Error, Lose, Obstacle};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::base::time::{SECOND, SimTime};
+use crate::run::report::finding::{
+    FindingKind, FindingSeverity, Observer, RatedFinding, SwarmFinding, outage_remedy,
+};
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::report::stalls::{self, StallKind};
 use crate::run::scenario::{Action, Step};
 use crate::run::simulation::{RunOptions, Simulation};
-use crate::state::model::{Node, NodeRole, NodeState};
+use crate::state::message::finding;
+use crate::state::model::{Node, NodeRole, NodeState, TaskName};
 use crate::tools::plan::{self, Deployment};
-use crate::tools::rehearse::{self, Aftermath, Majority, Unplaced};
+use crate::tools::rehearse::{
+    self, Aftermath, FailureDomain, Majority, SettledCluster, Unplaced, without_reads,
+};
 use std::sync::Arc;
 
 /// At most this many tasks are explained.
@@ -169,28 +175,42 @@ impl<'t> SizeTrial<'t> {
         Ok(first_of_services(&self.simulation, None, &self.unplaced))
     }
 
-    /// The obstacles that more nodes would not remove.
-    pub(super) fn unavoidable(&self) -> Result<Vec<Obstacle>, Error> {
+    /// The obstacles that more nodes would not remove, each with its finding.
+    pub(super) fn unavoidable(&self) -> Result<Vec<(Obstacle, RatedFinding)>, Error> {
         let simulation = &*self.simulation;
-        let mut found = without_address(simulation);
-        let never_placed = self.never_placed.iter();
-        found.extend(never_placed.map(|one| obstacle(simulation, None, one)));
+        let never_placed = (self.never_placed.iter()).map(|one| obstacle(simulation, None, one));
+        let always = without_address(simulation).into_iter().chain(never_placed);
+        let mut found: Vec<_> = always.map(|it| with_finding(simulation, it)).collect();
         let mut seen = FlatSet::new();
         for group in self.groups.iter().filter(|it| it.may_be_unavoidable) {
             match self.lose(group)? {
                 Ok(fork) => {
                     let (mut bound, _) = self.unplaced_in(&fork);
                     bound.retain(|one| seen.insert(one.task.clone()));
-                    found.extend(bound.iter().map(|one| obstacle(&fork, Some(group), one)));
+                    let obstacles = bound.iter().map(|one| obstacle(&fork, Some(group), one));
+                    found.extend(obstacles.map(|it| with_finding(&fork, it)));
                 }
-                Err(Majority { alive, quorum, all }) => found.push(Obstacle {
-                    lost: Some(group.name.clone()),
-                    subject: QUORUM.to_owned(),
-                    why: format!(
-                        "{alive} of {all} managers are left and {quorum} must agree, so no task is replaced"
-                    ),
-                    remedy: quorum_remedy(simulation, &group.nodes, all),
-                }),
+                Err(Majority { alive, quorum, all }) => {
+                    let obstacle = Obstacle {
+                        lost: Some(group.name.clone()),
+                        subject: QUORUM.to_owned(),
+                        why: format!(
+                            "{alive} of {all} managers are left and {quorum} must agree, so no task is replaced"
+                        ),
+                        remedy: quorum_remedy(simulation, &group.nodes, all),
+                    };
+                    let message = finding::while_away(
+                        finding::no_majority(alive as u64, all as u64),
+                        &group.name,
+                    );
+                    let lost =
+                        RatedFinding::from(SwarmFinding::new(FindingKind::Quorum, "", message));
+                    found.push((
+                        obstacle,
+                        lost.with_id("loss", QUORUM)
+                            .formerly("loss", FindingSeverity::Medium),
+                    ));
+                }
             }
         }
         Ok(found)
@@ -225,6 +245,36 @@ fn obstacle(simulation: &Simulation, lost: Option<&FailureGroup>, task: &Unplace
         why: task.why.clone(),
         remedy: remedies.first().map(ToString::to_string),
     }
+}
+
+/// An obstacle with what the observer makes of it. What a loss leaves missing lasts only while the nodes are away.
+fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, RatedFinding) {
+    let (swarm, name) = (
+        simulation.swarm(),
+        TaskName::parse(&obstacle.subject).service,
+    );
+    let service = swarm.kernel.store.service_by_name(name);
+    let observer = Observer::of(simulation).after_waiting(true);
+    let trouble = service.and_then(|it| observer.troubles(it).into_iter().next());
+    let why = || finding::about(&obstacle.subject, finding::task_error(&obstacle.why));
+    let mut one = match &trouble {
+        Some(trouble) => trouble.finding(),
+        None => SwarmFinding::new(FindingKind::Short, name, why()).rated(FindingSeverity::High),
+    };
+    let Some(lost) = &obstacle.lost else {
+        let one = RatedFinding::from(one).called("unplaced").failing(true);
+        return (obstacle, one.formerly("unplaced", FindingSeverity::High));
+    };
+    one = match trouble.filter(|it| it.running == 0) {
+        Some(_) => SwarmFinding {
+            remedy: service.and_then(|it| outage_remedy(swarm, it)),
+            ..SwarmFinding::new(FindingKind::Outage, name, finding::still_down(name))
+        },
+        None => SwarmFinding::new(FindingKind::Loss, name, one.message),
+    };
+    one.message = finding::while_away(one.message, lost);
+    let one = RatedFinding::from(one).called("loss");
+    (obstacle, one.formerly("loss", FindingSeverity::Medium))
 }
 
 /// The services whose network is full. Their tasks never reach the scheduler, and each further node takes an address.
@@ -308,10 +358,8 @@ fn deployed(
     stacks: &[Deployment],
 ) -> Result<(Simulation, Grown), Error> {
     let grown = cluster.with_workers(workers, stacks);
-    let mut scenario = grown.scenario.clone();
-    scenario.expectations.clear();
+    let mut scenario = without_reads(&grown.scenario);
     scenario.traffic.clear();
-    scenario.until = None;
     let last = scenario.steps.iter().map(|step| step.at).max();
     let mut at = last.unwrap_or_default() + 10 * SECOND;
     let from = at;
@@ -327,10 +375,13 @@ fn deployed(
         untraced: true,
         ..cluster.options.clone()
     };
-    let mut simulation = Simulation::start(&scenario, &options).map_err(Error::Scenario)?;
+    let cluster = SettledCluster::of(&scenario, &options).map_err(Error::Scenario)?;
+    let mut simulation = cluster.simulation;
     // Imported containers are first probed in this time, which each loss would otherwise repeat.
-    simulation.run_until(from);
-    simulation.run_to_end();
+    if simulation.moment().time < from {
+        simulation.run_until(from);
+        simulation.run_to_end();
+    }
     let is_own = |at: SimTime| at >= from;
     if let Some(line) = simulation
         .failed_lines()
@@ -370,17 +421,24 @@ fn groups(simulation: &Simulation, lose: &Lose) -> Result<Vec<FailureGroup>, Err
             .map(|node| group((node.hostname().to_owned(), vec![node.id])))
             .collect()),
         Lose::Zone(label) => {
-            let mut zones: FlatMap<String, Vec<NodeId>> = FlatMap::default();
-            for node in nodes {
-                if let Some(zone) = node.spec.annotations.labels.get(label) {
-                    let name = format!("{label}={zone}");
-                    zones.entry(name).or_default().push(node.id);
-                }
-            }
+            let labelled = nodes
+                .iter()
+                .map(|it| (it.hostname(), &it.spec.annotations.labels));
+            let mut zones = FailureDomain::among(labelled);
+            zones.retain(|it| it.key == *label);
             if zones.is_empty() {
                 return Err(Error::UnknownLabel(label.clone()));
             }
-            Ok(zones.into_iter().map(group).collect())
+            let ids: FlatMap<&str, NodeId> =
+                nodes.iter().map(|it| (it.hostname(), it.id)).collect();
+            let zones = zones.into_iter().map(|it| {
+                let nodes = it
+                    .nodes
+                    .iter()
+                    .filter_map(|name| ids.get(name.as_str()).copied());
+                group((it.label.clone(), nodes.collect()))
+            });
+            Ok(zones.collect())
         }
     }
 }

@@ -44,6 +44,7 @@ export const en = {
   searchAbout: "Try every failure once and see what breaks",
 
   assumed: "Assumed",
+  alsoFound: "Also found",
   notKnown: "Not known",
   watched: (what: string, when: string) => `In B ${what} at ${when}. A is the same swarm without that.`,
   watchedBack: "Back to A alone",

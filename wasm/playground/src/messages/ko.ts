@@ -104,6 +104,7 @@ export const ko: Messages = {
   searchAbout: "장애를 하나씩 일으켜 무엇이 버티지 못하는지 확인합니다",
 
   assumed: "가정",
+  alsoFound: "그 밖의 발견",
   notKnown: "알 수 없음",
   watched: (what, when) => `B에서는 ${when}에 장애가 납니다: ${what}. A는 장애가 없는 같은 스웜입니다.`,
   watchedBack: "A로 돌아가기",

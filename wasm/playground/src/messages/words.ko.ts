@@ -428,6 +428,7 @@ export const ko: Wording = {
   "risk.data_left_behind": ({ what }) => what,
   "risk.volume_replaced": ({ volume, target }) =>
     `데이터 없이 시작합니다. 볼륨 ${volume}이(가) 더 이상 ${target}에 마운트되지 않습니다`,
+  "risk.volume_empty": (it) => `${it.new}에서 빈 볼륨 ${it.volume}을(를) 씁니다. 데이터는 ${it.old}에 있습니다`,
   "risk.volume_outdated": (it) =>
     `${it.new}에서 예전 볼륨 ${it.volume}을(를) 씁니다. 최근 데이터는 ${it.old}에 있습니다`,
   "risk.anonymous_volume": ({ target }) =>
@@ -564,11 +565,50 @@ export const ko: Wording = {
   "problem.hint": ({ hint }) => hint,
 
   "check.expected": ({ line, claim }) => `${line}번째 줄: ${say(claim)}`,
+  "finding.about": ({ subject, what }) => `${subject}: ${say(what)}`,
+  "finding.task_error": ({ error }) => error,
+  "finding.unmet": ({ claim, seen }) => `기대: ${say(claim)}; 실제: ${say(seen)}`,
+  "finding.violated": ({ requirement, cost }) => `${say(requirement)}: ${say(cost)}`,
+  "finding.after": ({ what, failure }) => `${say(failure)}. 그러면 ${say(what)}`,
+  "finding.after_operations": ({ what, operations }) => `${operations} 뒤에 ${say(what)}`,
+  "finding.outage": ({ service, lasting_ns }) => `${josa(service, "이/가")} ${duration(lasting_ns)} 동안 중단됩니다`,
+  "finding.still_down": ({ service }) => `${josa(service, "이/가")} 중단되었습니다. 응답하는 태스크가 없습니다`,
+  "finding.runs_twice": ({ service, lasting_ns }) =>
+    `${josa(service, "이/가")} ${duration(lasting_ns)} 동안 두 번 실행됩니다`,
+  "finding.overlap": ({ service, lasting_ns }) =>
+    `업데이트가 새 태스크를 먼저 시작하므로 ${josa(service, "이/가")} ${duration(lasting_ns)} 동안 두 번 실행됩니다`,
+  "finding.two_writers": ({ service, storage, lasting_ns }) =>
+    `${service}의 두 태스크가 ${duration(lasting_ns)} 동안 ${storage}에 동시에 씁니다`,
+  "finding.quorum_lost": ({ lasting_ns, managers, left, total }) =>
+    `${list(managers)} 없이 매니저 ${total}대 중 ${left}대만 남아 ${duration(lasting_ns)} 동안 쿼럼을 잃습니다. ${FROZEN}`,
+  "finding.data_outdated": (it) =>
+    `${josa(it.task, "이/가")} ${it.new}에서 예전 볼륨 ${josa(it.volume, "을/를")} 씁니다. 최근 데이터는 ${it.old}에 있습니다`,
+  "finding.requests_fail": ({ client, failed, sent }) => `${client}: 요청 ${sent}건 중 ${failed}건이 실패합니다`,
+  "finding.route_broken": ({ route }) => `${route}의 요청이 계속 실패합니다`,
+  "finding.route_cut": ({ route, why }) => `${josa(route, "이/가")} 끊어집니다: ${say(why)}`,
+  "finding.locked": ({ node }) =>
+    `${josa(node, "은/는")} 재부팅 뒤에 잠겨 있어 ${code("docker swarm unlock")}이 필요합니다`,
+  "finding.not_back": ({ node }) => `${josa(node, "이/가")} 다시 준비 상태가 되지 않습니다`,
+  "finding.while_away": ({ what, away }) => `${josa(away, "이/가")} 없는 동안 ${say(what)}`,
+  "finding.no_majority": ({ left, total }) =>
+    `매니저 ${total}대 중 ${left}대만 남아 쿼럼을 잃고, 태스크가 교체되지 않습니다`,
+  "finding.too_small": ({ needed, present }) =>
+    `클러스터가 너무 작습니다. 워커 ${needed}대가 필요한데 ${present}대가 있습니다`,
+  "finding.no_size": ({ added }) => `워커를 ${added}대까지 추가해도 충분하지 않습니다`,
+  "finding.more_managers": () =>
+    "매니저가 3대면 1대, 5대면 2대를 잃어도 견딥니다. 매니저를 세 영역에 나누어 두세요",
+  "finding.keep_with_data": () =>
+    "제약 조건으로 서비스를 데이터가 있는 노드에 고정하거나, 모든 노드가 접근할 수 있는 스토리지를 쓰세요",
+  "finding.one_writer": () =>
+    `${code("order: stop-first")}로 업데이트하고, 스토리지가 두 번째 쓰기를 막게 하세요`,
+  "finding.have_key": () => "매니저를 재부팅할 때마다 잠금 해제 키를 준비해 두세요",
+  "finding.see_failed_tasks": () => `${code("docker service ps --no-trunc")}로 새 태스크가 실패한 이유를 볼 수 있습니다`,
   "check.served": ({ service }) => `${josa(service, "이/가")} 언제나 서비스됩니다`,
   "check.alone": ({ service }) => `${josa(service, "은/는")} 동시에 두 번 실행되지 않습니다`,
   "check.recovers": ({ service }) => `${josa(service, "이/가")} 결국 다시 실행됩니다`,
   "check.updated": ({ service }) => `${service} 업데이트가 끝까지 진행됩니다`,
   "check.answered": ({ client }) => `${client}의 요청이 장애 때문에 실패하지 않습니다`,
+  "check.keeps_data": ({ service }) => `${josa(service, "이/가")} 데이터를 잃지 않습니다`,
   "check.share_data": () =>
     "데이터가 한 노드에 있습니다. 공유 스토리지나 프로그램 자체의 복제가 있어야 다른 노드가 서비스할 수 있습니다",
   "check.allow_more_nodes": () =>
@@ -633,6 +673,7 @@ export const ko: Wording = {
   "compare.latency": () => "99%의 응답 시간",
   "compare.expected": () => "기대",
   "compare.notice": () => "알림",
+  "compare.finding": () => "발견 사항",
   "compare.waits": () => "대기",
   "compare.fails": ({ seen }) => `✗ ${say(seen)}`,
   "compare.value": ({ value }) => value,

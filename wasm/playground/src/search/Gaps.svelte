@@ -1,15 +1,27 @@
 <script lang="ts">
-  /** What a search has left out or assumed. */
-  import type { Verdict } from "../core";
-  import { t } from "../messages";
+  /** What a search has found beside its requirements, and what it has left out or assumed. */
+  import type { RatedFinding, Verdict } from "../core";
+  import { t, words } from "../messages";
   import Prose from "../parts/Prose.svelte";
 
   /** What another search on the page has assumed too is not repeated. */
   let { verdict, told }: { verdict: Verdict; told?: Verdict } = $props();
 
   let assumed = $derived(verdict.assumed.filter(({ kind }) => !told?.assumed.some((one) => one.kind === kind)));
+
+  const isLike = (a: RatedFinding, b: RatedFinding) => a.kind === b.kind && a.subject.name === b.subject.name;
+  /** Data that is left behind without any failure fails the search, and has no requirement. */
+  const isOwn = ({ fails, message, kind }: RatedFinding) =>
+    !fails || (kind === "data-left-behind" && !message.code.startsWith("finding.after"));
+  let others = $derived(
+    (verdict.findings ?? []).filter((one) => isOwn(one) && !told?.findings?.some((known) => isLike(known, one))),
+  );
 </script>
 
+{#each others as { id, text, message, remedy } (id)}
+  {@const advice = remedy ? ` → ${words(remedy.text, remedy)}` : ""}
+  <p class="finding"><strong>{t.alsoFound}:</strong> <Prose text={words(text, message) + advice} /></p>
+{/each}
 {#each verdict.cut_short as gap, index (index)}
   <p class="muted">{t.notKnown}: <span lang="en"><Prose text={gap} /></span></p>
 {/each}
@@ -19,7 +31,7 @@
 {/each}
 
 <style>
-  p {
+  .muted {
     font-size: 12.5px;
   }
 </style>

@@ -40,7 +40,9 @@ impl ContainerSite {
         if swarm.standalones().get(self.id).is_some() {
             swarm.with_standalone(self.id, |_, it| edit(&mut it.container));
         } else {
-            swarm.with_agent(self.node, |_, agent| agent.container_mut(self.id).map(edit));
+            swarm.with_agent_of(self.node, self.id, |_, agent| {
+                agent.container_mut(self.id).map(edit)
+            });
             swarm.standalones_mut().has_changed = true;
         }
     }
@@ -50,7 +52,9 @@ impl ContainerSite {
         self.edit(swarm, change);
         swarm.traffic.note_change();
         if swarm.standalones().get(self.id).is_none() {
-            swarm.with_agent(self.node, |context, agent| agent.notice(context, self.id));
+            swarm.with_agent_of(self.node, self.id, |context, agent| {
+                agent.notice(context, self.id)
+            });
         }
     }
 

@@ -101,7 +101,12 @@ pub(super) fn fail(context: &mut Context, id: ServiceId, task: TaskId, consequen
 
 /// Restores the previous spec. Without one nothing changes, and the update ends as it is.
 fn roll_back(context: &mut Context, id: ServiceId, message: Text) {
-    edit_if_previous(context, id, |service| {
+    let service = context.store.service(id);
+    if service.is_none_or(|service| service.previous_spec.is_none()) {
+        return;
+    }
+    context.incidents.note_rollback(context.now, id);
+    edit(context, id, |service| {
         if let Some(status) = &mut service.update_status {
             status.state = UpdateState::RollbackStarted;
             status.message = message;
@@ -111,11 +116,4 @@ fn roll_back(context: &mut Context, id: ServiceId, message: Text) {
             service.spec_version = service.previous_spec_version.take().unwrap_or_default();
         }
     });
-}
-
-fn edit_if_previous(context: &mut Context, id: ServiceId, change: impl FnOnce(&mut Service)) {
-    let service = context.store.service(id);
-    if service.is_some_and(|service| service.previous_spec.is_some()) {
-        edit(context, id, change);
-    }
 }

@@ -579,6 +579,8 @@ impl World for Stage {
     }
 
     fn step(&mut self) -> bool {
+        self.swarm
+            .advance_spells(self.next_at().unwrap_or_default());
         let has_stepped = !self.is_over_budget() && self.process_next();
         if has_stepped {
             self.close_account();
@@ -587,6 +589,7 @@ impl World for Stage {
     }
 
     fn wait_until(&mut self, moment: SimTime) {
+        self.swarm.advance_spells(moment);
         self.play_traffic(moment);
         self.swarm.wait_until(moment);
     }

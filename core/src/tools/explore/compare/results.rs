@@ -8,6 +8,7 @@ use crate::base::time::{SECOND, briefly};
 use crate::base::units::Duration;
 use crate::docker::cli::print::natural;
 use crate::run::report::availability::Availability;
+use crate::run::report::finding::RatedFinding;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::stalls::{Stall, StallKind};
 use crate::run::report::traffic::TrafficView;
@@ -70,6 +71,7 @@ pub(super) fn compare(ends: &Both<FinishedRun>) -> (Vec<Difference>, Vec<String>
     }
     rows.expectations(&outcomes);
     rows.stalls(&outcomes);
+    rows.incidents(&outcomes);
     (rows.found, rows.same)
 }
 
@@ -218,6 +220,25 @@ impl DifferenceRows {
             if failing.a != failing.b {
                 let values = judgements.map(|one| one.map_or_else(nothing, verdict));
                 self.add(key.0, message::expected(), values);
+            }
+        }
+    }
+
+    /// Adds what has happened in only one run, or is worse in one.
+    fn incidents(&mut self, outcomes: &Both<&Outcome>) {
+        let mut all: FlatMap<_, Both<Option<&RatedFinding>>> = FlatMap::new();
+        for one in outcomes.a.incidents() {
+            all.entry(one.weakness()).or_default().a = Some(one);
+        }
+        for one in outcomes.b.incidents() {
+            all.entry(one.weakness()).or_default().b = Some(one);
+        }
+        for ((_, subject), both) in all {
+            let Both { a, b } = both.map(|it| it.map(|it| it.severity));
+            if a != b {
+                let values = both.map(|it| it.map_or_else(nothing, |it| it.message.clone()));
+                self.add(&subject.name, message::finding(), values);
+                self.same.retain(|it| *it != subject.name);
             }
         }
     }

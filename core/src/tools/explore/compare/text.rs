@@ -38,6 +38,7 @@ pub fn render(comparison: &Comparison, names: Both<&str>) -> String {
                  fingerprints {a} and {b}"
             )
         };
+        write_common(&mut text, comparison);
         return text;
     }
     let has_parted = write_parting(&mut text, comparison);
@@ -51,7 +52,23 @@ pub fn render(comparison: &Comparison, names: Both<&str>) -> String {
     if !comparison.same.is_empty() {
         let _ = writeln!(text, "The same: {}", listed(&comparison.same));
     }
+    write_common(&mut text, comparison);
     text
+}
+
+/// Writes the findings that both runs have, in the words of the first.
+fn write_common(text: &mut String, comparison: &Comparison) {
+    let Both { a, b } = &comparison.verdicts;
+    let common = a.findings.iter().filter(|one| {
+        let mut others = b.findings.iter();
+        others.any(|it| it.weakness() == one.weakness() && it.severity == one.severity)
+    });
+    let common: Vec<_> = common.collect();
+    for (index, one) in common.iter().take(CHANGE_COUNT_MAX).enumerate() {
+        let heading = if index == 0 { "\nIn both runs:\n" } else { "" };
+        let _ = writeln!(text, "{heading}  ! {}", one.text);
+    }
+    write_rest(text, common.len(), CHANGE_COUNT_MAX);
 }
 
 fn write_rest(text: &mut String, count: usize, told: usize) {

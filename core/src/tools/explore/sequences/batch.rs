@@ -15,6 +15,7 @@ use crate::run::simulation::RunOptions;
 use crate::tools::explore::batch::{
     Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line,
 };
+use crate::tools::explore::cases::CaseList;
 
 /// The runs of a search for sequences, shortest first.
 #[derive(Clone, Debug)]
@@ -36,16 +37,23 @@ struct SequenceRecord {
 }
 
 impl SequenceBatch {
-    /// Lists the runs, and plays all but the longest. `scenario` is the parsed `input`.
+    /// Lists the runs, and plays all but the longest. `scenario` is the parsed `input`. `first_record` is empty, or what
+    /// the batch that is resumed begins with: an earlier version had other runs.
     pub fn prepare(
         input: &BatchInput,
         scenario: &ParsedScenario,
         search: &SequenceSearch,
+        first_record: &str,
         go_on: GoOn<'_>,
     ) -> Result<Self, Diagnostics> {
         Ok(Self::of(
             input,
-            SearchSpace::new(scenario, &input.options.into(), search)?,
+            SearchSpace::new(
+                scenario,
+                &input.options.into(),
+                search,
+                CaseList::continuing(first_record),
+            )?,
             go_on,
         ))
     }
@@ -53,12 +61,11 @@ impl SequenceBatch {
     /// Runs a whole search, and tries remedies.
     pub(crate) fn search(
         scenario: &ParsedScenario,
-
         search: &SequenceSearch,
     ) -> Result<SequenceFindings, Diagnostics> {
         let batch = Self::of(
             &BatchInput::default(),
-            SearchSpace::new(scenario, &RunOptions::default(), search)?,
+            SearchSpace::new(scenario, &RunOptions::default(), search, CaseList::Current)?,
             &|_, _| true,
         );
         let mut player = SequencePlayer::default();

@@ -1,16 +1,15 @@
 //! The small changes that may remove a finding.
 
-use serde_json::json;
-
-use super::operations::{replicas, twin, zone_keys};
+use super::operations::{replicas, twin};
 use super::story::Counterexample;
 use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::Span;
 use crate::run::scenario::{NodeSetup, Scenario};
 use crate::shell::quoted;
-use crate::state::model::{RestartCondition, Service, UpdateOrder};
+use crate::state::model::{RestartCondition, Service, SpecEdit, UpdateOrder};
 use crate::swarm::Swarm;
 use crate::tools::explore::requirement::{Judged, Requirement};
+use crate::tools::rehearse::zone_keys;
 
 /// Changes are tried for this many services, and with this many kinds of new nodes.
 const SUBJECTS_MAX: usize = 3;
@@ -25,78 +24,11 @@ pub(super) enum RemedyChange {
     Node(Box<NodeSetup>, String),
 }
 
-/// A change to the spec of a service.
-pub(super) enum SpecEdit {
-    UnlimitedRestarts,
-    RestartAlways,
-    PerNode(u64),
-    /// Over a label such as `node.labels.zone`.
-    Spread(String),
-    Order(UpdateOrder),
-    OneAtATime,
-    /// More replicas, and perhaps a maximum per node.
-    Replicas(u64, Option<u64>),
-}
-
-impl SpecEdit {
-    /// In words, as flags of `docker service update`, and as keys below `deploy`.
-    fn forms(&self, name: &str) -> [String; 3] {
-        match self {
-            Self::UnlimitedRestarts => [
-                format!("restart {name} without a limit"),
-                "--restart-max-attempts 0".to_owned(),
-                "restart_policy: {max_attempts: 0}".to_owned(),
-            ],
-            Self::RestartAlways => [
-                format!("restart {name} whenever it ends"),
-                "--restart-condition any".to_owned(),
-                "restart_policy: {condition: any}".to_owned(),
-            ],
-            Self::PerNode(most) => [
-                format!("at most {most} of {name} per node"),
-                format!("--replicas-max-per-node {most}"),
-                format!("placement: {{max_replicas_per_node: {most}}}"),
-            ],
-            Self::Spread(label) => [
-                format!("spread {name} over {label}"),
-                format!(
-                    "--placement-pref-add {}",
-                    quoted(&format!("spread={label}"))
-                ),
-                format!("placement: {{preferences: [{{spread: {}}}]}}", json!(label)),
-            ],
-            Self::Order(order) => [
-                format!("update {name} {order}"),
-                format!("--update-order {order} --rollback-order {order}"),
-                format!("update_config: {{order: {order}}}, rollback_config: {{order: {order}}}"),
-            ],
-            Self::OneAtATime => [
-                format!("update one task of {name} at a time"),
-                "--update-parallelism 1 --rollback-parallelism 1".to_owned(),
-                "update_config: {parallelism: 1}, rollback_config: {parallelism: 1}".to_owned(),
-            ],
-            Self::Replicas(count, None) => [
-                format!("{count} replicas of {name}"),
-                format!("--replicas {count}"),
-                format!("replicas: {count}"),
-            ],
-            Self::Replicas(count, Some(most)) => [
-                format!("{count} replicas of {name}, at most {most} per node"),
-                format!("--replicas {count} --replicas-max-per-node {most}"),
-                format!("replicas: {count}, placement: {{max_replicas_per_node: {most}}}"),
-            ],
-        }
-    }
-}
-
 impl RemedyChange {
     /// The change in words.
     pub(super) fn what(&self) -> String {
         match self {
-            Self::Spec(service, edit) => {
-                let [what, ..] = edit.forms(service);
-                what
-            }
+            Self::Spec(service, edit) => edit.forms(service).words,
             Self::ForcedUpdate(service) => {
                 format!("update {service} after each maintenance and outage")
             }
@@ -106,7 +38,9 @@ impl RemedyChange {
 
     pub(super) fn command(&self) -> Option<String> {
         let (service, flags) = match self {
-            Self::Spec(service, edit) => (service, format!("--detach {}", edit.forms(service)[1])),
+            Self::Spec(service, edit) => {
+                (service, format!("--detach {}", edit.forms(service).flags))
+            }
             Self::ForcedUpdate(service) => (service, "--force".to_owned()),
             Self::Node(..) => return None,
         };
@@ -117,7 +51,7 @@ impl RemedyChange {
         let Self::Spec(service, edit) = self else {
             return None;
         };
-        Some(format!("deploy: {{{}}}", edit.forms(service)[2]))
+        Some(edit.forms(service).keys)
     }
 
     /// Those that cost less come first.
@@ -138,7 +72,19 @@ pub(super) fn candidates(
     broken: &Judged,
     story: &Counterexample,
 ) -> Vec<RemedyChange> {
-    let named = broken.expectation.claim.services();
+    if let Requirement::KeepsData { service } = &broken.promise {
+        // Only the node with its data helps, and only one replica has one.
+        let [Some(node)] = story.steps[0]
+            .placement
+            .get(service)
+            .map_or(&[][..], Vec::as_slice)
+        else {
+            return Vec::new();
+        };
+        let edit = SpecEdit::Constraint(format!("node.hostname=={node}"));
+        return vec![RemedyChange::Spec(service.clone(), edit)];
+    }
+    let named = broken.services();
     let shown = story.steps[0].placement.keys().map(String::as_str);
     let names = named
         .iter()
@@ -226,7 +172,7 @@ fn spec_edits(
         all.push(SpecEdit::Order(UpdateOrder::StartFirst));
     }
     if count > 1 && update.is_some_and(|it| it.parallelism != 1) {
-        all.push(SpecEdit::OneAtATime);
+        all.push(SpecEdit::Parallelism(1));
     }
     if may_run_twice {
         let limits = [None]

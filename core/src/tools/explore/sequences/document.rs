@@ -10,6 +10,7 @@ use crate::base::time::format_duration;
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, TestCase, text,
 };
+use crate::run::report::finding::RatedFinding;
 use crate::state::context::Ties;
 use crate::state::message::listed;
 use crate::tools::explore::document::Extent;
@@ -19,14 +20,26 @@ impl SequenceFindings {
     /// The report. `file` is the path of the scenario.
     pub fn document(&self, file: &str, extent: Extent) -> Document {
         let broken = self.ranked();
+        let is_story = |it: &RatedFinding| {
+            let mut stories = self
+                .requirements
+                .iter()
+                .filter(|it| it.counterexample.is_some());
+            stories.any(|story| story.requirement.is_violated_by(it))
+        };
+        let told = self.verdict.findings.iter().filter(|it| is_story(it));
+        let told: Vec<&String> = told.map(|it| &it.text).collect();
         let failures = self
             .verdict
             .failed
             .iter()
             .chain(&self.verdict.not_simulated);
         let problems = failures
-            .filter(|text| broken.iter().all(|(_, it, _)| it.text != **text))
+            .filter(|text| !told.contains(text))
             .map(|it| ListItem::judged(Rating::Bad, it));
+        let others = self
+            .verdict
+            .other_findings(|it| it.fails || is_story(it), extent.has_details);
         let stories = broken
             .iter()
             .enumerate()
@@ -56,10 +69,15 @@ impl SequenceFindings {
                 || format!("Search for {title}"),
                 |own| format!("{own}: {title}"),
             ),
-            headline: self.headline(broken.len()),
-            verdict: Rating::Good,
+            headline: self.headline(),
+            verdict: if self.verdict.has_notable_findings() {
+                Rating::Warning
+            } else {
+                Rating::Good
+            },
             parts: list
                 .into_iter()
+                .chain(others)
                 .chain(
                     extent
                         .has_details
@@ -70,7 +88,12 @@ impl SequenceFindings {
         })
     }
 
-    fn headline(&self, bad: usize) -> String {
+    fn headline(&self) -> String {
+        let bad = self
+            .requirements
+            .iter()
+            .flat_map(|it| &it.counterexample)
+            .count();
         let (all, coverage) = (self.requirements.len(), self.coverage);
         match self.requirements.iter().filter(|it| it.is_tested).count() - bad {
             _ if self.is_interrupted => {
@@ -85,6 +108,9 @@ impl SequenceFindings {
             good if good < all => format!(
                 "{good} of {all} requirements hold for {coverage}; the others were not tested"
             ),
+            _ if self.verdict.has_notable_findings() => {
+                format!("Every requirement holds for {coverage}, but there are other findings")
+            }
             _ => format!("Every requirement holds for {coverage}"),
         }
     }
@@ -173,7 +199,7 @@ fn case(finding: &SequenceFinding, file: &str) -> TestCase {
         _ => None,
     };
     TestCase {
-        name: finding.requirement.case_name(),
+        name: finding.text.clone(),
         verdict,
         text,
         place,

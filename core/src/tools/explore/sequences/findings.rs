@@ -10,18 +10,16 @@ use super::space::{SequencePlayer, SequenceResult};
 use super::story::Counterexample;
 use crate::base::collections::StableSort as _;
 use crate::run::report::json::SCHEMA_VERSION;
-use crate::run::report::verdict::{AssumptionText, Verdict};
+use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::run::scenario::Operation;
 use crate::state::context::Ties;
-use crate::tools::explore::requirement::Requirement;
+use crate::state::message::check;
+use crate::state::message::finding::after_operations;
+use crate::tools::explore::rating;
+use crate::tools::explore::requirement::{Cost, Requirement};
 
 const NOTHING_TESTED: &str =
     "nothing was tested: it takes an operation, and an expectation with `always` or `at: end`";
-const NEW_NODE: AssumptionText = [
-    "new-node",
-    "a node that joins is like the last active one",
-    "a node with `joined: false`",
-];
 
 /// The result of a search for sequences.
 #[derive(Clone, Debug, Serialize)]
@@ -81,6 +79,9 @@ pub struct SequenceFinding {
     pub counterexample: Option<Counterexample>,
     /// What helps, if remedies were tried.
     pub remedy: Option<RemedyTrial>,
+    /// The index of the built-in requirement that says the same.
+    #[serde(skip)]
+    repeats: Option<usize>,
 }
 
 impl SequenceFindings {
@@ -95,6 +96,9 @@ impl SequenceFindings {
         let mut broken: Vec<_> = all
             .filter_map(|(index, it)| Some((index, it, it.counterexample.as_ref()?)))
             .collect();
+        // An expectation that repeats a built-in requirement is shown once, as the user's.
+        let repeated: Vec<usize> = broken.iter().filter_map(|(_, it, _)| it.repeats).collect();
+        broken.retain(|(index, ..)| !repeated.contains(index));
         // What one operation breaks is the least surprising.
         broken.order_by_key(|(_, it, story)| {
             (
@@ -157,11 +161,15 @@ impl SequenceBatch {
                 first.map(|run| space.story(&mut player, tree.runs[run].path.clone(), index));
             requirements.push(SequenceFinding {
                 requirement: judged.promise.clone(),
-                text: judged.promise.to_string(),
+                text: judged.promise.title().to_string(),
                 is_tested: story.is_some()
                     || index < space.requirements.len() && coverage.covered > 0,
                 counterexample: story,
                 remedy: None,
+                repeats: space
+                    .requirements
+                    .iter()
+                    .position(|other| judged.repeats(other)),
             });
         }
         let starts = tree.runs.iter().take_while(|run| run.path.1.is_empty());
@@ -177,7 +185,7 @@ impl SequenceBatch {
             requirements,
             verdict: space.calm.clone(),
         };
-        self.judge(&mut findings);
+        self.judge(&mut findings, results);
         let mut note = |what: &str, has_it: fn(&SequenceResult) -> bool| {
             let Some(first) = results.iter().position(has_it) else {
                 return;
@@ -201,21 +209,42 @@ impl SequenceBatch {
     }
 
     /// Adds what breaks, what was left out and what the stories assume to the verdict.
-    fn judge(&self, findings: &mut SequenceFindings) {
+    fn judge(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
         let SequenceFindings {
             verdict,
             requirements,
             coverage,
             ..
         } = findings;
-        let broken = requirements.iter().filter(|it| it.counterexample.is_some());
-        // The search looks for the shortest sequence, not for the longest outage, so each counts as a long one.
-        verdict.find(
-            "sequences",
-            broken
-                .map(|it| it.requirement.finding(u64::MAX, it.text.clone()))
-                .chain(self.space.calm_findings.iter().cloned()),
-        );
+        let space = &self.space;
+        let mut worst =
+            rating::worst_of(results.iter().flat_map(|it| it.findings.iter().flatten()));
+        for finding in &mut worst {
+            let has_it = |it: &SequenceResult| it.findings.iter().flatten().any(|it| it == finding);
+            let run = results
+                .iter()
+                .position(has_it)
+                .map(|it| &self.tree.runs[it]);
+            if let Some(run) = run.filter(|it| !it.path.1.is_empty()) {
+                let operations = space.name(&run.path.1);
+                finding.message = after_operations(finding.message.clone(), &operations);
+            }
+        }
+        let violated = space.requirements.iter().zip(&*requirements);
+        let violated = violated.filter_map(|(judged, it)| {
+            let effect = it.counterexample.as_ref()?.cost.clone();
+            // Version 0.2 took each outage of a story for a long one.
+            Some((
+                judged,
+                Cost::new(u64::MAX, effect.unwrap_or_else(check::nothing), None),
+            ))
+        });
+        let violated: Vec<_> = violated.collect();
+        let calm = space.calm_findings.as_deref();
+        let rated = rating::rated(calm.unwrap_or_default(), &worst, &violated);
+        verdict.find("sequences", rated.into_iter().chain(space.unmet.clone()));
+        let unobserved = results.iter().filter(|it| it.findings.is_none());
+        rating::note_unobserved(verdict, calm.map_or(0, |_| unobserved.count()));
         for judged in &self.space.untested {
             verdict.cut_short.push(format!(
                 "{}: it applies only before the first operation",
@@ -239,7 +268,7 @@ impl SequenceBatch {
             .flat_map(Counterexample::operations)
             .map(|it| &it.subject);
         verdict.assume(
-            NEW_NODE,
+            AssumptionKind::NewNode,
             told.filter(|&name| self.space.spare.as_ref() == Some(name))
                 .cloned(),
         );

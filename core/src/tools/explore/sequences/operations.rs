@@ -1,24 +1,14 @@
 //! Derives the operations that can be done to a cluster.
 
-use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::{Diagnostics, quoted_list};
 use crate::run::scenario::{
-    Claim, NodeSetup, Operation, OperationKind, ParsedScenario, Scenario, default_address,
+    NodeSetup, Operation, OperationKind, ParsedScenario, Scenario, default_address,
 };
-use crate::state::model::{Availability, Node, NodeRole, NodeState, Service, ServiceMode};
+use crate::state::model::{Availability, Node, NodeRole, Service, ServiceMode};
 use crate::swarm::Swarm;
-
-/// Words in the keys of labels that stand for nodes which fail together.
-const ZONE_WORDS: [&str; 8] = [
-    "az",
-    "datacenter",
-    "dc",
-    "rack",
-    "region",
-    "room",
-    "site",
-    "zone",
-];
+use crate::tools::explore::cases::CaseList;
+use crate::tools::rehearse::{FailureDomain, is_zone_key, live_nodes, nodes_named, zone_keys};
 
 /// The operations that can be done to a cluster, by kind. Some have to wait for a join: see
 /// [`Operation::can_follow`].
@@ -26,9 +16,18 @@ pub(crate) fn derive(
     swarm: &Swarm,
     scenario: &ParsedScenario,
 ) -> Result<Vec<Operation>, Diagnostics> {
+    derive_for(swarm, scenario, CaseList::Current)
+}
+
+/// The same as some version has listed them.
+pub(super) fn derive_for(
+    swarm: &Swarm,
+    scenario: &ParsedScenario,
+    list: CaseList,
+) -> Result<Vec<Operation>, Diagnostics> {
     let joins = outsiders(swarm, scenario).map(Operation::join);
     let joins: Vec<Operation> = joins.filter(|it| scenario.operations.allows(it)).collect();
-    let mut all = on_nodes(swarm, scenario);
+    let mut all = on_nodes(swarm, scenario, list);
     for join in &joins {
         all.extend([
             Operation::maintain(&join.subject),
@@ -48,7 +47,7 @@ pub(crate) fn derive(
     Ok(all)
 }
 
-fn on_nodes(swarm: &Swarm, scenario: &Scenario) -> Vec<Operation> {
+fn on_nodes(swarm: &Swarm, scenario: &Scenario, list: CaseList) -> Vec<Operation> {
     let mut all = Vec::new();
     for node in live_nodes(swarm) {
         if node.spec.availability != Availability::Drain {
@@ -56,9 +55,12 @@ fn on_nodes(swarm: &Swarm, scenario: &Scenario) -> Vec<Operation> {
         }
         all.push(Operation::outage(node.hostname()));
     }
-    for key in zone_keys(swarm, scenario) {
-        all.extend(shared_labels(swarm, key).map(|label| Operation::outage(&label)));
-    }
+    let spread = zone_keys(swarm, scenario);
+    let zones = FailureDomain::of(swarm).into_iter().filter(|it| {
+        let is_zone = || list == CaseList::Current && is_zone_key(swarm, scenario, &it.key);
+        it.is_part && (spread.contains(&it.key) || is_zone())
+    });
+    all.extend(zones.map(|it| Operation::outage(&it.label)));
     all
 }
 
@@ -127,31 +129,6 @@ pub(super) fn replicas(service: &Service) -> Option<u64> {
     }
 }
 
-pub(super) fn live_nodes(swarm: &Swarm) -> impl Iterator<Item = &Node> {
-    swarm
-        .kernel
-        .store
-        .nodes()
-        .map(|it| &**it)
-        .filter(|it| it.status.state == NodeState::Ready && swarm.is_up(it.id))
-}
-
-/// The live nodes with a name, or with a label such as `zone=a`.
-pub(super) fn nodes_named<'s>(
-    swarm: &'s Swarm,
-    subject: &'s str,
-) -> impl Iterator<Item = &'s Node> {
-    live_nodes(swarm).filter(move |node| match subject.split_once('=') {
-        Some((key, value)) => node
-            .spec
-            .annotations
-            .labels
-            .get(key)
-            .is_some_and(|it| it == value),
-        None => node.hostname() == subject,
-    })
-}
-
 fn outsiders<'s>(swarm: &'s Swarm, scenario: &'s Scenario) -> impl Iterator<Item = &'s str> {
     let names = scenario
         .nodes
@@ -167,61 +144,14 @@ fn outsiders<'s>(swarm: &'s Swarm, scenario: &'s Scenario) -> impl Iterator<Item
     })
 }
 
-fn values_of<'s>(swarm: &'s Swarm, key: &str) -> FlatSet<&'s String> {
-    live_nodes(swarm)
-        .filter_map(|it| it.spec.annotations.labels.get(key))
-        .collect()
-}
-
-/// The labels with this key that several nodes have, but not all: `zone=a`.
-fn shared_labels<'s>(swarm: &'s Swarm, key: &'s str) -> impl Iterator<Item = String> {
-    let labels = values_of(swarm, key)
-        .into_iter()
-        .map(move |value| format!("{key}={value}"));
-    labels.filter(|label| nodes_named(swarm, label).count() > 1)
-}
-
-/// The keys of labels that have several values.
-fn varying_keys(swarm: &Swarm) -> impl Iterator<Item = &str> {
-    let keys = live_nodes(swarm).flat_map(|it| it.spec.annotations.labels.keys());
-    let keys: FlatSet<&str> = keys.map(String::as_str).collect();
-    keys.into_iter()
-        .filter(|key| values_of(swarm, key).len() > 1)
-}
-
-/// Those that are named like a zone, that a service is spread over, or that an expectation counts by.
-pub(super) fn zone_keys<'s>(swarm: &'s Swarm, scenario: &Scenario) -> Vec<&'s str> {
-    let services = swarm.kernel.store.services();
-    let spread = services.flat_map(|it| &it.spec.task.placement.preferences);
-    let counted = scenario
-        .expectations
-        .iter()
-        .filter_map(|it| match it.claim.strict() {
-            Claim::Placement(claim) => claim.label.as_ref(),
-            _ => None,
-        });
-    let used: FlatSet<&str> = spread
-        .chain(counted)
-        .map(|it| it.strip_prefix("node.labels.").unwrap_or(it))
-        .collect();
-    let is_named = |key: &str| {
-        key.to_ascii_lowercase()
-            .split(['.', '/', '-', '_'])
-            .any(|word| ZONE_WORDS.contains(&word))
-    };
-    varying_keys(swarm)
-        .filter(|key| used.contains(key) || is_named(key))
-        .collect()
-}
-
-/// The labels that could be zones, but are not taken for one and not named by the scenario.
+/// The failure domains that are not taken for a zone, and that the scenario does not name.
 pub(super) fn other_labels(swarm: &Swarm, scenario: &Scenario, all: &[Operation]) -> Vec<String> {
-    let zones = zone_keys(swarm, scenario);
-    let others = varying_keys(swarm).filter(|key| !zones.contains(key));
-    let labels = others.flat_map(|key| shared_labels(swarm, key));
-    labels
-        .filter(|label| !all.contains(&Operation::outage(label)))
-        .collect()
+    let others = FailureDomain::of(swarm).into_iter().filter(|it| {
+        it.is_part
+            && !is_zone_key(swarm, scenario, &it.key)
+            && !all.contains(&Operation::outage(&it.label))
+    });
+    others.map(|it| it.label).collect()
 }
 
 /// The number of sequences of 1 to `depth` operations.

@@ -1,111 +1,68 @@
 //! Does an operation to a cluster, and waits for its end as an operator would.
 
-use super::operations::{live_nodes, nodes_named, replicas};
+use super::operations::replicas;
 use crate::base::ids::NodeId;
-use crate::base::time::{MINUTE, SECOND, SimTime};
+use crate::base::time::SimTime;
 use crate::run::scenario::{Action, Operation, OperationKind};
 use crate::run::simulation::Simulation;
 use crate::shell::quoted;
-use crate::state::model::{Availability, Node, NodeRole, NodeState};
+use crate::state::model::NodeState;
 use crate::swarm::Swarm;
-
-/// How long an operator waits for the cluster to settle.
-pub(crate) const PATIENCE_NS: u64 = 15 * MINUTE;
-
-/// A simulation that takes commands and faults: a branch of the search, or a session.
-pub(crate) trait OperationTarget {
-    fn simulation(&self) -> &Simulation;
-    /// Runs to a later moment and does something there.
-    fn act_at(&mut self, at: SimTime, action: Action);
-    /// Runs until a condition holds or nothing is left to do. False if the limit comes first.
-    fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool;
-}
-
-/// The first whole second after the current moment. Raft ticks each second, so operations that start at one find
-/// the managers in the same phase.
-pub(crate) fn next_second(simulation: &Simulation) -> SimTime {
-    SimTime(simulation.moment().time.as_nanos() / SECOND * SECOND) + SECOND
-}
+use crate::tools::rehearse::{NodeTurn, Operator, Patience, nodes_named};
 
 /// Does an operation. False if the cluster has not settled, or a node has not come back.
 pub(crate) fn perform(
-    target: &mut dyn OperationTarget,
+    operator: &mut dyn Operator,
     operation: &Operation,
     lasting_ns: u64,
-    patience_ns: u64,
+    patience: &Patience,
 ) -> bool {
-    let swarm = target.simulation().swarm();
+    let swarm = operator.simulation().swarm();
     let (subject, name) = (operation.subject.clone(), quoted(&operation.subject));
-    let manager = live_nodes(swarm)
-        .find(|it| it.role == NodeRole::Manager)
-        .map_or("", |it| it.hostname());
-    let run = |line: String| Action::Run {
-        on: manager.to_owned(),
-        line,
+    let update = format!("docker service update --detach --force {name}");
+    let (at, mut lost) = (operator.next_moment(), Vec::<NodeId>::new());
+    let mut has_settled = true;
+    let mut type_both = |operator: &mut dyn Operator, first, second| {
+        operator.type_at(at, first);
+        has_settled = patience.settle(operator, &|_| true);
+        operator.type_at(SimTime::ZERO, second);
     };
-    let set = |availability: &dyn Fn(&Node) -> Availability| {
-        let lines = nodes_named(swarm, &operation.subject).map(|node| {
-            format!(
-                "docker node update --availability {} {}",
-                availability(node),
-                quoted(node.hostname())
-            )
-        });
-        run(lines.collect::<Vec<_>>().join("; "))
-    };
-    let update = || run(format!("docker service update --detach --force {name}"));
-    let scale = |factor| {
-        let count = swarm
-            .kernel
-            .store
-            .service_by_name(&operation.subject)
-            .and_then(|it| replicas(it))
-            .unwrap_or(0);
-        run(format!(
-            "docker service scale --detach {name}={}",
-            count.saturating_mul(factor)
-        ))
-    };
-    let (begin, end) = match operation.kind {
-        OperationKind::Maintain => (
-            set(&|_| Availability::Drain),
-            Some((lasting_ns, set(&|node| node.spec.availability))),
-        ),
-        OperationKind::Outage => (
-            Action::Crash {
-                node: subject.clone(),
-            },
-            Some((lasting_ns, Action::Recover { node: subject })),
-        ),
-        OperationKind::Update => (update(), None),
-        OperationKind::Rollback => (
-            update(),
-            Some((0, run(format!("docker service rollback --detach {name}")))),
-        ),
-        OperationKind::Scale => (scale(2), Some((0, scale(1)))),
-        OperationKind::Join => (Action::Join { node: subject }, None),
-        OperationKind::Run => (run(subject), None),
-    };
-    let is_outage = operation.kind == OperationKind::Outage;
-    let lost: Vec<NodeId> = nodes_named(swarm, &operation.subject)
-        .filter(|_| is_outage)
-        .map(|it| it.id)
-        .collect();
-
-    let (mut at, mut has_settled) = (next_second(target.simulation()), true);
-    target.act_at(at, begin);
-    if let Some((after_ns, action)) = end {
-        has_settled = is_outage || target.wait(at + patience_ns, &Simulation::is_settled);
-        at = next_second(target.simulation()).max(at + after_ns);
-        target.act_at(at, action);
+    match operation.kind {
+        OperationKind::Maintain => {
+            let turn = NodeTurn::of(swarm, &subject);
+            turn.drain(operator);
+            has_settled = patience.settle(operator, &|_| true);
+            turn.restore(operator, at + lasting_ns);
+        }
+        OperationKind::Outage => {
+            lost.extend(nodes_named(swarm, &subject).map(|it| it.id));
+            let node = subject.clone();
+            operator.act_at(at, Action::Crash { node });
+            let back_at = operator.next_moment().max(at + lasting_ns);
+            operator.act_at(back_at, Action::Recover { node: subject });
+        }
+        OperationKind::Update => operator.type_at(at, update),
+        OperationKind::Rollback => {
+            let back = format!("docker service rollback --detach {name}");
+            type_both(operator, update, back);
+        }
+        OperationKind::Scale => {
+            let service = swarm.kernel.store.service_by_name(&subject);
+            let count = service.and_then(|it| replicas(it)).unwrap_or(0);
+            let scale = |count| format!("docker service scale --detach {name}={count}");
+            type_both(operator, scale(count.saturating_mul(2)), scale(count));
+        }
+        OperationKind::Join => operator.act_at(at, Action::Join { node: subject }),
+        OperationKind::Run => operator.type_at(at, subject),
     }
-    let are_back = |run: &Simulation| lost.iter().all(|&node| is_ready(run.swarm(), node));
-    let is_done = |run: &Simulation| run.is_settled() && !run.has_lapse() && are_back(run);
+    let are_back = |run: &Simulation| lost.iter().all(|&node| is_back(run.swarm(), node));
     // With autolock, a manager stays locked.
-    target.wait(at + patience_ns, &is_done) && has_settled && are_back(target.simulation())
+    patience.settle(operator, &|run| !run.has_lapse() && are_back(run))
+        && has_settled
+        && are_back(operator.simulation())
 }
 
-fn is_ready(swarm: &Swarm, node: NodeId) -> bool {
+fn is_back(swarm: &Swarm, node: NodeId) -> bool {
     let stored = swarm.kernel.store.node(node);
     swarm.has_session(node) && stored.is_some_and(|it| it.status.state == NodeState::Ready)
 }

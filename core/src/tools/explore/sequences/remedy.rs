@@ -6,16 +6,17 @@ use serde::Serialize;
 
 use super::GoOn;
 use super::batch::SequenceBatch;
-use super::changes::{RemedyChange, SpecEdit, candidates};
+use super::changes::{RemedyChange, candidates};
 use super::findings::{Coverage, SequenceFindings};
-use super::perform::next_second;
 use super::space::{SearchSpace, SequenceBranch, SequencePath, SequencePlayer, SequenceResult};
 use super::story::Counterexample;
 use super::tree::SequenceTree;
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::scenario::{NodeSetup, Operation, ParsedScenario, Step, When};
 use crate::run::simulation::Simulation;
+use crate::state::model::SpecEdit;
 use crate::tools::explore::requirement::{Judged, Requirement};
+use crate::tools::rehearse::next_second;
 
 /// The changes that were tried against a finding.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -103,6 +104,9 @@ impl SequenceBatch {
         if story.steps.len() == 1 || findings.is_interrupted || !self.space.search.tries_remedies {
             return None;
         }
+        // A remedy is searched against the requirements alone.
+        let mut plain = self.space.clone();
+        plain.calm_findings = None;
         let (broken, start) = (
             &self.space.requirements[index],
             self.space.start(story.seed),
@@ -118,7 +122,7 @@ impl SequenceBatch {
         };
         let mut trial = RemedyTrial::default();
         for change in candidates(start.run.swarm(), &self.space.scenario, broken, story) {
-            let Some(mut space) = changed(&self.space, &start, &change) else {
+            let Some(mut space) = changed(&plain, &start, &change) else {
                 trial.rejected.push(change.what());
                 continue;
             };
@@ -231,8 +235,9 @@ fn changed(
     }
     // The change is made once, so the requirements apply when it is complete. Other seeds may take longer.
     space.begins_at = next_second(&branch.run) + MINUTE;
-    for judged in &mut space.requirements {
-        if let When::Always { from, .. } = &mut judged.expectation.when {
+    let requirements = space.requirements.iter_mut();
+    for expectation in requirements.filter_map(|it| it.expectation.as_mut()) {
+        if let When::Always { from, .. } = &mut expectation.when {
             *from = space.begins_at;
         }
     }

@@ -2,35 +2,28 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::perform::{OperationTarget, PATIENCE_NS, perform};
+use super::perform::perform;
 use super::{SequenceSearch, operations};
 use crate::base::diagnostic::Diagnostics;
-use crate::base::time::{DAY, MINUTE, SimTime};
-use crate::run::report::finding::RatedFinding;
+use crate::base::time::{DAY, SimTime};
+use crate::run::report::finding::{Observer, RatedFinding, SwarmFinding};
 use crate::run::report::outcome::Outcome;
-use crate::run::report::problems;
-use crate::run::report::verdict::{AssumptionText, Verdict};
+use crate::run::report::problems::{self, Problem};
+use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::run::scenario::{
     Action, Claim, Count, Operation, OperationKind, ParsedScenario, Step, When,
 };
 use crate::run::simulation::{ExpectationOutcome, Prepared, RunLimit, RunOptions, Simulation};
 use crate::state::context::Ties;
 use crate::state::model::Availability;
-use crate::tools::explore::check;
-use crate::tools::explore::findings::of_problem;
-use crate::tools::explore::requirement::{Judged, Requirement, requirements};
+use crate::tools::explore::cases::CaseList;
+use crate::tools::explore::requirement::{Judged, Requirement, expectations, requirements};
 use crate::tools::explore::undisturbed::Undisturbed;
+use crate::tools::explore::{as_written, check, rating};
+use crate::tools::rehearse::{Operator, PATIENCE_NS, Patience, open_entrances};
 
-/// How long an operator waits in a cluster that never settles.
-const PATIENCE_RESTLESS_NS: u64 = 2 * MINUTE;
 /// How long clients go on: longer than any sequence.
 const TRAFFIC_NS: u64 = 365 * DAY;
-
-const NO_ZONE: AssumptionText = [
-    "zone",
-    "nodes with these labels do not fail together",
-    "`outage KEY=VALUE` in `operations.only`",
-];
 
 /// A seed, and the indexes of operations in their order.
 pub(super) type SequencePath = (u64, Vec<usize>);
@@ -42,7 +35,7 @@ pub(super) struct SearchSpace {
     /// The name of that machine, if the user's scenario has none.
     pub(super) spare: Option<String>,
     pub(super) search: SequenceSearch,
-
+    list: CaseList,
     pub(super) operations: Vec<Operation>,
     pub(super) requirements: Vec<Judged>,
     /// Expectations whose period is over before the first operation.
@@ -52,9 +45,11 @@ pub(super) struct SearchSpace {
     pub(super) afterwards: Option<Operation>,
     /// The verdict on the scenario without operations.
     pub(super) calm: Verdict,
-    /// The services that lack tasks or keep failing without any operation.
-    pub(super) calm_findings: Vec<RatedFinding>,
-    patience_ns: u64,
+    /// What is wrong without any operation; none if only the scenario's expectations count.
+    pub(super) calm_findings: Option<Vec<SwarmFinding>>,
+    /// The expectations that fail the scenario as it is written.
+    pub(super) unmet: Vec<RatedFinding>,
+    patience: Patience,
 }
 
 /// What a sequence of operations has led to.
@@ -67,6 +62,8 @@ pub struct SequenceResult {
     pub is_cut_short: bool,
     /// Whether docker refused a command of the last operation.
     pub is_refused: bool,
+    /// What is wrong in the run, and not as wrong without its operations. Versions before 0.3 have not looked.
+    pub findings: Option<Vec<SwarmFinding>>,
 }
 
 /// A simulation with the steps that operations have added to it.
@@ -78,9 +75,13 @@ pub(super) struct SequenceBranch {
     is_refused: bool,
 }
 
-impl OperationTarget for SequenceBranch {
+impl Operator for SequenceBranch {
     fn simulation(&self) -> &Simulation {
         &self.run
+    }
+
+    fn go_to(&mut self, at: SimTime) {
+        self.run.run_until(at);
     }
 
     fn act_at(&mut self, at: SimTime, action: Action) {
@@ -138,11 +139,12 @@ impl SequencePlayer {
 impl SearchSpace {
     pub(super) fn new(
         scenario: &ParsedScenario,
-
         options: &RunOptions,
         search: &SequenceSearch,
+        list: CaseList,
     ) -> Result<Self, Diagnostics> {
-        let mut scenario = scenario.edited(|it| options.put_into(it));
+        let as_given = scenario.edited(|it| options.put_into(it));
+        let mut scenario = list.scenario(&as_given);
         if search.seed_count > 1 {
             scenario.ties = Ties::Seeded;
         }
@@ -151,11 +153,17 @@ impl SearchSpace {
         let mut all = requirements(&scenario, &run, None, options, search.only_expected)?;
         // Operations start updates of their own. One that does not end leaves a task pending.
         all.retain(|it| !matches!(it.promise, Requirement::Updated { .. }));
+        all.retain(|it| it.expectation.is_some() || list == CaseList::Current);
         let mut calm = run.outcome.verdict.without_failures();
-        let problems = check::problems(&run, search.only_expected);
-        calm.add_problems(problems.iter().filter(|it| of_problem(it).is_none()));
-        let calm_findings = problems.iter().filter_map(of_problem).collect();
-        scenario.expectations = all.iter().map(|it| it.expectation.clone()).collect();
+        let mut problems = check::problems(&run, search.only_expected);
+        as_written::judge(&as_given, options, &mut problems, &mut calm)?;
+        calm.add_problems(
+            problems
+                .iter()
+                .filter(|it| matches!(it, Problem::Line(_) | Problem::Fault(_))),
+        );
+        let has_clients = !scenario.traffic.is_empty();
+        scenario.expectations = expectations(&all);
         let written = Outcome::play_prepared(&scenario, &Prepared::new(&scenario), options)?;
         scenario.steps.retain(|step| step.at <= written.ended_at_ns);
         let begins_at = all
@@ -177,12 +185,14 @@ impl SearchSpace {
             begins_at,
             afterwards: None,
             calm,
-            calm_findings,
-            patience_ns: PATIENCE_NS,
+            calm_findings: (!search.only_expected).then_some(run.findings),
+            unmet: problems.iter().filter_map(Problem::unmet).collect(),
+            list,
+            patience: Patience::default(),
         };
         let start = space.start(space.scenario.seed);
         if !start.has_settled {
-            space.patience_ns = PATIENCE_RESTLESS_NS;
+            space.patience = Patience::of(&start.run);
         }
         space.set_aside_untested(all, &written, &start);
         space.derive_operations(&start)?;
@@ -190,8 +200,21 @@ impl SearchSpace {
         if space.scenario.operations.allows(&Operation::outage("")) {
             let labels =
                 operations::other_labels(start.run.swarm(), &space.scenario, &space.operations);
-            space.calm.assume(NO_ZONE, labels);
+            space.calm.assume(AssumptionKind::Zone, labels);
         }
+        if !has_clients && !search.only_expected {
+            let (open, _) = open_entrances(start.run.swarm(), true);
+            let names = open
+                .into_iter()
+                .filter(|it| !it.is_plain())
+                .map(|it| it.name);
+            space.calm.assume(AssumptionKind::Entrances, names);
+        }
+        let calm = space.calm_findings.as_deref().unwrap_or_default();
+        let findings = rating::rated(calm, &[], &[]).into_iter();
+        space
+            .calm
+            .find("sequences", findings.chain(space.unmet.clone()));
         Ok(space)
     }
 
@@ -203,10 +226,12 @@ impl SearchSpace {
             .last()
             .map(|it| it.at)
             .unwrap_or_default();
-        let broken = self.result(start).broken;
+        let broken = self.broken(start);
         for (index, judged) in all.into_iter().enumerate().rev() {
-            let holds = written.expectations[index].judgement.outcome == ExpectationOutcome::Holds;
-            let is_over = matches!(judged.expectation.when, When::Always { to: Some(to), .. } if to < last_step_at);
+            let holds = (written.expectations.get(index))
+                .is_some_and(|it| it.judgement.outcome == ExpectationOutcome::Holds);
+            let is_over =
+                matches!(judged.when(), When::Always { to: Some(to), .. } if to < last_step_at);
             if holds && (is_over || broken.contains(&index)) {
                 self.requirements.remove(index);
                 self.untested.insert(0, judged);
@@ -215,7 +240,7 @@ impl SearchSpace {
     }
 
     pub(super) fn derive_operations(&mut self, start: &SequenceBranch) -> Result<(), Diagnostics> {
-        self.operations = operations::derive(start.run.swarm(), &self.scenario)?;
+        self.operations = operations::derive_for(start.run.swarm(), &self.scenario, self.list)?;
         Ok(())
     }
 
@@ -241,11 +266,7 @@ impl SearchSpace {
 
     /// The cluster before the first operation.
     pub(super) fn start(&self, seed: u64) -> SequenceBranch {
-        let expectations = self
-            .requirements
-            .iter()
-            .map(|it| it.expectation.clone())
-            .collect();
+        let expectations = expectations(&self.requirements);
         let scenario = self
             .scenario
             .edited(|it| (it.seed, it.until, it.expectations) = (seed, None, expectations));
@@ -271,27 +292,40 @@ impl SearchSpace {
     pub(super) fn perform(&self, branch: &mut SequenceBranch, operation: &Operation) {
         let failed_count = branch.run.failed_lines().len();
         let mut play =
-            |operation| perform(branch, operation, self.search.lasting_ns, self.patience_ns);
+            |operation| perform(branch, operation, self.search.lasting_ns, &self.patience);
         let has_settled = play(operation);
         let afterwards = self.afterwards.as_ref().filter(|_| operation.is_on_nodes());
         branch.has_settled = afterwards.is_none_or(play) && has_settled;
         branch.is_refused = branch.run.failed_lines().len() > failed_count;
     }
 
+    /// The indexes of the requirements that a branch has broken.
+    pub(super) fn broken(&self, SequenceBranch { run, .. }: &SequenceBranch) -> Vec<usize> {
+        let broken = self
+            .requirements
+            .iter()
+            .enumerate()
+            .filter(|(index, judged)| {
+                match &judged.expectation {
+                    // A run that was stopped has not shown that anything holds.
+                    _ if run.is_over_budget() => true,
+                    None => judged.cost(*index, run).is_some(),
+                    Some(it) if it.when == When::End => !run.holds(&it.claim),
+                    Some(_) => run.judgements()[*index].outcome == ExpectationOutcome::Fails,
+                }
+            });
+        broken.map(|(index, _)| index).collect()
+    }
+
     pub(super) fn result(&self, branch: &SequenceBranch) -> SequenceResult {
-        let broken = (0..self.requirements.len()).filter(|&index| {
-            let expectation = &self.requirements[index].expectation;
-            match expectation.when {
-                // A run that was stopped has not shown that anything holds.
-                _ if branch.run.over_budget().is_some() => true,
-                When::End => !branch.run.holds(&expectation.claim),
-                _ => branch.run.judgements()[index].outcome == ExpectationOutcome::Fails,
-            }
-        });
+        let observer = Observer::of(&branch.run).after_waiting(true);
+        let findings =
+            (self.calm_findings.as_ref()).map(|calm| rating::beyond(calm, observer.findings()));
         SequenceResult {
-            broken: broken.collect(),
+            broken: self.broken(branch),
             is_cut_short: !branch.has_settled,
             is_refused: branch.is_refused,
+            findings: Some(findings.unwrap_or_default()),
         }
     }
 
@@ -350,10 +384,13 @@ fn prolonged(judged: &Judged, calm: &Outcome) -> Judged {
             }),
         })
     };
-    if let When::Always { to, .. } = &mut judged.expectation.when {
+    let Some(expectation) = &mut judged.expectation else {
+        return judged;
+    };
+    if let When::Always { to, .. } = &mut expectation.when {
         *to = None;
     }
-    match (&judged.promise, &mut judged.expectation.claim) {
+    match (&judged.promise, &mut expectation.claim) {
         // A node that joins gets a task of each global service.
         (Requirement::Recovers { service }, Claim::Service(claim)) => {
             claim.serving = or_more(claim.serving);

@@ -1,6 +1,5 @@
 //! Says when two states of a cluster, or two of its nodes, have the same future.
 
-use super::operations::nodes_named;
 use super::space::SearchSpace;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::manager::orchestrator::dirty::is_task_dirty;
@@ -13,6 +12,8 @@ use crate::state::context::Ties;
 use crate::state::model::{Node, NodeRole, Task};
 use crate::state::registry::{familiar, image_of};
 use crate::swarm::Swarm;
+use crate::tools::explore::requirement::Judged;
+use crate::tools::rehearse::nodes_named;
 
 type StateHash = [u8; 32];
 
@@ -27,7 +28,7 @@ pub(super) struct StateKey {
 
 impl SearchSpace {
     fn claims(&self) -> impl Iterator<Item = &Claim> {
-        self.requirements.iter().map(|it| &it.expectation.claim)
+        self.requirements.iter().filter_map(Judged::claim)
     }
 
     /// Whether the requirements look only at nodes and tasks. Commands and requests can see anything.

@@ -4,7 +4,6 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::perform::next_second;
 use super::space::{SearchSpace, SequencePath, SequencePlayer};
 use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
 use crate::base::time::SimTime;
@@ -14,6 +13,7 @@ use crate::run::simulation::{Budget, Halt, RunLimit, RunOptions, Simulation};
 use crate::state::message::Message;
 use crate::swarm::Swarm;
 use crate::tools::explore::requirement::{Cost, Judged};
+use crate::tools::rehearse::next_second;
 
 /// A story shows this many services besides those that the requirement names.
 const OTHERS_SHOWN: usize = 3;
@@ -176,8 +176,7 @@ impl SearchSpace {
             let is_valid = (0..path.len()).all(|at| self.may_follow(&path[..at], path[at]));
             is_valid
                 && self
-                    .result(player.reach(self, seed, path))
-                    .broken
+                    .broken(player.reach(self, seed, path))
                     .contains(&requirement)
         };
         let without = |path: &[usize], at: usize| [&path[..at], &path[at + 1..]].concat();
@@ -218,9 +217,12 @@ impl SearchSpace {
         };
         let mut scenario = self.scenario.edited(|it| {
             it.title = (!path.is_empty()).then(|| self.name(&path));
-            it.description = Some(format!("What this breaks: {}", judged.expectation.claim));
+            let broken = judged
+                .claim()
+                .map_or(judged.promise.to_string(), ToString::to_string);
+            it.description = Some(format!("What this breaks: {broken}"));
             (it.seed, it.until) = (seed, Some(until));
-            it.expectations = vec![judged.expectation.clone()];
+            it.expectations = judged.expectation.iter().cloned().collect();
         });
         let is_refused = |at| branch.run.failed_lines().iter().any(|it| it.at_ns == at);
         scenario.steps.extend(branch.steps.iter().map(|step| Step {
@@ -234,7 +236,7 @@ impl SearchSpace {
         for client in &mut scenario.traffic {
             client.until = until.max(client.from);
         }
-        let named = judged.expectation.claim.services();
+        let named = judged.services();
         // The effect is read from a run of the scenario itself, so the two cannot disagree.
         let (cost, has_waited) =
             replay(&scenario, until, judged, self.search.budget).unwrap_or_default();
@@ -245,7 +247,7 @@ impl SearchSpace {
                     .retain(|name, _| named.contains(&name.as_str()));
             }
         }
-        let effect = match (&cost, path.len(), judged.expectation.when) {
+        let effect = match (&cost, path.len(), judged.when()) {
             (None, ..) => "the scenario of these operations does not show it again".to_owned(),
             (Some(cost), 0, _) => format!("without any operation: {}", cost.text),
             (Some(cost), last, When::End) => format!("after step {last}: {}", cost.text),
@@ -273,7 +275,7 @@ fn replay(
         ..budget.into()
     };
     let mut run = Simulation::start(scenario, &options).ok()?;
-    let named = judged.expectation.claim.services();
+    let named = judged.services();
     let halt = run.run_while(RunLimit::until(until), |run| {
         let store = &run.swarm().kernel.store;
         let services = named.iter().filter_map(|name| store.service_by_name(name));

@@ -88,7 +88,7 @@ impl StorySearch {
             ..BatchInput::default()
         };
         Ok(Self {
-            batch: SequenceBatch::prepare(&input, &scenario, search, &|_, _| true)?,
+            batch: SequenceBatch::prepare(&input, &scenario, search, "", &|_, _| true)?,
             scenario,
             player: SequencePlayer::default(),
             results: Vec::new(),
@@ -116,7 +116,7 @@ impl StorySearch {
         let stories = findings.ranked().into_iter();
         let stories = stories.map(|(index, finding, story)| StoryView {
             index,
-            promise: finding.requirement.message(),
+            promise: finding.requirement.title(),
             steps: steps(story),
             cost: story.cost.clone(),
         });

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::measure::distinct;
+use crate::run::report::finding::{FindingKind, FindingSeverity};
 use crate::run::report::outcome::Outcome;
 use crate::run::report::stalls::StallKind;
 use crate::run::report::verdict::Assumption;
@@ -28,6 +29,9 @@ pub struct Summary {
     pub(super) updates: Vec<(String, Took)>,
     pub(super) clients: Vec<(String, RequestTotals)>,
     pub(super) stuck: Vec<String>,
+    /// What is wrong with its swarm.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) findings: Vec<(FindingKind, String, FindingSeverity)>,
     /// What it has taken for granted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub assumed: Vec<Assumption>,
@@ -99,6 +103,9 @@ impl Summary {
                 text: text.clone(),
                 remedy: None,
             });
+        // Expectations have their columns.
+        let findings = outcome.verdict.findings.iter();
+        let findings = findings.filter(|it| it.kind != FindingKind::Expected);
         let ended_at_ns = outcome.ended_at_ns.as_nanos();
         Self {
             seed,
@@ -126,6 +133,9 @@ impl Summary {
             updates: updates.collect(),
             clients: clients.collect(),
             stuck: stuck(outcome),
+            findings: findings
+                .map(|it| (it.kind, it.subject.name.clone(), it.severity))
+                .collect(),
         }
     }
 }

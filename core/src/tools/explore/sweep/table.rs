@@ -101,6 +101,10 @@ impl Sweep {
                 }
             }
         }
+        for (index, line) in self.findings(played).iter().enumerate() {
+            text.push_str(if index == 0 { "\nFindings:\n" } else { "" });
+            wrap(&mut text, line, "  ", "      ", width);
+        }
         if !is_complete {
             let (done, all) = (played.len(), self.run_count());
             let _ = writeln!(

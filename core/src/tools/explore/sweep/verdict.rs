@@ -1,9 +1,51 @@
-//! The sentence that says for which parameter values all expectations hold.
+//! The sentences that say for which parameter values all expectations hold, and which have a finding.
+
+use std::fmt::Write as _;
 
 use super::{Summary, Sweep, Variation};
-use crate::base::collections::FlatSet;
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 
 impl Sweep {
+    /// A line for each finding, the worst first: `outage of web (low to high) for REPLICAS 1`. The variants are named
+    /// only if all have been played.
+    pub(super) fn findings(&self, played: &[Summary]) -> Vec<String> {
+        let mut found = FlatMap::new();
+        for (number, run) in played.iter().enumerate() {
+            for (kind, subject, severity) in &run.findings {
+                let (least, most, runs) = found
+                    .entry((*kind, subject))
+                    .or_insert_with(|| (*severity, *severity, Vec::new()));
+                (*least, *most) = (*severity.min(least), *severity.max(most));
+                runs.push(number);
+            }
+        }
+        let mut found: Vec<_> = found.into_iter().collect();
+        found.order_by_key(|(_, (_, most, _))| std::cmp::Reverse(*most));
+        let per_variant = self.runs_per_variant();
+        let lines = found
+            .into_iter()
+            .map(|((kind, subject), (least, most, runs))| {
+                let mut has_it = vec![false; self.run_count() / per_variant];
+                runs.iter().for_each(|it| has_it[it / per_variant] = true);
+                let from = if least == most {
+                    String::new()
+                } else {
+                    format!("{least} to ")
+                };
+                let mut line = format!("{} of {subject} ({from}{most})", kind.as_str());
+                if played.len() == self.run_count() && has_it.contains(&false) {
+                    let _ = write!(
+                        line,
+                        " for {}",
+                        described(&self.variations, &has_it).join("; ")
+                    );
+                }
+                let _ = write!(line, ", in {} of {} runs", runs.len(), played.len());
+                line
+            });
+        lines.collect()
+    }
+
     /// `Both expectations hold for REPLICAS 2 to 4.`; nothing if nothing is expected.
     pub(super) fn verdict(&self, variants: &[&[Summary]]) -> Option<String> {
         let first = variants.first()?.first()?;

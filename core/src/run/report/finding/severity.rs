@@ -1,10 +1,9 @@
-//! Findings with a stable ID and a severity, by which a team decides what fails its pipeline.
+//! How bad a finding is.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::document::FileLocation;
 use crate::base::time::{MINUTE, SECOND};
 
 /// A service that is without a task for less than this has a gap, not an outage.
@@ -62,56 +61,5 @@ impl FindingSeverity {
 impl fmt::Display for FindingSeverity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.as_str())
-    }
-}
-
-/// Something that is wrong with a cluster or a change.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[non_exhaustive]
-pub struct RatedFinding {
-    /// The question, the kind and the subject: `check/served/shop_db`. It has no time, number or line.
-    pub id: String,
-    /// How bad it is.
-    pub severity: FindingSeverity,
-    /// The finding in words.
-    pub text: String,
-    /// Whether it fails the verdict.
-    pub fails: bool,
-    /// Why the team accepts it, if it does.
-    pub accepted: Option<String>,
-    /// Where its subject is defined.
-    #[serde(skip)]
-    pub(crate) place: Option<FileLocation>,
-}
-
-impl RatedFinding {
-    /// A finding that fails the verdict. The verdict adds its question to the ID.
-    pub(crate) fn new(
-        kind: &str,
-        subject: &str,
-        severity: FindingSeverity,
-        text: impl Into<String>,
-    ) -> Self {
-        Self {
-            id: format!("{kind}/{subject}"),
-            severity,
-            text: text.into(),
-            fails: true,
-            accepted: None,
-            place: None,
-        }
-    }
-
-    /// The same, failing only with `--fail-on`.
-    pub(crate) fn advisory(self) -> Self {
-        Self {
-            fails: false,
-            ..self
-        }
-    }
-
-    pub(crate) fn at(self, place: Option<FileLocation>) -> Self {
-        Self { place, ..self }
     }
 }

@@ -4,11 +4,11 @@ use crate::manager::scheduler::explain::remedy::Remedy;
 use crate::manager::scheduler::filters::AnyChange;
 use crate::manager::scheduler::filters::constraint::ConstraintChange;
 use crate::state::context::Context;
-use crate::state::model::{Mount, MountType, TaskSpec};
+use crate::state::model::{Mount, MountType, Task, TaskSpec};
 
 /// Whether a mount is a local volume. One with a template in its name does not count: each node is meant
 /// to have its own.
-pub(super) fn is_local_volume(mount: &Mount) -> bool {
+pub(crate) fn is_local_volume(mount: &Mount) -> bool {
     mount.kind == MountType::Volume
         && matches!(mount.volume_driver.as_str(), "" | "local")
         && mount.options.volume_driver_opts.is_empty()
@@ -18,7 +18,7 @@ pub(super) fn is_local_volume(mount: &Mount) -> bool {
 
 /// The path on the host that a mount needs, unless every host has it: that of a bind mount, or of a volume with
 /// `o: bind`.
-pub(super) fn host_path(mount: &Mount) -> Option<&String> {
+pub(crate) fn host_path(mount: &Mount) -> Option<&String> {
     let options = &mount.options.volume_driver_opts;
     let binds = |flags: &String| {
         flags
@@ -52,13 +52,36 @@ fn is_everywhere(path: &str) -> bool {
 }
 
 /// Whether tasks write to the disk of their node.
-pub(super) fn has_local_data(spec: &TaskSpec) -> bool {
+pub(crate) fn has_local_data(spec: &TaskSpec) -> bool {
     let mut mounts = spec.container.mounts.iter();
     mounts.any(|it| is_local_volume(it) || !it.read_only && host_path(it).is_some())
 }
 
+/// Whether tasks have a local volume, which stays behind if they move.
+pub(crate) fn has_local_volume(spec: &TaskSpec) -> bool {
+    spec.container.mounts.iter().any(is_local_volume)
+}
+
+/// A volume or a path to which two tasks both write: on the disk of their common node, or in storage that nodes share.
+pub(super) fn shared_storage<'t>(one: &'t Task, other: &Task) -> Option<&'t str> {
+    let is_shared = |mount: &&Mount| {
+        let is_on_node = is_local_volume(mount) || host_path(mount).is_some();
+        let reaches_both = match mount.kind {
+            _ if is_on_node => one.node_id == other.node_id,
+            MountType::Volume => !mount.source.is_empty() && !mount.source.contains("{{"),
+            kind => kind == MountType::Cluster,
+        };
+        let mut others = other.spec.container.mounts.iter();
+        reaches_both
+            && !mount.read_only
+            && others.any(|it| it.source == mount.source && !it.read_only)
+    };
+    let mount = one.spec.container.mounts.iter().find(is_shared)?;
+    Some(&mount.source)
+}
+
 /// Whether a change that places a task cannot start it away from its data.
-pub(super) fn keeps_data(context: &Context, spec: &TaskSpec, remedy: &Remedy) -> bool {
+pub(crate) fn keeps_data(context: &Context, spec: &TaskSpec, remedy: &Remedy) -> bool {
     if !has_local_data(spec) {
         return true;
     }

@@ -1,0 +1,37 @@
+//! Which containers may have changed, so that nobody has to look at all of them after each event.
+
+use crate::base::collections::StableSort as _;
+use crate::base::ids::{NodeId, TaskId};
+use crate::state::store::Store;
+
+/// Tasks, and nodes with all their tasks. Both lists may have repetitions.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct TouchedContainers {
+    nodes: Vec<NodeId>,
+    tasks: Vec<TaskId>,
+}
+
+impl TouchedContainers {
+    pub(super) fn add_node(&mut self, node: NodeId) {
+        if self.nodes.last() != Some(&node) {
+            self.nodes.push(node);
+        }
+    }
+
+    pub(super) fn add_task(&mut self, task: TaskId) {
+        if self.tasks.last() != Some(&task) {
+            self.tasks.push(task);
+        }
+    }
+
+    /// Each task once, in order.
+    pub(crate) fn into_tasks(mut self, store: &Store) -> Vec<TaskId> {
+        self.nodes.order();
+        self.nodes.dedup();
+        let of_nodes = self.nodes.iter().flat_map(|&it| store.tasks_of_node(it));
+        self.tasks.extend(of_nodes.map(|it| it.id));
+        self.tasks.order();
+        self.tasks.dedup();
+        self.tasks
+    }
+}

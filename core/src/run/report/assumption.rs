@@ -1,0 +1,133 @@
+//! The table of all that a result may take for granted.
+
+use crate::state::context::GapKind;
+
+/// Declares [`AssumptionKind`]. A row has the ID, what is assumed, and what replaces it by a fact.
+macro_rules! assumptions {
+    ($($name:ident $id:literal, $what:literal, $remedy:literal;)*) => {
+        /// A kind of thing that the simulation takes for granted.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        #[non_exhaustive]
+        pub enum AssumptionKind {
+            $(#[doc = concat!("It is assumed that ", $what, ".")] $name,)*
+        }
+
+        impl AssumptionKind {
+            /// All kinds.
+            pub const ALL: &[Self] = &[$(Self::$name),*];
+
+            const ROWS: &[[&str; 3]] = &[$([$id, $what, $remedy]),*];
+        }
+    };
+}
+
+assumptions! {
+    Image "image",
+        "these images start within a second and keep running",
+        "`images.NAME` with `size`, `warm_up` or `exits`";
+    DeployedImage "image",
+        "these images are on every node and start within a second",
+        "`--image-size`, `--start-time`";
+    WellKnownImage "well-known-image",
+        "these likely mistakes have no effect",
+        "correct them, or see their effect with `well_known_images: true`";
+    Server "server",
+        "commands that cannot run here start a server that keeps running",
+        "`images.NAME.port` for a server, `images.NAME.exits` for a program that ends";
+    HealthCheck "health-check",
+        "health checks that cannot run here pass after the warm-up",
+        "`images.NAME.health`";
+    Absent "absent",
+        "images and hosts lack these files and variables",
+        "mount them as configs, or put a host's files into `files`";
+    Port "port", "the ports that processes listen on", "`images.NAME.port`";
+    Answer "answer", "servers give these clients an empty or default page", "`images.NAME.answer`";
+    Internet "internet",
+        "`ping` finds its host on the internet and keeps running",
+        "`images.NAME.exits` if nodes have no access";
+    Program "program",
+        "images have programs that their official builds lack",
+        "use an image that has them";
+    Route "route",
+        "requests succeed where a route is not understood or has to be guessed",
+        "plain `Host`, `PathPrefix` and `proxy_pass` rules, or `calls`";
+    Template "template",
+        "templates that are not understood are valid, and stay unexpanded",
+        "use only fields, `if`, `range`, `env`, `secret` and `config`";
+    LeftOut "left-out",
+        "what the import has left out makes no difference",
+        "see the warnings of `swarmlab import`";
+    Unread "unread",
+        "what the engine did not show exists, with the content of the files",
+        "let the socket proxy pass these routes";
+    Settings "settings",
+        "the swarm has the default settings",
+        "import the output of `docker info` as well";
+    Unfinished "unfinished",
+        "updates and starts that were in progress in the snapshot finish",
+        "import again when they have";
+    Failing "failing",
+        "tasks that kept failing keep failing until their spec changes",
+        "remove their `failures` from `cluster.snapshot` if the cause is gone";
+    Existing "existing", "what the files refer to exists", "`--against` with your cluster";
+    Placement "placement",
+        "tasks run where the scheduler would put them",
+        "import the tasks as well";
+    Volume "volume",
+        "no node has these volumes yet; a snapshot shows only those that tasks use",
+        "look with `docker volume ls` on each node";
+    Tag "tag",
+        "these tags still name the images that run; a moved tag replaces all tasks",
+        "write digests, or deploy with `--resolve-image changed`";
+    Content "content",
+        "the files have the content that the swarm has; docker refuses another",
+        "give changed content a new name";
+    Defaults "defaults",
+        "a restart policy or grace period that has its default is written as it was before",
+        "import with `--from-docker`: `docker service inspect` fills in defaults";
+    Expectations "expectations",
+        "the expectations of the scenario are not part of this question",
+        "`swarmlab run` and `swarmlab check` judge them";
+    Zone "zone",
+        "nodes with these labels do not fail together",
+        "`outage KEY=VALUE` in `operations.only`, or `swarmlab check` without `--depth`";
+    NewNode "new-node",
+        "a node that joins is like the last active one",
+        "a node with `joined: false`";
+    Entrances "entrances",
+        "requests to these routes and host ports succeed while their services serve",
+        "clients under `traffic`, or `swarmlab check` without `--depth`";
+}
+
+impl AssumptionKind {
+    /// Its stable name, such as `health-check`.
+    pub const fn as_str(self) -> &'static str {
+        Self::ROWS[self as usize][0]
+    }
+
+    /// What is assumed.
+    pub const fn what(self) -> &'static str {
+        Self::ROWS[self as usize][1]
+    }
+
+    /// The option or key that replaces it by a fact.
+    pub const fn remedy(self) -> &'static str {
+        Self::ROWS[self as usize][2]
+    }
+
+    /// That of a gap in a run. None for a gap that fails the verdict.
+    pub(super) const fn of_gap(gap: GapKind) -> Option<Self> {
+        Some(match gap {
+            GapKind::NotSimulated | GapKind::Limit => return None,
+            GapKind::Server => Self::Server,
+            GapKind::HealthCheck => Self::HealthCheck,
+            GapKind::Absent => Self::Absent,
+            GapKind::Port => Self::Port,
+            GapKind::Answer => Self::Answer,
+            GapKind::Internet => Self::Internet,
+            GapKind::Program => Self::Program,
+            GapKind::Route => Self::Route,
+            GapKind::Template => Self::Template,
+        })
+    }
+}

@@ -1,0 +1,244 @@
+//! The table of all that can be wrong with a swarm.
+
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use super::FindingSeverity::{self, Critical, High, Low, Medium};
+use crate::state::message::{Message, check, finding};
+
+/// What a finding is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum SubjectKind {
+    /// The swarm as a whole.
+    Swarm,
+    /// A service.
+    Service,
+    /// A node.
+    Node,
+    /// A network.
+    Network,
+    /// A client of the scenario, a published port, or a route of a proxy.
+    Client,
+    /// An expectation of the scenario, named by its claim.
+    Expectation,
+}
+
+/// A row of the table.
+struct KindRow {
+    id: &'static str,
+    /// Further words in the IDs of accepted findings that mean the same weakness.
+    also: &'static [&'static str],
+    subject: SubjectKind,
+    severities: [FindingSeverity; 2],
+    about: &'static str,
+    remedy: Option<fn() -> Message>,
+}
+
+/// Declares [`FindingKind`]. A row has the ID with its other names, the subject, the lowest and the highest severity,
+/// and what helps whatever the cause is.
+macro_rules! findings {
+    ($(
+        #[doc = $about:literal]
+        $name:ident $id:literal $(or $also:expr)?, $subject:ident, $least:ident..=$most:ident $(, $remedy:path)?;
+    )*) => {
+        /// A kind of thing that is wrong with a swarm.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        #[non_exhaustive]
+        pub enum FindingKind {
+            $(#[doc = $about] $name,)*
+        }
+
+        impl FindingKind {
+            /// All kinds.
+            pub const ALL: &[Self] = &[$(Self::$name),*];
+
+            const ROWS: &[KindRow] = &[$(KindRow {
+                id: $id,
+                also: findings!(@or $($also)?; &[]),
+                subject: SubjectKind::$subject,
+                severities: [$least, $most],
+                about: $about,
+                remedy: findings!(@or $(Some($remedy))?; None),
+            }),*];
+        }
+    };
+    (@or $given:expr; $default:expr) => { $given };
+    (@or ; $default:expr) => { $default };
+}
+
+/// What the commands call a time without any task, or the risk of one.
+const DOWN: &[&str] = &["outage", "served", "one-node", "loss"];
+/// What they call tasks that are missing for good.
+const MISSING: &[&str] = &["short", "recovers", "unplaced"];
+
+findings! {
+    /// A task starts without its data: it moves and its volume does not, or it mounts another volume.
+    DataLeftBehind "data-left-behind", Service, Critical..=Critical, finding::keep_with_data;
+    /// A service lacks tasks for good. It is critical if none runs.
+    Short "short" or MISSING, Service, Medium..=Critical;
+    /// Tasks have ended, and the restart policy does not replace them.
+    RestartsUsedUp "restarts-used-up" or MISSING, Service, High..=Critical;
+    /// Tasks end and are replaced again and again.
+    Loop "loop", Service, High..=Critical;
+    /// No task of a service serves: for less than 5 s, less than a minute, or longer.
+    Outage "outage" or DOWN, Service, Low..=High, check::spread_replicas;
+    /// No majority of the managers can agree. An election does not count.
+    Quorum "quorum", Swarm, High..=High, finding::more_managers;
+    /// Two containers of a service with one replica write to the same volume at once.
+    TwoWriters "two-writers" or &["alone"], Service, High..=High, finding::one_writer;
+    /// A service with one replica has two containers. It is low if a start-first update asks for that.
+    RunsTwice "runs-twice" or &["alone", "two-writers"], Service, Low..=Medium, check::refuse_second;
+    /// An update or a rollback waits for ever.
+    UpdateStuck "update-stuck" or &["updated"], Service, High..=High;
+    /// An update or a rollback is paused, or has stopped before its end.
+    UpdatePaused "update-paused" or &["updated"], Service, High..=High, check::continue_update;
+    /// An update has failed and is taken back.
+    RolledBack "rolled-back" or &["updated"], Service, High..=High, finding::see_failed_tasks;
+    /// Requests fail.
+    Requests "requests" or &["answered", "route"], Client, Medium..=Medium, check::retry_requests;
+    /// A manager waits for the unlock key.
+    Locked "locked", Node, High..=High, finding::have_key;
+    /// Swarm works as designed, and surprises its operator: it counts the tasks of a lost node, for example.
+    Pitfall "pitfall", Service, Low..=Low;
+    /// An expectation of the scenario does not hold.
+    Expected "expected", Expectation, High..=High;
+    /// A node does not become ready after its reboot.
+    NotBack "not-back", Node, High..=High;
+    /// Requests still fail when a deployment has settled.
+    Route "route", Client, High..=High;
+    /// The cluster needs more workers.
+    TooSmall "too-small", Swarm, High..=High;
+    /// Some tasks of a service fit on no other node while theirs is away.
+    Loss "loss" or DOWN, Service, Medium..=Medium;
+    /// A service is removed, and no task uses its volume any more.
+    DataPruned "data-pruned", Service, Critical..=Critical;
+    /// A service takes a name that another one has on the same network.
+    NameTaken "name-taken", Service, High..=High;
+    /// Published ports change while old tasks run, and engines before 29.7 lose the new tasks.
+    PortChange "port-change", Service, High..=High;
+    /// A network exists already, and docker leaves it as it is.
+    NetworkKept "network-kept", Network, Medium..=Medium;
+    /// A volume exists already, and docker leaves it as it is.
+    VolumeKept "volume-kept", Service, Medium..=Medium;
+    /// The tasks of a node do not fit on the others if it fails.
+    NodeLoss "node-loss", Node, Medium..=Medium;
+    /// The tasks of a service are never started again.
+    NeverRestarts "never-restarts" or &["restarts-used-up", "recovers"], Service, Medium..=Medium;
+    /// All tasks of a service run on one node, though others could take them.
+    SameNode "same-node" or DOWN, Service, Medium..=Medium;
+    /// A task with a local volume may move to another node.
+    LocalVolume "local-volume" or &["data-left-behind"], Service, Medium..=Medium;
+    /// An update stops all tasks at once.
+    UpdateStopsAll "update" or DOWN, Service, Medium..=Medium;
+    /// The next task of a slot may start before the previous one has stopped.
+    TwoInSlot "two-in-slot", Service, Medium..=Medium;
+    /// A port is published on the host, and there are fewer nodes than tasks.
+    HostPort "host-port", Service, Medium..=Medium;
+    /// So few managers are reachable that the loss of another one ends the quorum.
+    QuorumAtRisk "quorum-at-risk" or &["quorum"], Swarm, Medium..=Medium;
+    /// A limit of restarts is never reached.
+    RestartWindow "restart-window", Service, Low..=Low;
+    /// A mounted path may not exist on every node.
+    BindMount "bind-mount", Service, Low..=Low;
+    /// `depends_on` has no effect in a swarm.
+    DependsOn "depends-on", Service, Low..=Low;
+    /// The swarm has one manager.
+    SingleManager "single-manager" or &["quorum"], Swarm, Low..=Low;
+    /// A service has one task.
+    OneTask "one-task" or DOWN, Service, Low..=Low;
+    /// A service with a published port has no health check.
+    NoHealthCheck "no-health-check", Service, Low..=Low;
+    /// A manager runs tasks.
+    BusyManagers "busy-managers", Node, Low..=Low;
+}
+
+impl FindingKind {
+    const fn row(self) -> &'static KindRow {
+        &Self::ROWS[self as usize]
+    }
+
+    /// Its stable name, such as `data-left-behind`.
+    pub const fn as_str(self) -> &'static str {
+        self.row().id
+    }
+
+    /// What it means, in a sentence or two.
+    pub fn about(self) -> &'static str {
+        self.row().about.trim_start()
+    }
+
+    /// What its findings are about.
+    pub const fn subject(self) -> SubjectKind {
+        self.row().subject
+    }
+
+    /// The lowest and the highest severity of its findings.
+    pub const fn severities(self) -> [FindingSeverity; 2] {
+        self.row().severities
+    }
+
+    /// The words by which an accepted entry names it: its own, and those of commands.
+    pub fn names(self) -> impl Iterator<Item = &'static str> {
+        let KindRow { id, also, .. } = self.row();
+        let others = also.iter().filter(move |it| *it != id);
+        [id].into_iter().chain(others).copied()
+    }
+
+    /// What helps whatever the cause is, if anything does.
+    pub fn remedy(self) -> Option<Message> {
+        self.row().remedy.map(|remedy| remedy())
+    }
+
+    /// Whether it is about tasks that are missing for good.
+    pub(crate) const fn is_shortage(self) -> bool {
+        matches!(self, Self::Short | Self::RestartsUsedUp | Self::Loop)
+    }
+
+    /// Whether it is about a time or an event in the past of a run. The others show in its present state.
+    pub(crate) const fn is_event(self) -> bool {
+        matches!(
+            self,
+            Self::DataLeftBehind
+                | Self::Outage
+                | Self::Quorum
+                | Self::TwoWriters
+                | Self::RunsTwice
+                | Self::RolledBack
+        )
+    }
+}
+
+impl Serialize for FindingKind {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.as_str())
+    }
+}
+
+impl<'de> Deserialize<'de> for FindingKind {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let name = String::deserialize(deserializer)?;
+        let kind = Self::ALL.iter().find(|it| it.as_str() == name);
+        kind.copied().ok_or_else(|| {
+            let message = format!("`{name}` is no kind of finding: expected one such as `outage`");
+            serde::de::Error::custom(message)
+        })
+    }
+}
+
+#[cfg(feature = "schema")]
+impl schemars::JsonSchema for FindingKind {
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        "FindingKind".into()
+    }
+
+    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        let names: Vec<&str> = Self::ALL.iter().map(|it| it.as_str()).collect();
+        schemars::json_schema!({
+            "description": "A kind of thing that is wrong with a swarm.",
+            "type": "string",
+            "enum": names,
+        })
+    }
+}

@@ -1,0 +1,228 @@
+//! The one observer: finds what is wrong in any run, from its state alone.
+
+use super::{FindingKind, FindingSeverity, ServiceTrouble, SwarmFinding};
+use crate::base::collections::StableSort as _;
+use crate::base::ids::NodeId;
+use crate::base::time::{SimTime, briefly};
+use crate::base::units::Duration;
+use crate::run::simulation::Simulation;
+use crate::state::context::LeftData;
+use crate::state::message::{Message, check, fault, finding as message};
+use crate::state::model::Service;
+use crate::swarm::local_data::has_local_data;
+use crate::swarm::{Spell, SpellKind, Swarm};
+
+/// All that has gone wrong in a run so far, and all that is wrong now and will not end by itself. There is one finding
+/// for each kind and subject, the worst first.
+pub fn of(simulation: &Simulation) -> Vec<SwarmFinding> {
+    Observer::of(simulation).findings()
+}
+
+/// The same for what has gone wrong, or become worse, since an earlier moment of the run.
+pub fn since(before: &Simulation, simulation: &Simulation) -> Vec<SwarmFinding> {
+    Observer::of(simulation).news(before)
+}
+
+/// Looks at a run, or at its recent part.
+#[derive(Clone, Copy)]
+pub(crate) struct Observer<'s> {
+    pub(super) simulation: &'s Simulation,
+    pub(super) since: SimTime,
+    /// Whether tasks that are still missing have had their time.
+    pub(super) has_waited: bool,
+}
+
+impl<'s> Observer<'s> {
+    pub(crate) fn of(simulation: &'s Simulation) -> Self {
+        Self {
+            simulation,
+            since: SimTime::ZERO,
+            has_waited: simulation.is_settled(),
+        }
+    }
+
+    /// Leaves out what was over before a moment.
+    pub(crate) const fn since(self, since: SimTime) -> Self {
+        Self { since, ..self }
+    }
+
+    /// Says whether the caller has given up waiting for the swarm to settle.
+    pub(crate) const fn after_waiting(self, has_waited: bool) -> Self {
+        Self {
+            has_waited: self.has_waited || has_waited,
+            ..self
+        }
+    }
+
+    /// One finding for each kind and subject, the worst first.
+    pub(crate) fn findings(&self) -> Vec<SwarmFinding> {
+        let swarm = self.simulation.swarm();
+        let services = swarm.kernel.store.services();
+        let troubles: Vec<ServiceTrouble> = services.flat_map(|it| self.troubles(it)).collect();
+        let mut all = self.events(&troubles);
+        all.extend(troubles.iter().map(ServiceTrouble::finding));
+        all.extend(swarm.kernel.raft.hosts().filter_map(|host| {
+            swarm.kernel.raft.awaited_key(host)?;
+            Some(SwarmFinding::locked(&hostname(swarm, host)))
+        }));
+        all.extend(swarm.traffic.setups().zip(swarm.traffic.sums()).filter_map(
+            |(client, (_, sums))| {
+                let mut finding =
+                    SwarmFinding::requests(&client.name, sums.counts.failed(), sums.counts.sent)?;
+                finding.remedy.take_if(|_| client.retries > 0);
+                Some(finding)
+            },
+        ));
+        worst_first(all)
+    }
+
+    /// The findings since an earlier moment of the run, without those that it had then.
+    pub(crate) fn news(self, before: &Simulation) -> Vec<SwarmFinding> {
+        let since = before.moment().time;
+        let known = Observer::of(before)
+            .since(since)
+            .after_waiting(self.has_waited)
+            .findings();
+        let mut found = self.since(since).findings();
+        found.retain(|it| {
+            let mut known = known.iter().filter(|known| known.is_like(it));
+            known.all(|known| known.severity < it.severity)
+        });
+        found
+    }
+
+    /// The findings of spells and of data that was left behind. `troubles` are those of the services.
+    pub(crate) fn events(&self, troubles: &[ServiceTrouble]) -> Vec<SwarmFinding> {
+        let swarm = self.simulation.swarm();
+        let spells = swarm.spells();
+        let of_quorum = spells.of_quorum().iter();
+        let mut all: Vec<_> = of_quorum.filter_map(|it| self.of_spell("", it)).collect();
+        for (id, name, spell) in spells.of_services() {
+            let Some(mut finding) = self.of_spell(name, spell) else {
+                continue;
+            };
+            if let Some(service) = swarm.kernel.store.service(id)
+                && finding.kind == FindingKind::Outage
+            {
+                let mut own = troubles.iter().filter(|it| it.service == name);
+                let shortage = own.find(|it| it.kind.is_shortage()).map(|it| it.kind);
+                // Gaps are what a restart loop consists of, and what a periodic task is meant to have.
+                if shortage == Some(FindingKind::Loop) || swarm.runs_now_and_then(service) {
+                    continue;
+                }
+                // How long it has lasted so far only says when the run has ended.
+                if shortage.is_some() && spell.until.is_none() {
+                    finding.severity = FindingSeverity::High;
+                    finding.message = message::still_down(name);
+                }
+                finding.remedy = outage_remedy(swarm, service);
+            }
+            all.push(finding);
+        }
+        let left = swarm.kernel.incidents.left_data(self.since);
+        all.extend(
+            left.map(|it| {
+                SwarmFinding::new(FindingKind::DataLeftBehind, &it.service, left_data(it))
+            }),
+        );
+        worst_first(all)
+    }
+
+    fn of_spell(&self, service: &str, spell: &Spell) -> Option<SwarmFinding> {
+        let swarm = self.simulation.swarm();
+        let lasting_ns = spell.lasting_ns(self.since, swarm.kernel.now);
+        if lasting_ns == 0 && spell.until.is_some() {
+            return None;
+        }
+        let lasting = Duration(briefly(lasting_ns));
+        let finding = |kind, message| SwarmFinding::new(kind, service, message);
+        let finding = match &spell.kind {
+            SpellKind::Outage => finding(FindingKind::Outage, message::outage(service, lasting))
+                .rated(FindingSeverity::of_outage(lasting_ns)),
+            SpellKind::Twice => finding(
+                FindingKind::RunsTwice,
+                message::runs_twice(service, lasting),
+            ),
+            SpellKind::Overlap => SwarmFinding {
+                remedy: None,
+                ..finding(FindingKind::RunsTwice, message::overlap(service, lasting))
+                    .rated(FindingSeverity::Low)
+            },
+            SpellKind::TwoWriters(storage) => finding(
+                FindingKind::TwoWriters,
+                message::two_writers(service, storage, lasting),
+            ),
+            SpellKind::NoQuorum(quorum) => {
+                let away: Vec<String> = quorum.away.iter().map(|&it| hostname(swarm, it)).collect();
+                let (left, total) = (quorum.left() as u64, quorum.total as u64);
+                let message = message::quorum_lost(lasting, &away, left, total);
+                finding(FindingKind::Quorum, message)
+            }
+        };
+        Some(SwarmFinding {
+            lasting_ns,
+            from: spell.from.max(self.since),
+            is_over: spell.until.is_some(),
+            ..finding
+        })
+    }
+}
+
+impl SwarmFinding {
+    /// The finding about the requests of a client, if any have failed.
+    pub(crate) fn requests(client: &str, failed: u64, sent: u64) -> Option<Self> {
+        let message = || message::requests_fail(client, failed, sent);
+        (failed > 0).then(|| Self::new(FindingKind::Requests, client, message()))
+    }
+
+    pub(crate) fn locked(node: &str) -> Self {
+        Self::new(FindingKind::Locked, node, message::locked(node))
+    }
+}
+
+/// Keeps the worst of those that are alike, and puts the worst first.
+pub(crate) fn worst_first(mut all: Vec<SwarmFinding>) -> Vec<SwarmFinding> {
+    all.order_by(|a, b| {
+        ((a.kind, &a.subject).cmp(&(b.kind, &b.subject))).then(b.harm().cmp(&a.harm()))
+    });
+    all.dedup_by(|a, b| {
+        // What goes on is not over, even if it was worse earlier.
+        b.is_over &= !a.is_like(b) || a.is_over;
+        a.is_like(b)
+    });
+    all.order_by(|a, b| b.severity.cmp(&a.severity));
+    all
+}
+
+fn hostname(swarm: &Swarm, node: NodeId) -> String {
+    let node = swarm.kernel.store.node(node);
+    node.map_or("?", |node| node.hostname()).to_owned()
+}
+
+/// A move away from the data, in words.
+pub(crate) fn left_data(left: &LeftData) -> Message {
+    let say = if left.is_empty {
+        fault::volume_left_behind
+    } else {
+        message::data_outdated
+    };
+    say(&left.task, &left.volume, &left.new, &left.old)
+}
+
+/// What would have kept a service serving, and is not so already.
+pub(crate) fn outage_remedy(swarm: &Swarm, service: &Service) -> Option<Message> {
+    let tasks = swarm.kernel.store.tasks_of_service(service.id);
+    let nodes: Vec<_> = tasks
+        .filter(|it| it.is_wanted())
+        .map(|it| it.node_id)
+        .collect();
+    if nodes.windows(2).any(|pair| pair[0] != pair[1]) {
+        None
+    } else if has_local_data(&service.spec.task) {
+        Some(check::share_data())
+    } else if nodes.len() > 1 {
+        Some(check::allow_more_nodes())
+    } else {
+        Some(check::spread_replicas())
+    }
+}

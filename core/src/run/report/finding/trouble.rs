@@ -1,0 +1,143 @@
+//! What is wrong with a service now, and will not end by itself.
+
+use super::{FindingKind, FindingSeverity, Observer, SwarmFinding};
+use crate::run::report::problems;
+use crate::run::report::stalls::{self, Stall, StallKind};
+use crate::state::message::{Message, finding, joined, placement, problem, service as message};
+use crate::state::model::{Service, TaskState, UpdateState};
+use crate::swarm::{Quorum, ServiceStatus};
+
+/// One thing that is wrong with a service.
+#[derive(Clone, Debug)]
+pub(crate) struct ServiceTrouble {
+    pub(crate) kind: FindingKind,
+    pub(crate) service: String,
+    /// The tasks that run or have completed, without those of a restart loop.
+    pub(crate) running: u64,
+    pub(crate) wanted: u64,
+    pub(crate) why: Option<Message>,
+    pub(crate) remedy: Option<Message>,
+    /// Whether all that is wrong is that tasks fit on no node.
+    pub(crate) is_unplaced: bool,
+}
+
+impl ServiceTrouble {
+    pub(crate) fn finding(&self) -> SwarmFinding {
+        let (service, why) = (&self.service, self.why.clone());
+        let counts = || problem::tasks_missing(service, self.running, self.wanted);
+        let message = match why {
+            Some(why) if self.kind.is_shortage() => placement::reasons(counts(), why),
+            Some(why) => finding::about(service, why),
+            None => counts(),
+        };
+        let mut finding = SwarmFinding::new(self.kind, service, message);
+        finding.remedy = self.remedy.clone().or(finding.remedy);
+        if self.kind.is_shortage() {
+            finding.severity = FindingSeverity::of_shortfall(self.running);
+        }
+        finding
+    }
+}
+
+impl Observer<'_> {
+    /// What is wrong with a service: its missing tasks, its update, and pitfalls that are not the reason for missing
+    /// tasks.
+    pub(crate) fn troubles(&self, service: &Service) -> Vec<ServiceTrouble> {
+        let swarm = self.simulation.swarm();
+        if swarm.runs_now_and_then(service) {
+            return Vec::new();
+        }
+        let status = ServiceStatus::of(swarm, service);
+        let stalls = stalls::of_service(swarm, service);
+        let loops = problems::loops_of(self.simulation, service);
+        let has = |kind| stalls.iter().any(|it| it.kind == kind);
+        let trouble = |kind, causes: &[StallKind], first: Vec<Message>| {
+            let own = || stalls.iter().filter(|it| causes.contains(&it.kind));
+            let reasons = first.into_iter().chain(own().map(|it| it.message.clone()));
+            ServiceTrouble {
+                kind,
+                service: service.name().to_owned(),
+                running: status.started(),
+                wanted: status.wanted,
+                why: joined(reasons, placement::reasons),
+                remedy: own().next_back().map(|it: &Stall| it.remedy.clone()),
+                is_unplaced: false,
+            }
+        };
+        let error = || self.last_error(service).into_iter();
+        let mut found = Vec::new();
+
+        let lacks_tasks = status.started() < status.wanted;
+        let is_held_up =
+            has(StallKind::NoAddress) || has(StallKind::GivenUp) || has(StallKind::Job);
+        if let Some(endless) = loops.first() {
+            let reasons = [message::keeps_restarting()].into_iter().chain(error());
+            let mut one = trouble(FindingKind::Loop, SHORTAGE, reasons.collect());
+            // A task of a loop may happen to run now.
+            let lost: usize = loops.iter().map(|it| it.tasks.len()).sum();
+            one.running = one.running.min(one.wanted.saturating_sub(lost as u64));
+            one.remedy = one.remedy.or_else(|| Some(endless.remedy.clone()));
+            found.push(one);
+        } else if is_held_up
+            || has(StallKind::Unplaced)
+            || lacks_tasks
+                && (self.has_waited || has(StallKind::Update) || Quorum::lost(swarm).is_some())
+        {
+            let unplaced = stalls::unplaced(swarm, service).len() as u64;
+            let is_unplaced =
+                unplaced > 0 && status.started() + unplaced >= status.wanted && !is_held_up;
+            let kind = if has(StallKind::GivenUp) {
+                FindingKind::RestartsUsedUp
+            } else {
+                FindingKind::Short
+            };
+            let reasons = error().filter(|_| !is_unplaced);
+            found.push(ServiceTrouble {
+                is_unplaced,
+                ..trouble(kind, SHORTAGE, reasons.collect())
+            });
+        }
+
+        let state = service.update_status.as_ref().map(|it| it.state);
+        let incidents = &swarm.kernel.incidents;
+        if has(StallKind::Update) {
+            found.push(trouble(FindingKind::UpdateStuck, UPDATE, Vec::new()));
+        } else if has(StallKind::Stopped) {
+            let reasons = error().filter(|_| state == Some(UpdateState::Paused));
+            found.push(trouble(
+                FindingKind::UpdatePaused,
+                UPDATE,
+                reasons.collect(),
+            ));
+        } else if incidents.has_rollback(service.id, self.since) {
+            let reasons = error().chain([message::deployment_rolled_back()]);
+            found.push(trouble(FindingKind::RolledBack, &[], reasons.collect()));
+        }
+
+        if has(StallKind::Pitfall) && !found.iter().any(|it| it.kind.is_shortage()) {
+            let pitfalls = &[StallKind::Pitfall];
+            found.push(trouble(FindingKind::Pitfall, pitfalls, Vec::new()));
+        }
+        found
+    }
+
+    /// The error of the task of a service that failed last.
+    fn last_error(&self, service: &Service) -> Option<Message> {
+        let store = &self.simulation.swarm().kernel.store;
+        let statuses = store.tasks_of_service(service.id).map(|task| &task.status);
+        let failed = statuses.filter(|it| it.state > TaskState::Complete && !it.err.is_empty());
+        let last = failed.max_by_key(|it| it.timestamp)?;
+        Some(finding::task_error(&last.err))
+    }
+}
+
+/// The stalls that explain missing tasks.
+const SHORTAGE: &[StallKind] = &[
+    StallKind::Unplaced,
+    StallKind::NoAddress,
+    StallKind::GivenUp,
+    StallKind::Job,
+    StallKind::Pitfall,
+];
+/// The stalls of an update.
+const UPDATE: &[StallKind] = &[StallKind::Update, StallKind::Stopped];

@@ -1,0 +1,51 @@
+//! Harm that is done at one moment and leaves no trace in the state, noted where it happens.
+
+use std::sync::Arc;
+
+use crate::base::collections::BTreeMap;
+use crate::base::ids::ServiceId;
+use crate::base::time::SimTime;
+
+/// A task that has moved away from the data in its volume.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct LeftData {
+    pub(crate) service: String,
+    /// `db.1`
+    pub(crate) task: String,
+    pub(crate) volume: String,
+    /// The node that runs it now.
+    pub(crate) new: String,
+    /// The node that has its data.
+    pub(crate) old: String,
+    /// If not, it finds what an earlier task has left on the new node.
+    pub(crate) is_empty: bool,
+}
+
+/// The incidents of a run, each with the last time at which it happened.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Incidents {
+    left_data: Arc<BTreeMap<LeftData, SimTime>>,
+    rollbacks: Arc<BTreeMap<ServiceId, SimTime>>,
+}
+
+impl Incidents {
+    pub(crate) fn note_left_data(&mut self, now: SimTime, what: LeftData) {
+        Arc::make_mut(&mut self.left_data).insert(what, now);
+    }
+
+    /// Notes that the `failure_action` of a service takes its update back.
+    pub(crate) fn note_rollback(&mut self, now: SimTime, service: ServiceId) {
+        Arc::make_mut(&mut self.rollbacks).insert(service, now);
+    }
+
+    /// The tasks that have left their data since a moment, by service.
+    pub(crate) fn left_data(&self, since: SimTime) -> impl Iterator<Item = &LeftData> {
+        let recent = self.left_data.iter().filter(move |(_, at)| **at >= since);
+        recent.map(|(what, _)| what)
+    }
+
+    /// Whether an update of a service has failed and was rolled back since a moment.
+    pub(crate) fn has_rollback(&self, service: ServiceId, since: SimTime) -> bool {
+        self.rollbacks.get(&service).is_some_and(|at| *at >= since)
+    }
+}

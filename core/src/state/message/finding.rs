@@ -1,0 +1,73 @@
+//! What is wrong with a swarm, and what helps.
+
+#![expect(unreachable_pub, reason = "`messages!` declares public functions")]
+
+use super::{Message, messages};
+use crate::base::units::Duration;
+
+messages! {
+    in "finding";
+
+    /// Something about a service, a node or a task.
+    about(subject: &str, what: Message) = "{subject}: {what}";
+    /// The error of a task, in docker's words.
+    task_error(error: &str) = "{error}";
+    /// An expectation does not hold.
+    unmet(claim: Message, seen: Message) = "expected {claim}; seen {seen}";
+    /// A requirement is violated, and no more is known.
+    violated(requirement: Message, cost: Message) = "{requirement}: {cost}";
+    /// A finding of a check, with the failure in its worst run.
+    after(what: Message, failure: Message) = "if {failure}, {what}";
+    /// A finding of a search for sequences, with the operations of its worst run.
+    after_operations(what: Message, operations: &str) = "after {operations}, {what}";
+    /// A service had no task that serves.
+    outage(service: &str, lasting_ns: Duration) = "{service} is down for {lasting_ns}";
+    /// It still has none.
+    still_down(service: &str) = "{service} is down: no task serves";
+    /// The one replica of a service had two containers.
+    runs_twice(service: &str, lasting_ns: Duration) = "{service} runs twice for {lasting_ns}";
+    /// The same, as `order: start-first` asks.
+    overlap(service: &str, lasting_ns: Duration) =
+        "{service} runs twice for {lasting_ns}, because its update starts the new task first";
+    /// Two containers of one replica had the same volume or path.
+    two_writers(service: &str, storage: &str, lasting_ns: Duration) =
+        "two tasks of {service} write to {storage} at once for {lasting_ns}";
+    /// No majority of the managers could agree.
+    quorum_lost(lasting_ns: Duration, managers: &[String], left: u64, total: u64) =
+        "the quorum is lost for {lasting_ns}, with {managers} away ({left} of {total} left): nothing can be changed, \
+         and no task is replaced";
+    /// A task has moved to a node that has an earlier state of its volume.
+    data_outdated(task: &str, volume: &str, new: &str, old: &str) =
+        "{task} finds an older volume {volume} on {new}: what it had last is on {old}";
+    /// Requests of a client have failed.
+    requests_fail(client: &str, failed: u64, sent: u64) = "{client}: {failed} of {sent} requests fail";
+    /// Requests still fail when the cluster has settled.
+    route_broken(route: &str) = "{route} keeps failing requests";
+    /// The same with the reason.
+    route_cut(route: &str, why: Message) = "{route} is out: {why}";
+    /// A manager waits for the unlock key.
+    locked(node: &str) = "{node} stays locked after its reboot and needs `docker swarm unlock`";
+    /// A node stays away after its reboot.
+    not_back(node: &str) = "{node} does not become ready again";
+    /// What happens while a node or a zone is away.
+    while_away(what: Message, away: &str) = "{what}, while {away} is away";
+    /// The managers that are left cannot agree.
+    no_majority(left: u64, total: u64) = "the quorum is lost ({left} of {total} left), so no task is replaced";
+    /// A cluster has too few workers.
+    too_small(needed: u64, present: u64) =
+        "the cluster is too small: it needs {needed} {needed?worker|workers}, and has {present}";
+    /// No cluster is large enough.
+    no_size(added: u64) = "no number of workers is enough, with up to {added} added";
+
+    /// What helps against a lost quorum.
+    more_managers() = "three managers survive the loss of one, and five that of two; put them into three zones";
+    /// What helps against data that is left behind.
+    keep_with_data() =
+        "bind the service to the node with its data by a constraint, or use storage that all nodes reach";
+    /// What helps against two writers.
+    one_writer() = "update it with `order: stop-first`, and let the storage lock out a second writer";
+    /// What helps against a locked manager.
+    have_key() = "keep the unlock key at hand for each reboot of a manager";
+    /// What helps against a rolled back update.
+    see_failed_tasks() = "`docker service ps --no-trunc` shows why the new tasks have failed";
+}

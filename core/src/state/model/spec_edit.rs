@@ -1,0 +1,277 @@
+//! Small changes to the spec of a service: what a remedy or a what-if tries.
+
+use std::sync::Arc;
+
+use serde_json::json;
+
+use super::{HealthConfig, RestartCondition, ServiceMode, ServiceSpec, UpdateOrder};
+use crate::base::time::{SECOND, format_duration};
+use crate::shell::quoted;
+
+/// A health check that passes as soon as the process listens.
+const LISTENS: &str = "netstat -ltn | grep LISTEN";
+const LISTENS_RETRIES: u64 = 60;
+
+/// A change to the spec of a service.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum SpecEdit {
+    UnlimitedRestarts,
+    RestartAlways,
+    PerNode(u64),
+    /// Over a label such as `node.labels.zone`.
+    Spread(String),
+    /// A further constraint.
+    Constraint(String),
+    /// Of updates and rollbacks.
+    Order(UpdateOrder),
+    /// Of updates and rollbacks.
+    Parallelism(u64),
+    /// A number of replicas, and perhaps a maximum per node.
+    Replicas(u64, Option<u64>),
+    HealthCheck,
+    /// In nanoseconds.
+    StopGrace(u64),
+}
+
+/// A change as people write it.
+pub(crate) struct EditForms {
+    pub(crate) words: String,
+    /// The flags of `docker service update`.
+    pub(crate) flags: String,
+    /// The keys in the service's entry of a stack file.
+    pub(crate) keys: String,
+}
+
+impl SpecEdit {
+    /// Changes a spec as its flags do.
+    pub(crate) fn apply(&self, spec: &mut ServiceSpec) {
+        let ServiceSpec {
+            task,
+            mode,
+            update,
+            rollback,
+            ..
+        } = spec;
+        let configs = [update, rollback].into_iter();
+        let configs = configs.map(Option::get_or_insert_default);
+        match *self {
+            Self::Order(order) => configs.for_each(|it| it.order = order),
+            Self::Parallelism(count) => configs.for_each(|it| it.parallelism = count),
+            Self::UnlimitedRestarts => {
+                let restart = &mut Arc::make_mut(task).restart;
+                restart.get_or_insert_default().max_attempts = 0;
+            }
+            Self::RestartAlways => {
+                let restart = &mut Arc::make_mut(task).restart;
+                restart.get_or_insert_default().condition = RestartCondition::Any;
+            }
+            Self::PerNode(most) => Arc::make_mut(task).placement.max_replicas = most,
+            Self::Spread(ref label) => {
+                let preferences = &mut Arc::make_mut(task).placement.preferences;
+                if !preferences.contains(label) {
+                    preferences.push(label.clone());
+                }
+            }
+            Self::Constraint(ref constraint) => {
+                let constraints = &mut Arc::make_mut(task).placement.constraints;
+                constraints.push(constraint.clone());
+            }
+            Self::Replicas(replicas, most) => {
+                *mode = ServiceMode::Replicated { replicas };
+                if let Some(most) = most {
+                    Arc::make_mut(task).placement.max_replicas = most;
+                }
+            }
+            Self::HealthCheck => {
+                Arc::make_mut(task).container.healthcheck = Some(HealthConfig {
+                    test: vec!["CMD-SHELL".to_owned(), LISTENS.to_owned()],
+                    interval_ns: SECOND,
+                    retries: LISTENS_RETRIES as _,
+                    ..HealthConfig::default()
+                });
+            }
+            Self::StopGrace(grace_ns) => {
+                Arc::make_mut(task).container.stop_grace_period_ns = Some(grace_ns);
+            }
+        }
+    }
+
+    /// How it is written for the service with this name.
+    pub(crate) fn forms(&self, name: &str) -> EditForms {
+        let deploy = |keys: &str| format!("deploy: {{{keys}}}");
+        let both = |key: &str, value: &dyn std::fmt::Display| {
+            let entry = format!("{{{key}: {value}}}");
+            (
+                format!("--update-{key} {value} --rollback-{key} {value}"),
+                deploy(&format!("update_config: {entry}, rollback_config: {entry}")),
+            )
+        };
+        let (words, (flags, keys)) = match self {
+            Self::UnlimitedRestarts => (
+                format!("restart {name} without a limit"),
+                (
+                    "--restart-max-attempts 0".to_owned(),
+                    deploy("restart_policy: {max_attempts: 0}"),
+                ),
+            ),
+            Self::RestartAlways => (
+                format!("restart {name} whenever it ends"),
+                (
+                    "--restart-condition any".to_owned(),
+                    deploy("restart_policy: {condition: any}"),
+                ),
+            ),
+            Self::PerNode(most) => (
+                format!("at most {most} of {name} per node"),
+                (
+                    format!("--replicas-max-per-node {most}"),
+                    deploy(&format!("placement: {{max_replicas_per_node: {most}}}")),
+                ),
+            ),
+            Self::Spread(label) => (
+                format!("spread {name} over {label}"),
+                (
+                    format!(
+                        "--placement-pref-add {}",
+                        quoted(&format!("spread={label}"))
+                    ),
+                    deploy(&format!(
+                        "placement: {{preferences: [{{spread: {}}}]}}",
+                        json!(label)
+                    )),
+                ),
+            ),
+            Self::Constraint(constraint) => (
+                format!("bind {name} to {constraint}"),
+                (
+                    format!("--constraint-add {}", quoted(constraint)),
+                    deploy(&format!(
+                        "placement: {{constraints: [{}]}}",
+                        json!(constraint)
+                    )),
+                ),
+            ),
+            Self::Order(order) => (format!("update {name} {order}"), both("order", order)),
+            Self::Parallelism(1) => (
+                format!("update one task of {name} at a time"),
+                both("parallelism", &1),
+            ),
+            Self::Parallelism(count) => (
+                format!("update {count} tasks of {name} at a time"),
+                both("parallelism", count),
+            ),
+            Self::Replicas(count, None) => (
+                format!("{count} replicas of {name}"),
+                (
+                    format!("--replicas {count}"),
+                    deploy(&format!("replicas: {count}")),
+                ),
+            ),
+            Self::Replicas(count, Some(most)) => (
+                format!("{count} replicas of {name}, at most {most} per node"),
+                (
+                    format!("--replicas {count} --replicas-max-per-node {most}"),
+                    deploy(&format!(
+                        "replicas: {count}, placement: {{max_replicas_per_node: {most}}}"
+                    )),
+                ),
+            ),
+            Self::HealthCheck => (
+                format!("a health check for {name}"),
+                (
+                    format!(
+                        "--health-cmd {} --health-interval 1s --health-retries {LISTENS_RETRIES}",
+                        quoted(LISTENS)
+                    ),
+                    format!(
+                        "healthcheck: {{test: {}, interval: 1s, retries: {LISTENS_RETRIES}}}",
+                        json!(LISTENS)
+                    ),
+                ),
+            ),
+            Self::StopGrace(grace_ns) => {
+                let grace = format_duration(*grace_ns);
+                (
+                    format!("give {name} {grace} to stop"),
+                    (
+                        format!("--stop-grace-period {grace}"),
+                        format!("stop_grace_period: {grace}"),
+                    ),
+                )
+            }
+        };
+        EditForms { words, flags, keys }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tools::lab::Lab;
+
+    /// A remedy is tested by its flags and a what-if by `apply`, and users copy the keys.
+    #[test]
+    fn flags_and_keys_make_the_change_that_apply_makes() {
+        let spec = |keys: &str, flags: Option<&str>| {
+            let stack = format!("services: {{web: {{image: nginx, {keys}}}}}");
+            let mut session = Lab::cluster(1, 0)
+                .file("s.yml", &stack)
+                .start()
+                .expect("a lab");
+            session
+                .docker("stack deploy -d -c s.yml s")
+                .expect("a stack");
+            if let Some(flags) = flags {
+                let line = format!("service update -d {flags} s_web");
+                session.docker(&line).expect("an update");
+            }
+            let store = &session.simulation().swarm().kernel.store;
+            ServiceSpec::clone(&store.service_by_name("s_web").expect("a service").spec)
+        };
+        // What is not set has its default.
+        let effect = |spec: &ServiceSpec| {
+            let (task, configs) = (&spec.task, [spec.update, spec.rollback]);
+            let configs = configs.map(Option::unwrap_or_default);
+            let (restart, container) = (task.restart.unwrap_or_default(), &task.container);
+            format!(
+                "{:?}",
+                (
+                    (spec.mode, configs.map(|it| (it.order, it.parallelism))),
+                    (restart.condition, restart.max_attempts),
+                    (
+                        &task.placement.constraints,
+                        &task.placement.preferences,
+                        task.placement.max_replicas
+                    ),
+                    (&container.healthcheck, container.stop_grace_period_ns),
+                )
+            )
+        };
+        for edit in [
+            SpecEdit::UnlimitedRestarts,
+            SpecEdit::RestartAlways,
+            SpecEdit::PerNode(2),
+            SpecEdit::Spread("node.labels.zone".to_owned()),
+            SpecEdit::Constraint("node.hostname==w1".to_owned()),
+            SpecEdit::Order(UpdateOrder::StartFirst),
+            SpecEdit::Parallelism(2),
+            SpecEdit::Replicas(3, None),
+            SpecEdit::Replicas(3, Some(1)),
+            SpecEdit::HealthCheck,
+            SpecEdit::StopGrace(60 * SECOND),
+        ] {
+            let (mut applied, forms) = (spec("", None), edit.forms("web"));
+            edit.apply(&mut applied);
+            assert_eq!(
+                effect(&spec("", Some(&forms.flags))),
+                effect(&applied),
+                "{edit:?}"
+            );
+            assert_eq!(
+                effect(&spec(&forms.keys, None)),
+                effect(&applied),
+                "{edit:?}"
+            );
+        }
+    }
+}

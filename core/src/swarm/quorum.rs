@@ -1,0 +1,54 @@
+//! Whether enough managers run and reach each other to agree.
+
+use super::Swarm;
+use crate::base::ids::NodeId;
+use crate::state::raft::ProcessState;
+
+/// The managers as they really are, whatever the store says about them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Quorum {
+    /// Those outside of the largest group that can agree.
+    pub(crate) away: Vec<NodeId>,
+    /// The number of all managers.
+    pub(crate) total: usize,
+}
+
+impl Quorum {
+    pub(crate) fn of(swarm: &Swarm) -> Self {
+        let raft = &swarm.kernel.raft;
+        let running = || {
+            raft.seats()
+                .filter(|(_, seat)| seat.process == ProcessState::Runs)
+        };
+        let reaches = |from| move |to| from == to || raft.connects(from, to);
+        // The largest group that can agree: the manager that reaches the most others, and those others.
+        let hub = running().map(|(id, _)| id).max_by_key(|&id| {
+            let others = running().filter(|&(other, _)| reaches(id)(other));
+            (others.count(), swarm.acting() == Some(id))
+        });
+        let away = raft.seats().filter(|(id, seat)| {
+            seat.process != ProcessState::Runs || !hub.is_some_and(|hub| reaches(hub)(*id))
+        });
+        Self {
+            away: away.map(|(_, seat)| seat.host).collect(),
+            total: raft.seats().count(),
+        }
+    }
+
+    /// The managers, if no majority of them can agree. An election is no such loss: it ends by itself.
+    pub(crate) fn lost(swarm: &Swarm) -> Option<Self> {
+        (!swarm.can_act())
+            .then(|| Self::of(swarm))
+            .filter(|it| it.left() < it.majority())
+    }
+
+    /// The number of managers that are not away.
+    pub(crate) const fn left(&self) -> usize {
+        self.total - self.away.len()
+    }
+
+    /// The number of managers that have to agree.
+    pub(crate) const fn majority(&self) -> usize {
+        self.total / 2 + 1
+    }
+}

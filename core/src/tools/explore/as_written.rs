@@ -1,0 +1,47 @@
+//! Plays a scenario exactly as `swarmlab run` does. A search changes it in many ways, and must not pass one that fails.
+
+use super::requirement::is_lasting;
+use crate::base::diagnostic::Diagnostics;
+use crate::run::report::outcome::Outcome;
+use crate::run::report::problems::{Problem, ProblemSeverity};
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::{End, RunOptions};
+use crate::state::message::listed;
+
+/// Adds what fails the run to `problems`, and what the search leaves out of it to its verdict.
+pub(super) fn judge(
+    scenario: &ParsedScenario,
+    options: &RunOptions,
+    problems: &mut Vec<Problem>,
+    verdict: &mut Verdict,
+) -> Result<(), Diagnostics> {
+    let untraced = RunOptions {
+        untraced: true,
+        ..options.clone()
+    };
+    let outcome = Outcome::of_run(scenario, &untraced)?;
+    for problem in outcome.problems {
+        let text = problem.to_string();
+        let is_known = problems.iter().any(|it| it.to_string() == text);
+        if problem.severity() == ProblemSeverity::Error && !is_known {
+            problems.push(problem);
+        }
+    }
+    if outcome.end == End::TooManyEvents && !verdict.is_aborted() {
+        outcome
+            .verdict
+            .cut_short
+            .into_iter()
+            .for_each(|it| verdict.abort(it));
+    }
+    let momentary = scenario.expectations.iter().filter(|it| !is_lasting(it));
+    let lines: Vec<String> = momentary.map(|it| it.span.line.to_string()).collect();
+    if !lines.is_empty() {
+        let (plural, lines) = (if lines.len() == 1 { "" } else { "s" }, listed(&lines));
+        verdict.cut_short.push(format!(
+            "what failures do to line{plural} {lines}: `at` and `eventually` are judged only without any"
+        ));
+    }
+    Ok(())
+}

@@ -1,0 +1,109 @@
+//! Makes the findings of a search from what the observer has seen in its runs, and from the requirements that they
+//! violate.
+
+use super::requirement::{Cost, Judged, Requirement};
+use crate::base::collections::FlatMap;
+use crate::run::report::finding::{
+    FindingKind, FindingSeverity, RatedFinding, SwarmFinding, worst_first,
+};
+use crate::run::report::verdict::Verdict;
+use crate::state::message::finding;
+
+/// What a run has that the one without failures and operations has not, or not as badly.
+pub(super) fn beyond(calm: &[SwarmFinding], mut seen: Vec<SwarmFinding>) -> Vec<SwarmFinding> {
+    seen.retain(|it| {
+        let mut known = calm.iter().filter(|known| known.is_like(it));
+        // The number of failed requests is only in its words.
+        known.all(|known| {
+            known.harm() < it.harm()
+                || it.kind == FindingKind::Requests && known.message != it.message
+        })
+    });
+    seen
+}
+
+/// Collects the worst finding of each kind and subject.
+pub(super) fn worst_of<'f>(seen: impl Iterator<Item = &'f SwarmFinding>) -> Vec<SwarmFinding> {
+    let mut worst: FlatMap<_, &SwarmFinding> = FlatMap::new();
+    for one in seen {
+        let known = worst.entry((one.kind, &one.subject)).or_insert(one);
+        if known.harm() < one.harm() {
+            *known = one;
+        }
+    }
+    worst_first(worst.into_values().cloned().collect())
+}
+
+/// The findings of a search. `calm` are those without any failure, `worst` those of the other runs. What violates a
+/// requirement fails, and so do missing tasks and lost data without any failure.
+pub(super) fn rated(
+    calm: &[SwarmFinding],
+    worst: &[SwarmFinding],
+    violated: &[(&Judged, Cost)],
+) -> Vec<RatedFinding> {
+    let all = worst_of(worst.iter().chain(calm));
+    let of_requirement = |judged: &Judged, cost: &Cost| {
+        let (promise, (word, kinds)) = (&judged.promise, judged.promise.kinds());
+        let is_own =
+            |it: &&SwarmFinding| kinds.contains(&it.kind) && it.subject.name == promise.subject();
+        let former = former_severity(promise, cost);
+        let mut own: Vec<SwarmFinding> = all.iter().filter(is_own).cloned().collect();
+        if own.is_empty() {
+            // The observer knows no expectations, and a run may have been stopped or come from an earlier version.
+            let message = finding::violated(promise.title(), cost.message.clone());
+            let mut one = SwarmFinding::new(kinds[0], promise.subject(), message).rated(former);
+            one.remedy.clone_from(&cost.remedy);
+            own.push(one);
+        }
+        let own = own.into_iter().enumerate().map(|(index, it)| match index {
+            0 => RatedFinding::from(it).called(word).failing(true),
+            _ => it.into(),
+        });
+        own.map(|it| it.formerly(word, former)).collect::<Vec<_>>()
+    };
+    let mut found: Vec<RatedFinding> = Vec::new();
+    for (judged, cost) in violated {
+        let twin = violated.iter().find(|(other, _)| judged.repeats(other));
+        let twin = twin.and_then(|(other, cost)| of_requirement(other, cost).into_iter().next());
+        let mut own = of_requirement(judged, cost);
+        own[0].repeats = twin.map(|it| (it.kind, it.subject));
+        found.append(&mut own);
+    }
+    for one in calm.iter().filter(|it| it.kind.is_shortage()) {
+        let (word, former) = match one.kind {
+            FindingKind::Loop => ("loop", FindingSeverity::High),
+            _ => ("short", one.severity),
+        };
+        let one = RatedFinding::from(one.clone()).called(word);
+        found.push(one.formerly(word, former).failing(true));
+    }
+    for one in all {
+        let is_told = |it: &RatedFinding| {
+            (it.kind, &it.subject) == (one.kind, &one.subject) && it.severity >= one.severity
+        };
+        if !found.iter().any(is_told) {
+            let fails = one.kind == FindingKind::DataLeftBehind;
+            found.push(RatedFinding::from(one).failing(fails));
+        }
+    }
+    found
+}
+
+/// How version 0.2 rated a violation.
+const fn former_severity(promise: &Requirement, cost: &Cost) -> FindingSeverity {
+    match promise {
+        Requirement::Expected { .. } => FindingSeverity::High,
+        Requirement::Served { .. } => FindingSeverity::of_outage(cost.size),
+        Requirement::Recovers { .. } | Requirement::KeepsData { .. } => FindingSeverity::Critical,
+        Requirement::Alone { .. } | Requirement::Updated { .. } | Requirement::Answered { .. } => {
+            FindingSeverity::Medium
+        }
+    }
+}
+
+/// Says that some runs of a resumed search have no findings.
+pub(super) fn note_unobserved(verdict: &mut Verdict, count: usize) {
+    verdict.cut_short.extend((count > 0).then(|| {
+        format!("what else goes wrong in {count} of the runs, such as lost data: they were only asked for their requirements")
+    }));
+}

@@ -1,0 +1,59 @@
+//! The clients that a rehearsal sends to published ports and to the routes of proxies.
+
+use crate::base::time::{MINUTE, SECOND, SimTime};
+use crate::base::units::{Duration, Rate};
+use crate::node::traffic::ClientSetup;
+use crate::swarm::{Entrance, ServiceStatus, Swarm};
+
+/// How a client sends.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct ClientHabit {
+    pub(crate) rate: Rate,
+    /// How often a request is sent again, and how long each try may take. None leaves both at their defaults.
+    retries: Option<(u32, Duration)>,
+}
+
+impl ClientHabit {
+    /// For a change that is planned, and so need not cost any request.
+    pub(crate) const STRICT: Self = Self {
+        rate: Rate(10_000),
+        retries: None,
+    };
+    /// For a failure, which costs the requests that are on their way.
+    pub(crate) const PATIENT: Self = Self {
+        rate: Rate(2_000),
+        retries: Some((2, Duration(2 * SECOND))),
+    };
+
+    /// A client of an entrance.
+    pub(crate) fn client(self, entrance: &Entrance, from: SimTime, until: SimTime) -> ClientSetup {
+        let mut client = entrance.client(self.rate, from, until);
+        if let Some(retries) = self.retries {
+            (client.retries, client.timeout) = retries;
+        }
+        client
+    }
+}
+
+/// The entrances that work, and a line for each of the others: no client can tell what a rehearsal does to those.
+/// With `is_fresh`, proxies count as having read their routes now.
+pub(crate) fn open_entrances(swarm: &Swarm, is_fresh: bool) -> (Vec<Entrance>, Vec<String>) {
+    let runs = |name: &str| {
+        let service = swarm.kernel.store.service_by_name(name);
+        service.is_none_or(|it| ServiceStatus::of(swarm, it).running > 0)
+    };
+    let works = |it: &Entrance| {
+        !it.is_broken && runs(&it.service) && it.upstream.as_deref().is_none_or(runs)
+    };
+    let (open, broken): (Vec<_>, Vec<_>) = swarm.entrances(is_fresh).into_iter().partition(works);
+    let unknown = |it: &Entrance| {
+        let name = &it.name;
+        format!("what becomes of {name}: its requests fail from the start")
+    };
+    (open, broken.iter().map(unknown).collect())
+}
+
+/// How long proxies take to learn what the cluster has now.
+pub(crate) fn proxy_wait_ns(swarm: &Swarm) -> u64 {
+    swarm.proxies.refresh_ns().min(10 * MINUTE)
+}

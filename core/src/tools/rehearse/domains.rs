@@ -1,0 +1,103 @@
+//! Failure domains: the nodes that have a label in common, and so may fail together.
+
+use crate::base::collections::{BTreeMap, FlatSet};
+use crate::run::scenario::{Claim, Scenario};
+use crate::state::model::{Labels, Node, NodeState};
+use crate::swarm::Swarm;
+
+/// Words in the keys of labels that stand for a place.
+const ZONE_WORDS: [&str; 8] = [
+    "az",
+    "datacenter",
+    "dc",
+    "rack",
+    "region",
+    "room",
+    "site",
+    "zone",
+];
+
+/// The nodes with one value of a label.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct FailureDomain {
+    /// `zone=a`
+    pub(crate) label: String,
+    /// `zone`
+    pub(crate) key: String,
+    /// Their hostnames.
+    pub(crate) nodes: Vec<String>,
+    /// Whether they are several, but not all: only then is their loss neither that of a node nor that of everything.
+    pub(crate) is_part: bool,
+}
+
+impl FailureDomain {
+    /// Those of the live nodes of a swarm, in the order of their labels.
+    pub(crate) fn of(swarm: &Swarm) -> Vec<Self> {
+        Self::among(live_nodes(swarm).map(|it| (it.hostname(), &it.spec.annotations.labels)))
+    }
+
+    /// The same for any nodes with their labels.
+    pub(crate) fn among<'n>(nodes: impl Iterator<Item = (&'n str, &'n Labels)>) -> Vec<Self> {
+        let (mut by_label, mut count) = (BTreeMap::<String, Self>::new(), 0);
+        for (name, labels) in nodes {
+            count += 1;
+            for (key, value) in labels {
+                let label = format!("{key}={value}");
+                let domain = by_label.entry(label.clone()).or_insert_with(|| Self {
+                    label,
+                    key: key.clone(),
+                    nodes: Vec::new(),
+                    is_part: false,
+                });
+                domain.nodes.push(name.to_owned());
+            }
+        }
+        let domains = by_label.into_values().map(|it| Self {
+            is_part: (2..count).contains(&it.nodes.len()),
+            ..it
+        });
+        domains.collect()
+    }
+}
+
+/// The nodes that are ready and up.
+pub(crate) fn live_nodes(swarm: &Swarm) -> impl Iterator<Item = &Node> {
+    let nodes = swarm.kernel.store.nodes().map(|it| &**it);
+    nodes.filter(|it| it.status.state == NodeState::Ready && swarm.is_up(it.id))
+}
+
+/// The live nodes with a name, or with a label such as `zone=a`.
+pub(crate) fn nodes_named<'s>(
+    swarm: &'s Swarm,
+    subject: &'s str,
+) -> impl Iterator<Item = &'s Node> {
+    live_nodes(swarm).filter(move |node| match subject.split_once('=') {
+        Some((key, value)) => (node.spec.annotations.labels.get(key)).is_some_and(|it| it == value),
+        None => node.hostname() == subject,
+    })
+}
+
+/// Whether the key of a label is named like a zone, a service is spread over it, or an expectation counts by it.
+pub(crate) fn is_zone_key(swarm: &Swarm, scenario: &Scenario, key: &str) -> bool {
+    let services = swarm.kernel.store.services();
+    let spread = services.flat_map(|it| &it.spec.task.placement.preferences);
+    let claims = scenario.expectations.iter().map(|it| it.claim.strict());
+    let counted = claims.filter_map(|claim| match claim {
+        Claim::Placement(claim) => claim.label.as_ref(),
+        _ => None,
+    });
+    let is_used = |label: &String| label.strip_prefix("node.labels.").unwrap_or(label) == key;
+    let name = key.to_ascii_lowercase();
+    let mut words = name.split(['.', '/', '-', '_']);
+    words.any(|word| ZONE_WORDS.contains(&word)) || spread.chain(counted).any(is_used)
+}
+
+/// The keys of zones that have several values, so that tasks can be spread over them.
+pub(crate) fn zone_keys(swarm: &Swarm, scenario: &Scenario) -> FlatSet<String> {
+    let mut seen = FlatSet::new();
+    let keys = FailureDomain::of(swarm).into_iter().map(|it| it.key);
+    let repeated: FlatSet<String> = keys.filter(|key| !seen.insert(key.clone())).collect();
+    let keys = repeated.into_iter();
+    keys.filter(|key| is_zone_key(swarm, scenario, key))
+        .collect()
+}

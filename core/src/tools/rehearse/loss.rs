@@ -1,0 +1,96 @@
+//! Loses nodes and looks at what is left.
+
+use crate::base::time::{HOUR, MINUTE, format_duration};
+use crate::run::scenario::Action;
+use crate::run::simulation::{Halt, RunLimit, Simulation};
+use crate::state::context::Context;
+use crate::state::model::{NodeRole, NodeState};
+
+/// How long the managers get to mark a lost node DOWN. They need three heartbeat periods, 15 s by default.
+const NOTICE_NS: u64 = HOUR;
+/// How long the scheduler then gets, in a swarm that never settles. It decides within a second.
+const REPLACE_NS: u64 = 3 * MINUTE;
+
+/// What follows the loss of some nodes.
+pub(crate) enum Aftermath {
+    /// The managers have replaced their tasks as far as they can, in this fork.
+    Replaced(Box<Simulation>),
+    /// The managers have no quorum, so they replace nothing.
+    NoQuorum(Majority),
+    /// A limit has stopped the rehearsal, for this reason.
+    Unknown(String),
+}
+
+/// Cuts the power of the nodes with these hostnames, in a fork.
+pub(crate) fn lose(simulation: &Simulation, nodes: &[&str]) -> Aftermath {
+    let context = &simulation.swarm().kernel;
+    let majority = Majority::without(context, nodes);
+    if !majority.holds() {
+        return Aftermath::NoQuorum(majority);
+    }
+    let lost = context
+        .store
+        .nodes()
+        .filter(|node| nodes.contains(&node.hostname()));
+    let lost: Vec<_> = lost.map(|node| node.id).collect();
+    let mut fork = simulation.fork();
+    for &node in nodes {
+        fork.act(Action::Crash {
+            node: node.to_owned(),
+        });
+    }
+    let halt = fork.run_while(RunLimit::until(context.now + NOTICE_NS), |run| {
+        let mut lost = lost
+            .iter()
+            .filter_map(|&id| run.swarm().kernel.store.node(id));
+        lost.any(|node| node.status.state != NodeState::Down)
+    });
+    if halt != Halt::Condition && !fork.is_over_budget() {
+        let waited = format_duration(NOTICE_NS);
+        return Aftermath::Unknown(format!(
+            "the managers do not notice the loss within {waited}"
+        ));
+    }
+    let limit = RunLimit::until(fork.moment().time + REPLACE_NS);
+    fork.run_while(limit, |run| !run.is_settled());
+    match fork.over_budget() {
+        Some((_, why)) => Aftermath::Unknown(why),
+        None => Aftermath::Replaced(Box::new(fork)),
+    }
+}
+
+/// The numbers of managers: reachable, needed for the quorum, and in total.
+pub(crate) struct Majority {
+    pub(crate) alive: usize,
+    pub(crate) quorum: usize,
+    pub(crate) all: usize,
+}
+
+impl Majority {
+    pub(crate) fn of(context: &Context) -> Self {
+        Self::without(context, &[])
+    }
+
+    /// Whether enough managers are left to agree.
+    pub(crate) const fn holds(&self) -> bool {
+        self.alive >= self.quorum
+    }
+
+    /// The numbers while the nodes with these hostnames are away.
+    pub(crate) fn without(context: &Context, away: &[&str]) -> Self {
+        let nodes = context.store.nodes();
+        let managers = nodes.filter(|node| node.role == NodeRole::Manager);
+        let (mut alive, mut all) = (0, 0);
+        for manager in managers {
+            all += 1;
+            alive += usize::from(
+                manager.status.state == NodeState::Ready && !away.contains(&manager.hostname()),
+            );
+        }
+        Self {
+            alive,
+            quorum: all / 2 + 1,
+            all,
+        }
+    }
+}

@@ -1,0 +1,60 @@
+//! What `check`, `check --depth`, `plan`, `maintain` and `size` have in common: one way to `settle` a cluster, to list
+//! its failure `domains`, to maintain a node as an `operator` does, to send `clients`, and to look at the `loss` of nodes.
+//!
+//! What they find wrong comes from one observer, [`finding`](crate::run::report::finding).
+
+mod clients;
+mod domains;
+mod loss;
+mod operator;
+mod settle;
+mod unplaced;
+
+pub(crate) use clients::{ClientHabit, open_entrances, proxy_wait_ns};
+pub(crate) use domains::{FailureDomain, is_zone_key, live_nodes, nodes_named, zone_keys};
+pub(crate) use loss::{Aftermath, Majority, lose};
+pub(crate) use operator::{NodeTurn, Operator, PATIENCE_NS, Patience, next_second};
+pub use settle::SettledCluster;
+pub(crate) use settle::without_reads;
+pub use unplaced::Unplaced;
+pub(crate) use unplaced::{newly_unplaced, remedies, unplaced};
+
+use crate::base::collections::FlatSet;
+use crate::base::ids::ServiceId;
+use crate::docker::cli::stack::LABEL_NAMESPACE;
+use crate::run::report::problems;
+use crate::run::simulation::Simulation;
+use crate::state::model::{Labels, RestartCondition};
+use crate::swarm::{ServiceStatus, Swarm};
+
+/// The services whose tasks come and go by themselves, so that the cluster never comes to rest.
+pub(crate) fn restless(simulation: &Simulation) -> FlatSet<ServiceId> {
+    let swarm = simulation.swarm();
+    let services = swarm.kernel.store.services().filter(|it| {
+        let repeats = it.spec.task.restart.unwrap_or_default().condition == RestartCondition::Any;
+        repeats && swarm.runs_now_and_then(it) || !problems::loops_of(simulation, it).is_empty()
+    });
+    services.map(|it| it.id).collect()
+}
+
+/// Whether something belongs to a stack.
+pub(crate) fn belongs(labels: &Labels, stack: &str) -> bool {
+    labels
+        .get(LABEL_NAMESPACE)
+        .is_some_and(|name| name == stack)
+}
+
+/// A line for each job that has started and not ended, of one stack or of all. Its image decides whether it ever does.
+pub(crate) fn unfinished_jobs(swarm: &Swarm, stack: Option<&str>) -> Vec<String> {
+    let unfinished = swarm.kernel.store.services().filter(|it| {
+        it.spec.mode.is_job()
+            && stack.is_none_or(|stack| belongs(&it.spec.annotations.labels, stack))
+            && ServiceStatus::of(swarm, it).running > 0
+    });
+    let names = unfinished.map(|it| it.name());
+    names
+        .map(|job| {
+            format!("whether the job {job} completes: it still runs when the simulation ends")
+        })
+        .collect()
+}

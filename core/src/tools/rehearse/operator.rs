@@ -1,0 +1,211 @@
+//! What an operator does: types at a manager, waits for the cluster, and maintains a node.
+
+use super::domains::{live_nodes, nodes_named};
+use crate::base::collections::FlatSet;
+use crate::base::ids::{NodeId, ServiceId};
+use crate::base::time::{MINUTE, SECOND, SimTime};
+use crate::run::report::stalls;
+use crate::run::scenario::Action;
+use crate::run::simulation::Simulation;
+use crate::shell::quoted;
+use crate::state::ca;
+use crate::state::model::{Availability, NodeRole, NodeState, TaskState};
+use crate::swarm::{ServiceStatus, Swarm};
+
+/// How long an operator waits for the cluster to settle.
+pub(crate) const PATIENCE_NS: u64 = 15 * MINUTE;
+/// How often an operator looks at a cluster that never comes to rest.
+const POLL_NS: u64 = SECOND;
+/// How long an engine has to shut down before its machine is off.
+const SHUTDOWN_NS: u64 = SECOND;
+
+/// A simulation that takes commands and faults: a branch of a search, a session, or a maintenance.
+pub(crate) trait Operator {
+    fn simulation(&self) -> &Simulation;
+    /// Runs to a later moment.
+    fn go_to(&mut self, at: SimTime);
+    /// Runs to a moment and does something there.
+    fn act_at(&mut self, at: SimTime, action: Action);
+    /// Runs until a condition holds or nothing is left to do. False if the limit comes first.
+    fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool;
+
+    /// The first moment at which it can do something.
+    fn next_moment(&self) -> SimTime {
+        next_second(self.simulation())
+    }
+
+    /// Types a line at the first manager that is up, at a moment or as soon after it as it can.
+    fn type_at(&mut self, at: SimTime, line: String) {
+        let mut nodes = live_nodes(self.simulation().swarm());
+        let manager = nodes.find(|it| it.role == NodeRole::Manager);
+        let on = manager.map_or("", |it| it.hostname()).to_owned();
+        drop(nodes);
+        self.act_at(at.max(self.next_moment()), Action::Run { on, line });
+    }
+}
+
+/// The first whole second after the current moment. Raft ticks each second, so operations that start at one find
+/// the managers in the same phase.
+pub(crate) fn next_second(simulation: &Simulation) -> SimTime {
+    SimTime(simulation.moment().time.as_nanos() / SECOND * SECOND) + SECOND
+}
+
+/// How an operator tells that a change has had its effect.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Patience {
+    /// If the cluster never comes to rest, the services that are the reason.
+    restless: Option<FlatSet<ServiceId>>,
+}
+
+impl Patience {
+    /// For a cluster that has had the time to come to rest.
+    pub(crate) fn of(simulation: &Simulation) -> Self {
+        Self {
+            restless: (!simulation.is_settled()).then(|| super::restless(simulation)),
+        }
+    }
+
+    /// For a cluster that may merely be busy.
+    pub(crate) fn among_restless(simulation: &Simulation) -> Self {
+        let restless = Self::of(simulation).restless.filter(|it| !it.is_empty());
+        Self { restless }
+    }
+
+    /// Whether the tasks of a service come and go by themselves.
+    pub(crate) fn is_restless(&self, service: ServiceId) -> bool {
+        (self.restless.as_ref()).is_some_and(|it| it.contains(&service))
+    }
+
+    /// Waits until the cluster has settled and a further condition holds. False if that takes too long.
+    pub(crate) fn settle(
+        &self,
+        operator: &mut dyn Operator,
+        also: &dyn Fn(&Simulation) -> bool,
+    ) -> bool {
+        let now = |it: &dyn Operator| it.simulation().moment().time;
+        let limit = now(operator) + PATIENCE_NS;
+        if self.restless.is_none() {
+            return operator.wait(limit, &|run| run.is_settled() && also(run));
+        }
+        while now(operator) < limit && !operator.simulation().is_over_budget() {
+            let before = now(operator);
+            operator.go_to(before + POLL_NS);
+            let run = operator.simulation();
+            if self.has_its_tasks(run.swarm()) && also(run) {
+                return true;
+            } else if now(operator) == before {
+                break;
+            }
+        }
+        false
+    }
+
+    /// What the script of a maintenance waits for: a drained node runs nothing, and each task runs that has a node.
+    fn has_its_tasks(&self, swarm: &Swarm) -> bool {
+        let store = &swarm.kernel.store;
+        let drained = live_nodes(swarm).filter(|it| it.spec.availability == Availability::Drain);
+        let mut left = drained.flat_map(|it| store.tasks_of_node(it.id));
+        let mut watched = store.services().filter(|it| !self.is_restless(it.id));
+        left.all(|it| it.status.state != TaskState::Running)
+            && watched.all(|service| {
+                let tasks = store.tasks_of_service(service.id);
+                let starting =
+                    tasks.filter(|it| it.is_wanted() && it.status.state < TaskState::Running);
+                let (starting, status) = (starting.count(), ServiceStatus::of(swarm, service));
+                let unplaced = stalls::unplaced(swarm, service).len();
+                // An update that waits for a node goes on no further.
+                starting <= unplaced && !status.is_in_flux && (!status.is_updating || unplaced > 0)
+            })
+    }
+}
+
+/// The maintenance of a node, or of all nodes with a label: they are drained, perhaps rebooted, and restored.
+pub(crate) struct NodeTurn {
+    /// The nodes, with their availability before.
+    nodes: Vec<(NodeId, String, Availability)>,
+}
+
+/// How the reboot of a turn has gone.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Reboot {
+    /// Whether a manager has asked for the unlock key, which it got at once.
+    pub(crate) was_locked: bool,
+    pub(crate) is_back: bool,
+}
+
+impl NodeTurn {
+    /// The turn of the live nodes with a name or a label.
+    pub(crate) fn of(swarm: &Swarm, subject: &str) -> Self {
+        let nodes = nodes_named(swarm, subject);
+        let nodes = nodes.map(|it| (it.id, it.hostname().to_owned(), it.spec.availability));
+        Self {
+            nodes: nodes.collect(),
+        }
+    }
+
+    /// Drains the nodes.
+    pub(crate) fn drain(&self, operator: &mut dyn Operator) {
+        operator.type_at(SimTime::ZERO, self.commands(|_| Availability::Drain));
+    }
+
+    /// Gives the nodes their availability back, not before a moment.
+    pub(crate) fn restore(&self, operator: &mut dyn Operator, at: SimTime) {
+        operator.type_at(at, self.commands(|before| before));
+    }
+
+    fn commands(&self, availability: impl Fn(Availability) -> Availability) -> String {
+        let lines = self.nodes.iter().map(|(_, name, before)| {
+            let (availability, name) = (availability(*before), quoted(name));
+            format!("docker node update --availability {availability} {name}")
+        });
+        lines.collect::<Vec<_>>().join("; ")
+    }
+
+    /// Shuts the machines down, starts them again after a time, and waits until they are ready.
+    pub(crate) fn reboot(&self, operator: &mut dyn Operator, away_ns: u64) -> Reboot {
+        let from = operator.next_moment();
+        let mut to_each = |at, action: fn(String) -> Action| {
+            for (_, name, _) in &self.nodes {
+                operator.act_at(at, action(name.clone()));
+            }
+        };
+        to_each(from, |node| Action::StopEngine { node });
+        to_each(from + SHUTDOWN_NS, |node| Action::Crash { node });
+        to_each(from + away_ns.max(SHUTDOWN_NS), |node| Action::Recover {
+            node,
+        });
+        let key = |run: &Simulation, id| run.swarm().kernel.raft.awaited_key(id);
+        let all = |run: &Simulation, holds: &dyn Fn(NodeId) -> bool| {
+            self.nodes
+                .iter()
+                .all(|(id, ..)| is_ready(run.swarm(), *id) || holds(*id))
+        };
+        let limit = |it: &dyn Operator| it.simulation().moment().time + PATIENCE_NS;
+        operator.wait(limit(operator), &|run| {
+            all(run, &|id| key(run, id).is_some())
+        });
+        let mut was_locked = false;
+        for (id, name, _) in &self.nodes {
+            let run = operator.simulation();
+            if let Some(key) = key(run, *id) {
+                let key = ca::unlock_key(run.swarm().kernel.settings.seed, key);
+                let (on, line) = (name.clone(), format!("echo {key} | docker swarm unlock"));
+                operator.act_at(operator.next_moment(), Action::Run { on, line });
+                was_locked = true;
+            }
+        }
+        let are_ready = |run: &Simulation| all(run, &|_| false);
+        operator.wait(limit(operator), &are_ready);
+        Reboot {
+            was_locked,
+            is_back: are_ready(operator.simulation()),
+        }
+    }
+}
+
+/// Whether a node is ready. Without a leader, the store still shows the state from before.
+fn is_ready(swarm: &Swarm, node: NodeId) -> bool {
+    let stored = swarm.kernel.store.node(node);
+    swarm.kernel.raft.leader().is_some()
+        && stored.is_some_and(|it| it.status.state == NodeState::Ready)
+}

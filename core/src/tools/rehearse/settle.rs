@@ -1,0 +1,61 @@
+//! Brings the cluster of a scenario to rest, so that a question can be put to it.
+
+use crate::base::diagnostic::Diagnostics;
+use crate::docker::call::only_reads;
+use crate::run::scenario::{Action, ParsedScenario, Step};
+use crate::run::simulation::{RunOptions, Simulation};
+use crate::shell::Line;
+
+/// The cluster of a scenario after its steps.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct SettledCluster {
+    /// The run, at its end.
+    pub simulation: Simulation,
+    /// What was played: the scenario without its end, its expectations and the steps that only read.
+    pub(crate) scenario: ParsedScenario,
+}
+
+impl SettledCluster {
+    /// Plays the steps of a scenario and waits until nothing is left to do. The scenario's own end does not count. With
+    /// [`RunOptions::until`], the cluster is taken as it is at that moment, and later steps are left out.
+    pub fn of(scenario: &ParsedScenario, options: &RunOptions) -> Result<Self, Diagnostics> {
+        let mut scenario = without_reads(scenario);
+        scenario.expectations.clear();
+        scenario.until = None;
+        let endless = RunOptions {
+            until: None,
+            ..options.clone()
+        };
+        if let Some(at) = options.until {
+            scenario.steps.retain(|step| step.at <= at);
+        }
+        let mut simulation = Simulation::start(&scenario, &endless)?;
+        match options.until {
+            Some(at) => simulation.run_until(at),
+            None => _ = simulation.run_to_end(),
+        }
+        Ok(Self {
+            simulation,
+            scenario,
+        })
+    }
+}
+
+/// A scenario without the steps that only read. They change nothing in the cluster, so they must change no verdict: not
+/// by the time that they take, and not by keeping a node from failing.
+pub(crate) fn without_reads(scenario: &ParsedScenario) -> ParsedScenario {
+    // An `interrupt` needs the command that it is meant for.
+    let interrupted = scenario.steps.iter().filter_map(|it| match &it.action {
+        Action::Interrupt { node } => Some(node),
+        _ => None,
+    });
+    let interrupted: Vec<&String> = interrupted.collect();
+    let reads = |step: &Step| match &step.action {
+        Action::Run { on, line } => {
+            !interrupted.contains(&on) && only_reads(&Line::new(line.as_str()))
+        }
+        _ => false,
+    };
+    scenario.edited(|it| it.steps.retain(|step| !reads(step)))
+}

@@ -1,0 +1,90 @@
+//! Tasks that fit on no node, and what would place them.
+
+use serde::Serialize;
+
+use super::belongs;
+use crate::manager::scheduler::explain::remedy::Remedy;
+use crate::run::report::stalls;
+use crate::run::simulation::Simulation;
+use crate::state::message::{Message, check};
+use crate::state::model::{NodeState, TaskName};
+use crate::swarm::Swarm;
+use crate::swarm::local_data::{has_local_data, keeps_data};
+
+/// A task that fits on no node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Unplaced {
+    /// The name of the task: `shop_web.3`.
+    pub task: String,
+    /// The reason, in docker's words.
+    pub why: String,
+    /// Whether it already waited before the deployment.
+    pub waits_already: bool,
+    /// Whether it may fit all the same: it lacks only what others hold where they were guessed to run.
+    pub may_fit: bool,
+    /// Changes that would each place the task.
+    pub remedies: Vec<String>,
+    /// `remedies` as data.
+    pub messages: Vec<Message>,
+}
+
+impl Unplaced {
+    /// The name of its service.
+    pub fn service(&self) -> &str {
+        TaskName::parse(&self.task).service
+    }
+}
+
+/// Tasks that wait for a node, of one stack or of all services.
+pub(crate) fn unplaced(swarm: &Swarm, stack: Option<&str>) -> Vec<Unplaced> {
+    let services = swarm.kernel.store.services();
+    let services = services.filter(|service| {
+        stack.is_none_or(|stack| belongs(&service.spec.annotations.labels, stack))
+    });
+    let waiting = services.flat_map(|service| stalls::unplaced(swarm, service));
+    let waiting = waiting.map(|(task, why)| Unplaced {
+        task,
+        why,
+        waits_already: false,
+        may_fit: false,
+        remedies: Vec::new(),
+        messages: Vec::new(),
+    });
+    waiting.collect()
+}
+
+/// What would place a task without taking it away from its data, and whether it only lacks what others hold.
+/// With `is_loss`, the question is what helps while a node is down, so bringing it back is no answer.
+pub(crate) fn remedies(simulation: &Simulation, task: &str, is_loss: bool) -> (Vec<Message>, bool) {
+    let context = &simulation.swarm().kernel;
+    let explained = simulation.find_task(task).and_then(|subject| {
+        Some((
+            context.store.task(subject.task)?,
+            simulation.explain(subject.task)?.1,
+        ))
+    });
+    let Some((task, explanation)) = explained else {
+        return (Vec::new(), false);
+    };
+    let safe = explanation.remedies.iter().filter(|it| {
+        keeps_data(context, &task.spec, it)
+            && !(is_loss
+                && context
+                    .store
+                    .node(it.node)
+                    .is_some_and(|node| node.status.state == NodeState::Down))
+    });
+    let mut messages: Vec<Message> = safe.map(Remedy::message).collect();
+    if messages.is_empty() && is_loss && has_local_data(&task.spec) {
+        messages.push(check::share_data());
+    }
+    (messages, explanation.fits_without_others)
+}
+
+/// The tasks that wait for a node, except those that waited before.
+pub(crate) fn newly_unplaced(swarm: &Swarm, before: &[Unplaced]) -> Vec<Unplaced> {
+    let mut waiting = unplaced(swarm, None);
+    waiting.retain(|one| before.iter().all(|known| known.task != one.task));
+    waiting
+}

@@ -1,0 +1,58 @@
+//! The reference page of all findings and assumptions.
+
+use std::fmt::Write as _;
+
+use swarmlab_core::report::finding::FindingKind;
+use swarmlab_core::report::verdict::AssumptionKind;
+
+const FINDINGS: &str = "\
+# Findings and assumptions
+
+<!-- Written by `cargo xtask generate`. -->
+
+## Findings
+
+Every command, `status`, the playground, Rust and Python use this list. [Verdicts](verdicts.md) says which findings
+fail a command, and [gating](../guides/gating.md) how to accept one. An accepted entry may use any of the names in
+brackets. The kinds up to `pitfall` are found in any run; the others belong to one question.
+
+| kind | about | severity | what is wrong |
+|---|---|---|---|
+";
+
+const ASSUMPTIONS: &str = "
+## Assumptions
+
+No image is run, so swarmlab has to assume what its programs do. A result has one line for each kind that it rests on.
+`images.NAME` is [an image of the scenario](scenario.md#image).
+
+| kind | assumed | state the fact with |
+|---|---|---|
+";
+
+pub(super) fn text() -> String {
+    let mut text = FINDINGS.to_owned();
+    for kind in FindingKind::ALL {
+        let others: Vec<String> = kind.names().skip(1).map(|it| format!("`{it}`")).collect();
+        let others = match others.join(", ") {
+            none if none.is_empty() => none,
+            names => format!(" ({names})"),
+        };
+        let severity = match kind.severities() {
+            [least, most] if least == most => most.to_string(),
+            [least, most] => format!("{least} to {most}"),
+        };
+        let subject = format!("{:?}", kind.subject()).to_lowercase();
+        let (name, about) = (kind.as_str(), kind.about());
+        let _ = writeln!(
+            text,
+            "| `{name}`{others} | {subject} | {severity} | {about} |"
+        );
+    }
+    text += ASSUMPTIONS;
+    for kind in AssumptionKind::ALL {
+        let (name, what, remedy) = (kind.as_str(), kind.what(), kind.remedy());
+        let _ = writeln!(text, "| `{name}` | {what} | {remedy} |");
+    }
+    text
+}
