@@ -1,6 +1,6 @@
 """Typed results. Times are simulated, in nanoseconds since the start of the run."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Literal
 
 from ._frames import Rows
@@ -185,6 +185,26 @@ class Assumption:
 
 
 @dataclass(frozen=True, slots=True)
+class Subject:
+    """What a finding is about: a `service`, a `node` or the `swarm`, for example."""
+
+    kind: str
+    name: str
+
+
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """Something that is wrong with the swarm. Its kind is the same for every question."""
+
+    id: str
+    kind: str
+    subject: Subject
+    severity: Literal["low", "medium", "high", "critical"]
+    text: str
+    fails: bool
+
+
+@dataclass(frozen=True, slots=True)
 class Verdict:
     """Whether a result is good, and what that rests on. It is true if it passes."""
 
@@ -193,6 +213,7 @@ class Verdict:
     not_simulated: list[str]
     cut_short: list[str]
     assumed: Rows[Assumption]
+    findings: Rows[Finding] = field(default_factory=Rows)
 
     def __bool__(self) -> bool:
         return self.passes

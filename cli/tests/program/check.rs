@@ -24,13 +24,16 @@ fn everything_goes_wrong_once() {
 
               ✗ If worker1 fails
                   no task serves: web for 1m2.5s [power, engine]
-                  line 5: web: serving at least 1: serving 0 for 1m2.5s [power, engine]
                   runs twice: web for 250ms [network, freeze]
               ✗ If the process of a task ends
                   no task serves: web for 5.6s
-                  line 5: web: serving at least 1: serving 0 for 5.6s
               ✗ If manager1 fails
                   runs twice: web for 250ms [network]
+
+            Also found:
+              ! if manager1 loses power, the quorum is lost for 1m1.4s, with manager1 away (0 of 1 left):
+                nothing can be changed, and no task is replaced
+                  → three managers survive the loss of one, and five that of two; put them into three zones
 
             What helps:
               no task serves: replicas on several nodes would keep serving

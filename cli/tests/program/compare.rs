@@ -41,6 +41,9 @@ fn a_file_is_compared_with_itself() {
             B  -
 
             Identical, event by event: fingerprint fc413b03ebf74a41
+
+            In both runs:
+              ! expected worker1: tasks 5; seen tasks 1
             ? assumed: these images start within a second and keep running: app:latest
                 → `images.NAME` with `size`, `warm_up` or `exits`
         "#]],

@@ -52,6 +52,10 @@ fn what_depends_on_the_values_is_a_table() {
             line 11: web: pending 0
             line 12: web: pending 0
 
+            Findings:
+              short of web (high) for cluster.workers 2 with any REPLICAS; cluster.workers 3 with REPLICAS 12,
+                  in 3 of 8 runs
+
             All 3 expectations hold for
               cluster.workers 3 with REPLICAS 8
               cluster.workers 4 or 5 with any REPLICAS
@@ -75,6 +79,9 @@ fn what_depends_on_the_values_is_a_table() {
             line 12: web: pending 0
 
             Numbers are the median of 5 seeds (and the worst of them).
+
+            Findings:
+              short of web (high), in 5 of 5 runs
 
             One of them in full: swarmlab run - --seed 1 --ties seeded
         "#]],

@@ -159,8 +159,19 @@ export interface ElectionTimeout {
 /** The result of requests at the end of their second. */
 export type Fate = "ok" | "refused" | "reset" | "open";
 
+/** A kind of thing that is wrong with a swarm. */
+export type FindingKind = "data-left-behind" | "short" | "restarts-used-up" | "loop" | "outage" | "quorum" | "two-writers" | "runs-twice" | "update-stuck" | "update-paused" | "rolled-back" | "requests" | "locked" | "pitfall" | "expected" | "not-back" | "route" | "too-small" | "loss" | "data-pruned" | "name-taken" | "port-change" | "network-kept" | "volume-kept" | "node-loss" | "never-restarts" | "same-node" | "local-volume" | "update" | "two-in-slot" | "host-port" | "quorum-at-risk" | "restart-window" | "bind-mount" | "depends-on" | "single-manager" | "one-task" | "no-health-check" | "busy-managers";
+
 /** How bad a finding is. */
 export type FindingSeverity = "low" | "medium" | "high" | "critical";
+
+/** What a finding is about, under the name that the user has given it. */
+export interface FindingSubject {
+  /** What it is. */
+  kind: SubjectKind;
+  /** Its name. */
+  name: string;
+}
 
 /** A goal of a lesson. */
 export interface Goal {
@@ -332,6 +343,9 @@ export interface MessageArgs {
   /** No more requests fail than without failures.
    * @example no request of {client} fails because of it */
   "check.answered": { client: string };
+  /** No task moves away from its local volume.
+   * @example {service} keeps its data */
+  "check.keeps_data": { service: string };
   /** What helps against `served`.
    * @example replicas on several nodes would keep serving */
   "check.spread_replicas": Record<never, never>;
@@ -500,6 +514,9 @@ export interface MessageArgs {
   /** A pitfall in one of the runs.
    * @example notice */
   "compare.notice": Record<never, never>;
+  /** Something that has gone wrong in one of the runs.
+   * @example finding */
+  "compare.finding": Record<never, never>;
   /** Something that waits without end in one of the runs.
    * @example waits */
   "compare.waits": Record<never, never>;
@@ -888,6 +905,87 @@ export interface MessageArgs {
   /** A node cannot come back, because its certificate has expired.
    * @example the certificate of {node} has ended while it was away */
   "fault.certificate_ended": { node: string };
+  /** Something about a service, a node or a task.
+   * @example {subject}: {what} */
+  "finding.about": { subject: string; what: Message };
+  /** The error of a task, in docker's words.
+   * @example {error} */
+  "finding.task_error": { error: string };
+  /** An expectation does not hold.
+   * @example expected {claim}; seen {seen} */
+  "finding.unmet": { claim: Message; seen: Message };
+  /** A requirement is violated, and no more is known.
+   * @example {requirement}: {cost} */
+  "finding.violated": { requirement: Message; cost: Message };
+  /** A finding of a check, with the failure in its worst run.
+   * @example if {failure}, {what} */
+  "finding.after": { what: Message; failure: Message };
+  /** A finding of a search for sequences, with the operations of its worst run.
+   * @example after {operations}, {what} */
+  "finding.after_operations": { what: Message; operations: string };
+  /** A service had no task that serves.
+   * @example {service} is down for {lasting_ns} */
+  "finding.outage": { service: string; lasting_ns: number };
+  /** It still has none.
+   * @example {service} is down: no task serves */
+  "finding.still_down": { service: string };
+  /** The one replica of a service had two containers.
+   * @example {service} runs twice for {lasting_ns} */
+  "finding.runs_twice": { service: string; lasting_ns: number };
+  /** The same, as `order: start-first` asks.
+   * @example {service} runs twice for {lasting_ns}, because its update starts the new task first */
+  "finding.overlap": { service: string; lasting_ns: number };
+  /** Two containers of one replica had the same volume or path.
+   * @example two tasks of {service} write to {storage} at once for {lasting_ns} */
+  "finding.two_writers": { service: string; storage: string; lasting_ns: number };
+  /** No majority of the managers could agree.
+   * @example the quorum is lost for {lasting_ns}, with {managers} away ({left} of {total} left): nothing can be changed, and no task is replaced */
+  "finding.quorum_lost": { lasting_ns: number; managers: string[]; left: number; total: number };
+  /** A task has moved to a node that has an earlier state of its volume.
+   * @example {task} finds an older volume {volume} on {new}: what it had last is on {old} */
+  "finding.data_outdated": { task: string; volume: string; new: string; old: string };
+  /** Requests of a client have failed.
+   * @example {client}: {failed} of {sent} requests fail */
+  "finding.requests_fail": { client: string; failed: number; sent: number };
+  /** Requests still fail when the cluster has settled.
+   * @example {route} keeps failing requests */
+  "finding.route_broken": { route: string };
+  /** The same with the reason.
+   * @example {route} is out: {why} */
+  "finding.route_cut": { route: string; why: Message };
+  /** A manager waits for the unlock key.
+   * @example {node} stays locked after its reboot and needs `docker swarm unlock` */
+  "finding.locked": { node: string };
+  /** A node stays away after its reboot.
+   * @example {node} does not become ready again */
+  "finding.not_back": { node: string };
+  /** What happens while a node or a zone is away.
+   * @example {what}, while {away} is away */
+  "finding.while_away": { what: Message; away: string };
+  /** The managers that are left cannot agree.
+   * @example the quorum is lost ({left} of {total} left), so no task is replaced */
+  "finding.no_majority": { left: number; total: number };
+  /** A cluster has too few workers.
+   * @example the cluster is too small: it needs {needed} {needed?worker|workers}, and has {present} */
+  "finding.too_small": { needed: number; present: number };
+  /** No cluster is large enough.
+   * @example no number of workers is enough, with up to {added} added */
+  "finding.no_size": { added: number };
+  /** What helps against a lost quorum.
+   * @example three managers survive the loss of one, and five that of two; put them into three zones */
+  "finding.more_managers": Record<never, never>;
+  /** What helps against data that is left behind.
+   * @example bind the service to the node with its data by a constraint, or use storage that all nodes reach */
+  "finding.keep_with_data": Record<never, never>;
+  /** What helps against two writers.
+   * @example update it with `order: stop-first`, and let the storage lock out a second writer */
+  "finding.one_writer": Record<never, never>;
+  /** What helps against a locked manager.
+   * @example keep the unlock key at hand for each reboot of a manager */
+  "finding.have_key": Record<never, never>;
+  /** What helps against a rolled back update.
+   * @example `docker service ps --no-trunc` shows why the new tasks have failed */
+  "finding.see_failed_tasks": Record<never, never>;
   /** The filter for nodes that are ready and active.
    * @example ready */
   "placement.filter_ready": Record<never, never>;
@@ -1461,6 +1559,9 @@ export interface MessageArgs {
   /** A task returns to a node that it has left.
    * @example finds an older volume {volume} on {new}: what it had last is on {old} */
   "risk.volume_outdated": { volume: string; new: string; old: string };
+  /** A task moves to a node that does not have its volume yet.
+   * @example finds an empty volume {volume} on {new}: what it had is on {old} */
+  "risk.volume_empty": { volume: string; new: string; old: string };
   /** A volume without a name, which no other task gets.
    * @example starts without its data: each task gets a new volume at {target}, as it has no name */
   "risk.anonymous_volume": { target: string };
@@ -1805,16 +1906,24 @@ export interface RaftView {
   vote: string | null;
 }
 
-/** Something that is wrong with a cluster or a change. */
+/** A finding in a verdict. */
 export interface RatedFinding {
   /** Why the team accepts it, if it does. */
   accepted: string | null;
   /** Whether it fails the verdict. */
   fails: boolean;
-  /** The question, the kind and the subject: `check/served/shop_db`. It has no time, number or line. */
+  /** The question, its word for the kind, and the subject: `check/served/shop_db`. It has no time, number or line. */
   id: string;
+  /** Its kind, which is the same for every command. */
+  kind: FindingKind;
+  /** `text` as data. */
+  message: Message;
+  /** What helps, if that is known. */
+  remedy: Message | null;
   /** How bad it is. */
   severity: FindingSeverity;
+  /** What it is about. */
+  subject: FindingSubject;
   /** The finding in words. */
   text: string;
 }
@@ -2020,6 +2129,9 @@ export interface StoryView {
   steps: StoryStepView[];
 }
 
+/** What a finding is about. */
+export type SubjectKind = "swarm" | "service" | "node" | "network" | "client" | "expectation";
+
 /** The version of a task during an update. */
 export interface TaskVersion {
   /** Its image. */
@@ -2119,7 +2231,7 @@ export interface Verdict {
   cut_short: string[];
   /** What has failed. */
   failed: string[];
-  /** What `plan`, `check`, `maintain` or `size` has found, the worst first. */
+  /** What is wrong with the swarm, the worst first. */
   findings: RatedFinding[] | null;
   /** What was asked for and is not simulated. Any of it fails the verdict. */
   not_simulated: string[];
