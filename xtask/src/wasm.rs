@@ -11,6 +11,7 @@
 mod constants;
 mod order;
 mod paths;
+mod similar;
 mod split;
 mod toolchain;
 
@@ -89,14 +90,14 @@ pub fn build(toolchain: Toolchain) -> anyhow::Result<Package> {
     let seen = visit(&marked)?;
     std::fs::remove_file(marked)?;
     let halves = split::split(&module, &seen, &constants)?;
-    let write = |name: &str, half: &[u8]| {
-        let half = order::sort_functions(half)?;
+    let write = |name: &str, half: &[u8], key| {
+        let half = order::sort_functions(half, key)?;
         std::fs::write(directory.join(name), &half)?;
         gzip_bytes(&half)
     };
     Ok(Package {
-        first_gzip_bytes: write("first.wasm", &halves.first)?,
-        rest_gzip_bytes: write("rest.wasm", &halves.rest)?,
+        first_gzip_bytes: write("first.wasm", &halves.first, order::SortKey::Code)?,
+        rest_gzip_bytes: write("rest.wasm", &halves.rest, order::SortKey::Name)?,
     })
 }
 

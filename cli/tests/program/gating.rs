@@ -21,11 +21,7 @@ fn accepted_findings_pass_until_they_get_worse() {
     let known = "# ours\n- {id: check/served/gone, reason: old}\n- {id: size/loss/other, reason: not of these commands}\n";
     let folder = directory("gating", &[("c.yaml", CLUSTER), ("a.yml", known)]);
     let run = |line: &str| run_in(&folder, &line.split(' ').collect::<Vec<_>>(), &[]);
-    for command in [
-        "check c.yaml --kind power --lasting 30s",
-        "maintain c.yaml",
-        "check c.yaml --depth 1",
-    ] {
+    for command in ["check c.yaml --kind power --lasting 30s", "maintain c.yaml"] {
         let code = |flags: &str| run(&format!("{command} {flags}")).2;
         assert_eq!(code("--accepted a.yml"), Some(1), "{command}");
         assert_eq!(code("--fail-on medium"), Some(1), "{command}");
@@ -37,6 +33,11 @@ fn accepted_findings_pass_until_they_get_worse() {
         );
         assert_eq!(code("--accepted a.yml"), Some(0), "{command}");
     }
+    // The search finds the same weakness, and it is accepted once.
+    let search = |flags: &str| run(&format!("check c.yaml --depth 1 {flags}")).2;
+    assert_eq!(search("--fail-on medium"), Some(1));
+    assert_eq!(search("--fail-on critical"), Some(0));
+    assert_eq!(search("--accepted a.yml"), Some(0));
     expect![[r##"
         # ours
         - {id: check/served/gone, reason: old}
@@ -45,9 +46,6 @@ fn accepted_findings_pass_until_they_get_worse() {
           severity: medium
           reason: "pinned"
         - id: "maintain/outage/shop_db"
-          severity: high
-          reason: "pinned"
-        - id: "sequences/served/shop_db"
           severity: high
           reason: "pinned"
     "##]]

@@ -74,7 +74,7 @@ fn files_over_a_limit_are_refused() {
     let client = |more: &str| {
         format!("cluster: {{managers: 1}}\ntraffic:\n- {{to: 80, until: 1s, {more}}}\n")
     };
-    let clients: Vec<String> = (0..65)
+    let clients: Vec<String> = (0..1001)
         .map(|it| format!("{{name: c{it}, to: 80, rate: 1, until: 1s}}"))
         .collect();
     let all = [

@@ -253,7 +253,8 @@ fn a_check_of_the_first_version_is_finished_with_its_own_runs() {
     let faults = |record: &str| {
         record
             .split_once("\"faults\"")
-            .map(|it| it.1.trim().to_owned())
+            // The first version wrote no findings.
+            .map(|it| it.1.trim().replace(",\"findings\":[]", ""))
     };
     assert_eq!(
         folder.read("all").lines().nth(2).and_then(faults),

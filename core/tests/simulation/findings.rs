@@ -72,7 +72,7 @@ fn data_is_left_behind_also_when_a_task_returns_to_an_old_copy() {
         run/data-left-behind/db (critical): db.1 finds an empty volume rows on worker2: what it had is on worker1
         run/outage/db (low): db is down for 550ms
     "#]].assert_eq(&of_run(&text));
-    let maintenance = Lab::new(text).maintain(Duration::from_secs(60));
+    let maintenance = Lab::new(text).maintain(Duration::from_mins(1));
     expect![[r#"
         maintain/data-left-behind/db (critical) fails: db.1 finds an older volume rows on worker1: what it had last is on worker2
         maintain/outage/db (low) fails: db is down for 534ms, while worker2 is away
@@ -180,7 +180,7 @@ fn of_pinned() -> [Verdict; 5] {
         lab.search(&SequenceSearch::new(1))
             .expect("a search")
             .verdict,
-        lab.maintain(Duration::from_secs(60))
+        lab.maintain(Duration::from_mins(1))
             .expect("a maintenance")
             .verdict,
         lab.size(&[], &Lose::Node).expect("a size").verdict,

@@ -3,7 +3,11 @@
 //! Rust instantiates generic code once per type, and the linker sorts functions by size. Gzip only
 //! finds repetitions within 32 KiB, so placing the copies next to each other reduces the compressed
 //! size by about a fifteenth without changing the module's behaviour.
+//!
+//! Names find the copies of one function. Comparing the code also finds functions that only
+//! resemble each other. That is slower, so it is done for the file that a first visit waits for.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 
@@ -12,13 +16,25 @@ use wasm_encoder::reencode::{Error, Reencode};
 use wasm_encoder::{CodeSection, FunctionSection, Module};
 use wasmparser::{
     CodeSectionReader, CustomSectionReader, FunctionBody, FunctionSectionReader, KnownCustom, Name,
-    Parser, Payload, TypeRef,
+    Operator, Parser, Payload, TypeRef,
 };
 
+use super::similar;
+
+/// Indices below this take one byte in a call.
+const SHORT_INDICES: usize = 128;
+
+/// What makes functions neighbours.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum SortKey {
+    Name,
+    Code,
+}
+
 /// Returns the module with sorted functions and without the name section.
-pub(super) fn sort_functions(module: &[u8]) -> anyhow::Result<Vec<u8>> {
+pub(super) fn sort_functions(module: &[u8], key: SortKey) -> anyhow::Result<Vec<u8>> {
     let mut sorted = Module::new();
-    let mut order = Order::of(module)?;
+    let mut order = Order::of(module, key)?;
     let done = order.parse_core_module(&mut sorted, Parser::new(0), module);
     done.map_err(|error| anyhow::anyhow!("{error}"))?;
     Ok(sorted.finish())
@@ -35,7 +51,7 @@ struct Order {
 }
 
 impl Order {
-    fn of(module: &[u8]) -> anyhow::Result<Self> {
+    fn of(module: &[u8], key: SortKey) -> anyhow::Result<Self> {
         let mut names = BTreeMap::new();
         let mut import_count = 0;
         let mut bodies: Vec<FunctionBody<'_>> = Vec::new();
@@ -70,6 +86,19 @@ impl Order {
             keys.push((names.get(&(import_count + place(index)?)), body.as_bytes()));
         }
         old.sort_by_key(|&index| keys[index]);
+        if key == SortKey::Code {
+            let calls = count_calls(&bodies, import_count)?;
+            let mut most_called = old.clone();
+            most_called.sort_by_key(|&index| Reverse(calls[index]));
+            most_called.truncate(SHORT_INDICES.saturating_sub(import_count as usize));
+            let groups: (Vec<usize>, Vec<usize>) =
+                old.iter().partition(|index| most_called.contains(index));
+            old.clear();
+            for group in [groups.0, groups.1] {
+                let code: Vec<&[u8]> = group.iter().map(|&it| bodies[it].as_bytes()).collect();
+                old.extend(similar::chain(&code).into_iter().map(|it| group[it]));
+            }
+        }
         let mut new = vec![0; old.len()];
         for (now, &before) in old.iter().enumerate() {
             new[before] = place(now)?;
@@ -80,6 +109,22 @@ impl Order {
             new,
         })
     }
+}
+
+/// For each function, the number of places that call it.
+fn count_calls(bodies: &[FunctionBody<'_>], import_count: u32) -> anyhow::Result<Vec<usize>> {
+    let mut calls = vec![0; bodies.len()];
+    for body in bodies {
+        for operator in body.get_operators_reader()? {
+            if let Operator::Call { function_index } = operator? {
+                let own = function_index.checked_sub(import_count);
+                if let Some(count) = own.and_then(|own| calls.get_mut(own as usize)) {
+                    *count += 1;
+                }
+            }
+        }
+    }
+    Ok(calls)
 }
 
 /// A mangled name without the hash that distinguishes copies of a function.

@@ -7,7 +7,7 @@
 
 use serde::Serialize;
 
-use super::finding::{FindingKind, FindingSeverity, Observer};
+use super::finding::{FindingKind, FindingSeverity, SwarmObserver};
 use super::stalls::{self, Stall};
 use crate::base::collections::FlatMap;
 use crate::base::ids::NodeId;
@@ -66,7 +66,7 @@ pub fn of(simulation: &Simulation) -> Vec<Notice> {
     let swarm = simulation.swarm();
     let mut notices: Vec<Notice> = of_managers(swarm).into_iter().collect();
     // The managers have their notice, and a service that is down has the reason in its stalls and failures.
-    let events = Observer::of(simulation).events(&[]).into_iter();
+    let events = SwarmObserver::of(simulation).events(&[]).into_iter();
     let events = events.filter(|it| !matches!(it.kind, FindingKind::Quorum | FindingKind::Outage));
     let present = events.filter(|it| !it.is_over && it.severity > FindingSeverity::Low);
     notices.extend(present.map(|it| Notice::new(it.message, it.remedy)));

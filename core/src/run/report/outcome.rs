@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::availability::{Availability, AvailabilityWatch};
-use super::finding::{FindingKind, Observer, RatedFinding};
+use super::finding::{FindingKind, RatedFinding, SwarmObserver};
 use super::problems::{self, Problem, ProblemSeverity};
 use super::stalls::{self, Stall};
 use super::traffic::{self, TrafficView};
@@ -174,7 +174,7 @@ impl Outcome {
             End::Until | End::Quiet | End::TooManyEvents => {}
         }
         verdict.cut_short.extend(unreached(scenario, moment.time));
-        let observer = Observer::of(simulation).after_waiting(end == End::Overtime);
+        let observer = SwarmObserver::of(simulation).after_waiting(end == End::Overtime);
         let observed = observer.findings().into_iter().map(RatedFinding::from);
         let unmet = problems.iter().filter_map(Problem::unmet);
         verdict.note("run", unmet.chain(observed));

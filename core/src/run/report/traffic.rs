@@ -421,7 +421,7 @@ impl fmt::Display for TrafficView {
 
 /// A period in which requests of a client failed.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Spell {
+pub(super) struct FailureSpell {
     from_ns: u64,
     /// The end of the last second with failures.
     to_ns: u64,
@@ -431,7 +431,7 @@ pub(super) struct Spell {
     since: Counts,
 }
 
-impl Spell {
+impl FailureSpell {
     /// A period is over after this time without failures.
     const CALM_NS: u64 = 2 * INTERVAL_NS;
 

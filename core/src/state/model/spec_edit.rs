@@ -86,7 +86,7 @@ impl SpecEdit {
                 Arc::make_mut(task).container.healthcheck = Some(HealthConfig {
                     test: vec!["CMD-SHELL".to_owned(), LISTENS.to_owned()],
                     interval_ns: SECOND,
-                    retries: LISTENS_RETRIES as _,
+                    retries: LISTENS_RETRIES,
                     ..HealthConfig::default()
                 });
             }
@@ -98,14 +98,6 @@ impl SpecEdit {
 
     /// How it is written for the service with this name.
     pub(crate) fn forms(&self, name: &str) -> EditForms {
-        let deploy = |keys: &str| format!("deploy: {{{keys}}}");
-        let both = |key: &str, value: &dyn std::fmt::Display| {
-            let entry = format!("{{{key}: {value}}}");
-            (
-                format!("--update-{key} {value} --rollback-{key} {value}"),
-                deploy(&format!("update_config: {entry}, rollback_config: {entry}")),
-            )
-        };
         let (words, (flags, keys)) = match self {
             Self::UnlimitedRestarts => (
                 format!("restart {name} without a limit"),
@@ -202,6 +194,19 @@ impl SpecEdit {
         };
         EditForms { words, flags, keys }
     }
+}
+
+fn deploy(keys: &str) -> String {
+    format!("deploy: {{{keys}}}")
+}
+
+/// The flags and the keys that set a value for updates and for rollbacks.
+fn both(key: &str, value: &dyn std::fmt::Display) -> (String, String) {
+    let entry = format!("{{{key}: {value}}}");
+    (
+        format!("--update-{key} {value} --rollback-{key} {value}"),
+        deploy(&format!("update_config: {entry}, rollback_config: {entry}")),
+    )
 }
 
 #[cfg(test)]

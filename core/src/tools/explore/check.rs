@@ -14,7 +14,7 @@ use super::{as_written, rating, undisturbed};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
-use crate::run::report::finding::{Observer, RatedFinding, SwarmFinding};
+use crate::run::report::finding::{RatedFinding, SwarmFinding, SwarmObserver};
 use crate::run::report::problems::{Problem, ProblemSeverity};
 use crate::run::report::verdict::{self, Assumption};
 use crate::run::scenario::{ParsedScenario, Step};
@@ -403,7 +403,7 @@ impl CheckPlayer {
         let Some((run, end)) = self.ended(check, case) else {
             return CaseResult::default();
         };
-        let observer = Observer::of(&run).after_waiting(end == End::Overtime);
+        let observer = SwarmObserver::of(&run).after_waiting(end == End::Overtime);
         let findings =
             (check.calm_findings.as_ref()).map(|calm| rating::beyond(calm, observer.findings()));
         let mut broken = violations(check, case, &run);

@@ -78,24 +78,39 @@ pub struct Way {
     pub worst: Case,
 }
 
+/// The worst of each finding over all runs, with the failures that led to it.
+fn worst_with_causes(check: &Check, verdicts: &[CaseResult]) -> Vec<SwarmFinding> {
+    let seen = verdicts.iter().flat_map(|it| it.findings.iter().flatten());
+    let worst = rating::worst_of(seen);
+    let cause_of = |finding: &SwarmFinding| {
+        let has_it = |it: &CaseResult| it.findings.iter().flatten().any(|it| it == finding);
+        let case = &check.cases[verdicts.iter().position(has_it)?];
+        let cause = joined(
+            case.faults.iter().map(|it| it.mishap.message()),
+            message::failures,
+        )?;
+        Some(finding::after(finding.message.clone(), cause))
+    };
+    let caused = worst.iter().map(|it| SwarmFinding {
+        message: cause_of(it).unwrap_or_else(|| it.message.clone()),
+        ..it.clone()
+    });
+    caused.collect()
+}
+
+/// How many runs have no fault, how many have one, and so on.
+fn runs_by_fault_count(check: &Check) -> Vec<usize> {
+    let mut runs = Vec::new();
+    for case in &check.cases {
+        runs.resize(runs.len().max(case.faults.len() + 1), 0);
+        runs[case.faults.len()] += 1;
+    }
+    runs
+}
+
 impl Findings {
     pub(super) fn new(check: Check, verdicts: Vec<CaseResult>) -> Self {
-        let seen = verdicts.iter().flat_map(|it| it.findings.iter().flatten());
-        let worst = rating::worst_of(seen);
-        let cause_of = |finding: &SwarmFinding| {
-            let has_it = |it: &CaseResult| it.findings.iter().flatten().any(|it| it == finding);
-            let case = &check.cases[verdicts.iter().position(has_it)?];
-            let cause = joined(
-                case.faults.iter().map(|it| it.mishap.message()),
-                message::failures,
-            )?;
-            Some(finding::after(finding.message.clone(), cause))
-        };
-        let worst = worst.iter().map(|it| SwarmFinding {
-            message: cause_of(it).unwrap_or_else(|| it.message.clone()),
-            ..it.clone()
-        });
-        let worst: Vec<SwarmFinding> = worst.collect();
+        let worst = worst_with_causes(&check, &verdicts);
         let unobserved = verdicts.iter().filter(|it| it.findings.is_none()).count();
         let mut broken: Vec<FlatMap<Vec<&Mishap>, Broken>> = Vec::new();
         broken.resize_with(check.promises.len(), FlatMap::new);
@@ -173,11 +188,7 @@ impl Findings {
                 finding.promise
             ));
         }
-        let mut runs = Vec::new();
-        for case in &check.cases {
-            runs.resize(runs.len().max(case.faults.len() + 1), 0);
-            runs[case.faults.len()] += 1;
-        }
+        let runs = runs_by_fault_count(&check);
         if let Some(tried) = runs.get(1).filter(|&&tried| tried < check.single_count) {
             verdict.cut_short.push(format!(
                 "only {tried} of {} single failures were tried: `--runs` allows more",

@@ -5,7 +5,7 @@ use crate::base::collections::FlatSet;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::run::report::availability::{Availability, AvailabilityWatch};
-use crate::run::report::finding::{Observer, SwarmFinding};
+use crate::run::report::finding::{SwarmFinding, SwarmObserver};
 use crate::run::report::outcome::Outcome;
 use crate::run::scenario::{Expectation, ParsedScenario, When};
 use crate::run::simulation::{End, Prepared, RunOptions, Simulation};
@@ -116,7 +116,9 @@ impl Undisturbed {
         Ok(Self {
             moments: moments.collect(),
             settled_at: changes.last().copied(),
-            findings: Observer::of(&ended).after_waiting(has_waited).findings(),
+            findings: SwarmObserver::of(&ended)
+                .after_waiting(has_waited)
+                .findings(),
             stateful: stateful.map(|it| it.name().to_owned()).collect(),
             outcome,
         })

@@ -10,9 +10,9 @@ use crate::run::scenario::{Action, When};
 use crate::run::simulation::{End, ExpectationOutcome, RunLimit, Simulation};
 use crate::tools::explore::sequences::perform::perform;
 use crate::tools::explore::sequences::{StoryStep, operations};
-use crate::tools::rehearse::{Operator, PATIENCE_NS, Patience};
+use crate::tools::rehearse::{PATIENCE_NS, Patience, SwarmOperator};
 
-impl Operator for Session {
+impl SwarmOperator for Session {
     fn simulation(&self) -> &Simulation {
         self.console.simulation()
     }
@@ -22,7 +22,7 @@ impl Operator for Session {
     }
 
     fn act_at(&mut self, at: SimTime, action: Action) {
-        Operator::go_to(self, at);
+        SwarmOperator::go_to(self, at);
         self.console.state_mut().act(action);
     }
 

@@ -9,7 +9,7 @@ use super::{
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::run::report::availability::AvailabilityWatch;
-use crate::run::report::finding::{Observer, ServiceTrouble, SwarmFinding, left_data};
+use crate::run::report::finding::{ServiceTrouble, SwarmFinding, SwarmObserver, left_data};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Action;
 use crate::run::simulation::{RunLimit, Simulation};
@@ -18,7 +18,7 @@ use crate::state::message::Message;
 use crate::state::model::{Node, NodeRole, ServiceMode, Task, TaskState};
 use crate::state::store::Change;
 use crate::tools::plan::{Interruption, Shortfall};
-use crate::tools::rehearse::{self, Majority, NodeTurn, Operator, Patience, Unplaced};
+use crate::tools::rehearse::{self, Majority, NodeTurn, Patience, SwarmOperator, Unplaced};
 
 impl Rehearsal {
     /// Maintains the nodes in this order.
@@ -79,10 +79,10 @@ impl Rehearsal {
         restless: &[&str],
     ) -> (Vec<ServiceTrouble>, Vec<SwarmFinding>) {
         let began_at = self.simulation.moment().time;
-        let observer = |run| Observer::of(run).since(began_at).after_waiting(true);
+        let observer = |run| SwarmObserver::of(run).since(began_at).after_waiting(true);
         let troubles = |run: &Simulation| -> Vec<ServiceTrouble> {
             let services = run.swarm().kernel.store.services();
-            let observer = Observer::of(run).since(began_at).after_waiting(true);
+            let observer = SwarmObserver::of(run).since(began_at).after_waiting(true);
             services.flat_map(|it| observer.troubles(it)).collect()
         };
         let (known, mut troubles) = (troubles(&self.simulation), troubles(end));
@@ -264,7 +264,7 @@ impl MaintenanceRun<'_> {
     }
 }
 
-impl Operator for MaintenanceRun<'_> {
+impl SwarmOperator for MaintenanceRun<'_> {
     fn simulation(&self) -> &Simulation {
         &self.simulation
     }

@@ -11,7 +11,7 @@ use crate::base::time::{MINUTE, SimTime, format_duration};
 use crate::docker::compose::{self, Purpose, StackConfig};
 use crate::run::report::availability::AvailabilityWatch;
 use crate::run::report::document::FileLocation;
-use crate::run::report::finding::{Observer, ServiceTrouble, SwarmFinding};
+use crate::run::report::finding::{ServiceTrouble, SwarmFinding, SwarmObserver};
 use crate::run::report::verdict::Verdict;
 use crate::run::report::{picture, timeline};
 use crate::run::scenario::Scenario;
@@ -81,20 +81,15 @@ pub(super) fn play(
         }));
     }
     risks::sort(&mut risks);
-    let runs_again = |service: &Service| {
-        let iteration = |service: &Service| service.job_status.as_ref().map(|job| job.iteration);
-        before
-            .store
-            .service(service.id)
-            .is_some_and(|old| iteration(old) != iteration(service))
-    };
     let names = |is_meant: &dyn Fn(&Service) -> bool| -> Vec<String> {
         own()
             .filter(|service| is_meant(service))
             .map(|service| service.name().to_owned())
             .collect()
     };
-    let observer = Observer::of(fork).since(run.begun_at).after_waiting(true);
+    let observer = SwarmObserver::of(fork)
+        .since(run.begun_at)
+        .after_waiting(true);
     let troubles: Vec<ServiceTrouble> = own().flat_map(|it| observer.troubles(it)).collect();
     let short: Vec<Shortfall> = troubles.iter().filter_map(Shortfall::of).collect();
     if settled_at.is_none() && short.is_empty() {
@@ -112,7 +107,7 @@ pub(super) fn play(
         assumed: question.assumed.clone(),
         undescribed_images: undescribed_images(context, stack),
         unlisted: names(&|service| refusal.is_none() && !places.contains_key(service.name())),
-        reruns: names(&runs_again),
+        reruns: names(&|service| runs_again(&before.store, service)),
         refused_at: config.as_ref().err().map(|error| FileLocation {
             file: error.file.clone(),
             line: error.span.map(|span| span.line),
@@ -141,6 +136,14 @@ pub(super) fn play(
     }
     judge::judge(&mut plan, &troubles, run.findings(simulation, warm_at));
     plan
+}
+
+/// Whether a job has begun another iteration since `before`.
+fn runs_again(before: &Store, service: &Service) -> bool {
+    let iteration = |service: &Service| service.job_status.as_ref().map(|job| job.iteration);
+    before
+        .service(service.id)
+        .is_some_and(|old| iteration(old) != iteration(service))
 }
 
 /// A deployment in progress.
@@ -190,7 +193,7 @@ impl DeploymentRun {
     fn findings(&self, before: &Simulation, warm_at: SimTime) -> Vec<SwarmFinding> {
         let mut warm = self.fork.fork();
         warm.run_until(warm_at.max(warm.moment().time));
-        let mut found = Observer::of(&warm).after_waiting(true).news(before);
+        let mut found = SwarmObserver::of(&warm).after_waiting(true).news(before);
         found.retain(|it| !self.ignores(&it.subject.name));
         found
     }

@@ -20,7 +20,7 @@ const POLL_NS: u64 = SECOND;
 const SHUTDOWN_NS: u64 = SECOND;
 
 /// A simulation that takes commands and faults: a branch of a search, a session, or a maintenance.
-pub(crate) trait Operator {
+pub(crate) trait SwarmOperator {
     fn simulation(&self) -> &Simulation;
     /// Runs to a later moment.
     fn go_to(&mut self, at: SimTime);
@@ -79,10 +79,10 @@ impl Patience {
     /// Waits until the cluster has settled and a further condition holds. False if that takes too long.
     pub(crate) fn settle(
         &self,
-        operator: &mut dyn Operator,
+        operator: &mut dyn SwarmOperator,
         also: &dyn Fn(&Simulation) -> bool,
     ) -> bool {
-        let now = |it: &dyn Operator| it.simulation().moment().time;
+        let now = |it: &dyn SwarmOperator| it.simulation().moment().time;
         let limit = now(operator) + PATIENCE_NS;
         if self.restless.is_none() {
             return operator.wait(limit, &|run| run.is_settled() && also(run));
@@ -144,12 +144,12 @@ impl NodeTurn {
     }
 
     /// Drains the nodes.
-    pub(crate) fn drain(&self, operator: &mut dyn Operator) {
+    pub(crate) fn drain(&self, operator: &mut dyn SwarmOperator) {
         operator.type_at(SimTime::ZERO, self.commands(|_| Availability::Drain));
     }
 
     /// Gives the nodes their availability back, not before a moment.
-    pub(crate) fn restore(&self, operator: &mut dyn Operator, at: SimTime) {
+    pub(crate) fn restore(&self, operator: &mut dyn SwarmOperator, at: SimTime) {
         operator.type_at(at, self.commands(|before| before));
     }
 
@@ -162,7 +162,7 @@ impl NodeTurn {
     }
 
     /// Shuts the machines down, starts them again after a time, and waits until they are ready.
-    pub(crate) fn reboot(&self, operator: &mut dyn Operator, away_ns: u64) -> Reboot {
+    pub(crate) fn reboot(&self, operator: &mut dyn SwarmOperator, away_ns: u64) -> Reboot {
         let from = operator.next_moment();
         let mut to_each = |at, action: fn(String) -> Action| {
             for (_, name, _) in &self.nodes {
@@ -180,7 +180,7 @@ impl NodeTurn {
                 .iter()
                 .all(|(id, ..)| is_ready(run.swarm(), *id) || holds(*id))
         };
-        let limit = |it: &dyn Operator| it.simulation().moment().time + PATIENCE_NS;
+        let limit = |it: &dyn SwarmOperator| it.simulation().moment().time + PATIENCE_NS;
         operator.wait(limit(operator), &|run| {
             all(run, &|id| key(run, id).is_some())
         });

@@ -7,7 +7,7 @@ use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::report::finding::{
-    FindingKind, FindingSeverity, Observer, RatedFinding, SwarmFinding, outage_remedy,
+    FindingKind, FindingSeverity, RatedFinding, SwarmFinding, SwarmObserver, outage_remedy,
 };
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::report::stalls::{self, StallKind};
@@ -254,7 +254,7 @@ fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, Rated
         TaskName::parse(&obstacle.subject).service,
     );
     let service = swarm.kernel.store.service_by_name(name);
-    let observer = Observer::of(simulation).after_waiting(true);
+    let observer = SwarmObserver::of(simulation).after_waiting(true);
     let trouble = service.and_then(|it| observer.troubles(it).into_iter().next());
     let why = || finding::about(&obstacle.subject, finding::task_error(&obstacle.why));
     let mut one = match &trouble {

@@ -595,14 +595,13 @@ export const ko: Wording = {
   "finding.too_small": ({ needed, present }) =>
     `클러스터가 너무 작습니다. 워커 ${needed}대가 필요한데 ${present}대가 있습니다`,
   "finding.no_size": ({ added }) => `워커를 ${added}대까지 추가해도 충분하지 않습니다`,
-  "finding.more_managers": () =>
-    "매니저가 3대면 1대, 5대면 2대를 잃어도 견딥니다. 매니저를 세 영역에 나누어 두세요",
+  "finding.more_managers": () => "매니저가 3대면 1대, 5대면 2대를 잃어도 견딥니다. 매니저를 세 영역에 나누어 두세요",
   "finding.keep_with_data": () =>
     "제약 조건으로 서비스를 데이터가 있는 노드에 고정하거나, 모든 노드가 접근할 수 있는 스토리지를 쓰세요",
-  "finding.one_writer": () =>
-    `${code("order: stop-first")}로 업데이트하고, 스토리지가 두 번째 쓰기를 막게 하세요`,
+  "finding.one_writer": () => `${code("order: stop-first")}로 업데이트하고, 스토리지가 두 번째 쓰기를 막게 하세요`,
   "finding.have_key": () => "매니저를 재부팅할 때마다 잠금 해제 키를 준비해 두세요",
-  "finding.see_failed_tasks": () => `${code("docker service ps --no-trunc")}로 새 태스크가 실패한 이유를 볼 수 있습니다`,
+  "finding.see_failed_tasks": () =>
+    `${code("docker service ps --no-trunc")}로 새 태스크가 실패한 이유를 볼 수 있습니다`,
   "check.served": ({ service }) => `${josa(service, "이/가")} 언제나 서비스됩니다`,
   "check.alone": ({ service }) => `${josa(service, "은/는")} 동시에 두 번 실행되지 않습니다`,
   "check.recovers": ({ service }) => `${josa(service, "이/가")} 결국 다시 실행됩니다`,

@@ -53,7 +53,7 @@ impl ContainerSite {
         swarm.traffic.note_change();
         if swarm.standalones().get(self.id).is_none() {
             swarm.with_agent_of(self.node, self.id, |context, agent| {
-                agent.notice(context, self.id)
+                agent.notice(context, self.id);
             });
         }
     }

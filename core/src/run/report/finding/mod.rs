@@ -14,7 +14,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 pub use kind::{FindingKind, SubjectKind};
-pub(crate) use observer::{Observer, left_data, outage_remedy, worst_first};
+pub(crate) use observer::{SwarmObserver, left_data, outage_remedy, worst_first};
 pub use observer::{of, since};
 pub use severity::FindingSeverity;
 pub(crate) use severity::OUTAGE_MIN_NS;

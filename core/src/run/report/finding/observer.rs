@@ -15,24 +15,24 @@ use crate::swarm::{Spell, SpellKind, Swarm};
 /// All that has gone wrong in a run so far, and all that is wrong now and will not end by itself. There is one finding
 /// for each kind and subject, the worst first.
 pub fn of(simulation: &Simulation) -> Vec<SwarmFinding> {
-    Observer::of(simulation).findings()
+    SwarmObserver::of(simulation).findings()
 }
 
 /// The same for what has gone wrong, or become worse, since an earlier moment of the run.
 pub fn since(before: &Simulation, simulation: &Simulation) -> Vec<SwarmFinding> {
-    Observer::of(simulation).news(before)
+    SwarmObserver::of(simulation).news(before)
 }
 
 /// Looks at a run, or at its recent part.
 #[derive(Clone, Copy)]
-pub(crate) struct Observer<'s> {
+pub(crate) struct SwarmObserver<'s> {
     pub(super) simulation: &'s Simulation,
     pub(super) since: SimTime,
     /// Whether tasks that are still missing have had their time.
     pub(super) has_waited: bool,
 }
 
-impl<'s> Observer<'s> {
+impl<'s> SwarmObserver<'s> {
     pub(crate) fn of(simulation: &'s Simulation) -> Self {
         Self {
             simulation,
@@ -79,7 +79,7 @@ impl<'s> Observer<'s> {
     /// The findings since an earlier moment of the run, without those that it had then.
     pub(crate) fn news(self, before: &Simulation) -> Vec<SwarmFinding> {
         let since = before.moment().time;
-        let known = Observer::of(before)
+        let known = SwarmObserver::of(before)
             .since(since)
             .after_waiting(self.has_waited)
             .findings();

@@ -1,6 +1,6 @@
 //! What is wrong with a service now, and will not end by itself.
 
-use super::{FindingKind, FindingSeverity, Observer, SwarmFinding};
+use super::{FindingKind, FindingSeverity, SwarmFinding, SwarmObserver};
 use crate::run::report::problems;
 use crate::run::report::stalls::{self, Stall, StallKind};
 use crate::state::message::{Message, finding, joined, placement, problem, service as message};
@@ -39,7 +39,7 @@ impl ServiceTrouble {
     }
 }
 
-impl Observer<'_> {
+impl SwarmObserver<'_> {
     /// What is wrong with a service: its missing tasks, its update, and pitfalls that are not the reason for missing
     /// tasks.
     pub(crate) fn troubles(&self, service: &Service) -> Vec<ServiceTrouble> {

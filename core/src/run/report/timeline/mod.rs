@@ -12,7 +12,7 @@ pub use line::{EntryKind, TimelineEntry};
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
-use super::traffic::Spell;
+use super::traffic::FailureSpell;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
@@ -190,7 +190,7 @@ pub struct TimelineBuilder<'s> {
     /// Events that can still be merged with later ones.
     pending: Vec<Pending>,
     /// Periods of failing requests that are not over, by client number.
-    failing: FlatMap<u32, Spell>,
+    failing: FlatMap<u32, FailureSpell>,
     /// The time of the last record.
     now: SimTime,
     /// Present if restart loops are folded.
@@ -417,7 +417,7 @@ impl<'s> TimelineBuilder<'s> {
         let known = self.failing.remove(&client);
         let mut spell = match known {
             None if !has_failed => return,
-            None => Spell::new(from_ns),
+            None => FailureSpell::new(from_ns),
             Some(spell) => spell,
         };
         if !spell.see(from_ns, &interval.counts) {
@@ -425,13 +425,13 @@ impl<'s> TimelineBuilder<'s> {
             if !has_failed {
                 return;
             }
-            spell = Spell::new(from_ns);
+            spell = FailureSpell::new(from_ns);
             spell.see(from_ns, &interval.counts);
         }
         self.failing.insert(client, spell);
     }
 
-    fn tell_spell(&mut self, client: u32, spell: &Spell, at: SimTime) {
+    fn tell_spell(&mut self, client: u32, spell: &FailureSpell, at: SimTime) {
         let client = self.scenario.traffic.get(client as usize);
         let name = client.map_or("?", |client| client.name.as_str());
         self.flush_pending();

@@ -8,11 +8,11 @@ use crate::run::simulation::Simulation;
 use crate::shell::quoted;
 use crate::state::model::NodeState;
 use crate::swarm::Swarm;
-use crate::tools::rehearse::{NodeTurn, Operator, Patience, nodes_named};
+use crate::tools::rehearse::{NodeTurn, Patience, SwarmOperator, nodes_named};
 
 /// Does an operation. False if the cluster has not settled, or a node has not come back.
 pub(crate) fn perform(
-    operator: &mut dyn Operator,
+    operator: &mut dyn SwarmOperator,
     operation: &Operation,
     lasting_ns: u64,
     patience: &Patience,
@@ -22,7 +22,7 @@ pub(crate) fn perform(
     let update = format!("docker service update --detach --force {name}");
     let (at, mut lost) = (operator.next_moment(), Vec::<NodeId>::new());
     let mut has_settled = true;
-    let mut type_both = |operator: &mut dyn Operator, first, second| {
+    let mut type_both = |operator: &mut dyn SwarmOperator, first, second| {
         operator.type_at(at, first);
         has_settled = patience.settle(operator, &|_| true);
         operator.type_at(SimTime::ZERO, second);

@@ -6,7 +6,7 @@ use super::perform::perform;
 use super::{SequenceSearch, operations};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{DAY, SimTime};
-use crate::run::report::finding::{Observer, RatedFinding, SwarmFinding};
+use crate::run::report::finding::{RatedFinding, SwarmFinding, SwarmObserver};
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::{self, Problem};
 use crate::run::report::verdict::{AssumptionKind, Verdict};
@@ -20,7 +20,7 @@ use crate::tools::explore::cases::CaseList;
 use crate::tools::explore::requirement::{Judged, Requirement, expectations, requirements};
 use crate::tools::explore::undisturbed::Undisturbed;
 use crate::tools::explore::{as_written, check, rating};
-use crate::tools::rehearse::{Operator, PATIENCE_NS, Patience, open_entrances};
+use crate::tools::rehearse::{PATIENCE_NS, Patience, SwarmOperator, open_entrances};
 
 /// How long clients go on: longer than any sequence.
 const TRAFFIC_NS: u64 = 365 * DAY;
@@ -75,7 +75,7 @@ pub(super) struct SequenceBranch {
     is_refused: bool,
 }
 
-impl Operator for SequenceBranch {
+impl SwarmOperator for SequenceBranch {
     fn simulation(&self) -> &Simulation {
         &self.run
     }
@@ -318,7 +318,7 @@ impl SearchSpace {
     }
 
     pub(super) fn result(&self, branch: &SequenceBranch) -> SequenceResult {
-        let observer = Observer::of(&branch.run).after_waiting(true);
+        let observer = SwarmObserver::of(&branch.run).after_waiting(true);
         let findings =
             (self.calm_findings.as_ref()).map(|calm| rating::beyond(calm, observer.findings()));
         SequenceResult {

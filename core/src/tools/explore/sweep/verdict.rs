@@ -26,7 +26,9 @@ impl Sweep {
             .into_iter()
             .map(|((kind, subject), (least, most, runs))| {
                 let mut has_it = vec![false; self.run_count() / per_variant];
-                runs.iter().for_each(|it| has_it[it / per_variant] = true);
+                for run in &runs {
+                    has_it[run / per_variant] = true;
+                }
                 let from = if least == most {
                     String::new()
                 } else {
