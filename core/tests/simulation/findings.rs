@@ -50,10 +50,14 @@ fn a_lost_quorum_is_a_finding_and_an_election_is_none() {
     expect![""].assert_eq(&with("{at: 30s, crash: manager1}"));
     expect![""].assert_eq(&with("{at: 30s, partition: manager1}"));
     expect![""].assert_eq(&with("{at: 30s, run: docker node demote manager3}"));
-    expect![[r#""#]].assert_eq(&with(
+    expect![[r#"
+        run/quorum/swarm (high): the quorum is lost for 2m29s, with manager1, manager2 away (1 of 3 left): nothing can be changed, and no task is replaced
+    "#]].assert_eq(&with(
         "{at: 30s, crash: manager1}, {at: 31s, crash: manager2}",
     ));
-    expect![[r#""#]].assert_eq(&with(
+    expect![[r#"
+        run/quorum/swarm (high): the quorum is lost for 40s, with manager1, manager2 away (1 of 3 left): nothing can be changed, and no task is replaced
+    "#]].assert_eq(&with(
         "{at: 30s, freeze: manager1}, {at: 30s, freeze: manager2}, {at: 70s, thaw: manager2}",
     ));
     let grows = "cluster: {managers: 1, workers: 2}\nsteps: [{at: 5s, run: docker node promote worker1 worker2}]";
@@ -102,8 +106,12 @@ fn two_containers_of_one_replica_are_worse_with_one_volume() {
     expect![[r#"
         run/runs-twice/db (low): db runs twice for 1.4s, because its update starts the new task first
     "#]].assert_eq(&with(&format!("{pinned} --mount src=rows,dst=/rows,readonly"), update));
-    expect![[r#""#]].assert_eq(&with("", cut));
-    expect![[r#""#]].assert_eq(&with("--mount src=rows,dst=/rows,volume-opt=type=nfs", cut));
+    expect![[r#"
+        run/runs-twice/db (medium): db runs twice for 51s
+    "#]].assert_eq(&with("", cut));
+    expect![[r#"
+        run/two-writers/db (high): two tasks of db write to rows at once for 51s
+    "#]].assert_eq(&with("--mount src=rows,dst=/rows,volume-opt=type=nfs", cut));
 }
 
 #[test]

@@ -224,10 +224,10 @@ mod tests {
                 .start()
                 .expect("a lab");
             session
-                .docker("stack deploy -d -c s.yml s")
+                .docker("docker stack deploy -d -c s.yml s")
                 .expect("a stack");
             if let Some(flags) = flags {
-                let line = format!("service update -d {flags} s_web");
+                let line = format!("docker service update -d {flags} s_web");
                 session.docker(&line).expect("an update");
             }
             let store = &session.simulation().swarm().kernel.store;

@@ -138,6 +138,11 @@ fn what_depends_on_the_values_is_a_table() {
               expect: line 13 fails
               people: 99% within 11ms
 
+            Findings:
+              short of web (high) for REPLICAS 8, in 1 of 4 runs
+              update-stuck of web (high) for REPLICAS 8, in 1 of 4 runs
+              requests of people (medium), in 4 of 4 runs
+
             No variant meets both expectations.
         "#]],
     );
@@ -158,6 +163,11 @@ fn what_depends_on_the_values_is_a_table() {
             line 13: requests of people: failed at most 10
 
             Equal in all variants: people: 99% within 11ms
+
+            Findings:
+              short of web (high) for cluster.workers 1 with REPLICAS 6, in 1 of 6 runs
+              update-stuck of web (high) for cluster.workers 1 with REPLICAS 6, in 1 of 6 runs
+              requests of people (medium), in 6 of 6 runs
 
             Both expectations hold for
               cluster.workers 1 with REPLICAS 4
@@ -184,6 +194,9 @@ fn what_depends_on_the_values_is_a_table() {
               people: 99% within 11ms
               at rest after 30s
 
+            Findings:
+              requests of people (medium) for images.shop/web:2.warm_up 2s, in 5 of 10 runs
+
             No variant meets both expectations with every seed.
         "#]],
     );
@@ -206,6 +219,9 @@ fn what_does_not_depend_on_them_is_told_once() {
               people: failed 11 of 250, 99% within 11ms
               at rest after 30s
 
+            Findings:
+              requests of people (medium), in 2 of 2 runs
+
             No variant meets both expectations.
         "#]],
     );
@@ -223,6 +239,9 @@ fn what_does_not_depend_on_them_is_told_once() {
               web: lowest 1 of 2, short of tasks for 1.2s, update took 13.2s
               people: failed 11 of 250, 99% within 11ms
               at rest after 30s
+
+            Findings:
+              requests of people (medium), in 2 of 2 runs
 
             No variant meets both expectations.
         "#]],
