@@ -55,7 +55,7 @@ fn accepted_findings_pass_until_they_get_worse() {
 
         Findings:
           ✓ check/served/shop_db (medium)
-              shop_db is served at every moment: no task serves for 32.5s
+              if worker1 loses power, shop_db is down for 32.5s
               accepted: pinned
           ! check/served/gone (stale)
               no such finding in this run: remove the entry if it is fixed
@@ -77,12 +77,19 @@ fn accepted_findings_pass_until_they_get_worse() {
             POSTGRES_PASSWORD is set
               → correct them, or see their effect with `well_known_images: true`
 
-        ! 1 of 3 requirements do not hold in every run. Findings: 1 accepted, 1 stale.
+        ! 1 of 4 requirements do not hold in every run. Findings: 1 accepted, 1 stale.
     "#]].assert_eq(&run("check c.yaml --kind power --lasting 30s --accepted a.yml").0);
-    assert_eq!(
-        run("check c.yaml --kind power --lasting 5m --accepted a.yml").2,
-        Some(1)
-    );
+    // A longer outage is worse than the entry of `check`, but not than that of `maintain`.
+    let medium = "- {id: check/served/shop_db, severity: medium, reason: pinned}";
+    std::fs::write(folder.join("m.yml"), medium).expect("a file");
+    for (flags, code) in [
+        ("--lasting 30s --accepted m.yml", 0),
+        ("--lasting 5m --accepted m.yml", 1),
+        ("--lasting 5m --accepted a.yml", 0),
+    ] {
+        let line = format!("check c.yaml --kind power {flags}");
+        assert_eq!(run(&line).2, Some(code), "{line}");
+    }
     std::fs::remove_dir_all(&folder).expect("the folder");
 }
 

@@ -149,7 +149,7 @@ fn files_over_a_limit_are_refused() {
         diagnostics: ... and 200 more
         nodes: f:1:33: error[E0008]: the cluster has more than 10000 nodes
         steps: f:2:1: error[E0008]: `steps` has 100001 entries; the maximum is 100000
-        clients: fingerprint 36f96de4c29c7b3b  → swarmlab run f --seed 1
+        clients: f:2:41902: error[E0008]: there are more than 1000 clients
         rate: = help: expected a number above 0 with at most three decimals, up to a million
         connections: f:3:44: error[E0008]: `keep_alive` is at most 10000
         retries: f:3:41: error[E0008]: `retries` is at most 100

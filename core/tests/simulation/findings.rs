@@ -108,10 +108,12 @@ fn two_containers_of_one_replica_are_worse_with_one_volume() {
     "#]].assert_eq(&with(&format!("{pinned} --mount src=rows,dst=/rows,readonly"), update));
     expect![[r#"
         run/runs-twice/db (medium): db runs twice for 51s
-    "#]].assert_eq(&with("", cut));
+    "#]]
+    .assert_eq(&with("", cut));
     expect![[r#"
         run/two-writers/db (high): two tasks of db write to rows at once for 51s
-    "#]].assert_eq(&with("--mount src=rows,dst=/rows,volume-opt=type=nfs", cut));
+    "#]]
+    .assert_eq(&with("--mount src=rows,dst=/rows,volume-opt=type=nfs", cut));
 }
 
 #[test]
