@@ -51,8 +51,8 @@ fn plan_loses_no_key() {
             ];
             written(text, directory, &arguments)
         },
-        // The end moves behind the deployment.
-        replaces: &["until"],
+        // The end moves behind the deployment, and what was expected there stays before it.
+        replaces: &["until", "expect.when = End,"],
     });
 }
 

@@ -2,8 +2,8 @@
 
 use super::{Deployment, PlanOptions, WATCH_NS};
 use crate::base::collections::{CollectTree as _, StableSort as _};
-use crate::base::time::{SECOND, SimTime};
-use crate::run::scenario::{Action, ParsedScenario, Step};
+use crate::base::time::{MILLISECOND, SECOND, SimTime};
+use crate::run::scenario::{Action, ParsedScenario, Step, When};
 
 /// The folder for the files of the deployment if the cluster has other files with the same names.
 const ASIDE: &str = "new/";
@@ -51,6 +51,13 @@ impl Deployment {
         scenario.steps.push(Step::new(at, action));
         // Steps that only read may come later.
         scenario.steps.order_by_key(|step| step.at);
+        // `at: end` was written about the cluster without the deployment, which may well change it.
+        let before = SimTime(at.as_nanos().saturating_sub(MILLISECOND));
+        for expectation in &mut scenario.expectations {
+            if expectation.when == When::End {
+                expectation.when = When::At(before);
+            }
+        }
         scenario.until = scenario.until.map(|until| until.max(at + WATCH_NS));
         scenario.environment.retain(|name, _| used.contains(name));
         scenario
