@@ -1,4 +1,4 @@
-//! Which containers may have changed, so that nobody has to look at all of them after each event.
+//! Which containers may have changed, so that an event does not need a scan of all of them.
 
 use crate::base::collections::StableSort as _;
 use crate::base::ids::{NodeId, TaskId};

@@ -99,7 +99,7 @@ pub type Violations = Vec<(usize, Cost)>;
 pub struct CaseResult {
     /// The requirements that they violate.
     pub broken: Violations,
-    /// What is wrong in the run, and not as wrong without them. None if nobody has looked.
+    /// What is wrong in the run, and not as wrong without them. None if the run was not observed.
     pub findings: Option<Vec<SwarmFinding>>,
 }
 
