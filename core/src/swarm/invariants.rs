@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use super::Swarm;
 use crate::base::collections::{BTreeMap, BTreeSet};
-use crate::base::ids::{NetworkId, NodeId, TaskId};
+use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
 use crate::state::context::{Components, Context};
 use crate::state::model::{Cidr, Service, ServiceSpec, Task, TaskState, UpdateConfig, UpdateOrder};
@@ -50,6 +50,10 @@ pub(super) struct TouchedObjects {
     back: Vec<(Arc<Task>, Arc<Task>)>,
     /// Tasks created.
     created: Vec<TaskId>,
+    /// Tasks that were to run and no longer are.
+    dismissed: Vec<Arc<Task>>,
+    /// Services that had a start-first update or rollback before they were changed.
+    started_first: Vec<ServiceId>,
     /// Tasks assigned to a node.
     assigned: Vec<TaskId>,
     commits: u64,
@@ -72,6 +76,12 @@ impl TouchedObjects {
                     if old_state < TaskState::Assigned && state == TaskState::Assigned {
                         self.assigned.push(new.id);
                     }
+                    if is_to_run(old) && !is_to_run(new) {
+                        self.dismissed.push(Arc::clone(old));
+                    }
+                }
+                Change::Service(Delta::Updated { old, .. }) if starts_first(old) => {
+                    self.started_first.push(old.id);
                 }
                 _ => {}
             }
@@ -133,7 +143,7 @@ impl Swarm {
         }
         if orchestrators {
             for task in &changed.created {
-                if let Some(objects) = shared_slot(store, *task) {
+                if let Some(objects) = shared_slot(store, changed, *task) {
                     return broken("a slot has one task that should run", objects);
                 }
             }
@@ -169,23 +179,38 @@ fn describe(store: &Store, task: &Task) -> String {
     format!("{name} (task {}, {state}, desired {desired})", task.id.0)
 }
 
-/// The wanted tasks in the slot of a new task, if there is more than one. Upstream:
-/// `manager/orchestrator/slot.go`. Start-first updates have several for a while, and jobs count
-/// executions, so both are exempt.
-fn shared_slot(store: &Store, task: TaskId) -> Option<String> {
+/// The wanted tasks in the slot of a new task, if there is more than one and more than before.
+/// Upstream: `manager/orchestrator/slot.go`.
+///
+/// Start-first updates add a second task, and jobs count executions, so both are exempt. The
+/// second task stays if its update is rolled back or replaced, and is restarted like any other
+/// until an updater reaches the slot.
+fn shared_slot(store: &Store, changed: &TouchedObjects, task: TaskId) -> Option<String> {
     let task = store.task(task)?;
     let service = store.service(task.service_id?)?;
-    let is_job = service.spec.mode.is_job();
-    if is_job || task.desired_state > TaskState::Running || starts_first(service) {
+    let may_add = starts_first(service) || changed.started_first.contains(&service.id);
+    if service.spec.mode.is_job() || task.desired_state > TaskState::Running || may_add {
         return None;
     }
     let tasks = store.tasks_of_slot(service.id, task.slot_key());
-    // A snapshot can have any tasks, and those of its earlier specs have no version.
-    let to_run: Vec<String> = tasks
-        .filter(|other| other.desired_state <= TaskState::Running && other.spec_version.is_some())
-        .map(|other| describe(store, other))
-        .collect();
-    (to_run.len() > 1).then(|| to_run.join(", "))
+    let to_run: Vec<_> = tasks.filter(|other| is_to_run(other)).collect();
+    if to_run.len() < 2 {
+        return None;
+    }
+    let is_new = |other: &Task| changed.created.contains(&other.id);
+    let replaced = changed.dismissed.iter().filter(|other| {
+        (other.service_id, other.slot_key()) == (task.service_id, task.slot_key()) && !is_new(other)
+    });
+    let has_grown = to_run.iter().filter(|other| is_new(other)).count() > replaced.count();
+    has_grown.then(|| {
+        let to_run: Vec<String> = to_run.iter().map(|it| describe(store, it)).collect();
+        to_run.join(", ")
+    })
+}
+
+/// A snapshot can have any tasks, and those of its earlier specs have no version.
+fn is_to_run(task: &Task) -> bool {
+    task.desired_state <= TaskState::Running && task.spec_version.is_some()
 }
 
 /// Whether the current or the previous spec of a service has a start-first update or rollback.

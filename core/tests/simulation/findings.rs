@@ -374,3 +374,41 @@ fn a_check_has_a_client_for_each_of_many_host_ports() {
     assert!(listed(&findings.verdict).contains("check/answered/web:8069"));
     assert_eq!(findings.verdict.cut_short, [""; 0]);
 }
+
+/// The second new task dies while the third finds no node, so a slot still has two tasks when the rollback begins.
+#[test]
+fn a_start_first_update_that_is_rolled_back_ends_with_one_task_in_each_slot() {
+    let text = "
+cluster: {managers: [{name: m, availability: drain}], workers: 2}
+images: {bad: {exits: {code: 1, after: 1s}}}
+files:
+  old.yml: 'services: {web: {image: nginx, deploy: {replicas: 3}}}'
+  new.yml: |
+    services:
+      web:
+        image: bad
+        deploy:
+          replicas: 3
+          update_config: {order: start-first, failure_action: rollback}
+          placement: {constraints: [node.hostname == worker2], max_replicas_per_node: 2}
+steps:
+- {at: 1s, run: docker stack deploy -d -c old.yml app}
+- {at: 20s, run: docker stack deploy -d -c new.yml app}
+until: 90s
+";
+    let (_, mut simulation) = crate::simulation(text, Options::default());
+    simulation.run_to_end();
+    let store = &simulation.swarm().kernel.store;
+    let mut tasks: Vec<String> = store
+        .tasks()
+        .filter(|it| it.desired_state <= swarmlab_core::model::TaskState::Running)
+        .map(|it| {
+            let (name, image) = (store.task_name(it), &it.spec.container.image);
+            let image = image.split(':').next().unwrap_or_default();
+            format!("{name} {image} {}", it.status.state)
+        })
+        .collect();
+    tasks.sort();
+    expect!["app_web.1 nginx running, app_web.2 nginx running, app_web.3 nginx running"]
+        .assert_eq(&tasks.join(", "));
+}
