@@ -82,6 +82,7 @@ def reboot_when_asked(served, script, node):
     time.sleep(1.5)
     assert availabilities(served)[node] == "drain"
     served.type(f"crash {node}")
+    next(line for line in script.stdout if f"{node}: waiting until it is back" in line)
     served.type(f"recover {node}")
 
 

@@ -87,7 +87,7 @@ fn a_maintenance_says_what_is_interrupted() {
               ...
               maintain manager2 manager2 manager active ''
               maintain manager3 manager3 manager active ''
-              maintain worker1 worker1 worker active db
+              maintain worker1 worker1 worker active db db
               unwatch once
               maintain worker2 worker2 worker active ''
               maintain manager1 manager1 manager active ''
@@ -278,7 +278,7 @@ fn reports_have_formats() {
 
                 ```sh
                 ...
-                maintain worker1 worker1 worker active db
+                maintain worker1 worker1 worker active db db
                 rm -f "$PROGRESS"
                 say "All nodes are done."
                 )

@@ -7,7 +7,7 @@ use crate::base::collections::FlatSet;
 use crate::shell::quoted;
 use crate::state::constraint::{self, NODE_LABEL_PREFIX, strip_prefix_fold};
 use crate::state::context::Context;
-use crate::state::model::{Node, NodeState, Service, ServiceMode};
+use crate::state::model::{Availability, Node, NodeState, Service, ServiceMode};
 use crate::swarm::local_data::is_local_volume;
 use crate::swarm::{ServiceStatus, Swarm};
 use crate::tools::plan::possible_nodes;
@@ -17,11 +17,15 @@ const HEAD: &str = r#"#!/bin/sh
 # Drains and reboots the nodes of a swarm one after the other, as `swarmlab maintain` has rehearsed it.
 # It stops at the first problem; run it again to go on. `docker` has to reach a manager. Variables:
 #   REBOOT   reboots $NODE (at $ADDRESS), such as 'ssh "root@$NODE" reboot'; default: ask
+#   BOOT_ID  proves the reboot, such as 'ssh "root@$NODE" cat /proc/sys/kernel/random/boot_id';
+#            default: the managers have to see the node Down
 #   UNLOCK   unlocks the manager $NODE, such as 'ssh "root@$NODE" docker swarm unlock <key'
-#   ALLOW    checks to skip, with commas: changes, quorum, data
+#   ALLOW    checks to skip, with commas: changes, quorum, data, address
 #   TIMEOUT  seconds for each wait; default: 900
 # shellcheck disable=SC2317,SC2329 # `await` calls the checks.
 "#;
+/// Raised when a line of the progress file changes its meaning.
+const PROGRESS_VERSION: u32 = 2;
 const FUNCTIONS: &str = include_str!("script.sh");
 /// The line of a service, as [`service_line`] makes it.
 const SERVICE_FORMAT: &str = "service {{.Spec.Name}}{{with .Spec.Mode.Replicated}} x{{.Replicas}}{{end}}\
@@ -47,47 +51,16 @@ pub(super) fn script(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]
             .collect();
         quoted(&meant.join(" "))
     };
-    let unwatched = names(&|it| {
-        let status = ServiceStatus::of(swarm, it);
-        status.is_job
-            || status.running < status.wanted
-            || swarm.runs_now_and_then(it)
-            || restless.contains(&it.name())
-    });
+    let watched = |how| names(&|it| Vigilance::of(swarm, it, restless) == how);
+    let unwatched = watched(Vigilance::Never);
+    let short = watched(Vigilance::Short);
+    let global = names(&|it| is_global(it) && ServiceStatus::of(swarm, it).running > 0);
     let movable = names(&|it| {
         matches!(it.spec.mode, ServiceMode::Replicated { .. })
             && it.spec.task.container.mounts.iter().any(is_local_volume)
             && possible_nodes(context, it).len() > 1
     });
-    let mut turns = String::new();
-    let mut lost: Vec<&str> = maintenance
-        .short
-        .iter()
-        .map(|it| it.service.as_str())
-        .collect();
-    for turn in &maintenance.nodes {
-        // The rehearsal says that these do not recover, so nothing waits for them from their turn on.
-        for service in lost.extract_if(.., |name| {
-            turn.interruptions.iter().any(|it| it.service == *name)
-        }) {
-            let _ = writeln!(turns, "unwatch {}", quoted(service));
-        }
-        let node = store.nodes().find(|it| it.hostname() == turn.node);
-        let id = node
-            .and_then(|it| context.ids.real_id(it.id))
-            .unwrap_or(&turn.node);
-        let name = node.map_or(turn.node.as_str(), |it| hostname(context, it));
-        let waiting: FlatSet<&str> = turn.unplaced.iter().map(Unplaced::service).collect();
-        let waiting: Vec<&str> = waiting.into_iter().collect();
-        let (role, availability) = (turn.role.as_str(), turn.availability.as_str());
-        let _ = writeln!(
-            turns,
-            "maintain {} {} {role} {availability} {}",
-            quoted(name),
-            quoted(id),
-            quoted(&waiting.join(" "))
-        );
-    }
+    let turns = turns(maintenance, swarm, restless);
     let of_labels: Vec<String> = labels
         .iter()
         .map(|key| {
@@ -102,16 +75,99 @@ pub(super) fn script(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]
         of_labels.concat()
     );
     let lines = lines.join(" \\\n    ");
-    // The progress of another rehearsal must not count for this one.
-    let hash = blake3::hash(format!("{lines}{turns}").as_bytes()).to_hex();
+    // The progress of another rehearsal must not count for this one, nor that of a script with other proofs.
+    let hash = blake3::hash(format!("{PROGRESS_VERSION}{lines}{turns}").as_bytes()).to_hex();
     // In a subshell, a pasted script is read to its end before it begins, and `exit` leaves the terminal open.
     format!(
         "{HEAD}(\nrehearsal={}\nnode_format={}\nservice_format={}\nrehearsed() {{\n  printf '%s\\n' \\\n    {lines}\n}}\n\
-         unwatched={unwatched}\nmovable_with_data={movable}\n\n{FUNCTIONS}\n{turns}rm -f \"$PROGRESS\"\nsay \"All nodes are done.\"\n)\n",
+         unwatched={unwatched}\nshort={short}\nglobal={global}\nmovable_with_data={movable}\n\n{FUNCTIONS}\n{turns}rm -f \"$PROGRESS\"\nsay \"All nodes are done.\"\n)\n",
         quoted(&hash[..8]),
         quoted(&node_format),
         quoted(SERVICE_FORMAT),
     )
+}
+
+/// How many tasks of a service the script waits for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Vigilance {
+    /// None: they come and go, or none ran in the rehearsal.
+    Never,
+    /// One, since some were missing in the rehearsal too.
+    Short,
+    Full,
+}
+
+impl Vigilance {
+    fn of(swarm: &Swarm, service: &Service, restless: &[&str]) -> Self {
+        let status = ServiceStatus::of(swarm, service);
+        if status.is_job || swarm.runs_now_and_then(service) || restless.contains(&service.name()) {
+            Self::Never
+        } else if status.running >= status.wanted {
+            Self::Full
+        } else if status.running > 0 {
+            Self::Short
+        } else {
+            Self::Never
+        }
+    }
+}
+
+fn is_global(service: &Service) -> bool {
+    matches!(service.spec.mode, ServiceMode::Global)
+}
+
+/// The lines that maintain the nodes, each with what the rehearsal has found to be missing meanwhile.
+fn turns(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]) -> String {
+    let (context, store) = (&swarm.kernel, &swarm.kernel.store);
+    let mut lines = String::new();
+    let mut lost: Vec<&str> = maintenance
+        .short
+        .iter()
+        .map(|it| it.service.as_str())
+        .collect();
+    for turn in &maintenance.nodes {
+        let waiting: FlatSet<&str> = turn.unplaced.iter().map(Unplaced::service).collect();
+        let waiting: Vec<&str> = waiting.into_iter().collect();
+        // Any other service is without a task only while that moves.
+        let down = turn.interruptions.iter().filter(|it| it.running == 0);
+        let down: Vec<_> = down
+            .filter_map(|it| store.service_by_name(&it.service))
+            .filter(|it| {
+                waiting.contains(&it.name())
+                    || is_global(it)
+                    || Vigilance::of(swarm, it, restless) == Vigilance::Short
+            })
+            .collect();
+        // These do not recover, so nothing waits for them from their turn on. A paused node gets no task back.
+        let gone = lost.extract_if(.., |name| {
+            turn.interruptions.iter().any(|it| it.service == *name)
+        });
+        let paused = down
+            .iter()
+            .filter(|it| is_global(it) && turn.availability != Availability::Active);
+        for service in gone.chain(paused.map(|it| it.name())) {
+            let _ = writeln!(lines, "unwatch {}", quoted(service));
+        }
+        let node = store.nodes().find(|it| it.hostname() == turn.node);
+        let id = node
+            .and_then(|it| context.ids.real_id(it.id))
+            .unwrap_or(&turn.node);
+        let name = node.map_or(turn.node.as_str(), |it| hostname(context, it));
+        let (role, availability) = (turn.role.as_str(), turn.availability.as_str());
+        let _ = write!(
+            lines,
+            "maintain {} {} {role} {availability} {}",
+            quoted(name),
+            quoted(id),
+            quoted(&waiting.join(" "))
+        );
+        if !down.is_empty() {
+            let down: Vec<&str> = down.iter().map(|it| it.name()).collect();
+            let _ = write!(lines, " {}", quoted(&down.join(" ")));
+        }
+        lines.push('\n');
+    }
+    lines
 }
 
 fn hostname<'c>(context: &'c Context, node: &'c Node) -> &'c str {
