@@ -34,7 +34,8 @@ pub(super) async fn open(endpoint: &Endpoint) -> io::Result<Box<dyn Stream>> {
             };
             let name = ServerName::try_from(name.clone()).map_err(io::Error::other)?;
             let connector = TlsConnector::from(std::sync::Arc::clone(&tls.0));
-            Ok(Box::new(connector.connect(name, stream).await?))
+            let stream = connector.connect(name, stream).await;
+            Ok(Box::new(stream.map_err(super::tls::explained)?))
         }
         Host::Ssh {
             user,

@@ -177,6 +177,17 @@ impl Host {
             "unix" => Some(Self::Unix(PathBuf::from(rest))),
             "tcp" | "http" | "https" => {
                 let rest = rest.split('/').next().unwrap_or_default();
+                // As docker/cli `opts/hosts.go`: `:2375` is on this machine, and `NAME:` has the usual port.
+                let own = if rest.starts_with(':') && rest.rfind(':') == Some(0) {
+                    "localhost"
+                } else {
+                    ""
+                };
+                let rest = format!("{own}{rest}");
+                let rest = rest
+                    .strip_suffix(':')
+                    .filter(|it| !it.ends_with(':'))
+                    .unwrap_or(&rest);
                 let (name, port) = name_and_port(rest)?;
                 let port = port.unwrap_or(default_port);
                 Some(Self::Tcp { name, port })
@@ -387,6 +398,9 @@ mod tests {
             "ssh://manager/run/user/1000/docker.sock",
             "fd://3",
             "tcp://:1",
+            ":2376",
+            "tcp://manager:",
+            "ssh://:22",
             "tcp://a:b",
         ];
         let all: Vec<String> = texts
@@ -402,7 +416,10 @@ mod tests {
             ssh://root@manager:22: Ssh { user: Some("root"), name: "manager", port: Some(22), socket: None }
             ssh://manager/run/user/1000/docker.sock: Ssh { user: None, name: "manager", port: None, socket: Some("/run/user/1000/docker.sock") }
             fd://3: none
-            tcp://:1: none
+            tcp://:1: Tcp { name: "localhost", port: 1 }
+            :2376: Tcp { name: "localhost", port: 2376 }
+            tcp://manager:: Tcp { name: "manager", port: 2375 }
+            ssh://:22: none
             tcp://a:b: none"#]].assert_eq(&all.join("\n"));
     }
 }

@@ -4,9 +4,11 @@
 //! for the Docker API decode answers into types of their own; here the answers go to the import as
 //! they are, so all that is needed is HTTP.
 
+mod certificate;
 mod connect;
 mod endpoint;
 mod tls;
+mod trust;
 
 use std::io;
 use std::time::Duration;

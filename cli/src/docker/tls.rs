@@ -1,23 +1,25 @@
 //! TLS with the certificates of the docker client.
 
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 use tokio_rustls::rustls::client::danger::{
     HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier,
 };
-use tokio_rustls::rustls::client::{WebPkiServerVerifier, verify_server_name};
-use tokio_rustls::rustls::crypto::{
-    CryptoProvider, ring, verify_tls12_signature, verify_tls13_signature,
-};
+use tokio_rustls::rustls::crypto::{CryptoProvider, ring, verify_tls13_signature_with_raw_key};
 use tokio_rustls::rustls::pki_types::pem::PemObject as _;
-use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
-use tokio_rustls::rustls::server::ParsedCertificate;
-use tokio_rustls::rustls::{
-    CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
+use tokio_rustls::rustls::pki_types::{
+    CertificateDer, PrivateKeyDer, ServerName, SubjectPublicKeyInfoDer, UnixTime,
 };
+use tokio_rustls::rustls::sign::{CertifiedKey, SingleCertAndKey};
+use tokio_rustls::rustls::{
+    AlertDescription, CertificateError, ClientConfig, DigitallySignedStruct, Error, SignatureScheme,
+};
+use webpki::RawPublicKeyEntity;
 
+use super::certificate::{CertificateFields, USABLE_KEYS};
+use super::trust::{Trust, refusal};
 use crate::files;
 
 /// The settings of an encrypted connection.
@@ -37,17 +39,18 @@ impl Tls {
         let trust = if accepts_any {
             None
         } else {
-            Some(Trust::read(&folder.join("ca.pem"), &provider)?)
+            Some(Trust::read(&folder.join("ca.pem"))?)
         };
         let builder = builder
             .dangerous()
-            .with_custom_certificate_verifier(Arc::new(EngineVerifier(provider, trust)));
+            .with_custom_certificate_verifier(Arc::new(EngineVerifier(
+                Arc::clone(&provider),
+                trust,
+            )));
         let (certificate, key) = (folder.join("cert.pem"), folder.join("key.pem"));
         let config = if certificate.exists() || key.exists() {
-            let chain = certificates(&certificate)?;
-            let key_read = PrivateKeyDer::from_pem_file(&key).map_err(|error| bad(&key, &error))?;
-            let config = builder.with_client_auth_cert(chain, key_read);
-            config.map_err(|error| bad(&key, &error))?
+            let own = SingleCertAndKey::from(identity(&certificate, &key, &provider)?);
+            builder.with_client_cert_resolver(Arc::new(own))
         } else {
             builder.with_no_client_auth()
         };
@@ -55,7 +58,43 @@ impl Tls {
     }
 }
 
-fn certificates(path: &PathBuf) -> io::Result<Vec<CertificateDer<'static>>> {
+/// The certificate of the client with its key. Its version is for the engine to judge.
+fn identity(certificate: &Path, key: &Path, provider: &CryptoProvider) -> io::Result<CertifiedKey> {
+    let chain = certificates(certificate)?;
+    let fields = chain.first().and_then(|it| CertificateFields::of(it));
+    let fields = fields.ok_or_else(|| bad(certificate, &"its certificate cannot be read"))?;
+    if let Some(kind) = fields.unusable_key() {
+        let why = format!("it has {kind}, which swarmlab cannot use: {USABLE_KEYS}");
+        return Err(bad(certificate, &why));
+    }
+    let text = std::fs::read(key).map_err(|error| files::explained(key, &error))?;
+    if String::from_utf8_lossy(&text).contains("ENCRYPTED") {
+        return Err(bad(
+            key,
+            &"the key has a passphrase; `openssl pkey` removes it",
+        ));
+    }
+    let secret =
+        PrivateKeyDer::from_pem_slice(&text).map_err(|_| bad(key, &"it has no private key"))?;
+    let secret = provider
+        .key_provider
+        .load_private_key(secret)
+        .map_err(|_| {
+            bad(
+                key,
+                &format!("swarmlab cannot use this key: {USABLE_KEYS} to 4096 bits"),
+            )
+        })?;
+    if secret.public_key().is_some_and(|it| it != fields.key) {
+        return Err(bad(
+            key,
+            &format!("this is not the key of {}", certificate.display()),
+        ));
+    }
+    Ok(CertifiedKey::new(chain, secret))
+}
+
+pub(super) fn certificates(path: &Path) -> io::Result<Vec<CertificateDer<'static>>> {
     let read = std::fs::read(path).map_err(|error| files::explained(path, &error))?;
     let all: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&read).collect();
     match all {
@@ -65,36 +104,35 @@ fn certificates(path: &PathBuf) -> io::Result<Vec<CertificateDer<'static>>> {
     }
 }
 
-fn bad(path: &Path, why: &dyn std::fmt::Display) -> io::Error {
+pub(super) fn bad(path: &Path, why: &dyn std::fmt::Display) -> io::Error {
     files::explained(
         path,
         &io::Error::new(io::ErrorKind::InvalidData, why.to_string()),
     )
 }
 
-/// The certificates that vouch for an engine.
-#[derive(Debug)]
-struct Trust {
-    roots: Vec<CertificateDer<'static>>,
-    chains: Arc<WebPkiServerVerifier>,
+/// An error of the handshake in the user's terms.
+pub(super) fn explained(error: io::Error) -> io::Error {
+    let why = match error.get_ref().and_then(|it| it.downcast_ref()) {
+        Some(Error::General(why)) => why.clone(),
+        // An engine with such a key ends the handshake before it has shown its certificate.
+        Some(Error::AlertReceived(AlertDescription::HandshakeFailure)) => format!(
+            "it has refused the TLS handshake. Either it wants another client certificate, or its own has a key \
+             that swarmlab cannot use, such as P-521: {USABLE_KEYS}"
+        ),
+        _ => return error,
+    };
+    io::Error::new(error.kind(), why)
 }
 
-impl Trust {
-    /// Those of a file, or of the system if there is no such file.
-    fn read(path: &PathBuf, provider: &Arc<CryptoProvider>) -> io::Result<Self> {
-        let of_system = (!path.exists()).then(|| rustls_native_certs::load_native_certs().certs);
-        let roots = of_system
-            .filter(|it| !it.is_empty())
-            .map_or_else(|| certificates(path), Ok)?;
-        let mut store = RootCertStore::empty();
-        store.add_parsable_certificates(roots.iter().cloned());
-        let chains =
-            WebPkiServerVerifier::builder_with_provider(Arc::new(store), Arc::clone(provider))
-                .build();
-        Ok(Self {
-            roots,
-            chains: chains.map_err(|error| bad(path, &error))?,
-        })
+/// The key with which an engine has signed the handshake. rustls would read only that of version 3.
+fn key_of(certificate: &CertificateDer<'_>) -> Result<SubjectPublicKeyInfoDer<'static>, Error> {
+    let fields = CertificateFields::of(certificate).ok_or_else(|| refusal("cannot be read"))?;
+    match fields.unusable_key() {
+        Some(key) => Err(refusal(&format!(
+            "has {key}, which swarmlab cannot use: {USABLE_KEYS}"
+        ))),
+        None => Ok(fields.key),
     }
 }
 
@@ -108,20 +146,18 @@ impl ServerCertVerifier for EngineVerifier {
         own: &CertificateDer<'_>,
         chain: &[CertificateDer<'_>],
         name: &ServerName<'_>,
-        ocsp: &[u8],
+        _ocsp: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        let Some(Trust { roots, chains }) = &self.1 else {
-            return Ok(ServerCertVerified::assertion());
-        };
-        match chains.verify_server_cert(own, chain, name, ocsp, now) {
-            // Go accepts a root as the certificate of a server. webpki refuses that, after it has checked the dates.
-            Err(Error::InvalidCertificate(CertificateError::Other(_))) if roots.contains(own) => {
-                verify_server_name(&ParsedCertificate::try_from(own)?, name)
-                    .map(|()| ServerCertVerified::assertion())
-            }
-            result => result,
+        if let Some(trust) = &self.1 {
+            trust.verify(
+                own,
+                chain,
+                (name, now),
+                self.0.signature_verification_algorithms.all,
+            )?;
         }
+        Ok(ServerCertVerified::assertion())
     }
 
     fn verify_tls12_signature(
@@ -130,8 +166,21 @@ impl ServerCertVerifier for EngineVerifier {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        let algorithms = &self.0.signature_verification_algorithms;
-        verify_tls12_signature(message, certificate, signature, algorithms)
+        let key = key_of(certificate)?;
+        let key = RawPublicKeyEntity::try_from(&key).map_err(|_| CertificateError::BadEncoding)?;
+        // In TLS 1.2, a scheme does not name the curve.
+        let schemes = self.0.signature_verification_algorithms.mapping.iter();
+        let mut algorithms = schemes
+            .filter(|it| it.0 == signature.scheme)
+            .flat_map(|it| it.1);
+        if algorithms.any(|it| {
+            key.verify_signature(*it, message, signature.signature())
+                .is_ok()
+        }) {
+            Ok(HandshakeSignatureValid::assertion())
+        } else {
+            Err(CertificateError::BadSignature.into())
+        }
     }
 
     fn verify_tls13_signature(
@@ -141,7 +190,7 @@ impl ServerCertVerifier for EngineVerifier {
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
         let algorithms = &self.0.signature_verification_algorithms;
-        verify_tls13_signature(message, certificate, signature, algorithms)
+        verify_tls13_signature_with_raw_key(message, &key_of(certificate)?, signature, algorithms)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {

@@ -17,7 +17,7 @@ use crate::plan::directory;
 use crate::{program, run_in};
 
 /// The answers of a real engine, by path.
-fn recorded() -> Value {
+pub(crate) fn recorded() -> Value {
     serde_json::from_str(include_str!("engine.json")).expect("JSON")
 }
 
@@ -63,7 +63,7 @@ fn answer(mut stream: impl Read + Write, answers: &Value) {
 }
 
 /// Serves answers on a free port of loopback, over TLS if it is configured. Ends with the test.
-fn serve(answers: Value, tls: Option<ServerConfig>) -> String {
+pub(crate) fn serve(answers: Value, tls: Option<ServerConfig>) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address = listener.local_addr().expect("an address").to_string();
     let tls = tls.map(Arc::new);
@@ -82,7 +82,7 @@ fn serve(answers: Value, tls: Option<ServerConfig>) -> String {
 }
 
 /// Runs an import in a directory that is also the home of the docker client.
-fn import(
+pub(crate) fn import(
     home: &Path,
     arguments: &[&str],
     variables: &[(&str, &str)],
@@ -305,7 +305,7 @@ fn certificates_of_the_environment_and_of_contexts_are_used() {
     let (_, stderr, code) = import(&home, &["-H", &host], &environment);
     assert_eq!(code, Some(2));
     expect![[r#"
-        swarmlab: cannot reach docker at tcp://HOST: invalid peer certificate: BadSignature
+        swarmlab: cannot reach docker at tcp://HOST: its certificate is not signed by a valid authority of ca.pem
         Does docker listen there, and are these its certificates?
     "#]]
     .assert_eq(&stderr.replace(&address, "HOST"));

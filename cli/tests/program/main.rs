@@ -1,5 +1,6 @@
 //! The program as people meet it: arguments in, texts and exit codes out.
 
+mod certificates;
 mod check;
 mod compare;
 mod docker;
