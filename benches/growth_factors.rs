@@ -12,6 +12,7 @@ use cpu_time::ThreadTime;
 // Links the allocator of the program.
 use swarmlab_benches as _;
 use swarmlab_core::maintenance::{MaintenanceOptions, Order, Rehearsal};
+use swarmlab_core::plan::{Deployment, PlanOptions, SettledCluster};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Options, RunOptions, Simulation};
 use swarmlab_core::sizing::{self, Lose, ResizableCluster};
@@ -231,7 +232,7 @@ const KINDS: &[Kind] = &[
     },
 ];
 
-/// Questions about a [`cluster`], which cost more than one run.
+/// Questions about a cluster, which cost more than one run.
 const QUESTIONS: &[(Kind, Work)] = &[
     (
         Kind {
@@ -249,7 +250,44 @@ const QUESTIONS: &[(Kind, Work)] = &[
         },
         size,
     ),
+    (
+        Kind {
+            name: "plan: published ports",
+            size: 300,
+            scenario: |size| port_range(size, ""),
+        },
+        plan,
+    ),
+    (
+        Kind {
+            name: "maintain: published ports",
+            size: 300,
+            scenario: |size| port_range(size, &at(1, "docker stack deploy -d -c stack.yml turn")),
+        },
+        maintain,
+    ),
 ];
+
+/// Three nodes, and a stack file with one service that publishes a range of ports.
+fn port_range(count: usize, steps: &str) -> String {
+    let range = format!("10000-{}", 9_999 + count);
+    let stack = format!("services: {{turn: {{image: app, ports: ['{range}:{range}/udp']}}}}");
+    format!(
+        "cluster: {{managers: 1, workers: 2}}\nfiles: {{stack.yml: \"{stack}\"}}\nsteps:\n{steps}"
+    )
+}
+
+fn plan(scenario: &ParsedScenario) {
+    let cluster = SettledCluster::of(scenario, &RunOptions::default()).expect("a valid scenario");
+    let deployment = Deployment {
+        stack: "turn".to_owned(),
+        files: vec!["stack.yml".to_owned()],
+        prune: false,
+        assumed: Vec::new(),
+    };
+    let plan = deployment.plan(&cluster.simulation, scenario, &PlanOptions::default());
+    assert!(!plan.routes.is_empty(), "the ports are asked");
+}
 
 /// Three managers, and for each zone 12 workers with 24 services, of which 4 are bound to a node and one has a port.
 fn cluster(zones: usize) -> String {

@@ -176,3 +176,19 @@ steps:
     assert!(out.contains("update of shop_web completed"), "{out}");
     std::fs::remove_dir_all(&directory).expect("it is there");
 }
+
+#[test]
+fn each_port_of_a_range_has_its_own_result() {
+    let cluster = "cluster: {managers: 1}\nimages: {app: {port: 9042}}";
+    let stack = "services: {turn: {image: app, ports: ['9000-9099:9000-9099', '80:9042']}}";
+    let folder = directory("port-range", &[("c.yaml", cluster), ("s.yml", stack)]);
+    let line = ["plan", "s.yml", "--against", "c.yaml", "--format", "json"];
+    let (stdout, _, _) = run_in(&folder, &line, &[]);
+    let plan: serde_json::Value = serde_json::from_str(&stdout).expect("JSON");
+    let routes = plan["routes"].as_array().expect("routes");
+    assert_eq!(routes.len(), 101);
+    let working = routes.iter().filter(|it| it["stays_broken"] == false);
+    let working: Vec<_> = working.map(|it| &it["route"]).collect();
+    assert_eq!(working, ["s_turn:80", "s_turn:9042"]);
+    std::fs::remove_dir_all(&folder).expect("the folder");
+}

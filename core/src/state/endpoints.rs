@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{MINUTE, SimTime};
 use crate::state::model::{Endpoint, PortConfig, PortProtocol, PublishMode, Task};
@@ -31,10 +31,43 @@ pub(crate) struct EndpointTimes {
 #[derive(Clone, Debug)]
 pub(crate) struct EndpointRow {
     pub(crate) task: Arc<Task>,
+    pub(crate) ports: Arc<RowPorts>,
     pub(crate) node: NodeId,
     pub(crate) past: Option<EndpointTimes>,
     /// Whether its agent still has the task.
     pub(crate) is_held: bool,
+}
+
+/// The published ports of a task, in a form that stays fast for thousands of them.
+#[derive(Debug)]
+pub(crate) struct RowPorts {
+    /// By published port.
+    sorted: Vec<PortConfig>,
+    /// The same for all tasks of a service with the same ports on the routing mesh: the first of them.
+    pub(crate) binding: TaskId,
+}
+
+impl RowPorts {
+    /// Those of a task that joins these rows.
+    fn of(task: &Task, rows: &FlatMap<TaskId, EndpointRow>) -> Arc<Self> {
+        let own = || ingress_ports(task.endpoint.as_deref());
+        let mut rows = rows.values().rev();
+        let alike = rows.find(|it| ingress_ports(it.task.endpoint.as_deref()).eq(own()));
+        let all = task.endpoint.as_ref().map(|it| &it.ports);
+        if let Some(row) = alike.filter(|it| it.task.endpoint.as_ref().map(|it| &it.ports) == all) {
+            return Arc::clone(&row.ports);
+        }
+        let mut sorted = all.cloned().unwrap_or_default();
+        sorted.order_by_key(|it| it.published_port);
+        let binding = alike.map_or(task.id, |it| it.ports.binding);
+        Arc::new(Self { sorted, binding })
+    }
+
+    /// Those with a published port, in any protocol and mode.
+    pub(crate) fn published_as(&self, port: u32) -> &[PortConfig] {
+        let start = |port| self.sorted.partition_point(|it| it.published_port < port);
+        &self.sorted[start(port)..start(port.saturating_add(1))]
+    }
 }
 
 /// The rows of a service, which may have been removed.
@@ -96,13 +129,19 @@ impl Endpoints {
         service
             .ports
             .extend(ports().map(|it| (it.published_port, it.protocol)));
-        let row = service.rows.entry(task.id).or_insert_with(|| EndpointRow {
-            task: (store.task(task.id).cloned()).unwrap_or_else(|| Arc::new(task.clone())),
+        if let Some(row) = service.rows.get_mut(&task.id) {
+            row.is_held = true;
+            return;
+        }
+        let task = (store.task(task.id).cloned()).unwrap_or_else(|| Arc::new(task.clone()));
+        let row = EndpointRow {
+            ports: RowPorts::of(&task, &service.rows),
+            task,
             node,
             past: None,
             is_held: true,
-        });
-        row.is_held = true;
+        };
+        service.rows.insert(row.task.id, row);
     }
 
     /// Notes that a node no longer has the container of a task. Returns whether it is time to [sweep](Self::sweep).

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::Swarm;
-use crate::base::collections::{FlatSet, StableSort as _, VecDeque};
+use crate::base::collections::{BTreeSet, FlatSet, StableSort as _, VecDeque};
 use crate::base::ids::ServiceId;
 use crate::base::time::{SECOND, SimTime};
 use crate::base::units::{Duration, Rate};
@@ -55,10 +55,10 @@ impl Entrance {
 impl Swarm {
     /// The entrances, each with a name of its own. With `is_fresh`, proxies count as having read their routes now.
     pub(crate) fn entrances(&self, is_fresh: bool) -> Vec<Entrance> {
-        let mut all: Vec<Entrance> = Vec::new();
+        let (mut all, mut names) = (Vec::new(), BTreeSet::new());
         for service in self.kernel.store.services() {
             for mut entrance in self.entrances_of(service, is_fresh) {
-                if all.iter().any(|it| it.name == entrance.name) {
+                if !names.insert(entrance.name.clone()) {
                     entrance.name = format!("{} through {}", entrance.name, entrance.service);
                 }
                 all.push(entrance);

@@ -11,8 +11,7 @@ use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::SimTime;
 use crate::state::context::Context;
-use crate::state::endpoints::ingress_ports;
-use crate::state::model::{PortConfig, PublishMode, Task};
+use crate::state::model::PublishMode;
 use crate::state::request_stats::Cause;
 
 /// The first engine version that sets up a second load balancer for a service.
@@ -39,17 +38,12 @@ struct Binding<'f> {
 impl BackendCandidate {
     /// The port of its process behind a published one.
     pub(crate) fn target_port(&self, port: MeshPort, mode: PublishMode) -> Option<u32> {
-        target_port(&self.task.endpoint.as_ref()?.ports, port, mode)
+        target_port(self.ports.published_as(port.0), port, mode)
     }
 
     fn shares_binding(&self, other: &Self) -> bool {
-        self.service == other.service && ports_of(&self.task).eq(ports_of(&other.task))
+        self.service == other.service && self.ports.binding == other.ports.binding
     }
-}
-
-pub(super) fn ports_of(task: &Task) -> impl Iterator<Item = (MeshPort, u32)> {
-    let key = |it: &PortConfig| ((it.published_port, it.protocol), it.target_port);
-    ingress_ports(task.endpoint.as_deref()).map(key)
 }
 
 /// Whether the engine of a node loses backends when the published ports of a service change.

@@ -16,7 +16,7 @@ use crate::base::rng::Stream;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::node::agent::Reception;
 use crate::state::context::Context;
-use crate::state::endpoints::EndpointRow;
+use crate::state::endpoints::{EndpointRow, RowPorts};
 use crate::state::model::Task;
 use crate::state::registry::image_of;
 
@@ -49,6 +49,7 @@ pub(crate) type GossipUpdate = (SimTime, usize, TableChange);
 pub(crate) struct BackendCandidate {
     /// The task as its node received it.
     pub(crate) task: Arc<Task>,
+    pub(super) ports: Arc<RowPorts>,
     pub(crate) service: ServiceId,
     pub(crate) node: NodeId,
     /// Whether its node has power.
@@ -98,6 +99,7 @@ impl BackendCandidate {
         let (serves_at, leaves_at, reception) = live.or(past)?;
         Some(Self {
             task: Arc::clone(&row.task),
+            ports: Arc::clone(&row.ports),
             service,
             node: row.node,
             is_up: cluster.agents.has_power(row.node),

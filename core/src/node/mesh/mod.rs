@@ -33,8 +33,8 @@ use crate::state::context::Context;
 use crate::state::model::{PortConfig, PortProtocol, PublishMode, Service};
 use crate::state::store::Store;
 
-/// A node, a service, where it is balanced, and with which published ports and their targets.
-type TableKey = (NodeId, ServiceId, Side, Vec<(MeshPort, u32)>);
+/// A node, a service, where it is balanced, and on the routing mesh the binding of its published ports.
+type TableKey = (NodeId, ServiceId, Side, Option<TaskId>);
 
 /// The backend tables of all nodes.
 #[derive(Clone, Debug, Default)]
@@ -98,9 +98,9 @@ impl Mesh {
         balancer: &Balancer,
     ) -> Option<u32> {
         let sample = &facts[balancer.backends.first()?.0];
-        let ports = balancer::ports_of(&sample.task).filter(|_| side == Side::Ingress);
+        let binding = (side == Side::Ingress).then_some(sample.ports.binding);
         let next = u32::try_from(self.tables.len()).unwrap_or(u32::MAX);
-        let key = (node, sample.service, side, ports.collect());
+        let key = (node, sample.service, side, binding);
         let number = *self.numbers.entry(key).or_insert(next);
         if number == next {
             self.tables.push(BackendTable::default());
@@ -150,7 +150,10 @@ pub(crate) fn target_port(
 
 /// The target port of a port that a service publishes.
 pub(crate) fn published_by(service: &Service, port: MeshPort, mode: PublishMode) -> Option<u32> {
-    target_port(&service.endpoint.as_ref()?.ports, port, mode)
+    let ports = &service.endpoint.as_ref()?.ports;
+    // A long list comes from ranges, which are in order.
+    let (before, after) = ports.split_at(ports.partition_point(|it| it.published_port < port.0));
+    target_port(after, port, mode).or_else(|| target_port(before, port, mode))
 }
 
 /// The service that publishes an ingress port, and the target port.

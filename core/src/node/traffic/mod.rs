@@ -23,6 +23,7 @@ mod destination;
 mod entry_point;
 mod exits;
 mod look;
+mod next_sender;
 mod persistent;
 mod relay;
 mod service_time;
@@ -46,6 +47,7 @@ use backend::Backend;
 use client::Client;
 use destination::{Address, Destination};
 use entry_point::{Around, EntryPoint};
+use next_sender::NextSender;
 
 /// All clients and their backends.
 #[derive(Clone, Debug, Default)]
@@ -94,8 +96,16 @@ impl Traffic {
             sender_count: setups.len(),
             ..Self::default()
         };
+        // A rehearsal has a client for each published port, and there can be thousands.
+        let mut of_ports = BTreeMap::new();
         for setup in setups {
-            let number = traffic.destination(Address::of(&setup.target), setup.protocol, None);
+            let (address, protocol) = (Address::of(&setup.target), setup.protocol);
+            let number = match address {
+                Address::Port(port) => *of_ports
+                    .entry((port, protocol as u32))
+                    .or_insert_with(|| traffic.add_destination(address, protocol, None)),
+                _ => traffic.destination(address, protocol, None),
+            };
             traffic.clients.push(Client::of(setup, number, seed));
         }
         traffic
@@ -123,12 +133,20 @@ impl Traffic {
         let mut known = self.destinations.iter();
         let place =
             known.position(|it| (&it.address, it.protocol, it.port) == (&address, protocol, port));
-        let place = place.unwrap_or_else(|| {
-            self.destinations
-                .push(Destination::new(address, protocol, port));
-            self.destinations.len() - 1
-        });
-        u32::try_from(place).unwrap_or(0)
+        match place {
+            Some(place) => u32::try_from(place).unwrap_or(0),
+            None => self.add_destination(address, protocol, port),
+        }
+    }
+
+    fn add_destination(
+        &mut self,
+        address: Address,
+        protocol: PortProtocol,
+        port: Option<u32>,
+    ) -> u32 {
+        (self.destinations).push(Destination::new(address, protocol, port));
+        u32::try_from(self.destinations.len() - 1).unwrap_or(0)
     }
 
     /// An entry point, and what it needs to pick a backend.
@@ -294,16 +312,10 @@ impl Traffic {
     /// Processes everything before a limit, without changes in between. Returns the time if it stops earlier,
     /// because a call has found backends whose exits the limit does not know.
     fn send_until(&mut self, limit_ns: u64, plant: &mut Plant<'_>) -> Option<u64> {
+        let mut senders = NextSender::among(&self.clients[..self.sender_count]);
         loop {
-            let mut earliest_ns = limit_ns;
-            let mut sender = None;
-            for (client, number) in self.clients[..self.sender_count].iter().zip(0_u32..) {
-                if let Some(at_ns) = client.arrivals.next()
-                    && at_ns < earliest_ns
-                {
-                    (earliest_ns, sender) = (at_ns, Some(number));
-                }
-            }
+            let sender = senders.before(limit_ns);
+            let earliest_ns = sender.map_or(limit_ns, |(at_ns, _)| at_ns);
             let is_due =
                 |((at_ns, _), _): (&(u64, u64), _)| *at_ns <= earliest_ns && *at_ns < limit_ns;
             if self.later.first_key_value().is_some_and(is_due)
@@ -324,9 +336,10 @@ impl Traffic {
                 }
                 continue;
             }
-            let number = sender?;
+            let (_, number) = sender?;
             let client = &mut self.clients[number as usize];
             client.arrivals.advance();
+            senders.update(client, number);
             if earliest_ns < client.up_from_ns {
                 continue;
             }

@@ -168,7 +168,7 @@ fn view(
     };
     let causes = interval.map_or(&[][..], |interval| &interval.causes);
     let failures = causes.iter();
-    let is_updated = is_updated(simulation.swarm(), &client.target);
+    let is_updated = is_updated(simulation.swarm(), client);
     let failures = failures.map(|&(cause, count)| RequestFailure {
         cause,
         count,

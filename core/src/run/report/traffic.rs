@@ -242,7 +242,7 @@ pub(crate) fn view(swarm: &Swarm, setup: &ClientSetup, sums: &Sums) -> TrafficVi
             .map_or("?", |node| node.hostname())
             .to_owned()
     };
-    let is_updated = is_updated(swarm, &setup.target);
+    let is_updated = !sums.causes.is_empty() && is_updated(swarm, setup);
     let upstream = sums.upstream.iter();
     let upstream = upstream.map(|(fault, &count)| UpstreamFailure::new(setup, fault, count));
     let mut upstream: Vec<UpstreamFailure> = upstream.collect();
@@ -280,11 +280,12 @@ pub(crate) fn view(swarm: &Swarm, setup: &ClientSetup, sums: &Sums) -> TrafficVi
 }
 
 /// Whether an update has replaced tasks of the service that a client sends requests to.
-pub(super) fn is_updated(swarm: &Swarm, target: &TrafficTarget) -> bool {
+pub(super) fn is_updated(swarm: &Swarm, setup: &ClientSetup) -> bool {
     let store = &swarm.kernel.store;
-    let service = match target {
-        TrafficTarget::Port { port, .. } => published(store, (*port, PortProtocol::Tcp))
-            .or_else(|| published(store, (*port, PortProtocol::Udp)))
+    let service = match &setup.target {
+        TrafficTarget::Port { port, .. } => [setup.protocol, PortProtocol::Tcp, PortProtocol::Udp]
+            .into_iter()
+            .find_map(|protocol| published(store, (*port, protocol)))
             .and_then(|(id, _)| store.service(id)),
         TrafficTarget::Name { service, .. } => {
             store.service_by_name(service.strip_prefix("tasks.").unwrap_or(service))

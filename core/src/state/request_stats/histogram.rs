@@ -1,6 +1,8 @@
 //! Latency histogram with logarithmic buckets, which gives percentiles of any number of requests in
 //! constant memory. The width of a bucket is at most a sixteenth of its value.
 
+use std::ops::Range;
+
 use crate::base::time::MICROSECOND;
 
 /// Number of buckets per power of two, as a power of two.
@@ -13,6 +15,8 @@ const BUCKET_COUNT: usize = 464;
 pub struct Histogram {
     /// Empty until the first latency is added.
     counts: Vec<u64>,
+    /// The buckets from the first to the last that is not empty. A client mostly fills one or two in a second.
+    used: Range<usize>,
     total: u64,
 }
 
@@ -42,11 +46,29 @@ fn upper_ns(bucket: u64) -> u64 {
 impl Histogram {
     /// Adds a latency.
     pub fn add(&mut self, latency_ns: u64) {
-        if self.counts.is_empty() {
+        self.count(bucket(latency_ns), 1);
+    }
+
+    #[inline]
+    fn count(&mut self, bucket: usize, count: u64) {
+        if self.total == 0 {
             self.counts.resize(BUCKET_COUNT, 0);
+            self.used = bucket..bucket;
         }
-        self.counts[bucket(latency_ns)] += 1;
-        self.total += 1;
+        self.used = self.used.start.min(bucket)..self.used.end.max(bucket + 1);
+        self.counts[bucket] += count;
+        self.total += count;
+    }
+
+    /// The counts with their buckets, without the empty ones at both ends.
+    fn filled(&self) -> impl Iterator<Item = (u16, u64)> {
+        let filled = |bucket| {
+            (
+                u16::try_from(bucket).unwrap_or(u16::MAX),
+                self.counts[bucket],
+            )
+        };
+        self.used.clone().map(filled)
     }
 
     /// The number of latencies.
@@ -56,26 +78,17 @@ impl Histogram {
 
     /// Adds the counts of another histogram.
     pub fn merge(&mut self, buckets: &[(u16, u64)]) {
-        if buckets.is_empty() {
-            return;
-        }
-        if self.counts.is_empty() {
-            self.counts.resize(BUCKET_COUNT, 0);
-        }
         for &(bucket, count) in buckets {
-            if let Some(own) = self.counts.get_mut(usize::from(bucket)) {
-                *own += count;
-                self.total += count;
+            if usize::from(bucket) < BUCKET_COUNT && count > 0 {
+                self.count(bucket.into(), count);
             }
         }
     }
 
     /// Returns the non-empty buckets and resets the histogram.
     pub fn take(&mut self) -> Vec<(u16, u64)> {
-        let counts = self.counts.iter().zip(0..);
-        let filled = counts.filter(|(count, _)| **count > 0);
-        let buckets = filled.map(|(&count, bucket)| (bucket, count)).collect();
-        self.counts.fill(0);
+        let buckets = self.filled().filter(|(_, count)| *count > 0).collect();
+        self.counts[std::mem::take(&mut self.used)].fill(0);
         self.total = 0;
         buckets
     }
@@ -84,10 +97,10 @@ impl Histogram {
     pub fn permille_ns(&self, permille: u64) -> u64 {
         let rank = (self.total * permille).div_ceil(1_000).max(1);
         let mut seen = 0;
-        for (&count, bucket) in self.counts.iter().zip(0..) {
+        for (bucket, count) in self.filled() {
             seen += count;
             if seen >= rank {
-                return upper_ns(bucket);
+                return upper_ns(bucket.into());
             }
         }
         0

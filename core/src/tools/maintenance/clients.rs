@@ -4,7 +4,7 @@
 //! a manager, of a node that it sends to, and of a node with a task that its requests depend on. It goes on while its
 //! requests fail.
 
-use crate::base::collections::FlatSet;
+use crate::base::collections::{BTreeMap, FlatSet};
 use crate::base::ids::ServiceId;
 use crate::base::time::{SECOND, SimTime};
 use crate::base::units::Rate;
@@ -14,7 +14,7 @@ use crate::run::report::traffic;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
-use crate::state::model::{Node, NodeRole, PublishMode, TaskState};
+use crate::state::model::{Node, NodeRole, PortConfig, PublishMode, Service, TaskState};
 use crate::state::request_stats::{Counts, Sums};
 use crate::state::store::Store;
 use crate::swarm::Entrance;
@@ -32,7 +32,7 @@ const NODE_COUNT_MIN: usize = 8;
 #[derive(Clone, Debug)]
 pub(super) struct MaintenanceClients {
     all: Vec<MaintenanceClient>,
-    /// The indexes of those that send now.
+    /// The indexes of those that send now, in order.
     sending: Vec<usize>,
     /// The services that any turn may change.
     always_watched: FlatSet<ServiceId>,
@@ -123,11 +123,12 @@ impl MaintenanceClients {
             let client = &mut self.all[index];
             client.earlier.merge(&sums);
             // A request that hangs fails only after its turn.
-            if client.earlier.counts.failed() > client.failed_count && !sending.contains(&index) {
+            if client.earlier.counts.failed() > client.failed_count {
                 sending.push(index);
             }
         }
         sending.sort_unstable();
+        sending.dedup();
         let from = simulation.moment().time;
         let setups = sending.iter().map(|&index| ClientSetup {
             from,
@@ -141,7 +142,8 @@ impl MaintenanceClients {
     pub(super) fn see_change(&mut self, service: ServiceId) {
         let misses = |(index, client): (usize, &MaintenanceClient)| {
             let needs = client.needs.as_ref();
-            needs.is_some_and(|it| it.services.contains(&service)) && !self.sending.contains(&index)
+            needs.is_some_and(|it| it.services.contains(&service))
+                && self.sending.binary_search(&index).is_err()
         };
         if self.all.iter().enumerate().any(misses) {
             self.missed.insert(service);
@@ -219,6 +221,12 @@ fn for_entrances(
         .iter()
         .filter(|it| it.port.publish_mode == PublishMode::Ingress);
     let mesh_ports: FlatSet<u32> = on_mesh.map(|it| it.port.published_port).collect();
+    let mesh_ports: Vec<u32> = mesh_ports.into_iter().collect();
+    let hosts = if is_large {
+        hosts(&swarm.kernel)
+    } else {
+        BTreeMap::new()
+    };
     // The ports share the nodes out among them, so that the work grows with the nodes, not with nodes times ports.
     let share = all.len().div_ceil(mesh_ports.len().max(1));
     let share = share.clamp(NODE_COUNT_MIN, most);
@@ -233,9 +241,9 @@ fn for_entrances(
             services: swarm.services_behind(entrance),
         };
         let nodes = if entrance.port.publish_mode == PublishMode::Host {
-            hosts(&swarm.kernel, port)
+            hosts.get(&port).into_iter().flatten().cloned().collect()
         } else {
-            let first = mesh_ports.iter().take_while(|it| **it < port).count() * share;
+            let first = mesh_ports.partition_point(|it| *it < port) * share;
             let nodes = (first..first + share).map(|it| all[it % all.len()].to_owned());
             needs.nodes = nodes.clone().collect();
             nodes.collect()
@@ -274,19 +282,37 @@ fn limit_rate(clients: &mut [MaintenanceClient], store: &Store, turns: &[String]
     }
 }
 
-/// The nodes that have a task with a port, or could get one. No other answers on it in host mode.
-fn hosts(context: &Context, port: u32) -> Vec<String> {
+/// For each port in host mode, the nodes that have a task with it, or could get one. No other answers on it.
+fn hosts(context: &Context) -> BTreeMap<u32, FlatSet<String>> {
     let store = &context.store;
-    let mut hosts = FlatSet::new();
-    for service in store.services() {
-        let mut ports = service.endpoint.iter().flat_map(|it| &it.ports);
-        if ports.any(|it| it.published_port == port) {
-            hosts.extend(plan::possible_nodes(context, service));
-            let present = store
-                .tasks_of_service(service.id)
-                .filter_map(|it| store.node(it.node_id?));
-            hosts.extend(present.map(|it| it.hostname().to_owned()));
+    let ports_of = |service: &Service| -> Vec<PortConfig> {
+        service
+            .endpoint
+            .iter()
+            .flat_map(|it| it.ports.clone())
+            .collect()
+    };
+    let mut hosts: BTreeMap<u32, FlatSet<String>> = BTreeMap::new();
+    for port in store.services().flat_map(|it| ports_of(it)) {
+        if port.publish_mode == PublishMode::Host {
+            hosts.entry(port.published_port).or_default();
         }
     }
-    hosts.into_iter().collect()
+    for service in store.services() {
+        let mut ports = ports_of(service);
+        ports.retain(|it| hosts.contains_key(&it.published_port));
+        if ports.is_empty() {
+            continue;
+        }
+        let present = store
+            .tasks_of_service(service.id)
+            .filter_map(|it| store.node(it.node_id?));
+        let mut nodes: FlatSet<String> = present.map(|it| it.hostname().to_owned()).collect();
+        nodes.extend(plan::possible_nodes(context, service));
+        for port in ports {
+            let known = hosts.entry(port.published_port).or_default();
+            known.extend(nodes.iter().cloned());
+        }
+    }
+    hosts
 }

@@ -2,6 +2,7 @@
 
 use super::risks::{Risk, RiskKind};
 use super::{WATCH_NS, belongs};
+use crate::base::collections::FlatSet;
 use crate::base::time::{SECOND, SimTime};
 use crate::node::mesh::loses_changed_ports;
 use crate::run::report::routes::RouteResult;
@@ -57,11 +58,8 @@ pub(super) fn send(
         return RouteFindings::default();
     }
     let known = before.swarm().entrances(true);
-    let worked = |entrance: &Entrance| {
-        known
-            .iter()
-            .any(|it| it.name == entrance.name && !it.is_broken)
-    };
+    let known: FlatSet<(&str, bool)> = known.iter().map(|it| (&*it.name, it.is_broken)).collect();
+    let worked = |entrance: &Entrance| known.contains(&(&*entrance.name, false));
     // Proxies first get the time to learn what the cluster has now.
     let wait_ns = |run: &Simulation| proxy_wait_ns(run.swarm()) + CATCH_UP_NS;
     let begins_at = before.moment().time + wait_ns(before);
@@ -96,9 +94,7 @@ pub(super) fn send(
             stays_broken: probe.counts.failed() > 0,
             ..RouteResult::of(&views[0])
         });
-        let was_broken = known
-            .iter()
-            .any(|it| it.name == entrance.name && it.is_broken);
+        let was_broken = known.contains(&(&*entrance.name, true));
         let cut = probe
             .upstream
             .iter()
