@@ -49,11 +49,10 @@ pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode
         }
     }
     match &arguments.output {
-        Some(path) if arguments.redact => {
+        Some(path) => {
             files::check_replaceable(path, arguments.force)?;
-            files::write_for(Readers::Usual, path, &text)?;
+            files::write_for(Readers::only_owner_if(!arguments.redact), path, &text)?;
         }
-        Some(path) => files::write_scenario(path, &scenario, arguments.force)?,
         None => output::write_document(&text)?,
     }
     summarize(&ImportSummary::of(&scenario), arguments);

@@ -136,7 +136,8 @@ fn a_replaced_file_keeps_its_mode_and_its_links() {
     symlink("real.yaml", folder.join("link.yaml")).expect("a link");
     symlink("later.yaml", folder.join("dangling.yaml")).expect("a link");
     for name in ["link.yaml", "dangling.yaml", "new.yaml"] {
-        let (_, stderr, code) = crate::run_in(&folder, &["import", "nodes.json", "-o", name], &[]);
+        let line = ["import", "nodes.json", "--redact", "-o", name];
+        let (_, stderr, code) = crate::run_in(&folder, &line, &[]);
         assert_eq!(code, Some(0), "{name}: {stderr}");
     }
     assert!(folder.join("link.yaml").is_symlink() && folder.join("dangling.yaml").is_symlink());
