@@ -1,6 +1,7 @@
 //! The files that a command reads and writes, so that no output replaces an input or another output.
 //!
-//! Outputs are claimed before anything is read. A clash then ends the command before it has written a file.
+//! Outputs are claimed before anything is read. A clash, or a path that cannot be written, then ends the command before
+//! it has run anything or written a file.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -9,6 +10,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use same_file::Handle;
 
 use crate::files::target;
+use crate::writable::{self, Writing};
 
 /// The files of the running command.
 struct Claims {
@@ -25,14 +27,20 @@ fn claims() -> MutexGuard<'static, Option<Claims>> {
 
 /// Runs a command that writes these files.
 pub(crate) fn within<T>(
-    outputs: &[PathBuf],
+    outputs: &[(PathBuf, Writing)],
     command: impl FnOnce() -> io::Result<T>,
 ) -> io::Result<T> {
     *claims() = Some(Claims {
         inputs: Vec::new(),
         outputs: Vec::new(),
     });
-    let result = outputs.iter().try_for_each(|path| output(path));
+    let result = outputs.iter().try_for_each(|(path, writing)| {
+        // A file that is revised counts as an input, once it is read.
+        if *writing != Writing::Revision {
+            output(path)?;
+        }
+        writable::check(path, *writing)
+    });
     let result = result.and_then(|()| command());
     *claims() = None;
     result

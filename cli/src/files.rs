@@ -115,7 +115,7 @@ impl Encoding {
 
 /// Decodes a text. Windows PowerShell redirects output to UTF-16 files, and some editors put a byte
 /// order mark in front of UTF-8.
-fn text_of(bytes: Vec<u8>) -> io::Result<String> {
+pub(crate) fn text_of(bytes: Vec<u8>) -> io::Result<String> {
     let utf16 = |of: fn([u8; 2]) -> u16| {
         let units: Vec<u16> = bytes
             .chunks_exact(2)
@@ -208,7 +208,7 @@ pub(crate) fn write(path: &Path, text: &str) -> io::Result<()> {
 
 /// The same for certain readers.
 pub(crate) fn write_for(readers: Readers, path: &Path, text: &str) -> io::Result<()> {
-    replace(path, text, readers).map_err(|error| explained(path, &error))
+    replace(path, text.as_bytes(), readers).map_err(|error| explained(path, &error))
 }
 
 /// Writes a script that those who can read it can run.
@@ -222,23 +222,29 @@ pub(crate) fn write_script(path: &Path, text: &str) -> io::Result<()> {
     Ok(())
 }
 
-fn replace(path: &Path, text: &str, readers: Readers) -> io::Result<()> {
+/// The folder that a file is in.
+pub(crate) fn folder_of(path: &Path) -> &Path {
+    match path.parent() {
+        Some(folder) if folder != Path::new("") => folder,
+        _ => Path::new("."),
+    }
+}
+
+/// Writes a file as a whole or not at all. The error lacks the path.
+pub(crate) fn replace(path: &Path, bytes: &[u8], readers: Readers) -> io::Result<()> {
     let present = std::fs::metadata(path).ok();
     // Devices such as /dev/stdout, and pipes, are written to directly.
     if present.as_ref().is_some_and(|present| !present.is_file()) {
-        return std::fs::write(path, text);
+        return std::fs::write(path, bytes);
     }
     let path = target(path);
-    let folder = match path.parent() {
-        Some(folder) if folder != Path::new("") => folder,
-        _ => Path::new("."),
-    };
+    let folder = folder_of(&path);
     let overwrite = || {
         let permissions = std::fs::metadata(&path)?.permissions();
         if readers.restrict(permissions.clone()) != permissions {
             std::fs::set_permissions(&path, readers.restrict(permissions))?;
         }
-        std::fs::write(&path, text)
+        std::fs::write(&path, bytes)
     };
     let mut builder = tempfile::Builder::new();
     builder.prefix(".swarmlab-");
@@ -252,7 +258,7 @@ fn replace(path: &Path, text: &str, readers: Readers) -> io::Result<()> {
         }
         Err(error) => return Err(error),
     };
-    new.write_all(text.as_bytes())?;
+    new.write_all(bytes)?;
     if let Some(present) = present {
         if present.permissions().readonly() {
             return Err(ErrorKind::PermissionDenied.into());

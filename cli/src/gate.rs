@@ -2,40 +2,35 @@
 
 use std::io;
 use std::path::Path;
+use std::time::{SystemTime, UNIX_EPOCH};
 
 use swarmlab_core::report::accepted::AcceptedFindings;
 use swarmlab_core::report::verdict::Verdict;
 
 use crate::args::{self, Color};
 use crate::output::complain;
-use crate::{claims, files, input};
+use crate::{claims, files, input, revise};
 
 /// What the caller has said about findings.
 pub(crate) struct Gate<'a> {
     arguments: &'a args::Gate,
     color: Color,
-    text: String,
     accepted: AcceptedFindings,
 }
 
 impl<'a> Gate<'a> {
     /// Reads the file, so that a mistake in it shows before a long search.
     pub(crate) fn read(arguments: &'a args::Gate, color: Color) -> io::Result<Self> {
-        let (text, accepted) = match &arguments.accepted {
+        let accepted = match &arguments.accepted {
             Some(path) if arguments.write_accepted.is_some() && !path.exists() => {
-                claims::input(path).map(|()| Default::default())?
+                claims::input(path).map(|()| AcceptedFindings::default())?
             }
-            Some(path) => {
-                let text = files::read(path)?;
-                let accepted = parse(&text, path, color)?;
-                (text, accepted)
-            }
-            None => Default::default(),
+            Some(path) => parse(&files::read(path)?, path, color)?,
+            None => AcceptedFindings::default(),
         };
         Ok(Self {
             arguments,
             color,
-            text,
             accepted,
         })
     }
@@ -52,30 +47,63 @@ impl<'a> Gate<'a> {
             fail_on,
             write_accepted,
         } = self.arguments;
-        if self.is_given() {
-            verdict.gate(&self.accepted, *fail_on);
-        }
+        let mut written = None;
         if let (Some(path), Some(reason)) = (accepted, write_accepted) {
-            let count = verdict.findings.iter().filter(|it| it.fails).count();
-            let text = self.text.clone() + &self.accepted.additions(&self.text, verdict, reason);
-            verdict.gate(&parse(&text, path, self.color)?, *fail_on);
-            files::write(path, &text)?;
-            complain!(
-                "{}: {count} finding{} added",
-                path.display(),
-                if count == 1 { "" } else { "s" }
-            );
+            match self.write(path, verdict, reason) {
+                Ok(all) => written = Some(all),
+                // The result is still reported, and its findings fail it.
+                Err(error) if self.failing_count(verdict, &self.accepted) > 0 => {
+                    complain!("swarmlab: no finding was added: {error}");
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        if self.is_given() {
+            verdict.gate(written.as_ref().unwrap_or(&self.accepted), *fail_on);
         }
         Ok(())
     }
+
+    fn gated(&self, verdict: &Verdict, accepted: &AcceptedFindings) -> Verdict {
+        let mut verdict = verdict.clone();
+        verdict.gate(accepted, self.arguments.fail_on);
+        verdict
+    }
+
+    fn failing_count(&self, verdict: &Verdict, accepted: &AcceptedFindings) -> usize {
+        let findings = self.gated(verdict, accepted).findings;
+        findings.iter().filter(|it| it.fails).count()
+    }
+
+    /// Adds the findings that fail to the file as it is now: others may have changed it during the runs.
+    fn write(&self, path: &Path, verdict: &Verdict, reason: &str) -> io::Result<AcceptedFindings> {
+        let mut count = 0;
+        let text = revise::file(path, |text| {
+            let accepted = parse(text, path, self.color)?;
+            count = self.failing_count(verdict, &accepted);
+            let appended = accepted.appended(text, &self.gated(verdict, &accepted), reason);
+            appended.ok_or_else(|| {
+                io::Error::other(format!(
+                    "{}: new entries would change those that are there; write it as a list with dashes",
+                    path.display()
+                ))
+            })
+        })?;
+        let plural = if count == 1 { "" } else { "s" };
+        complain!("{}: {count} finding{plural} added", path.display());
+        parse(&text, path, self.color)
+    }
 }
 
+/// The entries, as of today.
 fn parse(text: &str, path: &Path, color: Color) -> io::Result<AcceptedFindings> {
-    AcceptedFindings::parse(text).map_err(|mistakes| {
+    let accepted = AcceptedFindings::parse(text).map_err(|mistakes| {
         input::report(&mistakes, text, &path.to_string_lossy(), color);
         io::Error::other(format!(
             "{}: expected lines such as `- {{id: check/served/db, severity: high, reason: TEXT}}`",
             path.display()
         ))
-    })
+    })?;
+    let now = SystemTime::now().duration_since(UNIX_EPOCH);
+    Ok(accepted.at(now.unwrap_or_default().as_secs()))
 }

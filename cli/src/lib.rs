@@ -27,7 +27,10 @@ mod progress;
 #[doc(hidden)]
 pub mod records;
 mod report;
+mod revise;
 mod stacks;
+mod test_names;
+mod writable;
 
 use std::ffi::OsString;
 use std::io::{self, Write as _};

@@ -122,6 +122,7 @@ fn write_text(out: &mut impl Write, document: &Document) -> io::Result<()> {
 /// The cases as a test report, which CI servers read.
 fn junit(name: &str, document: &Document) -> quick_junit::Report {
     let mut suite = TestSuite::new(XmlString::new(name));
+    let mut names = crate::test_names::TestNames::default();
     for case in &document.cases {
         let mut status = match case.verdict {
             Rating::Good | Rating::Warning => TestCaseStatus::success(),
@@ -131,7 +132,7 @@ fn junit(name: &str, document: &Document) -> quick_junit::Report {
             status.set_message(case.text.lines().next().unwrap_or_default());
             status.set_description(&case.text);
         }
-        let mut test = TestCase::new(case.name.as_str(), status);
+        let mut test = TestCase::new(names.unique(&case.name), status);
         test.set_classname(name);
         if case.verdict == Rating::Warning {
             test.set_system_out(&case.text);

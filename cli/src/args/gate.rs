@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use clap::builder::{NonEmptyStringValueParser, PossibleValuesParser, TypedValueParser};
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use swarmlab_core::report::finding::FindingSeverity;
 
 #[derive(Debug, Args)]
@@ -15,8 +15,15 @@ pub(crate) struct Gate {
     #[arg(long, value_name = "SEVERITY", value_parser = severity())]
     pub(crate) fail_on: Option<FindingSeverity>,
     /// Add the findings that fail to the file of --accepted, with this reason
-    #[arg(long, value_name = "REASON", requires = "accepted", value_parser = NonEmptyStringValueParser::new())]
+    #[arg(long, value_name = "REASON", requires = "accepted", value_parser = reason)]
     pub(crate) write_accepted: Option<String>,
+}
+
+fn reason(text: &str) -> Result<String, &'static str> {
+    match text.trim() {
+        "" => Err("say why the findings are accepted"),
+        _ => Ok(text.to_owned()),
+    }
 }
 
 fn severity() -> impl TypedValueParser<Value = FindingSeverity> {

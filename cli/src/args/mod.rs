@@ -15,6 +15,7 @@ mod listen;
 mod maintain;
 mod man;
 mod merge;
+mod outputs;
 mod overview;
 mod plan;
 mod playground;
@@ -29,7 +30,7 @@ use std::path::PathBuf;
 
 use clap::{Args, CommandFactory as _, Parser, Subcommand, ValueEnum};
 use swarmlab_core::engine::{Image, Serving};
-use swarmlab_core::scenario::{Scenario, Setting};
+use swarmlab_core::scenario::{NODE_COUNT_MAX, Scenario, Setting};
 use swarmlab_core::simulation::Budget;
 use swarmlab_core::time::{SimTime, parse_duration};
 use swarmlab_core::units::{Bytes, Duration};
@@ -181,24 +182,6 @@ impl Command {
             Self::Size(it) => Some(&mut it.engine),
             _ => None,
         }
-    }
-
-    /// The files that its arguments name as outputs.
-    pub(crate) fn outputs(&self) -> Vec<PathBuf> {
-        let (reports, others): (&[ReportFile], Vec<&PathBuf>) = match self {
-            Self::Run(run) => (&run.report, run.picture.iter().map(|it| &it.path).collect()),
-            Self::Check(check) => (&check.report, check.parts.resume.iter().collect()),
-            Self::Sweep(sweep) => (&[], sweep.parts.resume.iter().collect()),
-            Self::Plan(plan) => (&plan.reports.report, plan.save.iter().collect()),
-            Self::Maintain(maintain) => {
-                (&maintain.reports.report, maintain.script.iter().collect())
-            }
-            Self::Size(size) => (&size.reports.report, Vec::new()),
-            Self::Import(import) => (&[], import.output.iter().collect()),
-            _ => return Vec::new(),
-        };
-        let reports = reports.iter().map(|report| &report.path);
-        reports.chain(others).cloned().collect()
     }
 }
 
@@ -361,6 +344,9 @@ fn duration(text: &str) -> Result<u64, String> {
 fn nodes(text: &str) -> Result<(u32, u32), String> {
     let (managers, workers) = text.split_once('+').unwrap_or((text, "0"));
     match (managers.trim().parse(), workers.trim().parse()) {
+        (Ok(managers), Ok(workers)) if u32::saturating_add(managers, workers) > NODE_COUNT_MAX => {
+            Err(format!("the cluster has more than {NODE_COUNT_MAX} nodes"))
+        }
         (Ok(managers), Ok(workers)) => Ok((managers, workers)),
         _ => Err("expected managers and workers, such as 1+3".to_owned()),
     }

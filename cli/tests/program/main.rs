@@ -1,5 +1,6 @@
 //! The program as people meet it: arguments in, texts and exit codes out.
 
+mod accepted;
 mod certificates;
 mod check;
 mod compare;
@@ -13,6 +14,7 @@ mod lessons;
 mod limits;
 mod maintain;
 mod merge;
+mod outputs;
 mod plan;
 mod playground;
 #[cfg(unix)]

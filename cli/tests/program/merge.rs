@@ -130,7 +130,7 @@ fn wrong_parts_are_refused_and_left_alone() {
         swarmlab: 1:1: this run is from another batch: the scenario, its files or the options differ
         swarmlab: notes:1: expected a run as `sweep` and `check` write it with --format jsonl: expected ident at column 2
         swarmlab: locked: another process is writing this file: give each shard its own
-        swarmlab: .: only a regular file can be resumed
+        swarmlab: .: this is a folder; name a file
         error: invalid value '0/2' for '--shard <K/N>': expected shard K of N with K from 1 to N, such as 2/8
         swarmlab: a shard writes only its runs: use --resume FILE or --format jsonl. For a report, merge all shards and pass the result to --resume
         swarmlab: a shard writes only its runs: use --resume FILE or --format jsonl. For a report, merge all shards and pass the result to --resume

@@ -10,6 +10,7 @@
 //! without a value count as absent, and keys that start with `x-` are skipped. `serde_yaml` is used
 //! for writing, and for reading values whose positions do not matter.
 
+mod append;
 mod build;
 mod de;
 mod decode;
@@ -21,6 +22,7 @@ mod scalar;
 mod tests;
 mod tree;
 
+pub(crate) use append::{NewItem, append, dashed};
 pub use build::Limits;
 pub use decode::UnknownKey;
 pub(crate) use edit::first_key;

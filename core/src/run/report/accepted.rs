@@ -2,15 +2,18 @@
 //!
 //! An entry names a weakness, which is a kind and a subject, and accepts it in every command.
 
-use std::fmt::Write as _;
-
 use serde::Deserialize;
 
-use super::finding::{FindingKind, FindingSeverity, RatedFinding, SubjectKind};
+use super::finding::{Acceptance, FindingKind, FindingSeverity, RatedFinding, SubjectKind};
 use super::verdict::Verdict;
 use crate::base::collections::FlatSet;
 use crate::base::diagnostic::Diagnostics;
-use crate::base::yaml::YamlDocument;
+use crate::base::time::format_unix;
+use crate::base::yaml::{self, NewItem, YamlDocument};
+use crate::docker::cli::values::parse_date;
+
+const BYTE_ORDER_MARK: char = '\u{feff}';
+const DAY_LENGTH: usize = "2027-03-01".len();
 
 const HEADER: &str =
     "# Findings that do not fail swarmlab, as long as they get no worse than their severity.\n";
@@ -30,6 +33,7 @@ const QUESTIONS: [(&str, usize); 6] = [
 #[non_exhaustive]
 pub struct AcceptedFindings {
     entries: Vec<AcceptedEntry>,
+    today: Option<CalendarDay>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
@@ -41,6 +45,21 @@ struct AcceptedEntry {
     /// None accepts any.
     severity: Option<FindingSeverity>,
     reason: AcceptedReason,
+    owner: Option<EntryNote>,
+    ticket: Option<EntryNote>,
+    /// The last day on which it accepts.
+    expires: Option<CalendarDay>,
+}
+
+/// A text without the line break that a block scalar ends with.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(from = "String")]
+struct EntryNote(String);
+
+impl From<String> for EntryNote {
+    fn from(text: String) -> Self {
+        Self(text.trim().to_owned())
+    }
 }
 
 /// An ID without its command: the word for its kind, and its subject.
@@ -90,60 +109,123 @@ impl TryFrom<String> for AcceptedReason {
     }
 }
 
+/// A day such as `2027-03-01`. These sort as their texts do.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[serde(try_from = "String")]
+struct CalendarDay(String);
+
+impl TryFrom<String> for CalendarDay {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        let day = text.trim();
+        if day.len() == DAY_LENGTH && parse_date(day).is_ok() {
+            Ok(Self(day.to_owned()))
+        } else {
+            Err(format!(
+                "`{day}` is not a date: expected year, month and day, such as 2027-03-01"
+            ))
+        }
+    }
+}
+
 impl AcceptedFindings {
-    /// Reads the text of the file.
+    /// Reads the text of the file. No entry expires until [`Self::at`] gives the date.
     pub fn parse(text: &str) -> Result<Self, Diagnostics> {
+        let text = text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text);
         if !has_entries(text) {
             return Ok(Self::default());
         }
         let mut diagnostics = Diagnostics::default();
-        match YamlDocument::parse(text)?.decode(&mut diagnostics) {
-            Some(entries) if !diagnostics.has_errors() => Ok(Self { entries }),
+        match YamlDocument::parse(text)?.decode::<Option<_>>(&mut diagnostics) {
+            Some(entries) if !diagnostics.has_errors() => Ok(Self {
+                entries: entries.unwrap_or_default(),
+                today: None,
+            }),
             _ => Err(diagnostics),
         }
     }
 
-    /// What to append to `text`, the file that this was read from, so that it accepts all findings that fail a
-    /// verdict. Comments and reasons in the file thus stay as they are.
-    pub fn additions(&self, text: &str, verdict: &Verdict, reason: &str) -> String {
-        let mut added = String::new();
-        if text.trim().is_empty() {
-            added += HEADER;
-        } else if !text.ends_with('\n') {
-            added.push('\n');
+    /// The same at a time, in seconds since 1970. An entry accepts nothing after the day on which it `expires`, in UTC.
+    #[must_use]
+    pub fn at(self, unix_s: u64) -> Self {
+        let mut today = format_unix(unix_s);
+        today.truncate(DAY_LENGTH);
+        Self {
+            today: Some(CalendarDay(today)),
+            ..self
         }
-        let last_item = text
-            .lines()
-            .rfind(|line| line.trim_start().starts_with('-') && line.trim() != "---");
-        let indent = last_item.map_or("", |line| &line[..line.len() - line.trim_start().len()]);
-        // A string of JSON is one of YAML, and has one line.
-        let quoted = |text: &str| serde_json::Value::from(text).to_string();
-        for finding in verdict
-            .findings
-            .iter()
-            .filter(|it| it.fails && self.reason(&verdict.question, it).is_none())
-        {
-            let (id, severity, reason) = (quoted(&finding.id), finding.severity, quoted(reason));
-            let _ = writeln!(added, "{indent}- id: {id}");
-            if !names(&finding.id, None, finding) {
-                let _ = writeln!(added, "{indent}  kind: {}", finding.kind.as_str());
-            }
-            let _ = writeln!(
-                added,
-                "{indent}  severity: {severity}\n{indent}  reason: {reason}"
-            );
-        }
-        added
     }
 
-    /// Why a finding of a question, such as `plan/shop/`, is accepted, if it is.
-    pub(super) fn reason(&self, question: &str, finding: &RatedFinding) -> Option<&str> {
+    /// `text`, the file that this was read from, with entries for all findings that fail a verdict. Its entries and
+    /// comments stay as they are. None if the result would not read as exactly these.
+    pub fn appended(&self, text: &str, verdict: &Verdict, reason: &str) -> Option<String> {
+        let items = self.items(verdict, reason);
+        if items.is_empty() && !text.trim().is_empty() {
+            return Some(text.to_owned());
+        }
+        let own = text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text);
+        let mark = &text[..text.len() - own.len()];
+        let own = if own.trim().is_empty() { HEADER } else { own };
+        let whole = mark.to_owned() + &yaml::append(own, &items)?;
+        let new = Self::parse(&yaml::dashed("", &items, "\n")).ok()?;
+        let expected = self.entries.iter().chain(&new.entries);
+        let read = Self::parse(&whole).ok()?;
+        read.entries.iter().eq(expected).then_some(whole)
+    }
+
+    /// What [`Self::appended`] adds to a file that ends with a list with dashes, or is empty.
+    pub fn additions(&self, text: &str, verdict: &Verdict, reason: &str) -> String {
+        let items = self.items(verdict, reason);
+        if text.trim().is_empty() {
+            HEADER.to_owned() + &yaml::dashed("", &items, "\n")
+        } else {
+            yaml::dashed(text, &items, "\n")
+        }
+    }
+
+    /// An entry for each finding that fails a verdict and is not accepted.
+    fn items(&self, verdict: &Verdict, reason: &str) -> Vec<NewItem> {
+        // A string of JSON is one of YAML, and has one line.
+        let quoted = |text: &str| serde_json::Value::from(text).to_string();
+        let item = |finding: &RatedFinding| {
+            let mut item = vec![("id", quoted(&finding.id))];
+            if !names(&finding.id, None, finding) {
+                item.push(("kind", finding.kind.as_str().to_owned()));
+            }
+            item.push(("severity", finding.severity.to_string()));
+            item.push(("reason", quoted(reason)));
+            item
+        };
+        let failing = verdict.findings.iter().filter(|it| it.fails);
+        let open = failing.filter(|it| self.judge(&verdict.question, it).0.is_none());
+        open.map(item).collect()
+    }
+
+    /// Why a finding of a question, such as `plan/shop/`, is accepted, if it is, and what else its entry says.
+    pub(super) fn judge(
+        &self,
+        question: &str,
+        finding: &RatedFinding,
+    ) -> (Option<&str>, Option<Acceptance>) {
         let covering = self.entries.iter().filter(|it| {
             let needed = it.needs(question, finding);
             needed.is_some_and(|needed| it.severity.is_none_or(|most| needed <= most))
         });
-        let entry = covering.min_by_key(|it| it.id != finding.id)?;
-        Some(&entry.reason.0)
+        let is_expired = |it: &AcceptedEntry| it.expires.is_some() && it.expires < self.today;
+        let Some(entry) = covering.min_by_key(|it| (is_expired(it), it.id != finding.id)) else {
+            return (None, None);
+        };
+        let text = |it: &Option<EntryNote>| it.as_ref().map(|it| it.0.clone());
+        let acceptance = Acceptance {
+            owner: text(&entry.owner),
+            ticket: text(&entry.ticket),
+            expires: entry.expires.as_ref().map(|it| it.0.clone()),
+            is_expired: is_expired(entry),
+        };
+        let has_more = entry.owner.is_some() || entry.ticket.is_some() || entry.expires.is_some();
+        let reason = (!acceptance.is_expired).then_some(entry.reason.0.as_str());
+        (reason, has_more.then_some(acceptance))
     }
 
     /// The IDs of the entries that were made for a question and are about none of its findings. One file may serve all
@@ -164,6 +246,8 @@ impl AcceptedFindings {
 }
 
 fn has_entries(text: &str) -> bool {
-    let mut lines = text.lines().map(str::trim);
-    lines.any(|line| !line.is_empty() && !line.starts_with('#') && line != "---")
+    let mut lines = text
+        .lines()
+        .map(|it| it.split('#').next().unwrap_or_default());
+    lines.any(|line| !matches!(line.trim(), "" | "---" | "..."))
 }

@@ -1,8 +1,10 @@
 //! Decides which findings fail a verdict, and shows that in its document.
 
+use std::sync::Arc;
+
 use super::accepted::AcceptedFindings;
 use super::document::{Document, DocumentPart, ListItem, Rating, TestCase};
-use super::finding::{FindingSeverity, RatedFinding};
+use super::finding::{Acceptance, FindingSeverity, RatedFinding};
 use super::verdict::Verdict;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 
@@ -45,7 +47,9 @@ impl Verdict {
     /// as before. What keeps the question from being answered always fails.
     pub fn gate(&mut self, accepted: &AcceptedFindings, fail_on: Option<FindingSeverity>) {
         for finding in &mut self.findings {
-            finding.accepted = accepted.reason(&self.question, finding).map(str::to_owned);
+            let (reason, acceptance) = accepted.judge(&self.question, finding);
+            finding.accepted = reason.map(str::to_owned);
+            finding.acceptance = acceptance.map(Arc::new);
             finding.fails = finding.accepted.is_none()
                 && fail_on.map_or(finding.fails, |least| finding.severity >= least);
         }
@@ -104,6 +108,7 @@ impl Verdict {
             [it.text.clone()]
                 .into_iter()
                 .chain(reason)
+                .chain(it.acceptance.as_deref().map(Acceptance::line))
                 .collect::<Vec<_>>()
         };
         let mut findings: Vec<&RatedFinding> = self.findings.iter().collect();
@@ -152,10 +157,16 @@ impl Verdict {
                 .map(|id| case(id, Rating::Warning, stale.to_owned(), None)),
         );
         let count = |of: Rating| distinct.iter().filter(|it| rating(it) == of).count();
+        let is_expired =
+            |it: &&&RatedFinding| it.acceptance.as_ref().is_some_and(|it| it.is_expired);
         let counts = [
             (count(Rating::Bad), "failing"),
             (count(Rating::Good), "accepted"),
             (count(Rating::Warning), "below --fail-on"),
+            (
+                distinct.iter().filter(is_expired).count(),
+                "no longer accepted",
+            ),
             (self.stale.len(), "stale"),
         ];
         let counts = counts
@@ -175,6 +186,33 @@ impl Verdict {
         } else {
             Rating::Good
         };
+    }
+}
+
+impl Acceptance {
+    /// `owner: ops, ticket: OPS-12, expires: 2027-03-01`
+    fn line(&self) -> String {
+        let terms = [
+            ("owner", &self.owner),
+            ("ticket", &self.ticket),
+            (
+                if self.is_expired {
+                    "expired"
+                } else {
+                    "expires"
+                },
+                &self.expires,
+            ),
+        ];
+        let terms = terms
+            .iter()
+            .filter_map(|(key, it)| Some(format!("{key}: {}", it.as_ref()?)));
+        let start = if self.is_expired {
+            "no longer accepted; "
+        } else {
+            ""
+        };
+        start.to_owned() + &terms.collect::<Vec<_>>().join(", ")
     }
 }
 

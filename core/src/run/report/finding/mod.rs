@@ -10,6 +10,7 @@ mod severity;
 mod trouble;
 
 use std::fmt;
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
@@ -107,6 +108,21 @@ impl fmt::Display for SwarmFinding {
     }
 }
 
+/// Who answers for an accepted finding, and for how long.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Acceptance {
+    /// A person or a team.
+    pub owner: Option<String>,
+    /// Where the work on it is tracked.
+    pub ticket: Option<String>,
+    /// The last day on which it is accepted, in UTC: `2027-03-01`.
+    pub expires: Option<String>,
+    /// Whether that day is over, so that the entry accepts nothing.
+    pub is_expired: bool,
+}
+
 /// A finding in a verdict.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -130,6 +146,9 @@ pub struct RatedFinding {
     pub fails: bool,
     /// Why the team accepts it, if it does.
     pub accepted: Option<String>,
+    /// The owner, ticket and expiry date of the entry that accepts it, or that did until it expired.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub acceptance: Option<Arc<Acceptance>>,
     /// Whether it has ended by the end of its run.
     #[serde(skip)]
     pub(crate) is_over: bool,
@@ -158,6 +177,7 @@ impl From<SwarmFinding> for RatedFinding {
             remedy: finding.remedy,
             fails: false,
             accepted: None,
+            acceptance: None,
             is_over: finding.is_over,
             repeats: None,
             place: None,
