@@ -70,7 +70,7 @@ pub(crate) struct Check {
     #[arg(long, value_name = "N", default_value_t = 16, value_parser = clap::value_parser!(u16).range(1..))]
     pub(crate) moments: u16,
     /// Number of random seeds; each gives a placement that SwarmKit could have chosen
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=100_000_000))]
     pub(crate) seeds: u32,
     /// Maximum number of runs; beyond it, cases are sampled. With --depth, the default is 100000
     #[arg(long, value_name = "N", default_value_t = 1000, value_parser = clap::value_parser!(u32).range(1..))]

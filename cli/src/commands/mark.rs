@@ -3,13 +3,14 @@
 use std::io::{self, Write as _};
 use std::path::PathBuf;
 
-use swarmlab_core::course::marks::{self, Mark};
+use swarmlab_core::course::marks::{self, Mark, MarkedSession};
 use swarmlab_core::course::{Exercise, GoalState};
 use swarmlab_core::escape::cell;
 use swarmlab_core::report::document::{Document, DocumentPart, ListItem, Rating, Table, text};
 
 use crate::args::{self, Color, MarkFormat};
 use crate::exit_code::ExitCode;
+use crate::output::complain;
 use crate::{files, lessons, many, output, report};
 
 pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> {
@@ -24,7 +25,7 @@ pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> 
         lessons = lessons::all_revisions();
     }
     let budget = arguments.limits.budget().for_lesson();
-    let marks = many::map(&arguments.files, |path| {
+    let sessions = many::map(&arguments.files, |path| {
         // The playground gives every learner's file the same name; then the folders tell them apart.
         let is_namesake = |other: &PathBuf| other != path && other.file_stem() == path.file_stem();
         let name = path
@@ -33,23 +34,31 @@ pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> 
         let name = name.unwrap_or(path.as_os_str());
         let name = name.to_string_lossy();
         match files::read_at_most(path, marks::session_bytes_max(budget)) {
-            Ok(Some(text)) => marks::mark_by_revision(&name, &text, &lessons, "en", budget),
-            Ok(None) => Mark::too_large(&name, budget),
-            Err(error) => Mark::unmarked(&name, error.to_string()),
+            Ok(Some(text)) => MarkedSession::of(&name, &text, &lessons, "en", budget),
+            Ok(None) => Mark::too_large(&name, budget).into(),
+            Err(error) => Mark::unmarked(&name, error.to_string()).into(),
         }
     });
+    let marks: Vec<&Mark> = sessions.iter().map(|it| &it.mark).collect();
     let mut out = output::stdout(color);
     match arguments.format {
-        MarkFormat::Text => write!(
-            out,
-            "{}",
-            text(&document(&marks, &lessons), report::width())
-        )?,
+        MarkFormat::Text => {
+            let mut document = document(&marks, &lessons);
+            document.parts.extend(not_simulated(&sessions));
+            write!(out, "{}", text(&document, report::width()))?;
+        }
         MarkFormat::Json => {
-            let value = serde_json::to_value(&marks).map_err(io::Error::other)?;
+            let value = serde_json::to_value(&sessions).map_err(io::Error::other)?;
             writeln!(out, "{value:#}")?;
         }
-        MarkFormat::Csv => write_csv(&mut out, &marks)?,
+        MarkFormat::Csv => {
+            write_csv(&mut out, &marks)?;
+            for session in &sessions {
+                for what in &session.not_simulated {
+                    complain!("swarmlab: {}: {what}", session.mark.name);
+                }
+            }
+        }
     }
     out.flush()?;
     Ok(if marks.iter().all(|mark| mark.lesson.is_some()) {
@@ -60,7 +69,7 @@ pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> 
 }
 
 /// The marks as a document: a row for each file with a column for each goal, then what is not reached.
-fn document(marks: &[Mark], lessons: &[Exercise]) -> Document {
+fn document(marks: &[&Mark], lessons: &[Exercise]) -> Document {
     let mut table = Table::new(&["name", "lesson", "#goals", "#lines"]);
     let goal_count = marks.iter().map(|mark| mark.goals.len()).max().unwrap_or(0);
     table
@@ -111,6 +120,19 @@ fn document(marks: &[Mark], lessons: &[Exercise]) -> Document {
     }
 }
 
+/// The section with the commands that the simulation has not followed to their end.
+fn not_simulated(sessions: &[MarkedSession]) -> Vec<DocumentPart> {
+    let sessions = sessions.iter().filter(|it| !it.not_simulated.is_empty());
+    let items: Vec<ListItem> = sessions
+        .map(|it| ListItem::judged(Rating::Warning, &it.mark.name).with(it.not_simulated.clone()))
+        .collect();
+    if items.is_empty() {
+        return Vec::new();
+    }
+    let heading = DocumentPart::Heading("Over a limit, or not simulated".to_owned());
+    vec![heading, DocumentPart::List(items)]
+}
+
 /// The title of the lesson of a mark, with its revision if there is a newer one.
 fn lesson_name(mark: &Mark, lessons: &[Exercise]) -> String {
     let (Some(title), Some(revision)) = (&mark.lesson, mark.revision) else {
@@ -132,7 +154,7 @@ fn lesson_name(mark: &Mark, lessons: &[Exercise]) -> String {
 }
 
 /// A record for each goal of each file.
-fn write_csv(out: &mut impl io::Write, marks: &[Mark]) -> io::Result<()> {
+fn write_csv(out: &mut impl io::Write, marks: &[&Mark]) -> io::Result<()> {
     let mut csv = csv::Writer::from_writer(out);
     csv.write_record([
         "name", "lesson", "lines", "goal", "reached", "why", "revision",

@@ -29,7 +29,7 @@ pub(crate) fn run(arguments: &Schema) -> io::Result<ExitCode> {
 /// All schemas by name, derived from the types that are read and written.
 #[cfg(feature = "schema")]
 pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
-    use swarmlab_core::course::marks::Mark;
+    use swarmlab_core::course::marks::MarkedSession;
     use swarmlab_core::explore::findings::Findings;
     use swarmlab_core::explore::sequences::SequenceFindings;
     use swarmlab_core::maintenance::Maintenance;
@@ -57,6 +57,6 @@ pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
             "compare",
             schema::of::<compare::Record<'_>>("swarmlab compare"),
         ),
-        ("mark", schema::of::<Vec<Mark>>("swarmlab mark")),
+        ("mark", schema::of::<Vec<MarkedSession>>("swarmlab mark")),
     ]
 }

@@ -14,7 +14,7 @@ pub(crate) const CAP: &str = "ulimit -v 1000000; ulimit -t 60";
 type Files<'a> = &'a [(&'a str, &'a str)];
 
 /// Runs the program with 1 GB and a minute of processor time. Returns both streams and the exit code.
-fn run_capped(name: &str, arguments: &str, files: Files<'_>) -> (String, i32) {
+pub(crate) fn run_capped(name: &str, arguments: &str, files: Files<'_>) -> (String, i32) {
     run_under(CAP, name, arguments, files)
 }
 
@@ -142,9 +142,9 @@ fn files_over_a_limit_are_refused() {
         scenario size: f:1:1: error[E0008]: the file has 5242880 bytes; the maximum is 4194304
         scenario nesting: f:1:261: error[E0008]: lists and mappings are nested too deeply
         scenario aliases: f:7:6: error[E0008]: the file contains more than 2000000 values, counting aliases
-        stack size: yaml: the file has 2097152 bytes; the maximum is 1048576
-        stack nesting: yaml: line 1: lists and mappings are nested more than 64 deep
-        stack aliases: yaml: line 5: the file contains more than 100000 values, counting aliases
+        stack size: yaml: the file has 2097152 bytes, which is over the limit of 1048576
+        stack nesting: yaml: line 1: lists and mappings are nested more than 64 deep, which is over the limit of a stack
+        stack aliases: yaml: line 5: the file contains more than 100000 values, counting aliases, which is over the limit
         import nesting: f:1:305: error[E0008]: lists and mappings are nested too deeply
         diagnostics: ... and 200 more
         nodes: f:1:33: error[E0008]: the cluster has more than 10000 nodes
@@ -331,7 +331,7 @@ fn large_inputs_are_refused() {
     ];
     let words = ["limit", "maximum", "more than", "stopped", "is not in"];
     expect![[r#"
-        stack text: yaml: line 2: the file contains more than 16 MiB of text, counting aliases
+        stack text: yaml: line 2: the file contains more than 16 MiB of text, counting aliases, which is over the
         stack variables: ! the variables that the stack file takes in are over the limit of 16 MiB
         stack files: ! the files that the stack file takes in are over the limit of 16 MiB
         file in a session: big is not read: it is over the limit of 1 MiB for a file in a session

@@ -30,6 +30,8 @@ mod serve;
 mod stacks;
 mod sweep;
 mod tutorials;
+#[cfg(target_os = "linux")]
+mod unanswered;
 
 use std::io::Write as _;
 use std::process::{Command, Stdio};

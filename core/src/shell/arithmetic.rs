@@ -25,6 +25,8 @@ const OPERATORS: [(&str, u8); 18] = [
 ];
 /// The maximum nesting of parentheses.
 const DEPTH_MAX: u32 = 32;
+/// The error beyond that.
+pub(super) const TOO_DEEP: &str = "arithmetic expression: nested too deeply";
 
 /// The value of an expression. Assignments change the variables.
 pub(super) fn value(text: &str, shell: &mut Shell) -> Result<i64, String> {
@@ -57,7 +59,7 @@ impl ArithmeticParser<'_> {
     fn expression(&mut self, least: u8) -> Result<i64, String> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            return Err("arithmetic expression: nested too deeply".to_owned());
+            return Err(TOO_DEEP.to_owned());
         }
         let mut left = self.operand()?;
         loop {

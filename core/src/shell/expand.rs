@@ -30,8 +30,24 @@ pub(super) enum Stop {
     Needs(Arc<Script>),
     /// The expansion fails, and so does the command.
     Fails(String),
+    /// The same at a limit that a real shell does not have.
+    OverLimit(String),
     /// This variable is not set, under `set -u`.
     Unset(String),
+}
+
+impl Stop {
+    fn too_long() -> Self {
+        Self::OverLimit("argument list too long".to_owned())
+    }
+
+    fn of_arithmetic(why: String) -> Self {
+        if why == arithmetic::TOO_DEEP {
+            Self::OverLimit(why)
+        } else {
+            Self::Fails(why)
+        }
+    }
 }
 
 pub(super) struct Expander<'e> {
@@ -141,7 +157,7 @@ impl<'e> Expander<'e> {
         self.made_bytes
             .set(self.made_bytes.get().saturating_add(bytes));
         if self.made_bytes.get() > MADE_BYTES_MAX || !self.allowance.lasts() {
-            return Err(Stop::Fails("argument list too long".to_owned()));
+            return Err(Stop::too_long());
         }
         Ok(())
     }
@@ -211,7 +227,7 @@ impl<'e> Expander<'e> {
 
     fn check_length(&self) -> Result<(), Stop> {
         if self.length > COMMAND_BYTES_MAX {
-            return Err(Stop::Fails("argument list too long".to_owned()));
+            return Err(Stop::too_long());
         }
         Ok(())
     }
@@ -254,7 +270,8 @@ impl<'e> Expander<'e> {
                 }
                 PartKind::Arithmetic(expression) => {
                     let text = self.text(expression)?;
-                    let value = arithmetic::value(&text, &mut self.shell).map_err(Stop::Fails)?;
+                    let value =
+                        arithmetic::value(&text, &mut self.shell).map_err(Stop::of_arithmetic)?;
                     self.push_value(&value.to_string(), is_quoted, fields)?;
                 }
             }
@@ -356,7 +373,7 @@ impl<'e> Expander<'e> {
                 let value = value.unwrap_or_default();
                 if value.len() > CUT_LENGTH_MAX {
                     let why = format!("{name}: too long for `#` and `%`");
-                    return Err(Stop::Fails(why));
+                    return Err(Stop::OverLimit(why));
                 }
                 let pattern = self.pattern(operand)?;
                 let is_start = matches!(operation, Expansion::CutStart(_));
@@ -455,7 +472,7 @@ impl<'e> Expander<'e> {
                     words.push(word);
                 }
                 if words.len() > BRACES_MAX {
-                    return Err(Stop::Fails("argument list too long".to_owned()));
+                    return Err(Stop::too_long());
                 }
             }
             return Ok(words);
@@ -514,7 +531,7 @@ fn choices(inside: &str) -> Result<Vec<String>, Stop> {
         return Ok(inside.split(is_between).map(str::to_owned).collect());
     };
     if from.abs_diff(to) >= BRACES_MAX as u64 {
-        return Err(Stop::Fails("argument list too long".to_owned()));
+        return Err(Stop::too_long());
     }
     let mut numbers: Vec<String> = (from.min(to)..=from.max(to))
         .map(|it| it.to_string())

@@ -22,6 +22,19 @@ pub enum Failure {
     NotSimulated,
 }
 
+impl Failure {
+    /// The kind of an error, by its words. As in docker, an error is passed on as text: from the managers to the engine,
+    /// and from there to the client, which puts it into its own. So all that the simulator lacks is said in these words.
+    pub(crate) fn of(error: &str) -> Self {
+        let words = ["not simulated", "over the limit of", "nested too deeply"];
+        if words.iter().any(|it| error.contains(it)) {
+            Self::NotSimulated
+        } else {
+            Self::Refused
+        }
+    }
+}
+
 /// The output of a command and how it ended.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CommandOutput {
@@ -54,6 +67,7 @@ impl CommandOutput {
         Self {
             stderr: format!("{message}\n"),
             exit_code: 1,
+            failure: Failure::of(message),
             error: message.lines().next().unwrap_or_default().to_owned(),
             ..Self::default()
         }

@@ -26,7 +26,7 @@ impl ComposeInput {
     pub(super) fn new(file: &str) -> Result<Self, StackError> {
         if file.len() > BYTES_MAX {
             return Err(StackError::new(format!(
-                "yaml: the file has {} bytes; the maximum is {BYTES_MAX}",
+                "yaml: the file has {} bytes, which is over the limit of {BYTES_MAX}",
                 file.len()
             )));
         }

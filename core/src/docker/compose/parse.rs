@@ -239,7 +239,10 @@ impl ComposeParser<'_> {
         } else {
             return Ok(());
         };
-        let message = format!("yaml: line {}: {why}", span.line);
+        let message = format!(
+            "yaml: line {}: {why}, which is over the limit of a stack file",
+            span.line
+        );
         Err(StackError::at(span, message))
     }
 

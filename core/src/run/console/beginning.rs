@@ -15,11 +15,16 @@ images:
 
 const WELL_KNOWN: &str = "well_known_images: true\n";
 
+/// One node beyond the limit is enough for the scenario to be refused.
+fn numbers(count: u32) -> std::ops::RangeInclusive<u32> {
+    1..=count.min(crate::run::scenario::NODE_COUNT_MAX + 1)
+}
+
 /// The scenario of a console that was started without one: the given numbers of managers and workers, and
 /// common images.
 pub fn beginning(managers: u32, workers: u32) -> String {
     let mut text = "cluster:\n  nodes:\n".to_owned();
-    for number in 1..=managers {
+    for number in numbers(managers) {
         let suffix = if managers == 1 {
             String::new()
         } else {
@@ -27,7 +32,7 @@ pub fn beginning(managers: u32, workers: u32) -> String {
         };
         let _ = writeln!(text, "  - {{name: swarm-manager{suffix}, role: manager}}");
     }
-    for number in 1..=workers {
+    for number in numbers(workers) {
         let _ = writeln!(text, "  - {{name: swarm-worker{number}}}");
     }
     text + IMAGES
@@ -41,7 +46,7 @@ pub fn session_beginning(managers: u32, workers: u32) -> String {
 /// The scenario of such a session with machines that are not part of a swarm: `node1`, `node2` and so on.
 pub fn machines_beginning(count: u32) -> String {
     let mut text = "cluster:\n  nodes:\n".to_owned();
-    for number in 1..=count {
+    for number in numbers(count) {
         let role = if number == 1 { "manager" } else { "worker" };
         let _ = writeln!(
             text,

@@ -105,12 +105,18 @@ impl Lines {
         let is_asked = self.is_asked(process);
         if let Some(open) = self.open.get_mut(&process)
             && (flaw.failure > Failure::Refused || open.place.is_some() || is_asked)
-            && open.flaw.as_ref().is_none_or(|known| {
-                known.failure == Failure::Refused && flaw.failure > Failure::Refused
-            })
+            && open
+                .flaw
+                .as_ref()
+                .is_none_or(|known| flaw.failure > known.failure)
         {
             open.flaw = Some(Arc::new(flaw));
         }
+    }
+
+    /// Whether a running command is a step of the scenario.
+    pub(super) fn is_step(&self, process: u32) -> bool {
+        self.open.get(&process).is_some_and(|it| it.place.is_some())
     }
 
     /// That failure, of the command whose output is kept.
@@ -155,7 +161,7 @@ impl Lines {
             .filter(|flaw| outcome.exit_code == 0 || flaw.failure > outcome.failure);
         let outcome = flaw.as_deref().unwrap_or(outcome);
         let has_failed = outcome.exit_code != 0;
-        if has_failed == open.is_to_fail {
+        if has_failed == open.is_to_fail && !is_unanswered(outcome) {
             return;
         }
         let exit_code = Some(outcome.exit_code);
@@ -202,9 +208,15 @@ impl Lines {
     }
 }
 
+/// Whether it has failed only in the simulator. No step can expect that: a real swarm may well take the command.
+fn is_unanswered(outcome: &CommandOutput) -> bool {
+    outcome.exit_code != 0 && outcome.failure == Failure::NotSimulated
+}
+
 impl RunningLine {
     fn flawed(&self) -> Option<FailedLine> {
-        let flaw = self.flaw.as_ref().filter(|_| !self.is_to_fail)?;
+        let flaw = self.flaw.as_ref();
+        let flaw = flaw.filter(|it| !self.is_to_fail || is_unanswered(it))?;
         Some(self.clone().failed_with(flaw))
     }
 

@@ -249,6 +249,13 @@ impl Process {
         self.has_exited = true;
     }
 
+    /// The same after an expansion that is over a limit.
+    pub(super) fn exit_at_limit(&mut self, files: &mut Files, why: String) {
+        self.fail(files, &why, 2);
+        self.exit();
+        self.snag = Some(Snag::Unsupported(why));
+    }
+
     /// Whether it has ended by `exit`, and not with its last command.
     pub fn has_exited(&self) -> bool {
         self.has_exited

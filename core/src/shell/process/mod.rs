@@ -567,6 +567,10 @@ impl Process {
                 self.exit();
                 return None;
             }
+            Err(Stop::OverLimit(why)) => {
+                self.exit_at_limit(files, why);
+                return None;
+            }
         };
         self.shell = shell;
         // A program sets the exit code itself, and `exit` needs the previous one.

@@ -102,7 +102,7 @@ pub(super) fn printf(io: &mut Io<'_>) -> u8 {
             let is_zero = width.trim_start_matches(['+', ' ', '-']).starts_with('0');
             let width = size(width).unwrap_or(0_usize);
             if width > WIDTH_MAX {
-                return io.complain(format!("%{flags}{kind}: too wide"));
+                return io.refuse(format!("%{flags}{kind}: too wide"));
             }
             let argument = match kind {
                 '%' => None,

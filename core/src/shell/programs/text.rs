@@ -4,6 +4,7 @@ use std::cmp::Ordering;
 use std::fmt::Write as _;
 
 use super::Io;
+use crate::base::budget::Expense;
 use crate::base::collections::StableSort as _;
 
 pub(super) fn cat(io: &mut Io<'_>) -> u8 {
@@ -293,7 +294,9 @@ pub(super) fn tee(io: &mut Io<'_>) -> u8 {
 
 pub(super) fn seq(io: &mut Io<'_>) -> u8 {
     /// The maximum count of numbers.
-    const COUNT_MAX: usize = 100_000;
+    const COUNT_MAX: u64 = 100_000;
+    /// Making a number is as much work as this many bytes of text.
+    const NUMBER_BYTES: u64 = 4;
     let numbers: Result<Vec<i64>, _> = io.arguments.iter().map(|text| text.parse()).collect();
     let (first, step, last) = match numbers.as_deref() {
         Ok([last]) => (1, 1, *last),
@@ -301,14 +304,17 @@ pub(super) fn seq(io: &mut Io<'_>) -> u8 {
         Ok([first, step, last]) if *step != 0 => (*first, *step, *last),
         _ => return io.complain("give one to three whole numbers"),
     };
+    let span = i128::from(last) - i128::from(first) + i128::from(step);
+    let count = u64::try_from((span / i128::from(step)).max(0)).unwrap_or(u64::MAX);
+    // It pays for counting up to the limit, or a loop could try that for ever.
+    let work = Expense::work(count.min(COUNT_MAX) * NUMBER_BYTES);
+    if !io.allowance.spend(work) || count > COUNT_MAX {
+        return io.refuse(format!("more than {COUNT_MAX} numbers"));
+    }
     let mut number = first;
-    for _ in 0..COUNT_MAX {
-        if (step > 0 && number > last) || (step < 0 && number < last) {
-            return 0;
-        }
+    for _ in 0..count {
         let _ = writeln!(io.out, "{number}");
         number = number.saturating_add(step);
     }
-    io.out.clear();
-    io.complain(format!("more than {COUNT_MAX} numbers"))
+    0
 }

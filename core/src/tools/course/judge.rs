@@ -128,10 +128,20 @@ impl<'e> Judge<'e> {
 
     /// The state of each goal, or why the work cannot be played.
     pub(super) fn goals(&self, work: &LearnerWork, language: &str) -> Result<Vec<Goal>, String> {
+        self.goals_seeing(work, language, &mut |_| {})
+    }
+
+    /// The same. `see` gets each run at its end.
+    pub(super) fn goals_seeing(
+        &self,
+        work: &LearnerWork,
+        language: &str,
+        see: &mut dyn FnMut(&Simulation),
+    ) -> Result<Vec<Goal>, String> {
         let expectations = &self.exercise.scenario.expectations;
         let mut goals: Vec<Goal> = Vec::new();
         for hearing in self.hearings(work) {
-            let findings = self.play(hearing.steps, work)?.into_iter();
+            let findings = self.play(hearing.steps, work, see)?.into_iter();
             for (index, ((state, seen), expectation)) in findings.zip(expectations).enumerate() {
                 let mut why = match expectation.translations.in_language(language).trim() {
                     "" => format!("{}: {seen}", expectation.claim),
@@ -165,10 +175,12 @@ impl<'e> Judge<'e> {
             if let Some((_, is_solved)) = self.known.iter().find(|(known, _)| *known == key) {
                 return *is_solved;
             }
-            let is_solved = self.play(key.0.clone(), work).is_ok_and(|findings| {
-                let mut findings = findings.iter();
-                findings.all(|(state, _)| *state == GoalState::Reached)
-            });
+            let is_solved = self
+                .play(key.0.clone(), work, &mut |_| {})
+                .is_ok_and(|findings| {
+                    let mut findings = findings.iter();
+                    findings.all(|(state, _)| *state == GoalState::Reached)
+                });
             self.known.push((key, is_solved));
             is_solved
         })
@@ -243,7 +255,12 @@ impl<'e> Judge<'e> {
     }
 
     /// Plays the lesson with these steps.
-    fn play(&self, steps: Vec<Step>, work: &LearnerWork) -> Result<Vec<GoalFinding>, String> {
+    fn play(
+        &self,
+        steps: Vec<Step>,
+        work: &LearnerWork,
+        see: &mut dyn FnMut(&Simulation),
+    ) -> Result<Vec<GoalFinding>, String> {
         let (lesson, end) = (&self.exercise.scenario, self.end(work));
         let mut scenario = lesson.edited(|it| {
             (it.steps, it.until) = (steps, Some(end));
@@ -270,6 +287,7 @@ impl<'e> Judge<'e> {
         }
         run.run_until(end.max(run.moment().time));
         run.finish();
+        see(&run);
         if let Some((at, why)) = run.over_budget() {
             return Err(format!("at {at}, {why}"));
         }

@@ -4,9 +4,14 @@ use serde::Serialize;
 
 use super::judge::{Judge, LearnerWork, Rules, is_of};
 use super::{Exercise, Goal, GoalState};
+use crate::docker::cli::Failure;
+use crate::run::report::problems::{self, Problem};
 use crate::run::scenario::OperationFilter;
 use crate::run::scenario::{Action, Expectation, ParsedScenario, Step};
-use crate::run::simulation::Budget;
+use crate::run::simulation::{Budget, Simulation};
+
+/// A mark names at most this many commands that were not simulated.
+const NOT_SIMULATED_MAX: usize = 5;
 
 /// The result of a learner in a lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -58,6 +63,58 @@ impl Mark {
     }
 }
 
+/// The result of a learner, and where the simulation has not done what was typed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Mark"))]
+#[non_exhaustive]
+pub struct MarkedSession {
+    /// The result.
+    #[serde(flatten)]
+    pub mark: Mark,
+    /// The first commands that a limit has ended or that are not simulated, each with the reason.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub not_simulated: Vec<String>,
+}
+
+impl From<Mark> for MarkedSession {
+    fn from(mark: Mark) -> Self {
+        Self {
+            mark,
+            not_simulated: Vec::new(),
+        }
+    }
+}
+
+impl MarkedSession {
+    /// Marks a session as [`mark_by_revision`] does.
+    pub fn of(
+        name: &str,
+        session: &str,
+        lessons: &[Exercise],
+        language: &str,
+        budget: Budget,
+    ) -> Self {
+        let mut first = None;
+        // The first run is the one that the learner has seen.
+        let mut see = |run: &Simulation| _ = first.get_or_insert_with(|| not_simulated(run));
+        Self {
+            mark: mark_seeing(name, session, lessons, language, budget, &mut see),
+            not_simulated: first.unwrap_or_default(),
+        }
+    }
+}
+
+fn not_simulated(run: &Simulation) -> Vec<String> {
+    let all = problems::of_commands(run).into_iter();
+    let all = all.chain(problems::of_containers(run));
+    let lacking = all.filter(
+        |it| matches!(it, Problem::Line(line) if line.failure == Some(Failure::NotSimulated)),
+    );
+    let first = lacking.take(NOT_SIMULATED_MAX);
+    first.map(|it| it.to_string()).collect()
+}
+
 /// Marks a session. The goals come from the teacher's lesson for which it was made, never from the session. There
 /// can be several revisions of one lesson. A session that exceeds the budget, usually [`Budget::LESSON`], is not marked.
 pub fn mark_by_revision(
@@ -66,6 +123,17 @@ pub fn mark_by_revision(
     lessons: &[Exercise],
     language: &str,
     budget: Budget,
+) -> Mark {
+    mark_seeing(name, session, lessons, language, budget, &mut |_| {})
+}
+
+fn mark_seeing(
+    name: &str,
+    session: &str,
+    lessons: &[Exercise],
+    language: &str,
+    budget: Budget,
+    see: &mut dyn FnMut(&Simulation),
 ) -> Mark {
     if session.len() as u64 > session_bytes_max(budget) {
         return Mark::too_large(name, budget);
@@ -92,7 +160,7 @@ pub fn mark_by_revision(
     let now = session.scenario.until.unwrap_or_default();
     let work = LearnerWork::of(&session.scenario, &lesson.scenario, now);
     let is_line = |step: &&Step| matches!(step.action, Action::Run { .. });
-    match Judge::new(lesson, rules, budget).goals(&work, language) {
+    match Judge::new(lesson, rules, budget).goals_seeing(&work, language, see) {
         Ok(goals) => Mark {
             name: name.to_owned(),
             lesson: Some(super::title(&lesson.scenario, language)),

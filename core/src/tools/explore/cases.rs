@@ -119,6 +119,31 @@ pub(super) fn singles(
     (faults, unknown)
 }
 
+/// About how many runs [`cases`] has, and from how many single faults it chooses.
+pub(super) fn counts(singles: &[TimedFault], search: &Search) -> (u64, u64) {
+    let most = search.run_count_max as u64;
+    let seeds = search.seed_count.max(1).min(most);
+    if search.fault_count_max == 0 || seeds == most {
+        return (seeds, 0);
+    }
+    let mut each = 1 + singles.len() as u64;
+    if search.fault_count_max > 1 {
+        let last_at = singles.last().map(|it| it.at_ns);
+        let last = singles.iter().filter(|it| Some(it.at_ns) == last_at);
+        each = each.saturating_add((last.count() as u64).saturating_pow(2));
+    }
+    for (index, first) in singles.iter().enumerate() {
+        let overlapping = singles[index + 1..].partition_point(|it| it.at_ns <= first.until_ns);
+        let mut ways = 1_u64;
+        for others in 1..search.fault_count_max.min(overlapping + 1) {
+            ways = ways.saturating_mul((overlapping + 1 - others) as u64) / others as u64;
+            each = each.saturating_add(ways);
+        }
+    }
+    let alone = seeds.saturating_mul(singles.len() as u64);
+    (seeds.saturating_mul(each).min(most), alone)
+}
+
 /// The runs without faults, then every single fault with every seed, or a random sample if there are too
 /// many, then random combinations.
 pub(super) fn cases(

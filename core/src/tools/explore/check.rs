@@ -6,11 +6,11 @@
 
 use serde::Serialize;
 
-use super::cases::{CaseList, cases, singles};
+use super::cases::{CaseList, cases, counts, singles};
 use super::fault::{Kind, TimedFault};
 use super::findings::Findings;
 use super::requirement::{Cost, Judged, Requirement, expectations, requirements};
-use super::{as_written, rating, undisturbed};
+use super::{as_written, listing, rating, undisturbed};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
@@ -156,6 +156,8 @@ impl Check {
         scenario.expectations = expectations(&promises);
         let seed = options.seed.unwrap_or(scenario.seed);
         let (singles, spared) = singles(&scenario, &run, search, list);
+        let (run_count, listed_count) = counts(&singles, search);
+        listing::admit(run_count, listed_count, options.budget)?;
         let mut calm = run.outcome.verdict.without_failures();
         calm.cut_short.extend(unknown.into_iter().chain(spared));
         as_written::judge(written, options, &mut problems, &mut calm)?;

@@ -19,6 +19,7 @@ pub mod compare;
 pub mod document;
 pub mod fault;
 pub mod findings;
+mod listing;
 mod rating;
 pub mod requirement;
 pub mod sequences;

@@ -112,7 +112,9 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
                 .chain(&claim.equals)
                 .filter(|it| !it.trim_end().is_empty());
             let is_refused = outcome.exit_code != 0 && outcome.failure == Failure::Refused;
-            let expects_error = claim.exit_code.is_some_and(|code| code != 0)
+            // The exit code of what is not simulated says nothing about a real swarm.
+            let is_simulated = outcome.failure != Failure::NotSimulated;
+            let expects_error = is_simulated && claim.exit_code.is_some_and(|code| code != 0)
                 || named.any(|it| {
                     is_refused
                         || outcome.stderr.contains(it.trim_end())

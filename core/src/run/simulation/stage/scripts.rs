@@ -25,6 +25,8 @@ use crate::state::context::{Event, RecordKind};
 
 /// The exit code of a program that ends with its container.
 const KILLED: u8 = 137;
+/// The HTTP status for what an engine does not support.
+const NOT_IMPLEMENTED: u16 = 501;
 
 /// A running script.
 #[derive(Clone, Debug)]
@@ -463,6 +465,13 @@ impl Stage {
             caller.process.shell(),
         );
         let elapsed_ns = context.now.since(line.called_at);
+        // curl succeeds whatever the status is, and nobody reads the answer to a step.
+        if let Some(refusal) = response.filter(|it| it.status == NOT_IMPLEMENTED)
+            && self.lines.is_step(process)
+            && Failure::of(&refusal.body) == Failure::NotSimulated
+        {
+            (self.lines).note_flaw(process, CommandOutput::not_simulated(&refusal.body));
+        }
         Some(curl.finish(&mut self.swarm, asker, response, elapsed_ns))
     }
 
@@ -579,8 +588,9 @@ impl Stage {
 /// The failure that a snag is, whatever the exit code of the script becomes.
 fn flaw_of(snag: &Snag, shell: &Process, is_in_container: bool) -> Option<CommandOutput> {
     let text = match snag {
-        Snag::Unsupported(why) | Snag::Syntax(why) => why.clone(),
-        Snag::Limit(why) => (*why).to_owned(),
+        Snag::Unsupported(why) => return Some(CommandOutput::not_simulated(why)),
+        Snag::Limit(why) => return Some(CommandOutput::not_simulated(why)),
+        Snag::Syntax(why) => why.clone(),
         Snag::MissingFile(path) | Snag::MissingScript(path)
             if !is_in_container && shell.is_mistaken() && !shell.handles_failure() =>
         {

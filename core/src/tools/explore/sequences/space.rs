@@ -19,7 +19,7 @@ use crate::state::model::Availability;
 use crate::tools::explore::cases::CaseList;
 use crate::tools::explore::requirement::{Judged, Requirement, expectations, requirements};
 use crate::tools::explore::undisturbed::Undisturbed;
-use crate::tools::explore::{as_written, check, rating};
+use crate::tools::explore::{as_written, check, listing, rating};
 use crate::tools::rehearse::{PATIENCE_NS, Patience, SwarmOperator, open_entrances};
 
 /// How long clients go on: longer than any sequence.
@@ -143,6 +143,8 @@ impl SearchSpace {
         search: &SequenceSearch,
         list: CaseList,
     ) -> Result<Self, Diagnostics> {
+        let seed_count = search.seed_count.min(search.run_count_max as u64);
+        listing::admit(seed_count, seed_count, search.budget)?;
         let as_given = scenario.edited(|it| options.put_into(it));
         let mut scenario = list.scenario(&as_given);
         if search.seed_count > 1 {

@@ -9,6 +9,7 @@ use super::operations::sequence_count;
 use super::space::{SearchSpace, SequencePath, SequencePlayer, SequenceResult};
 use crate::base::collections::BTreeMap;
 use crate::base::rng::Stream;
+use crate::tools::explore::listing::listed_count_max;
 
 /// The runs of a search.
 #[derive(Clone, Debug, Default)]
@@ -107,7 +108,8 @@ impl SequenceTree {
 
     /// Lists the runs from the newest states: all of them, or those of a sample that leaves runs for deeper levels.
     fn add_level(&mut self, space: &SearchSpace, first_state: usize) {
-        let (before, most) = (self.runs.len(), space.search.run_count_max);
+        let listed = usize::try_from(listed_count_max(space.search.budget)).unwrap_or(usize::MAX);
+        let (before, most) = (self.runs.len(), space.search.run_count_max.min(listed));
         let mut states: Vec<usize> = (first_state..self.states.len()).collect();
         if states.iter().all(|&state| self.expand(space, state, most)) {
             return;

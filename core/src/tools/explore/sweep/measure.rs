@@ -1,7 +1,7 @@
 //! The measures of a run: numbers that can be compared, and which of two is worse.
 
 use super::summary::{Summary, Took};
-use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::base::time::format_briefly;
 use crate::base::units::decimal_text;
 
@@ -263,7 +263,7 @@ fn names<T>(entries: &[(String, T)]) -> impl Iterator<Item = &String> {
 
 /// Each text once, in the order of its first appearance.
 pub(super) fn distinct<T: AsRef<str> + Clone + Ord>(texts: impl Iterator<Item = T>) -> Vec<String> {
-    let mut seen = FlatSet::new();
+    let mut seen = BTreeSet::new();
     let texts = texts.filter(|text| seen.insert(text.clone()));
     texts.map(|text| text.as_ref().to_owned()).collect()
 }

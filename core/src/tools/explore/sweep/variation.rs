@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::measure::distinct;
 use crate::base::units::decimal_text;
 
-/// The maximum number of values in a range.
+/// The maximum number of values in the ranges of a parameter.
 const VALUE_COUNT_MAX: u64 = 1_000_000;
 
 /// A parameter and its values, in order.
@@ -31,18 +31,27 @@ impl FromStr for Variation {
             _ => return Err("write a name and its values, such as REPLICAS=2..6".to_owned()),
         };
         let mut values: Vec<String> = Vec::new();
-        for part in split(list) {
+        let mut left = VALUE_COUNT_MAX;
+        let parts = split(list);
+        let may_repeat = parts.len() > 1;
+        for part in parts {
             let ends: Vec<&str> = part.split("..").collect();
             let is_number = part
                 .trim_start_matches('-')
                 .starts_with(|it: char| it.is_ascii_digit());
             let more = match ends.as_slice() {
-                [first, last @ ..] if is_number && !last.is_empty() => range(&part, first, last)?,
+                [first, last @ ..] if is_number && !last.is_empty() => {
+                    range(&part, first, last, &mut left)?
+                }
                 _ => vec![part],
             };
             values.extend(more);
         }
-        Ok(Self::new(name, &values))
+        if may_repeat {
+            values = distinct(values.iter());
+        }
+        let name = name.to_owned();
+        Ok(Self { name, values })
     }
 }
 
@@ -127,8 +136,8 @@ impl<'t> Quantity<'t> {
     }
 }
 
-/// The values of a range. `others` are its end and an optional step.
-fn range(text: &str, first: &str, others: &[&str]) -> Result<Vec<String>, String> {
+/// The values of a range. `others` are its end and an optional step. `left` is how many values there may still be.
+fn range(text: &str, first: &str, others: &[&str], left: &mut u64) -> Result<Vec<String>, String> {
     let unreadable = || {
         format!(
             "`{text}` is not a range: expected FIRST..LAST or FIRST..LAST..STEP, such as 10..50 or \
@@ -184,6 +193,11 @@ fn range(text: &str, first: &str, others: &[&str]) -> Result<Vec<String>, String
             "`{text}` has more than {VALUE_COUNT_MAX} values: use a larger step"
         ));
     }
+    *left = left.checked_sub(step_count + 1).ok_or_else(|| {
+        format!(
+            "with `{text}`, the ranges have more than {VALUE_COUNT_MAX} values: use larger steps"
+        )
+    })?;
     let value = |index: u64| {
         let way = i128::from(index * step);
         let parts = i128::from(from) + if from <= to { way } else { -way };
