@@ -11,14 +11,15 @@ use crate::{process, system};
 /// The docker client whose output the simulator reproduces.
 const DOCKER_VERSION: &str = "28.2.2";
 
-/// Installs the client libraries, and lints and runs their tests.
-pub fn check(build: &TestBuild) -> anyhow::Result<String> {
+/// Installs the client libraries, and lints and runs their tests. `variables` give the laws their seed and extent.
+pub fn check(build: &TestBuild, variables: &[(&str, &str)]) -> anyhow::Result<String> {
     system::install(&[system::PYTHON, system::NODE, system::SHELLCHECK])?;
     let program = process::executable("debug", "swarmlab");
     let work = process::target_dir().join("clients");
     let promtool = system::promtool(&work.join("prometheus"))?;
     let python = |line: &str| {
         let mut python = command(work.join("venv/bin/python"), "", &format!("-m {line}"));
+        python.envs(variables.iter().copied());
         process::run(python.env("SWARMLAB", &program).env("PROMTOOL", &promtool))
     };
     // The docker client waits five seconds after each change of a service; the builds use that time.

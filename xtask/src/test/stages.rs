@@ -80,7 +80,7 @@ pub(super) const STAGES: &[Stage] = &[
         name: "clients",
         about: "the docker client, docker-py, bollard and dockerode work against serve",
         after: &["page", "playground"],
-        run: |shared| clients::check(&shared.build),
+        run: check_clients,
     },
     Stage {
         name: "python",
@@ -179,6 +179,12 @@ fn tests(shared: &Shared) -> anyhow::Result<String> {
     let own = run_tests(shared, own.args(["--lib", "--tests"]))?;
     let others = run_tests(shared, shared.build.cargo(runner).args(targets))?;
     Ok(passed(&format!("{own}\n{others}")))
+}
+
+fn check_clients(shared: &Shared) -> anyhow::Result<String> {
+    let mut variables: Vec<(&str, &str)> = shared.extent.environment().into_iter().collect();
+    variables.push((SEED_VARIABLE, &shared.seed));
+    clients::check(&shared.build, &variables)
 }
 
 fn run_tests(shared: &Shared, cargo: &mut Command) -> anyhow::Result<String> {
