@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use proptest::sample::{Index, select, subsequence};
 use swarmlab_core::explore::check::Check;
 use swarmlab_core::explore::fault::{Kind, TimedFault};
-use swarmlab_core::lab::{Lab, Lose, Outcome, Search, SequenceSearch, Verdict};
+use swarmlab_core::lab::{Lab, Lose, Operation, Outcome, Search, SequenceSearch, Verdict};
 use swarmlab_core::maintenance::{MaintenanceOptions, Order, Rehearsal};
 use swarmlab_core::report::accepted::AcceptedFindings;
 use swarmlab_core::report::finding::{FindingKind, FindingSeverity};
@@ -137,6 +137,34 @@ fn verdicts(text: &str) -> [Verdict; 4] {
     ]
 }
 
+/// Returns whether the search has played the operation. If it has not, it has to say so.
+fn search_agrees_with_run(text: &str, operation: Operation) -> bool {
+    let lab = Lab::new(text);
+    let session = (lab.play(std::slice::from_ref(&operation))).expect("it has no expectations");
+    let searched = (lab.only([operation]).search(&one_operation())).expect("a search");
+    let played = found([&run(&session.saved().edited(|it| it.until = None)).verdict]);
+    assert_eq!(found([&session.verdict()]), played);
+    let has_played = searched.coverage.depth > 0;
+    if has_played {
+        assert_eq!(found([&searched.verdict]), played);
+    } else {
+        let mut unknown = searched.verdict.cut_short.iter();
+        assert!(unknown.any(|it| it.starts_with("nothing was tested")) && !searched.hold());
+        assert_eq!(
+            found([&searched.verdict]),
+            found([&run(&parsed(text)).verdict])
+        );
+    }
+    has_played
+}
+
+#[test]
+fn a_search_without_a_running_service_says_that_it_has_tested_nothing() {
+    let text = "cluster: {managers: 1}
+steps: [{run: docker service create -d --name s0 --constraint node.labels.zone==a nginx}]";
+    assert!(!search_agrees_with_run(text, Operation::update("s0")));
+}
+
 proptest! {
     #![proptest_config(cases(24))]
 
@@ -153,14 +181,8 @@ proptest! {
 
     #[test]
     fn the_search_finds_what_run_finds_with_its_operation(text in cluster(), chosen: Index) {
-        let lab = Lab::new(&*text);
-        let mut operations = lab.operations().expect("a cluster");
-        let operation = operations.swap_remove(chosen.index(operations.len()));
-        let session = lab.play(std::slice::from_ref(&operation)).expect("it has no expectations");
-        let searched = lab.only([operation]).search(&one_operation()).expect("a search");
-        let played = run(&session.saved().edited(|it| it.until = None));
-        prop_assert_eq!(found([&session.verdict()]), found([&played.verdict]));
-        prop_assert_eq!(found([&searched.verdict]), found([&played.verdict]));
+        let mut operations = Lab::new(&*text).operations().expect("a cluster");
+        search_agrees_with_run(&text, operations.swap_remove(chosen.index(operations.len())));
     }
 
     #[test]
