@@ -1,5 +1,10 @@
 //! Reads single fields of an X.509 certificate of any version (RFC 5280). Nothing is verified here.
 
+#![expect(
+    clippy::redundant_closure_for_method_calls,
+    reason = "the path of a reader's method is not general over its lifetimes"
+)]
+
 use tokio_rustls::rustls::pki_types::{SubjectPublicKeyInfoDer, alg_id};
 use yasna::Tag;
 

@@ -15,6 +15,22 @@ steps:
 - run: docker service create -d --name db --constraint node.hostname==worker1 app
 ";
 const MAINTAIN: &str = "maintain c.yaml --order worker1 --accepted a.yml";
+const LAYOUTS: [&str; 14] = [
+    "- id: a/b\n  reason: |\n    Agreed:\n    - at night\n",
+    "  - id: a/b\n    reason: >\n      one\n      - two",
+    "[]\n",
+    "--- [] # none yet\n",
+    "[ # none yet\n]\n",
+    "[{id: a/b, reason: r}] # one",
+    "[\n  {id: a/b, reason: r} # for é, [x]\n]\n",
+    "[&a {id: a/b, reason: r}, *a, # twice\n]\n",
+    "%YAML 1.2\n---\n- {id: a/b, reason: r}\n...\n# end\n",
+    "--- # nothing\n...\n",
+    "# - {id: a/b, reason: r}",
+    "null\n",
+    "&all\n  -\n    id: a/b\n    reason: r\n",
+    "\u{feff}# ours\r\n- id: a/b\r\n  reason: r\r\n",
+];
 
 fn run(folder: &Path, flags: &str) -> (String, String, Option<i32>) {
     let line = format!("{MAINTAIN} {flags}");
@@ -23,24 +39,8 @@ fn run(folder: &Path, flags: &str) -> (String, String, Option<i32>) {
 
 #[test]
 fn every_layout_keeps_its_entries_and_comments() {
-    let layouts = [
-        "- id: a/b\n  reason: |\n    Agreed:\n    - at night\n",
-        "  - id: a/b\n    reason: >\n      one\n      - two",
-        "[]\n",
-        "--- [] # none yet\n",
-        "[ # none yet\n]\n",
-        "[{id: a/b, reason: r}] # one",
-        "[\n  {id: a/b, reason: r} # for é, [x]\n]\n",
-        "[&a {id: a/b, reason: r}, *a, # twice\n]\n",
-        "%YAML 1.2\n---\n- {id: a/b, reason: r}\n...\n# end\n",
-        "--- # nothing\n...\n",
-        "# - {id: a/b, reason: r}",
-        "null\n",
-        "&all\n  -\n    id: a/b\n    reason: r\n",
-        "\u{feff}# ours\r\n- id: a/b\r\n  reason: r\r\n",
-    ];
     let folder = directory("accepted-layouts", &[("c.yaml", CLUSTER)]);
-    let written = layouts.map(|layout| {
+    let written = LAYOUTS.map(|layout| {
         std::fs::write(folder.join("a.yml"), layout).expect("a file");
         let (_, stderr, code) = run(&folder, "--write-accepted known");
         assert_eq!(code, Some(0), "{layout}: {stderr}");

@@ -40,6 +40,10 @@ fn expire(params: &mut CertificateParams) {
 }
 
 /// A certificate with other fields. Its signature no longer fits.
+#[expect(
+    clippy::redundant_closure_for_method_calls,
+    reason = "the path of a reader's method is not general over its lifetimes"
+)]
 fn with_fields(certificate: &[u8], edit: fn(&mut Vec<Vec<u8>>)) -> Vec<u8> {
     let read = |der: &[u8]| {
         yasna::parse_der(der, |it| it.collect_sequence_of(|it| it.read_der())).expect("a sequence")

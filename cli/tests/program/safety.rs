@@ -414,6 +414,10 @@ fn a_class_is_marked_although_some_files_are_over_a_limit() {
         nesting,The first service,1,2,no,`web` must run the image `nginx`. `docker service ls` shows the image of each service.,2
         nesting,The first service,1,3,no,"`web` must be a replicated service, which is the default. `docker service ls` shows its mode.",2
         tasks,,0,,no,"cannot be played: at 1.000s, the run is over its budget of memory, 64 MiB; `--budget 10` allows ten times as much",
-        work,,0,,no,"cannot be played: at 1.000s, the run is over its budget of work, 250000 steps; `--budget 10` allows ten times as much","#]].assert_eq(&others.join("\n"));
+        work,,0,,no,"cannot be played: at 1.000s, the run is over its budget of work, 250000 steps; `--budget 10` allows ten times as much",
+        swarmlab: file: line 14: echo x > f; while true; do cat f f > g; mv g f; sleep 0.001; done: stopped: the run is over its budget of work
+        swarmlab: nesting: line 14: [ $(printf '! %.0s' $(seq 9000)) a ]: stopped: `test` is over the limit of nesting, 64 levels
+        swarmlab: tasks: line 14: for i in $(seq 30); do docker service create -d --replicas 100000 nginx; done: stopped: the run is over its budget of memory
+        swarmlab: work: line 14: a=$(seq 50000); while true; do case $a in *$a) ;; esac; done: stopped: the run is over its budget of work"#]].assert_eq(&others.join("\n"));
     assert_eq!(home.run("", "mark large --budget 2", "").1, 0);
 }
