@@ -10,9 +10,10 @@ pub(crate) const MASK: &str = "***";
 const BREAK: char = '\0';
 
 /// Parts of names that hold credentials.
-const NAME_PARTS: [&str; 14] = [
+const NAME_PARTS: [&str; 15] = [
     "ACCESSKEY",
     "APIKEY",
+    "AUTHKEY",
     "AUTHORIZATION",
     "BASICAUTH",
     "COOKIE",
@@ -112,6 +113,12 @@ pub(crate) fn found_in(words: &[String]) -> Vec<String> {
     places.map(|place| text[place].to_owned()).collect()
 }
 
+/// The words of a command with blanks between them, and where its credentials are.
+pub(crate) fn places_in(words: &[String]) -> (String, Vec<Range<usize>>) {
+    let text = joined(words);
+    (text.replace(BREAK, " "), places(&text, TextKind::Setting))
+}
+
 fn joined(words: &[String]) -> String {
     let words = words.iter().map(|word| word.replace(BREAK, " "));
     words.flat_map(|word| [word, BREAK.to_string()]).collect()
@@ -183,7 +190,10 @@ fn places(text: &str, kind: TextKind) -> Vec<Range<usize>> {
 /// The value in `password=VALUE`, `"token": "VALUE"` and `--password VALUE`.
 fn after_name(text: &str, word: &Range<usize>, kind: TextKind) -> Option<Range<usize>> {
     let (name, rest) = (&text[word.clone()], &text[word.end..]);
-    let is_lead = LEADS.iter().any(|lead| name.eq_ignore_ascii_case(lead));
+    // SQL: `IDENTIFIED BY 'VALUE'`
+    let before = text.as_bytes()[..word.end].last_chunk();
+    let is_lead = LEADS.iter().any(|lead| name.eq_ignore_ascii_case(lead))
+        || before.is_some_and(|it: &[u8; 13]| it.eq_ignore_ascii_case(b"identified by"));
     let is_field = ["pwd", "pw"].iter().any(|it| name.eq_ignore_ascii_case(it));
     if !is_lead && !is_field && !is_secret_name(name) {
         return None;
@@ -227,7 +237,10 @@ fn after_name(text: &str, word: &Range<usize>, kind: TextKind) -> Option<Range<u
         "--with-registry-auth",
     ]
     .contains(&name);
-    let takes_next = is_lead || name.starts_with('-') && !(is_dockers && kind == TextKind::Prose);
+    // SQL: `WITH PASSWORD 'VALUE'`
+    let is_sql = name.eq_ignore_ascii_case("password") && rest.starts_with(" '");
+    let takes_next =
+        is_lead || is_sql || name.starts_with('-') && !(is_dockers && kind == TextKind::Prose);
     next_word(text, word.end).filter(|_| takes_next)
 }
 
@@ -239,7 +252,9 @@ fn after_option(
     kind: TextKind,
 ) -> Option<Range<usize>> {
     let name = &text[word.clone()];
-    if matches!(name, "-u" | "--user" | "--proxy-user") {
+    // Short options may be joined, as in `curl -su`.
+    let is_joined = name.ends_with('u') && name.rfind('-') == Some(0);
+    if is_joined || matches!(name, "-u" | "--user" | "--proxy-user") {
         let value = match text[word.end..].strip_prefix('=') {
             Some(_) => value_at(text, word.end + 1),
             None => next_word(text, word.end)?,
@@ -374,6 +389,9 @@ mod tests {
             "redis-server --requirepass '<two words>' --port 6379",
             "redis-cli -a <hunter2> ping",
             "mysqladmin ping -uroot -p<hunter2>",
+            "curl -fsSu elastic:<hunter2> http://localhost:9200",
+            "tailscale up --authkey=<hunter2>",
+            "CREATE USER app WITH PASSWORD '<hunter2>'; CREATE USER b IDENTIFIED BY '<two words>'",
             "mongo -u admin -p <hunter2>",
             "curl -u admin:<hunter2> -H 'Authorization: <Basic YTpi>' http://localhost",
             "curl https://example.com/up?token=<abc&x=1>",

@@ -15,8 +15,8 @@ use crate::docker::cli::stack::StackCommand;
 use crate::docker::cli::{AttendedCommand, DockerCommand};
 use crate::docker::compose;
 use crate::shell::{
-    Files, HostShells, Line, Process, ProcessStep, SOUGHT_FILES_MAX, WORKING_DIRECTORY, absolute,
-    below,
+    Call, Files, HostShells, Line, Process, ProcessStep, SOUGHT_FILES_MAX, WORKING_DIRECTORY,
+    absolute, below,
 };
 
 /// The files that a line reads, named relative to the directory in which shells begin. Files that a stack file
@@ -50,6 +50,16 @@ impl DryRun {
 
     /// As [`files_of`]. The client is left as the line leaves it.
     pub(crate) fn line(&mut self, line: &Line, client: &mut HostShells) -> Vec<String> {
+        self.watched_line(line, client, &mut |_, _| {})
+    }
+
+    /// The same. `see` gets each call of a program, and the client as that program finds it.
+    pub(crate) fn watched_line(
+        &mut self,
+        line: &Line,
+        client: &mut HostShells,
+        see: &mut dyn FnMut(&Call, &HostShells),
+    ) -> Vec<String> {
         let Ok(script) = line.script() else {
             return Vec::new();
         };
@@ -68,6 +78,7 @@ impl DryRun {
                     let (mut caller, host) = (client.clone(), client.hostname());
                     caller.stand_in(host, &call.shell);
                     caller.set_files(files.clone());
+                    see(&call, &caller);
                     let read = match AttendedCommand::of(&call) {
                         Some(AttendedCommand::Compose(Ok(command))) => compose::files_for(&command),
                         _ => ParsedCall::of(call).files(&caller),

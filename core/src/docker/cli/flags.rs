@@ -368,6 +368,11 @@ impl Matches {
         self.text(name).unwrap_or_default()
     }
 
+    /// Each flag that was given, with its value.
+    pub(crate) fn given(&self) -> impl Iterator<Item = (&'static str, &FlagValue)> {
+        self.given.iter().map(|(name, value)| (*name, value))
+    }
+
     /// The texts of a list.
     pub fn texts(&self, name: &str) -> Vec<String> {
         let mut texts = Vec::new();

@@ -176,7 +176,7 @@ fn typed(invocation: Invocation) -> Result<DockerCommand, CommandOutput> {
 }
 
 /// Finds the command and reads its flags, as cobra does.
-fn invocation(words: &[String]) -> Result<Invocation, CommandOutput> {
+pub(crate) fn invocation(words: &[String]) -> Result<Invocation, CommandOutput> {
     let mut spec: &'static CommandSpec = &ROOT;
     let mut path = vec![ROOT.name];
     let mut words = words;

@@ -8,8 +8,8 @@
 //! (`value`) until specs are made. Variables are replaced
 //! (`interpolate`, `template`), the tree is validated (`schema`) and brought into its normal form (`normal`,
 //! `volume`), and files are merged (`merge`). The table of keys (`tables`) drives these steps. `advice` has
-//! hints where docker only refuses, and `variables` tells which variables are used. `single_engine` is
-//! `docker compose`.
+//! hints where docker only refuses, and `texts` tells which variables are used, and where.
+//! `single_engine` is `docker compose`.
 
 mod advice;
 mod convert;
@@ -26,10 +26,10 @@ mod tables;
 mod template;
 #[cfg(test)]
 mod tests;
+mod texts;
 mod timestamp;
 mod types;
 mod value;
-mod variables;
 mod volume;
 mod yaml;
 
@@ -41,6 +41,6 @@ pub use error::StackError;
 pub use load::{Purpose, check_images, further_files, load};
 pub(crate) use load::{env_file, referred_files};
 pub(crate) use single_engine::{commands_for, files_for};
+pub(crate) use texts::{StackText, env_file_values, stack_texts, variable_uses};
 pub use types::{ServiceConfig, StackConfig};
-pub(crate) use variables::{VariableUse, variable_uses};
 pub use yaml::to_yaml;

@@ -4,11 +4,26 @@
 //! the whole body, even in a message; `$NAME-x` without braces has a default, too; and a valid variable
 //! after an error hides the error.
 
+use std::ops::Range;
+
 /// Replaces the variables in a text. The error is the invalid part.
 pub(super) fn substitute<'v>(
     template: &str,
     variable: &impl Fn(&str) -> Option<&'v str>,
 ) -> Result<String, String> {
+    match expand(template, variable, &mut |_, _| {}) {
+        (text, None) => Ok(text),
+        (_, Some(wrong)) => Err(wrong),
+    }
+}
+
+/// The text with the valid variables replaced, and the invalid part if there is one. `see` gets the name of each
+/// variable, and where its value or its default is in the text.
+pub(super) fn expand<'v>(
+    template: &str,
+    variable: &impl Fn(&str) -> Option<&'v str>,
+    see: &mut dyn FnMut(&str, Range<usize>),
+) -> (String, Option<String>) {
     let mut text = String::with_capacity(template.len());
     let mut wrong: Option<String> = None;
     let mut rest = template;
@@ -32,6 +47,7 @@ pub(super) fn substitute<'v>(
             wrong = Some(template.to_owned());
             continue;
         }
+        let start = text.len();
         match value(body, variable) {
             Ok(value) => {
                 wrong = None;
@@ -39,12 +55,11 @@ pub(super) fn substitute<'v>(
             }
             Err(missing) => wrong = Some(missing),
         }
+        let name = body.split([':', '-', '?']).next().unwrap_or_default();
+        see(name, start..text.len());
     }
     text.push_str(rest);
-    match wrong {
-        None => Ok(text),
-        Some(wrong) => Err(wrong),
-    }
+    (text, wrong)
 }
 
 /// A name, optionally with an operator and its operand, up to a closing brace.

@@ -5,6 +5,7 @@
 use serde::Deserialize;
 
 use super::finding::{Acceptance, FindingKind, FindingSeverity, RatedFinding, SubjectKind};
+use super::mask::ValueMask;
 use super::verdict::Verdict;
 use crate::base::collections::FlatSet;
 use crate::base::diagnostic::Diagnostics;
@@ -34,6 +35,7 @@ const QUESTIONS: [(&str, usize); 6] = [
 pub struct AcceptedFindings {
     entries: Vec<AcceptedEntry>,
     today: Option<CalendarDay>,
+    mask: ValueMask,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
@@ -80,16 +82,17 @@ fn names(id: &str, kind: Option<FindingKind>, finding: &RatedFinding) -> bool {
 }
 
 impl AcceptedEntry {
-    /// The lowest severity with which it accepts a finding of a question. None if it is about something else.
-    fn needs(&self, question: &str, finding: &RatedFinding) -> Option<FindingSeverity> {
-        let is_own = self.id == finding.id;
-        let own = self.id.strip_prefix(question);
+    /// The lowest severity with which it accepts a finding of a question, if `id` is taken for its own. None if it is
+    /// about something else.
+    fn needs(&self, id: &str, question: &str, finding: &RatedFinding) -> Option<FindingSeverity> {
+        let is_own = id == finding.id;
+        let own = id.strip_prefix(question);
         let former = finding.former.filter(|(word, _)| {
             is_own || own.and_then(|it| it.split_once('/')) == Some((word, &finding.subject.name))
         });
         match former {
             Some((_, severity)) => Some(severity.min(finding.severity)),
-            None => (is_own || names(&self.id, self.kind, finding)).then_some(finding.severity),
+            None => (is_own || names(id, self.kind, finding)).then_some(finding.severity),
         }
     }
 }
@@ -140,7 +143,7 @@ impl AcceptedFindings {
         match YamlDocument::parse(text)?.decode::<Option<_>>(&mut diagnostics) {
             Some(entries) if !diagnostics.has_errors() => Ok(Self {
                 entries: entries.unwrap_or_default(),
-                today: None,
+                ..Self::default()
             }),
             _ => Err(diagnostics),
         }
@@ -155,6 +158,13 @@ impl AcceptedFindings {
             today: Some(CalendarDay(today)),
             ..self
         }
+    }
+
+    /// The same for reports that pass through a mask. An entry then matches with or without the values in its ID, and
+    /// new entries have none.
+    #[must_use]
+    pub fn masked_by(self, mask: ValueMask) -> Self {
+        Self { mask, ..self }
     }
 
     /// `text`, the file that this was read from, with entries for all findings that fail a verdict. Its entries and
@@ -189,7 +199,7 @@ impl AcceptedFindings {
         // A string of JSON is one of YAML, and has one line.
         let quoted = |text: &str| serde_json::Value::from(text).to_string();
         let item = |finding: &RatedFinding| {
-            let mut item = vec![("id", quoted(&finding.id))];
+            let mut item = vec![("id", quoted(&self.mask.text(&finding.id)))];
             if !names(&finding.id, None, finding) {
                 item.push(("kind", finding.kind.as_str().to_owned()));
             }
@@ -208,8 +218,9 @@ impl AcceptedFindings {
         question: &str,
         finding: &RatedFinding,
     ) -> (Option<&str>, Option<Acceptance>) {
+        let needs = self.needs_of(question, finding);
         let covering = self.entries.iter().filter(|it| {
-            let needed = it.needs(question, finding);
+            let needed = needs(it);
             needed.is_some_and(|needed| it.severity.is_none_or(|most| needed <= most))
         });
         let is_expired = |it: &AcceptedEntry| it.expires.is_some() && it.expires < self.today;
@@ -228,6 +239,21 @@ impl AcceptedFindings {
         (reason, has_more.then_some(acceptance))
     }
 
+    /// The lowest severity with which an entry accepts a finding of a question. None if it is about something else.
+    fn needs_of<'f>(
+        &'f self,
+        question: &'f str,
+        finding: &'f RatedFinding,
+    ) -> impl Fn(&AcceptedEntry) -> Option<FindingSeverity> + 'f {
+        let mut shown = finding.clone();
+        self.mask.edit(&mut shown.id);
+        self.mask.edit(&mut shown.subject.name);
+        move |entry| {
+            let as_shown = || entry.needs(&self.mask.text(&entry.id), question, &shown);
+            entry.needs(&entry.id, question, finding).or_else(as_shown)
+        }
+    }
+
     /// The IDs of the entries that were made for a question and are about none of its findings. One file may serve all
     /// commands, and each finds other things.
     pub(super) fn stale(&self, question: &str, findings: &[RatedFinding]) -> Vec<String> {
@@ -236,9 +262,11 @@ impl AcceptedFindings {
             let mut words = FindingKind::ALL.iter().flat_map(|it| it.names());
             QUESTIONS.iter().any(|(name, _)| *name == first) || words.any(|it| it == first)
         };
+        let needs = findings.iter().map(|it| self.needs_of(question, it));
+        let needs: Vec<_> = needs.collect();
         let stale = self.entries.iter().filter(|it| {
             (it.id.starts_with(question) || !is_of_others(&it.id))
-                && findings.iter().all(|one| it.needs(question, one).is_none())
+                && needs.iter().all(|needs| needs(it).is_none())
         });
         let stale: FlatSet<&str> = stale.map(|it| it.id.as_str()).collect();
         stale.into_iter().map(str::to_owned).collect()

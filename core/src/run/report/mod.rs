@@ -6,7 +6,7 @@
 //!
 //! `timeline` is for people, `json` for programs; `stalls` has what waits for ever, and `life` and `why` explain one task.
 //! `document` has a result as headings, tables and charts, and
-//! writes it in each format. `view`, `reasons`, `notices`, `mechanism` and `incremental` serve the page.
+//! writes it in each format; `mask` takes the values of variables out of all of them. `view`, `reasons`, `notices`, `mechanism` and `incremental` serve the page.
 
 pub mod accepted;
 mod assumption;
@@ -17,6 +17,7 @@ mod gate;
 pub mod incremental;
 pub mod json;
 pub mod life;
+pub mod mask;
 pub mod mechanism;
 pub mod metrics;
 pub mod notices;

@@ -3,7 +3,7 @@
 use crate::base::collections::BTreeSet;
 use crate::docker::call::DryRun;
 use crate::run::scenario::{Action, Scenario};
-use crate::shell::{HostShells, Line, WORKING_DIRECTORY, absolute};
+use crate::shell::{Call, HostShells, Line, WORKING_DIRECTORY, absolute};
 
 /// Gives a scenario the files that its lines read, and those that these refer to. A file that `read` does
 /// not find stays missing: the command that reads it fails.
@@ -21,21 +21,31 @@ pub(crate) fn bring_files_of(
     mut read: impl FnMut(&str) -> Option<String>,
 ) {
     let mut brought = Vec::new();
-    follow(scenario, more, &mut |name| {
-        let text = read(name)?;
-        brought.push((name.to_owned(), text.clone()));
-        Some(text)
-    });
+    follow(
+        scenario,
+        more,
+        &mut |name| {
+            let text = read(name)?;
+            brought.push((name.to_owned(), text.clone()));
+            Some(text)
+        },
+        &mut |_, _| {},
+    );
     scenario.files.extend(brought);
 }
 
 /// The files that the lines of a scenario read and that it does not provide.
 pub fn missing_files(scenario: &Scenario) -> Vec<String> {
     let mut names = Vec::new();
-    follow(scenario, &[], &mut |name| {
-        names.extend((!name.ends_with('/')).then(|| name.to_owned()));
-        None
-    });
+    follow(
+        scenario,
+        &[],
+        &mut |name| {
+            names.extend((!name.ends_with('/')).then(|| name.to_owned()));
+            None
+        },
+        &mut |_, _| {},
+    );
     names
 }
 
@@ -49,7 +59,16 @@ pub(crate) struct FollowedLines {
 
 /// Runs the lines of a scenario dry.
 pub(crate) fn follow_lines(scenario: &Scenario) -> FollowedLines {
-    follow(scenario, &[], &mut |_| None)
+    follow_calls(scenario, &[], &mut |_, _| {})
+}
+
+/// The same with further lines. `see` gets each call of a program, and the client as that program finds it.
+pub(crate) fn follow_calls(
+    scenario: &Scenario,
+    more: &[Line],
+    see: &mut dyn FnMut(&Call, &HostShells),
+) -> FollowedLines {
+    follow(scenario, more, &mut |_| None, see)
 }
 
 /// Runs lines dry, in order, and asks once for each file that the scenario does not provide.
@@ -57,6 +76,7 @@ fn follow(
     scenario: &Scenario,
     more: &[Line],
     read: &mut dyn FnMut(&str) -> Option<String>,
+    see: &mut dyn FnMut(&Call, &HostShells),
 ) -> FollowedLines {
     let (given, mut client) = (scenario.client(), scenario.client());
     let (mut dry_run, mut paths) = (DryRun::after(scenario.files.keys()), BTreeSet::new());
@@ -70,7 +90,7 @@ fn follow(
         // A file can name further ones, so the line runs again after each.
         client = 'line: loop {
             let mut after = client.clone();
-            for name in dry_run.line(&line, &mut after) {
+            for name in dry_run.watched_line(&line, &mut after, see) {
                 let path = absolute(WORKING_DIRECTORY, &name);
                 let is_written = client.files().read(&path).is_some();
                 // An earlier line may only have appended to a file beside the scenario.

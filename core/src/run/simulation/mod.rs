@@ -50,7 +50,7 @@ pub(crate) use convergence::ConvergenceWatch;
 pub use expectations::{ExpectationOutcome, Judgement};
 pub use explain::Subject;
 pub use files::{bring_files, missing_files};
-pub(crate) use files::{bring_files_of, follow_lines};
+pub(crate) use files::{bring_files_of, follow_calls, follow_lines};
 pub(crate) use limit::{Halt, RunLimit};
 pub use lines::{FailedLine, IdleFault};
 pub use options::{Options, RunOptions};

@@ -10,6 +10,7 @@ use super::findings::Findings;
 use super::requirement::{Cost, Requirement};
 use crate::base::diagnostic::Diagnostics;
 use crate::run::report::finding::SwarmFinding;
+use crate::run::report::mask::ValueMask;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Budget;
 use crate::state::message::Message;
@@ -21,6 +22,8 @@ pub struct CaseBatch {
     check: Check,
     /// The index of the case of each run.
     order: Vec<usize>,
+    /// A record that is read back may have passed through it.
+    mask: ValueMask,
 }
 
 #[derive(Serialize)]
@@ -72,6 +75,7 @@ impl CaseBatch {
         Ok(Self {
             ids: input.ids(&json!({ "check": search })),
             order: check.play_order(),
+            mask: ValueMask::of(scenario),
             check,
         })
     }
@@ -149,8 +153,10 @@ impl Batch for CaseBatch {
         }
         let broken = broken.into_iter().map(|one| {
             // An earlier version had fewer requirements.
-            let index = (one.index..self.check.promises.len())
-                .find(|&index| json!(self.check.promises[index].promise) == one.promise);
+            let index = (one.index..self.check.promises.len()).find(|&index| {
+                self.mask
+                    .matches(&json!(self.check.promises[index].promise), &one.promise)
+            });
             Ok((
                 index.ok_or_else(|| format!("there is no requirement {}", one.index))?,
                 Cost::new(one.size, one.message, one.remedy),

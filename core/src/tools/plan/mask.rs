@@ -1,8 +1,8 @@
-//! Hides passwords in a plan before any format sees it: plans are posted on pull requests.
+//! Hides values in a plan before any format sees it: plans are posted on pull requests.
 //!
-//! The values of a service's environment are left out. A variable that a stack file substitutes is shown as
-//! `${NAME}`, except where it chooses an image, a port, an amount or a place. Whatever else looks like a
-//! credential becomes `***`.
+//! The [mask of all reports](crate::run::report::mask) takes out the values that it knows. The fields that a
+//! deployment changes need more, because the cluster has values that nobody knows here: a job that plans has no
+//! secrets. So an old word is shown only if the new stack files have it literally.
 
 use serde_json::Value;
 
@@ -10,13 +10,12 @@ use super::{Deployment, DeploymentPlan, Field};
 use crate::base::collections::StableSort as _;
 use crate::base::credentials::{self, MASK, TextKind};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
-use crate::docker::compose::{self, LABEL_IMAGE, Purpose, VariableUse};
-use crate::docker::daemon::runner::{credentials_of, without_credentials};
+use crate::docker::compose::LABEL_IMAGE;
+use crate::run::report::mask::{KnownValues, StackWords, ValueMask, is_apart};
+use crate::run::scenario::Scenario;
 use crate::state::context::Context;
 
-/// The keys of a service in a stack file whose values a plan is about. The labels below `deploy` are not.
-const OPEN_KEYS: [&str; 5] = ["configs", "deploy", "image", "ports", "secrets"];
-/// The same in the spec of a service, as parts of paths.
+/// The fields of a service that a plan is about, as the beginnings of their paths.
 const OPEN_FIELDS: [&str; 10] = [
     "EndpointSpec.",
     "Mode.",
@@ -29,14 +28,51 @@ const OPEN_FIELDS: [&str; 10] = [
     "TaskTemplate.RestartPolicy.",
     "UpdateConfig.",
 ];
-/// A value of this length is not found in another text by chance.
-const DISTINCT_BYTES_MIN: usize = 8;
-/// A shorter value is only found as a word of its own.
-const PART_BYTES_MIN: usize = 3;
+/// Other fields by a part of their path, and the keys of a stack file that fill them.
+const FIELD_KEYS: [(&str, &[&str]); 16] = [
+    ("Labels.", &["labels", "deploy"]),
+    ("LogDriver", &["logging"]),
+    ("Sysctls.", &["sysctls"]),
+    (".Args", &["command"]),
+    (".Capability", &["cap_add", "cap_drop"]),
+    (".Command", &["entrypoint"]),
+    (".DNSConfig", &["dns", "dns_search"]),
+    (".Dir", &["working_dir"]),
+    (".Healthcheck", &["healthcheck"]),
+    (".Hostname", &["hostname"]),
+    (".Hosts", &["extra_hosts"]),
+    (".Mounts", &["volumes", "tmpfs"]),
+    (".Networks", &["networks"]),
+    (".StopSignal", &["stop_signal"]),
+    (".Ulimits", &["ulimits"]),
+    (".User", &["user"]),
+];
+/// The parts of paths below which any text can stand.
+const FREE_TEXTS: [&str; 7] = [
+    "Args",
+    "Command",
+    "DriverOpts",
+    "Labels",
+    "Options",
+    "Sysctls",
+    "Test",
+];
 
 /// Hides passwords and the values of variables. `context` is the cluster before the deployment.
-pub(super) fn hide_values(plan: &mut DeploymentPlan, context: &Context, question: &Deployment) {
-    let mut hidden = HiddenValues::of(context, question);
+pub(super) fn hide_values(
+    plan: &mut DeploymentPlan,
+    context: &Context,
+    scenario: &Scenario,
+    question: &Deployment,
+) {
+    let mut values = KnownValues::default();
+    values.add_swarm(context);
+    let words = values.read_stack(&context.client, &question.files, &question.stack);
+    values.add_used_by(scenario);
+    let hidden = HiddenValues {
+        mask: values.mask(),
+        words,
+    };
     for change in &mut plan.changes {
         for field in &mut change.fields {
             hidden.mask_field(&change.name, field);
@@ -47,79 +83,16 @@ pub(super) fn hide_values(plan: &mut DeploymentPlan, context: &Context, question
 
 /// What a plan must not show.
 struct HiddenValues {
-    /// The longest value first, as it may contain others.
-    variables: Vec<HiddenVariable>,
-    /// The credentials in the specs of the cluster and of the stack.
-    credentials: Vec<String>,
-    /// The names of the stack, its services and their images.
-    public: String,
-}
-
-struct HiddenVariable {
-    /// `${NAME}`
-    shown: String,
-    value: String,
-    /// The services in whose fields it is hidden, however short it is. None stands for all.
-    services: Vec<Option<String>>,
-    /// Whether it is hidden in every text.
-    is_secret: bool,
+    mask: ValueMask,
+    words: StackWords,
 }
 
 impl HiddenValues {
-    fn of(context: &Context, question: &Deployment) -> Self {
-        let (client, stack) = (&context.client, &question.stack);
-        let uses = compose::variable_uses(client, &question.files).unwrap_or_default();
-        let mut names: Vec<&str> = uses.iter().map(|it| it.name.as_str()).collect();
-        names.order();
-        names.dedup();
-        let mut public = stack.clone();
-        let specs = context
-            .store
-            .services()
-            .map(|it| credentials_of(&it.spec.task));
-        let mut credentials: Vec<String> = specs.flatten().collect();
-        if let Ok(config) = compose::load(client, &question.files, Purpose::Deploy) {
-            let services = config.services.iter();
-            for service in services.flat_map(|it| compose::service(stack, it, &config)) {
-                let (name, task) = (&service.spec.annotations.name, &service.spec.task);
-                credentials.extend(credentials_of(task));
-                public.extend([" ", name, " ", &task.container.image]);
-            }
-        }
-        // A password such as `postgres` is no reason to hide the names of images and services.
-        credentials.retain(|it| !public.contains(it));
-        let mut variables = Vec::new();
-        for name in names {
-            let Some(value) = client.variable(name).filter(|it| !it.trim().is_empty()) else {
-                continue;
-            };
-            let own = || uses.iter().filter(|it| it.name == name);
-            let is_distinct = value.len() >= DISTINCT_BYTES_MIN && !own().any(is_open);
-            let is_named = value.len() >= PART_BYTES_MIN && credentials::is_password(name, value);
-            let in_fields = own().filter(|it| !is_open(it) && key_of(it) != Some("environment"));
-            variables.push(HiddenVariable {
-                shown: format!("${{{name}}}"),
-                value: value.to_owned(),
-                services: in_fields
-                    .map(|it| key_of(it).map(|_| compose::scoped(stack, &it.path[1])))
-                    .collect(),
-                is_secret: (is_named || is_distinct) && !public.contains(value),
-            });
-        }
-        variables.order_by_key(|it| std::cmp::Reverse(it.value.len()));
-        Self {
-            variables,
-            credentials,
-            public,
-        }
-    }
-
     fn mask_messages(&self, plan: &mut DeploymentPlan) {
-        let secrets: Vec<&HiddenVariable> =
-            self.variables.iter().filter(|it| it.is_secret).collect();
         let mask = |text: &mut String| {
-            *text = without_credentials(&with_names(text, &secrets, false), &self.credentials);
+            *text = credentials::masked(&self.mask.text(text), TextKind::Prose);
         };
+        plan.picture = self.mask.drawing(&plan.picture);
         let verdict = &mut plan.verdict;
         verdict.edit_texts(&mask);
         let mut texts: Vec<&mut String> = plan.refusal.iter_mut().collect();
@@ -157,7 +130,7 @@ impl HiddenValues {
         }
     }
 
-    fn mask_field(&mut self, service: &str, field: &mut Field) {
+    fn mask_field(&self, service: &str, field: &mut Field) {
         let (path, plain) = (
             field.path.as_str(),
             [field.before.clone(), field.after.clone()],
@@ -166,26 +139,46 @@ impl HiddenValues {
             || [LABEL_IMAGE, LABEL_NAMESPACE]
                 .iter()
                 .any(|it| path.ends_with(it));
-        let is_own = |own: &Option<String>| own.as_ref().is_none_or(|own| own == service);
-        let variables = self.variables.iter();
-        let variables =
-            variables.filter(|it| it.is_secret || !is_open && it.services.iter().any(is_own));
-        let variables: Vec<&HiddenVariable> = variables.collect();
+        let is_environment = path.ends_with("ContainerSpec.Env");
+        let keys = FIELD_KEYS.iter().find(|(part, _)| path.contains(part));
+        let variables = self.words.hidden.iter().filter(|it| match &it.place {
+            _ if is_open || is_environment => false,
+            Some((own, key)) => {
+                own == service
+                    && keys.map_or(key != "environment", |(_, keys)| {
+                        keys.contains(&key.as_str())
+                    })
+            }
+            // The options of a volume are a part of its mounts.
+            None => path.ends_with(".Mounts"),
+        });
+        let own = ValueMask::of_field(variables.clone().map(|it| (&*it.name, &*it.value)));
+        let has_variables = variables.count() > 0;
         let mut sides = [&mut field.before, &mut field.after];
         for side in &mut sides {
-            if path.ends_with("ContainerSpec.Env") {
-                each_text(side.iter_mut(), &mut |text| {
-                    text.truncate(text.find('=').unwrap_or(text.len()));
-                });
-            }
             each_text(side.iter_mut(), &mut |text| {
-                *text = with_names(text, &variables, true);
+                if is_environment {
+                    text.truncate(text.find('=').unwrap_or(text.len()));
+                } else {
+                    own.edit(text);
+                    self.mask.edit(text);
+                }
             });
         }
-        if !is_open {
-            let old = hide_old_values(&mut sides, &variables).into_iter();
-            self.credentials
-                .extend(old.filter(|it| !self.public.contains(it)));
+        if !is_open && !is_environment {
+            let [before, after] = &mut sides;
+            // What is not listed may hold anything.
+            let is_free = has_variables
+                || keys.is_none()
+                || path.split('.').any(|it| FREE_TEXTS.contains(&it));
+            let new = all_text(after.as_ref());
+            let mut new: Vec<&str> = new.split(is_apart).collect();
+            new.order();
+            if let Some(old) = before {
+                let is_known =
+                    |word: &str| self.words.has(word) || new.binary_search(&word).is_ok();
+                hide_old_words(old, is_free, &is_known);
+            }
             for value in sides.iter_mut().filter_map(|side| side.as_mut()) {
                 // Drivers and labels name the last part of a path.
                 let key = ["Labels.", "Options.", "Sysctls."]
@@ -195,99 +188,42 @@ impl HiddenValues {
             }
         }
         mark_hidden_changes(&mut sides, &plain);
-        field.path = with_names(&field.path, &variables, false);
+        // The key of a label can come from a variable.
+        let key = field.path.find("Labels.").or(field.path.find("Options."));
+        let mut key = field.path.split_off(key.unwrap_or(field.path.len()));
+        own.edit(&mut key);
+        field.path += &self.mask.text(&key);
     }
 }
 
-/// The key of the service below which a variable is used.
-fn key_of(variable: &VariableUse) -> Option<&str> {
-    match variable.path.as_slice() {
-        [services, _, key, ..] if services == "services" => Some(key),
-        _ => None,
-    }
-}
-
-/// Whether a variable is used where its value is shown.
-fn is_open(variable: &VariableUse) -> bool {
-    let has = |key: &str| variable.path.iter().skip(2).any(|own| own == key);
-    match key_of(variable) {
-        Some(key) => OPEN_KEYS.contains(&key) && !has("labels"),
-        None => {
-            variable.path.len() > 2
-                && (has("name") || has("file"))
-                && !has("labels")
-                && !has("driver_opts")
-        }
-    }
-}
-
-/// A text with the names of variables in place of their values. With `is_split`, it may have only a part of
-/// a value: docker splits a command into words after it has put the values in.
-fn with_names(text: &str, variables: &[&HiddenVariable], is_split: bool) -> String {
-    let mut wanted: Vec<(String, &str)> = Vec::new();
-    for HiddenVariable { value, shown, .. } in variables {
-        let unquoted = value.replace(['"', '\'', '\\'], "");
-        let is_apart = |it: char| it.is_whitespace() || "\"'\\=".contains(it);
-        let parts = unquoted.split_whitespace().chain(value.split(is_apart));
-        let parts =
-            parts.filter(|it| !it.is_empty() && (is_split || it.len() >= DISTINCT_BYTES_MIN));
-        wanted.extend(
-            parts
-                .chain([value.as_str()])
-                .map(|it| (it.to_owned(), shown.as_str())),
-        );
-    }
-    wanted.order_by_key(|(part, _)| std::cmp::Reverse(part.len()));
-    let (mut shown, mut at) = (String::new(), 0);
-    while let Some(letter) = text[at..].chars().next() {
-        let (before, rest) = text.split_at(at);
-        let found = wanted.iter().find(|(part, _)| {
-            // Docker changes the case of some values.
-            let split = rest.split_at_checked(part.len());
-            let split = split.filter(|(start, _)| start.eq_ignore_ascii_case(part));
-            split.is_some_and(|(_, after)| {
-                part.len() >= PART_BYTES_MIN
-                    || !before.ends_with(char::is_alphanumeric)
-                        && !after.starts_with(char::is_alphanumeric)
-            })
-        });
-        let own = &rest[..letter.len_utf8()];
-        shown += found.map_or(own, |(_, name)| name);
-        at += found.map_or(own.len(), |(part, _)| part.len());
-    }
-    shown
-}
-
-/// Where a variable has a new value, its old one is somewhere in the old text. So the words that only the old
-/// text has are hidden. Returns the distinct ones.
-fn hide_old_values(
-    [before, after]: &mut [&mut Option<Value>; 2],
-    variables: &[&HiddenVariable],
-) -> Vec<String> {
-    let mut hidden = Vec::new();
-    let (old, new) = (all_text(before.as_ref()), all_text(after.as_ref()));
-    let is_new =
-        |it: &&HiddenVariable| new.matches(&it.shown).count() > old.matches(&it.shown).count();
-    if variables.iter().any(is_new) {
-        let is_apart = |letter: char| letter.is_whitespace() || letter == '=';
-        let kept: Vec<&str> = new.split(is_apart).collect();
-        each_text(before.iter_mut(), &mut |text| {
+/// Hides the words of an old value that are not known, in free texts.
+fn hide_old_words(old: &mut Value, is_free: bool, is_known: &dyn Fn(&str) -> bool) {
+    match old {
+        Value::String(text) if is_free => {
             let words = text.split_inclusive(is_apart).map(|part| {
                 let word = part.trim_end_matches(is_apart);
-                let is_kept = word.is_empty() || kept.contains(&word);
-                hidden.extend(
-                    (!is_kept && word.len() >= DISTINCT_BYTES_MIN).then(|| word.to_owned()),
-                );
-                format!(
-                    "{}{}",
-                    if is_kept { word } else { MASK },
-                    &part[word.len()..]
-                )
+                // The first word of a health check is docker's.
+                let is_kept = ["", "CMD", "CMD-SHELL", "NONE"].contains(&word) || is_known(word);
+                [if is_kept { word } else { MASK }, &part[word.len()..]].concat()
             });
             *text = words.collect();
-        });
+        }
+        Value::Array(items) => {
+            for item in items {
+                hide_old_words(item, is_free, is_known);
+            }
+        }
+        Value::Object(fields) => {
+            for (key, value) in fields.iter_mut().filter(|(key, _)| *key != "Type") {
+                hide_old_words(
+                    value,
+                    is_free || FREE_TEXTS.contains(&key.as_str()),
+                    is_known,
+                );
+            }
+        }
+        _ => {}
     }
-    hidden
 }
 
 /// Hides what looks like a credential in a value, given its key.

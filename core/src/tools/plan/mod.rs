@@ -340,7 +340,7 @@ impl Deployment {
     ) -> DeploymentPlan {
         let mut plan = play::play(simulation, scenario, self, options);
         if !options.shows_values {
-            mask::hide_values(&mut plan, &simulation.swarm().kernel, self);
+            mask::hide_values(&mut plan, &simulation.swarm().kernel, scenario, self);
         }
         plan
     }

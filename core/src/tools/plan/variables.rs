@@ -18,11 +18,11 @@ pub fn override_variables(
     let mut client = simulation.swarm().kernel.client.clone();
     client.stand_at(cluster.first_manager());
     let uses = variable_uses(caller, &question.files).unwrap_or_default();
-    let changed = uses.iter().filter_map(|it| {
+    let changed = uses.iter().filter_map(|name| {
         let value = caller
-            .variable(&it.name)
-            .filter(|value| client.variable(&it.name) != Some(value))?;
-        Some(format!("{}={}", it.name, quoted(value)))
+            .variable(name)
+            .filter(|value| client.variable(name) != Some(value))?;
+        Some(format!("{name}={}", quoted(value)))
     });
     let changed: FlatSet<String> = changed.collect();
     if !changed.is_empty() {
@@ -63,7 +63,7 @@ pub(super) fn used(cluster: &Scenario, question: &Deployment) -> BTreeSet<String
     for script in scripts.map(|text| &**text).chain(lines) {
         names.extend(in_script(script).map(str::to_owned));
     }
-    names.extend(uses.into_iter().map(|it| it.name));
+    names.extend(uses);
     names
 }
 

@@ -11,7 +11,7 @@ mod site;
 mod unknown;
 mod wake;
 
-pub(crate) use credentials::{credentials_of, without_credentials};
+use credentials::{credentials_of, without_credentials};
 pub(super) use monitor::HealthMonitor;
 pub(super) use script::ContainerScript;
 pub(crate) use site::ContainerSite;

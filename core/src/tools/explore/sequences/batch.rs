@@ -9,6 +9,7 @@ use super::tree::SequenceTree;
 use super::{GoOn, SequenceSearch};
 use crate::base::collections::FlatSet;
 use crate::base::diagnostic::Diagnostics;
+use crate::run::report::mask::ValueMask;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::RunOptions;
@@ -23,6 +24,8 @@ pub struct SequenceBatch {
     ids: BatchIds,
     pub(super) space: SearchSpace,
     pub(super) tree: SequenceTree,
+    /// A record that is read back may have passed through it.
+    mask: ValueMask,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -48,6 +51,7 @@ impl SequenceBatch {
     ) -> Result<Self, Diagnostics> {
         Ok(Self::of(
             input,
+            ValueMask::of(scenario),
             SearchSpace::new(
                 scenario,
                 &input.options.into(),
@@ -65,6 +69,7 @@ impl SequenceBatch {
     ) -> Result<SequenceFindings, Diagnostics> {
         let batch = Self::of(
             &BatchInput::default(),
+            ValueMask::default(),
             SearchSpace::new(scenario, &RunOptions::default(), search, CaseList::Current)?,
             &|_, _| true,
         );
@@ -88,7 +93,7 @@ impl SequenceBatch {
         findings
     }
 
-    fn of(input: &BatchInput, space: SearchSpace, go_on: GoOn<'_>) -> Self {
+    fn of(input: &BatchInput, mask: ValueMask, space: SearchSpace, go_on: GoOn<'_>) -> Self {
         // Once everything is broken, a longer sequence adds nothing.
         let mut broken = FlatSet::new();
         let tree = SequenceTree::grow(&space, go_on, &mut |_, result| {
@@ -97,6 +102,7 @@ impl SequenceBatch {
         });
         Self {
             ids: input.ids(&json!({ "sequences": space.search })),
+            mask,
             space,
             tree,
         }
@@ -177,7 +183,9 @@ impl Batch for SequenceBatch {
             result,
             ..
         } = from_line(record)?;
-        if self.operations(header.run) != Some(operations)
+        if !self
+            .mask
+            .matches(&json!(self.operations(header.run)), &json!(operations))
             || result
                 .broken
                 .iter()

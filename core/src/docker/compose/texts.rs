@@ -1,0 +1,160 @@
+//! Every text of stack files, as it is written and with its variables replaced. Files need not be valid.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use super::parse::parse;
+use super::template::expand;
+use super::value::{ComposeNode, ComposeValue};
+use crate::base::budget::TEXT_BYTES_MAX;
+use crate::shell::{HostShells, absolute, directory};
+
+/// A scalar of a stack file, or a variable of one of its env files.
+#[derive(Clone, Debug)]
+pub(crate) struct StackText {
+    /// The keys that lead to it, such as `services`, `web`, `command`. An env file counts as `environment`.
+    pub(crate) path: Vec<String>,
+    pub(crate) written: String,
+    pub(crate) expanded: String,
+    /// The variables that it uses, set or not, and where each is in `expanded`.
+    pub(crate) variables: Vec<(String, Range<usize>)>,
+    /// Whether docker refuses its `$`, with an error that quotes it as it is written.
+    pub(crate) is_refused: bool,
+}
+
+/// The texts of stack files, and the files that are no YAML.
+pub(crate) fn stack_texts(
+    client: &HostShells,
+    names: &[String],
+) -> (Vec<StackText>, Vec<Arc<str>>) {
+    let (mut reader, mut unparsed) = (
+        TextReader {
+            client,
+            texts: Vec::new(),
+            bytes: 0.into(),
+        },
+        Vec::new(),
+    );
+    let input = client.input();
+    for name in names {
+        let piped = input.as_ref().filter(|_| name == "-");
+        let Some(text) = piped.or(client.read(name).ok()) else {
+            continue;
+        };
+        match parse(text) {
+            Ok(file) => reader.walk(&file.root, &mut Vec::new()),
+            Err(_) => unparsed.push(Arc::clone(text)),
+        }
+    }
+    let first = client.path(names.first().map_or("", String::as_str));
+    let (mut texts, mut passed, mut env_files) = (reader.texts, Vec::new(), Vec::new());
+    for text in &texts {
+        let [_, service, key, name @ ..] = text.path.as_slice() else {
+            continue;
+        };
+        let variables = match (key.as_str(), name) {
+            ("env_file", []) if !env_files.contains(&&text.expanded) => {
+                env_files.push(&text.expanded);
+                env_file_values(client, &absolute(directory(&first), &text.expanded))
+            }
+            // Docker fills in a missing value, and an empty one.
+            ("environment", [name]) if text.expanded.is_empty() => passed_on(client, name),
+            ("environment", []) => passed_on(client, text.expanded.trim_end_matches('=')),
+            _ => continue,
+        };
+        let is_passed = |name: &String, value: &String| client.variable(name) == Some(value);
+        passed.extend(variables.into_iter().map(|(name, value)| StackText {
+            variables: Vec::from_iter(
+                is_passed(&name, &value).then(|| (name.clone(), 0..value.len())),
+            ),
+            path: vec![
+                "services".to_owned(),
+                service.clone(),
+                "environment".to_owned(),
+                name,
+            ],
+            written: value.clone(),
+            expanded: value,
+            is_refused: false,
+        }));
+    }
+    texts.extend(passed);
+    (texts, unparsed)
+}
+
+/// The variables that stack files substitute, or pass on to containers. None if they have no services.
+pub(crate) fn variable_uses(client: &HostShells, names: &[String]) -> Option<Vec<String>> {
+    let (texts, _) = stack_texts(client, names);
+    let is_of_service =
+        |it: &StackText| matches!(&it.path[..], [first, _, ..] if first == "services");
+    let has_services = texts.iter().any(is_of_service);
+    let variables = texts.into_iter().flat_map(|it| it.variables);
+    has_services.then(|| variables.map(|(name, _)| name).collect())
+}
+
+/// The variables of an env file. A line that docker refuses is a value without a name.
+pub(crate) fn env_file_values(client: &HostShells, path: &str) -> Vec<(String, String)> {
+    let text = client.read(path);
+    let lines = text.iter().flat_map(|it| it.lines()).map(str::trim);
+    let variables =
+        lines
+            .filter(|it| !it.starts_with('#'))
+            .flat_map(|line| match line.split_once('=') {
+                Some((name, "")) if !name.contains([' ', '\t']) => passed_on(client, name),
+                Some((name, value)) if !name.contains([' ', '\t']) => {
+                    vec![(name.to_owned(), value.to_owned())]
+                }
+                Some((before, value)) if !before.starts_with("export ") => [before, value]
+                    .map(|it| (String::new(), it.to_owned()))
+                    .into(),
+                Some((_, value)) => vec![(String::new(), value.to_owned())],
+                None if line.contains([' ', '\t']) => vec![(String::new(), line.to_owned())],
+                None => passed_on(client, line),
+            });
+    variables.collect()
+}
+
+fn passed_on(client: &HostShells, name: &str) -> Vec<(String, String)> {
+    let value = client.variable(name).into_iter();
+    value.map(|it| (name.to_owned(), it.to_owned())).collect()
+}
+
+struct TextReader<'c> {
+    client: &'c HostShells,
+    texts: Vec<StackText>,
+    /// How much the variables have added. A long value in many places could fill any memory.
+    bytes: std::cell::Cell<usize>,
+}
+
+impl TextReader<'_> {
+    fn walk(&mut self, node: &ComposeNode, path: &mut Vec<String>) {
+        match &node.data {
+            ComposeValue::List(items) => items.iter().for_each(|it| self.walk(it, path)),
+            ComposeValue::Map(entries) if !entries.is_empty() => {
+                for entry in entries {
+                    path.push(entry.key.clone());
+                    self.walk(&entry.value, path);
+                    path.pop();
+                }
+            }
+            _ => {
+                let (written, mut variables) = (node.printed().unwrap_or_default(), Vec::new());
+                let value_of = |name: &str| {
+                    let value = self.client.variable(name)?;
+                    self.bytes.set(self.bytes.get().saturating_add(value.len()));
+                    (self.bytes.get() <= TEXT_BYTES_MAX).then_some(value)
+                };
+                let mut see = |name: &str, place| variables.push((name.to_owned(), place));
+                let (expanded, wrong) = expand(&written, &value_of, &mut see);
+                let is_refused = wrong.as_ref() == Some(&written);
+                self.texts.push(StackText {
+                    path: path.clone(),
+                    written,
+                    expanded,
+                    variables,
+                    is_refused,
+                });
+            }
+        }
+    }
+}

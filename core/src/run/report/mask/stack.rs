@@ -1,0 +1,177 @@
+//! The values and the names of stack files.
+
+use super::ordinary;
+use super::values::{KnownValues, ValueSource};
+use crate::base::collections::StableSort as _;
+use crate::base::credentials;
+use crate::docker::compose::{self, StackText};
+use crate::shell::HostShells;
+
+/// The keys of a service that name an image, a number, a port or an object.
+const OPEN_KEYS: [&str; 5] = ["configs", "deploy", "image", "ports", "secrets"];
+
+/// What stack files say.
+#[derive(Debug, Default)]
+pub(crate) struct StackWords {
+    /// The words that they have literally, apart from the values of `environment`. Sorted.
+    literal: Vec<String>,
+    /// The variables that are hidden, set or not.
+    pub(crate) hidden: Vec<HiddenUse>,
+}
+
+/// A variable in a stack file whose value is hidden.
+#[derive(Debug)]
+pub(crate) struct HiddenUse {
+    /// The service in the swarm and the key of its definition. None outside of services, as in a volume.
+    pub(crate) place: Option<(String, String)>,
+    pub(crate) name: String,
+    pub(crate) value: String,
+}
+
+impl StackWords {
+    /// Whether the files have a word literally.
+    pub(crate) fn has(&self, word: &str) -> bool {
+        self.literal
+            .binary_search_by(|it| it.as_str().cmp(word))
+            .is_ok()
+    }
+}
+
+/// Whether a letter separates the words of a command or a label.
+pub(crate) fn is_apart(letter: char) -> bool {
+    letter.is_whitespace() || "=\"'".contains(letter)
+}
+
+impl KnownValues {
+    /// Adds the values of stack files that a client deploys as a stack. Files that docker refuses count, too:
+    /// its errors quote them.
+    pub fn add_stack(&mut self, client: &HostShells, files: &[String], stack: &str) {
+        self.read_stack(client, files, stack);
+    }
+
+    /// The same, and returns what the files say.
+    pub(crate) fn read_stack(
+        &mut self,
+        client: &HostShells,
+        files: &[String],
+        stack: &str,
+    ) -> StackWords {
+        let (texts, unparsed) = compose::stack_texts(client, files);
+        for text in unparsed {
+            self.add_unparsed(&text);
+        }
+        let (mut words, mut open, mut services) = (StackWords::default(), Vec::new(), Vec::new());
+        self.add_name(stack);
+        for text in &texts {
+            if let [section, name, ..] = text.path.as_slice()
+                && !section.starts_with("x-")
+            {
+                self.add_name(compose::scoped(stack, name));
+                services.extend((section == "services").then(|| compose::scoped(stack, name)));
+            }
+            self.add_text(text, stack, &mut words, &mut open);
+        }
+        for list in [&mut words.literal, &mut open, &mut services] {
+            list.order();
+            list.dedup();
+        }
+        words
+            .hidden
+            .retain(|it| open.binary_search(&it.name).is_err());
+        for (service, texts) in std::mem::take(&mut self.present) {
+            if services.binary_search(&service).is_err() {
+                self.present.push((service, texts));
+                continue;
+            }
+            let old = texts.iter().flat_map(|it| it.split(is_apart));
+            for word in old.filter(|it| !words.has(it)) {
+                self.add(ValueSource::Replaced, "", word);
+            }
+        }
+        words
+    }
+
+    /// `open` gets the variables whose values stay visible.
+    fn add_text(
+        &mut self,
+        text: &StackText,
+        stack: &str,
+        words: &mut StackWords,
+        open: &mut Vec<String>,
+    ) {
+        let StackText {
+            path,
+            written,
+            expanded,
+            variables,
+            is_refused,
+        } = text;
+        let key = key_of(path);
+        let mut is_name = is_open(path);
+        for (name, place) in variables {
+            let value = &expanded[place.clone()];
+            // Docker would refuse it here, and quote it.
+            let is_misplaced = matches!(key, Some("ports" | "deploy"))
+                && credentials::is_named_password(name, value)
+                && !ordinary::is_number(value);
+            if is_open(path) && !is_misplaced {
+                open.push(name.clone());
+                self.add_name(value);
+                continue;
+            }
+            is_name = false;
+            self.add(ValueSource::Variable, name, value);
+            let texts = [&expanded[..place.start], value, &expanded[place.end..]];
+            self.add_used(ValueSource::Variable, name, texts);
+            // An extension is only of interest where a service uses it.
+            if !path.iter().any(|it| it.starts_with("x-")) {
+                words.hidden.push(HiddenUse {
+                    place: key.map(|key| (compose::scoped(stack, &path[1]), key.to_owned())),
+                    name: name.clone(),
+                    value: value.to_owned(),
+                });
+            }
+        }
+        let last = path.last().map_or("", String::as_str);
+        if key == Some("environment") {
+            for value in [expanded].into_iter().chain(is_refused.then_some(written)) {
+                match path.get(3) {
+                    Some(name) => self.add(ValueSource::Environment, name, value),
+                    None => self.add_environment(value),
+                }
+            }
+            return;
+        }
+        if is_name || key == Some("volumes") && variables.is_empty() {
+            self.add_name(expanded);
+        } else if !is_open(path) {
+            self.add_label(last, expanded);
+        }
+        if variables.is_empty() {
+            self.add_route(expanded);
+        }
+        if !path.first().is_some_and(|it| it.starts_with("x-")) {
+            let unescaped = written.replace("$$", "$");
+            let literal = unescaped.split(is_apart).chain([last]);
+            words.literal.extend(literal.map(str::to_owned));
+        }
+    }
+}
+
+/// The key of the service below which a text is.
+fn key_of(path: &[String]) -> Option<&str> {
+    match path {
+        [services, _, key, ..] if services == "services" => Some(key),
+        _ => None,
+    }
+}
+
+/// Whether a text is an image, a number, a port or a name.
+fn is_open(path: &[String]) -> bool {
+    let has = |key: &str| path.iter().skip(2).any(|own| own == key);
+    let is_free = has("labels") || has("driver_opts");
+    match key_of(path) {
+        Some(key) => OPEN_KEYS.contains(&key) && !is_free || key == "networks" && path.len() == 3,
+        None => (has("name") || has("file")) && !is_free && !path[0].starts_with("x-"),
+    }
+}

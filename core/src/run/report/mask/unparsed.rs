@@ -1,0 +1,101 @@
+//! The values in a text that cannot be parsed, of which an error shows some lines.
+
+use super::values::{KnownValues, ValueSource};
+
+/// The keys that variables are below, in scenarios, stack files and the output of `inspect`.
+const KEYS: [&str; 3] = ["environment:", "Env:", "\"Env\":"];
+const QUOTES: [char; 2] = ['"', '\''];
+
+impl KnownValues {
+    /// Adds what looks like the values of variables in a scenario, a stack file or the output of `inspect`. The
+    /// text need not be valid.
+    pub fn add_unparsed(&mut self, text: &str) {
+        // The indentation of the key that the lines are below.
+        let mut block: Option<usize> = None;
+        for line in text.lines().filter(|it| !it.trim().is_empty()) {
+            let content = line.trim_start();
+            let indent = line.len() - content.len();
+            block =
+                block.filter(|own| indent > *own || indent == *own && content.starts_with("- "));
+            if block.is_some() {
+                self.add_entry(content.trim_start_matches("- "));
+            }
+            for key in KEYS {
+                for rest in line.split(key).skip(1) {
+                    block = block.or(Some(line.find(key).unwrap_or(indent)));
+                    flow_entries(rest).for_each(|it| self.add_entry(it));
+                }
+            }
+            self.add_assignments(content);
+            self.add_patterns(&[content.to_owned()]);
+        }
+    }
+
+    /// Adds `NAME=VALUE`, `NAME: VALUE`, or a further line of a value.
+    fn add_entry(&mut self, entry: &str) {
+        let entry = entry.trim().trim_end_matches(',');
+        let at = entry.find(['=', ':']);
+        let (name, value) = at.map_or(("", entry), |at| (&entry[..at], &entry[at + 1..]));
+        let (name, value) = (name.trim_matches(QUOTES), value.trim());
+        // A comment or a bracket may follow.
+        let quoted = value
+            .strip_prefix(QUOTES)
+            .and_then(|it| it.split(QUOTES).next());
+        for value in quoted.into_iter().chain([value.trim_matches(QUOTES)]) {
+            self.add(ValueSource::Environment, name, value);
+        }
+    }
+
+    /// Adds each `NAME=VALUE` with a name in capitals, as after `-e` and `export`.
+    fn add_assignments(&mut self, line: &str) {
+        let is_of_name = |it: char| it.is_ascii_uppercase() || it.is_ascii_digit() || it == '_';
+        let mut rest = line;
+        while let Some((before, after)) = rest.split_once('=') {
+            let start = before.trim_end_matches(is_of_name);
+            let name = &before[start.len()..];
+            rest = after;
+            if !name.starts_with(char::is_alphabetic) || start.ends_with(char::is_alphanumeric) {
+                continue;
+            }
+            let quote = after
+                .chars()
+                .next()
+                .into_iter()
+                .chain(start.chars().next_back());
+            let quote = quote.into_iter().find(|it| QUOTES.contains(it));
+            let value = after.trim_start_matches(QUOTES);
+            let is_end = |it: char| {
+                quote.map_or(it.is_whitespace() || QUOTES.contains(&it), |own| own == it)
+            };
+            let (value, after) = value.split_at(value.find(is_end).unwrap_or(value.len()));
+            self.add(ValueSource::Environment, name, value);
+            rest = after;
+        }
+    }
+}
+
+/// The entries of the list or mapping in brackets that a text begins with.
+fn flow_entries(text: &str) -> impl Iterator<Item = &str> {
+    let inner = text
+        .trim_start()
+        .strip_prefix(['[', '{'])
+        .unwrap_or_default();
+    let (mut depth, mut quote) = (1, None);
+    let entries = inner.split_inclusive(move |letter| {
+        match (quote, letter) {
+            _ if depth == 0 => return false,
+            (None, '"' | '\'') => quote = Some(letter),
+            (Some(own), _) if own == letter => quote = None,
+            (None, '[' | '{') => depth += 1,
+            (None, ']' | '}') => depth -= 1,
+            _ => {}
+        }
+        depth == 0 || depth == 1 && quote.is_none() && letter == ','
+    });
+    // After the closing bracket comes something else.
+    let mut is_closed = false;
+    entries.map_while(move |entry| {
+        let was_closed = std::mem::replace(&mut is_closed, !entry.ends_with(','));
+        (!was_closed).then(|| entry.strip_suffix([']', '}']).unwrap_or(entry))
+    })
+}

@@ -1,0 +1,285 @@
+//! Which values are hidden, and how widely each is searched for.
+
+use super::search::{Fit, Needles};
+use super::{ValueMask, ordinary};
+use crate::base::collections::StableSort as _;
+use crate::base::credentials::{self, MASK};
+use crate::base::escape;
+
+/// A shorter value is hidden only where it is set or used.
+const SEARCHED_BYTES_MIN: usize = 4;
+/// A value of this length is not a part of a word by chance.
+const DISTINCT_BYTES_MIN: usize = 8;
+/// The same for a password.
+const PASSWORD_BYTES_MIN: usize = 6;
+
+/// Where a value comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum ValueSource {
+    /// A variable of the shell. Docker may split its value into words.
+    Variable,
+    /// A variable of a container.
+    Environment,
+    /// A pattern has found it in a command or a label.
+    Pattern,
+    /// A word of a command or a label that a deployment replaces. A variable may have put it there.
+    Replaced,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct KnownValue {
+    source: ValueSource,
+    name: String,
+    value: String,
+    /// What stands before and after it where it is used.
+    around: [String; 2],
+}
+
+/// The values that reports must not show, and the names that they have to.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct KnownValues {
+    values: Vec<KnownValue>,
+    names: Vec<String>,
+    /// Variables whose values stay visible.
+    open: Vec<String>,
+    /// The commands and labels of the services that exist, by the name of the service.
+    pub(super) present: Vec<(String, Vec<String>)>,
+}
+
+impl KnownValues {
+    /// Keeps the values of a variable visible, as those that a sweep varies.
+    pub fn show(&mut self, variable: &str, values: &[String]) {
+        self.open.push(variable.to_owned());
+        self.names.extend_from_slice(values);
+    }
+
+    /// The mask that hides them.
+    pub fn mask(&self) -> ValueMask {
+        let mut values: Vec<&KnownValue> = self.values.iter().collect();
+        if values.is_empty() {
+            return ValueMask::default();
+        }
+        values.order();
+        values.dedup();
+        let (mut open, mut public) = (self.open.clone(), Vec::new());
+        open.order();
+        let variables = values
+            .iter()
+            .filter(|it| it.source == ValueSource::Variable);
+        // `${NAME}` has to survive a second mask.
+        public.extend(variables.map(|it| it.name.to_ascii_lowercase()));
+        let names = self.names.iter().map(String::as_str);
+        for name in names.chain(ordinary::WORDS.split(' ')) {
+            ordinary::add_parts(name, &mut public);
+        }
+        public.order();
+        public.dedup();
+        let mut needles = Needles::apart_from(public);
+        for known in values {
+            let is_variable = matches!(
+                known.source,
+                ValueSource::Variable | ValueSource::Environment
+            );
+            if !is_variable || open.binary_search(&known.name).is_err() {
+                known.add_to(&mut needles);
+            }
+        }
+        ValueMask {
+            needles: needles.sorted(),
+        }
+    }
+
+    /// Adds a name, an image or the like, which reports are about.
+    pub(super) fn add_name(&mut self, name: impl Into<String>) {
+        self.names.push(name.into());
+    }
+
+    /// Adds a value, and the credentials that are a part of it.
+    pub(super) fn add(&mut self, source: ValueSource, name: &str, value: &str) {
+        self.add_used(source, name, ["", value, ""]);
+        if source <= ValueSource::Environment {
+            self.add_patterns(&[value.to_owned()]);
+        }
+    }
+
+    /// Adds a value with what stands before and after it.
+    pub(super) fn add_used(&mut self, source: ValueSource, name: &str, texts: [&str; 3]) {
+        /// More than a search compares.
+        const AROUND_BYTES_MAX: usize = 32;
+        let [before, value, after] = texts;
+        let from = before.ceil_char_boundary(before.len().saturating_sub(AROUND_BYTES_MAX));
+        let to = after.floor_char_boundary(AROUND_BYTES_MAX);
+        if !value.trim().is_empty() {
+            self.values.push(KnownValue {
+                source,
+                name: name.to_owned(),
+                value: value.to_owned(),
+                around: [before[from..].to_owned(), after[..to].to_owned()],
+            });
+        }
+    }
+
+    /// Adds a variable of a container, written as `NAME=VALUE`.
+    pub(super) fn add_environment(&mut self, variable: &str) {
+        if let Some((name, value)) = variable.split_once('=') {
+            self.add(ValueSource::Environment, name, value);
+        }
+    }
+
+    /// Adds what looks like a credential in the words of a command.
+    pub(super) fn add_patterns(&mut self, words: &[String]) {
+        let (line, places) = credentials::places_in(words);
+        for place in places {
+            let texts = [&line[..place.start], &line[place.clone()], ""];
+            self.add_used(ValueSource::Pattern, "", texts);
+        }
+    }
+
+    /// Adds the credentials in a label or an option of a driver.
+    pub(super) fn add_label(&mut self, key: &str, value: &str) {
+        if credentials::is_named_password(key, value) {
+            self.add_used(ValueSource::Pattern, "", [&format!("{key}="), value, ""]);
+        }
+        self.add_patterns(&[value.to_owned()]);
+    }
+
+    /// Adds the hosts and paths in the rule of a proxy, such as ``Host(`shop.test`)``.
+    pub(super) fn add_route(&mut self, label: &str) {
+        if label.contains("(`") {
+            let quoted = label.split('`').skip(1).step_by(2);
+            self.names.extend(quoted.map(str::to_owned));
+        }
+    }
+}
+
+impl KnownValue {
+    fn is_password(&self) -> bool {
+        self.source == ValueSource::Pattern
+            || credentials::is_named_password(&self.name, &self.value)
+    }
+
+    fn add_to(&self, needles: &mut Needles) {
+        let (name, value, is_password) = (&self.name, self.value.trim(), self.is_password());
+        let instead = &match self.source {
+            ValueSource::Variable => format!("${{{name}}}"),
+            _ => MASK.to_owned(),
+        };
+        let is_ordinary = is_ordinary(needles, value, is_password);
+        if is_password || !is_ordinary {
+            let [before, after] = &self.around;
+            needles.add_between([before, &self.value, after], instead);
+        }
+        let is_set_apart = match self.source {
+            ValueSource::Variable => is_password || !is_ordinary,
+            ValueSource::Environment => !needles.is_public(&format!("{name}={value}")),
+            ValueSource::Pattern | ValueSource::Replaced => false,
+        };
+        for between in ["=", "='", "=\"", ": ", ": '", ": \""] {
+            if is_set_apart && (is_ordinary || value.len() < SEARCHED_BYTES_MIN) {
+                needles.add_between([&format!("{name}{between}"), value, ""], MASK);
+            }
+        }
+        let least = match self.source {
+            ValueSource::Replaced => DISTINCT_BYTES_MIN,
+            _ => SEARCHED_BYTES_MIN,
+        };
+        if is_ordinary || value.len() < least {
+            return;
+        }
+        let fit = |text: &str| match text.len() {
+            DISTINCT_BYTES_MIN.. => Fit::Anywhere,
+            PASSWORD_BYTES_MIN.. if is_password => Fit::Anywhere,
+            _ => Fit::Word,
+        };
+        for form in forms(value) {
+            needles.add(&form, fit(value), instead);
+        }
+        for part in self.parts(is_password) {
+            if !self::is_ordinary(needles, part, false) {
+                let is_word = part.bytes().all(|it| it.is_ascii_alphabetic());
+                needles.add(part, if is_word { Fit::Word } else { fit(part) }, instead);
+            }
+        }
+    }
+
+    /// The parts of the value that a message may quote alone.
+    fn parts(&self, is_password: bool) -> Vec<&str> {
+        let value = self.value.trim();
+        if self.source == ValueSource::Replaced {
+            return Vec::new();
+        }
+        let is_split = self.source == ValueSource::Variable || is_password;
+        let least = if is_split {
+            SEARCHED_BYTES_MIN
+        } else {
+            DISTINCT_BYTES_MIN
+        };
+        let words = value.split(|it: char| it.is_whitespace() || "\"'\\=<>&,;".contains(it));
+        let mut parts: Vec<&str> = words.chain(value.lines().map(str::trim)).collect();
+        parts.retain(|it| it.len() >= least);
+        if is_password {
+            // Docker takes ports and mounts apart.
+            let runs = value.split(|it: char| !it.is_alphanumeric());
+            parts.extend(runs.filter(|it| it.len() >= PASSWORD_BYTES_MIN));
+        }
+        parts.retain(|it| it.len() < value.len());
+        parts
+    }
+}
+
+/// Whether reports say a value anyway: a name, with or without a port, a number, or a word of their own.
+fn is_ordinary(needles: &Needles, value: &str, is_password: bool) -> bool {
+    let host = value.rsplit_once(':');
+    let host = host.filter(|(_, port)| !is_password && ordinary::is_number(port));
+    needles.is_public(value)
+        || needles.is_public(value.trim_start_matches('-'))
+        || host.is_some_and(|(host, _)| needles.is_public(host))
+        || !value.contains(char::is_alphanumeric) && !is_password
+        || ordinary::is_number(value) && (!is_password || value.len() < SEARCHED_BYTES_MIN)
+}
+
+/// A value as it is, and as Go, JSON, a shell and a drawing quote it.
+fn forms(value: &str) -> Vec<String> {
+    if !value.contains(|it: char| it.is_control() || "\"'\\<>&".contains(it)) {
+        return vec![value.to_owned()];
+    }
+    let json = serde_json::Value::from(value).to_string();
+    let json = &json[1..json.len() - 1];
+    let by_go = [("<", "\\u003c"), (">", "\\u003e"), ("&", "\\u0026")];
+    let by_go = by_go
+        .iter()
+        .fold(json.to_owned(), |it, (sign, code)| it.replace(sign, code));
+    vec![
+        value.to_owned(),
+        json.to_owned(),
+        by_go,
+        value.replace('\'', "'\\''"),
+        value.replace('\'', "''"),
+        value.replace(['"', '\'', '\\'], ""),
+        escape::html(value).into_owned(),
+    ]
+}
+
+impl ValueMask {
+    /// Shows `${NAME}` for the values of these variables and for each of their words, however short. It is for
+    /// the one field that they are put into.
+    pub(crate) fn of_field<'v>(variables: impl Iterator<Item = (&'v str, &'v str)>) -> Self {
+        let mut needles = Needles::default();
+        for (name, value) in variables {
+            let unquoted = value.replace(['"', '\'', '\\'], "");
+            let parts = value.split(|it: char| super::is_apart(it) || it == '\\');
+            for part in parts.chain(unquoted.split_whitespace()).chain([value]) {
+                let fit = if part.len() < 3 {
+                    Fit::Word
+                } else {
+                    Fit::Anywhere
+                };
+                needles.add(part, fit, &format!("${{{name}}}"));
+            }
+        }
+        Self {
+            needles: needles.sorted(),
+        }
+    }
+}
