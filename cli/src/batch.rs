@@ -15,7 +15,7 @@ use crate::args::{Color, Overrides, Parts};
 use crate::output::{self, complain};
 use crate::progress::Counter;
 use crate::records::Journal;
-use crate::{files, input};
+use crate::{files, input, mask};
 
 /// A thread takes about this much work at a time.
 const CHUNK_TIME: Duration = Duration::from_millis(10);
@@ -90,7 +90,7 @@ pub(crate) fn run<B: Batch>(
         Journal::open(path, |record| {
             see(cursor.resume(batch, record)?);
             if written.is_ok() {
-                written = write(record);
+                written = write(&mask::current().json(record));
             }
             Ok(())
         })
@@ -257,7 +257,7 @@ impl<B: Batch> Work<'_, B> {
         Chunk {
             is_complete: summaries.len() == count,
             summaries,
-            records,
+            records: mask::current().json(&records).into_owned(),
             invalid: played.err(),
         }
     }

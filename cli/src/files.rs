@@ -212,8 +212,8 @@ pub(crate) fn write_for(readers: Readers, path: &Path, text: &str) -> io::Result
 }
 
 /// Writes a script that those who can read it can run.
-pub(crate) fn write_script(path: &Path, text: &str) -> io::Result<()> {
-    write_for(Readers::Usual, path, text)?;
+pub(crate) fn write_script(readers: Readers, path: &Path, text: &str) -> io::Result<()> {
+    write_for(readers, path, text)?;
     #[cfg(unix)]
     if path.is_file() && !claims::is_stream(path) {
         let mode = std::fs::metadata(path)?.permissions().mode();

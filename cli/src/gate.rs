@@ -9,7 +9,7 @@ use swarmlab_core::report::verdict::Verdict;
 
 use crate::args::{self, Color};
 use crate::output::complain;
-use crate::{claims, files, input, revise};
+use crate::{claims, files, input, mask, revise};
 
 /// What the caller has said about findings.
 pub(crate) struct Gate<'a> {
@@ -44,8 +44,8 @@ impl<'a> Gate<'a> {
     pub(crate) fn apply(&self, verdict: &mut Verdict) -> io::Result<()> {
         let args::Gate {
             accepted,
-            fail_on,
             write_accepted,
+            ..
         } = self.arguments;
         let mut written = None;
         if let (Some(path), Some(reason)) = (accepted, write_accepted) {
@@ -59,14 +59,15 @@ impl<'a> Gate<'a> {
             }
         }
         if self.is_given() {
-            verdict.gate(written.as_ref().unwrap_or(&self.accepted), *fail_on);
+            *verdict = self.gated(verdict, written.as_ref().unwrap_or(&self.accepted));
         }
         Ok(())
     }
 
     fn gated(&self, verdict: &Verdict, accepted: &AcceptedFindings) -> Verdict {
         let mut verdict = verdict.clone();
-        verdict.gate(accepted, self.arguments.fail_on);
+        let accepted = accepted.clone().masked_by(mask::always());
+        verdict.gate(&accepted, self.arguments.fail_on);
         verdict
     }
 
@@ -79,7 +80,7 @@ impl<'a> Gate<'a> {
     fn write(&self, path: &Path, verdict: &Verdict, reason: &str) -> io::Result<AcceptedFindings> {
         let mut count = 0;
         let text = revise::file(path, |text| {
-            let accepted = parse(text, path, self.color)?;
+            let accepted = parse(text, path, self.color)?.masked_by(mask::always());
             count = self.failing_count(verdict, &accepted);
             let appended = accepted.appended(text, &self.gated(verdict, &accepted), reason);
             appended.ok_or_else(|| {

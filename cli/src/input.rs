@@ -21,6 +21,7 @@ use swarmlab_core::time::format_duration;
 use crate::args::{Color, Overrides, Swarm, Ties};
 use crate::files::{self, read};
 use crate::loader::Loader;
+use crate::mask;
 use crate::output::{self, complain};
 
 /// The paths of `--allow-read`, which hold for whatever the command loads.
@@ -115,7 +116,8 @@ pub(crate) fn bring_files(scenario: &mut Scenario, path: &Path) -> io::Result<()
     brought.map_err(|why| io::Error::other(format!("{}: {}", path.display(), why.for_program())))
 }
 
-/// Parses the text of the scenario in a file with its `--set` values, and adds its files.
+/// Parses the text of the scenario in a file with its `--set` values, and adds its files. Its values are hidden
+/// from then on.
 pub(crate) fn parse_beside(
     text: &str,
     settings: &[Setting],
@@ -125,6 +127,9 @@ pub(crate) fn parse_beside(
     let parsed = batch::load(text, settings, |scenario| {
         *brought.borrow_mut() = bring_files(scenario, path);
     });
+    if let Ok((scenario, _)) = &parsed {
+        mask::learn(|values| values.add_scenario(scenario));
+    }
     brought.into_inner().map(|()| parsed)
 }
 
@@ -229,10 +234,19 @@ pub(crate) fn report_with(
     name: &str,
     color: Color,
 ) {
+    if diagnostics.iter().next().is_none() {
+        return;
+    }
+    let given: Vec<String> = settings.iter().map(ToString::to_string).collect();
+    let mask = mask::with_file(&format!("{text}\n{}", given.join("\n")));
+    let masked = diagnostics.iter().cloned().map(|mut one| {
+        mask.diagnostic(&mut one);
+        one
+    });
     let is_meant = |one: &Diagnostic| !settings.is_empty() && Setting::is_meant(one, text);
-    let (meant, others): (Vec<_>, Vec<_>) = diagnostics.iter().cloned().partition(is_meant);
-    let settings: Vec<String> = settings.iter().map(ToString::to_string).collect();
-    let settings = settings.join(", ");
+    let (meant, others): (Vec<_>, Vec<_>) = masked.partition(is_meant);
+    let (text, settings) = (&mask.source(text), given.join(", "));
+    let settings = mask.text(&settings);
     for mistake in meant {
         complain!("swarmlab: {settings}: {}", mistake.message);
         if let Some(help) = mistake.help {

@@ -21,6 +21,7 @@ mod lessons;
 #[doc(hidden)]
 pub mod loader;
 mod many;
+mod mask;
 mod output;
 mod plugin;
 mod progress;
@@ -112,6 +113,7 @@ fn parse(args: Vec<OsString>) -> Result<Option<Arguments>, clap::Error> {
 }
 
 fn dispatch(arguments: Arguments) -> io::Result<ExitCode> {
+    mask::begin(arguments.show_values);
     input::allow(&arguments.allow_read)?;
     match arguments.command {
         Command::Run(run) => commands::run::run(&run, arguments.color),

@@ -9,7 +9,8 @@ use swarmlab_core::report::document::{self, Document, Rating};
 
 use crate::args::{Color, ReportFile, ReportFormat, Reports};
 use crate::files::Readers;
-use crate::{files, output};
+use crate::output::SafeStdout;
+use crate::{files, mask, output};
 
 /// The width of text that no terminal shows.
 const WIDTH: usize = 100;
@@ -18,43 +19,39 @@ const WIDTH_MAX: usize = 120;
 
 /// Writes a result to standard output and to the files that the caller names. `data` is the result as data.
 /// `suite` names its test report: unlike the title, it must not change from run to run.
-pub(crate) fn write_for(
-    readers: Readers,
+pub(crate) fn write(
     suite: &str,
     document: &Document,
     data: &impl Serialize,
     reports: &Reports,
     color: Color,
 ) -> io::Result<()> {
-    for file in &reports.report {
-        let text = rendered(suite, document, data, file.format)?;
-        match readers {
-            Readers::Owner => files::write_for(readers, &file.path, &text)?,
-            Readers::Usual => files::write(&file.path, &text)?,
-        }
-    }
+    write_suite(suite, document, data, &reports.report)?;
     let mut out = output::stdout(color);
-    match reports.format {
-        ReportFormat::Text => write_text(&mut out, document)?,
-        format => write!(out, "{}", rendered(suite, document, data, format)?)?,
-    }
+    print_suite(&mut out, suite, document, data, reports.format)?;
     out.flush()
 }
 
 /// Writes a result in a format.
 pub(crate) fn print(
-    out: &mut impl Write,
+    out: &mut SafeStdout,
+    document: &Document,
+    data: &impl Serialize,
+    format: ReportFormat,
+) -> io::Result<()> {
+    print_suite(out, &document.title, document, data, format)
+}
+
+fn print_suite(
+    out: &mut SafeStdout,
+    suite: &str,
     document: &Document,
     data: &impl Serialize,
     format: ReportFormat,
 ) -> io::Result<()> {
     match format {
-        ReportFormat::Text => write_text(out, document),
-        format => write!(
-            out,
-            "{}",
-            rendered(&document.title, document, data, format)?
-        ),
+        ReportFormat::Text => write_text(out, &masked(document)),
+        format => out.write_formatted(&rendered(suite, document, data, format)?),
     }
 }
 
@@ -64,11 +61,31 @@ pub(crate) fn write_files(
     data: &impl Serialize,
     files: &[ReportFile],
 ) -> io::Result<()> {
+    write_suite(&document.title, document, data, files)
+}
+
+fn write_suite(
+    suite: &str,
+    document: &Document,
+    data: &impl Serialize,
+    files: &[ReportFile],
+) -> io::Result<()> {
     for file in files {
-        let text = rendered(&document.title, document, data, file.format)?;
-        files::write(&file.path, &text)?;
+        let text = rendered(suite, document, data, file.format)?;
+        if mask::is_off() {
+            files::write_for(Readers::Owner, &file.path, &text)?;
+        } else {
+            files::write(&file.path, &text)?;
+        }
     }
     Ok(())
+}
+
+/// The document without the values that are hidden.
+fn masked(document: &Document) -> Document {
+    let mut document = document.clone();
+    mask::current().document(&mut document);
+    document
 }
 
 fn rendered(
@@ -77,17 +94,18 @@ fn rendered(
     data: &impl Serialize,
     format: ReportFormat,
 ) -> io::Result<String> {
+    let (mask, document) = (mask::current(), &masked(document));
     Ok(match format {
         ReportFormat::Text => document::text(document, WIDTH),
         ReportFormat::Json => {
             let value = serde_json::to_value(data).map_err(io::Error::other)?;
-            format!("{value:#}\n")
+            mask.json(&format!("{value:#}\n")).into_owned()
         }
         ReportFormat::Markdown => document::markdown(document),
         ReportFormat::Html => document::html(document),
         ReportFormat::Github => document::annotations(document),
         ReportFormat::Junit => {
-            let text = junit(suite, document)
+            let text = junit(&mask.text(suite), document)
                 .to_string()
                 .map_err(io::Error::other)?;
             format!("{}\n", text.trim_end())

@@ -8,7 +8,7 @@ use swarmlab_core::scenario::Scenario;
 use swarmlab_core::shell::{HostShells, absolute, file_text};
 use swarmlab_core::stack;
 
-use crate::{files, input};
+use crate::{files, input, mask};
 
 /// The deployment of stack files as one stack, which by default has the name of the first file.
 pub(crate) fn question(files: &[PathBuf], name: Option<&str>, here: &str) -> Deployment {
@@ -54,4 +54,14 @@ pub(crate) fn bring_files(
         }
     }
     Ok(client)
+}
+
+/// Keeps the values of deployments out of the output. The scenario has the caller's variables by now.
+pub(crate) fn hide_values(scenario: &Scenario, client: &HostShells, stacks: &[Deployment]) {
+    mask::learn(|values| {
+        for it in stacks {
+            values.add_stack(client, &it.files, &it.stack);
+        }
+        values.add_used_by(scenario);
+    });
 }

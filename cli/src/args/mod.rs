@@ -70,6 +70,9 @@ pub(crate) struct Arguments {
     /// Let scenarios and stack files read this file or folder, too
     #[arg(long, global = true, value_name = "PATH", display_order = 900)]
     pub(crate) allow_read: Vec<PathBuf>,
+    /// Show passwords and the values of variables
+    #[arg(long, global = true, display_order = 900)]
+    pub(crate) show_values: bool,
 }
 
 /// The program as clap parses and describes it.

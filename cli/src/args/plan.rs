@@ -85,9 +85,6 @@ pub(crate) struct Plan {
     /// Let --save replace a file that is not a scenario
     #[arg(long, requires = "save")]
     pub(crate) force: bool,
-    /// Show passwords and the values of variables
-    #[arg(long)]
-    pub(crate) show_values: bool,
     /// Exit with 2 if there are changes
     #[arg(long)]
     pub(crate) detailed_exitcode: bool,

@@ -21,7 +21,7 @@ use crate::exit_code::ExitCode;
 use crate::gate::Gate;
 use crate::output::{self, complain};
 use crate::progress::Counter;
-use crate::{claims, files, input, report};
+use crate::{claims, files, input, mask, report};
 
 const TEXT: CheckFormat = CheckFormat::Report(ReportFormat::Text);
 
@@ -259,7 +259,11 @@ impl CheckReport<'_> {
         let mut out = output::stdout(self.color);
         match arguments.format {
             CheckFormat::Report(format) => report::print(&mut out, &document, findings, format)?,
-            CheckFormat::Prometheus => write!(out, "{}", prometheus(verdict))?,
+            CheckFormat::Prometheus => {
+                let mut verdict = verdict.clone();
+                mask::current().verdict(&mut verdict);
+                out.write_formatted(&prometheus(&verdict))?;
+            }
             CheckFormat::Jsonl => {}
         }
         out.flush()?;
@@ -294,6 +298,7 @@ fn keep(
 ) -> io::Result<()> {
     std::fs::create_dir_all(directory).map_err(|error| files::explained(directory, &error))?;
     for (requirement, scenario) in kept {
+        let requirement = mask::current().text(&requirement);
         let words: Vec<&str> = requirement
             .split(|c: char| !c.is_alphanumeric())
             .filter(|word| !word.is_empty())

@@ -102,7 +102,7 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
                 is_same: comparison.is_same(),
             };
             let value = serde_json::to_value(record).map_err(io::Error::other)?;
-            writeln!(out, "{value:#}")?;
+            out.write_json(&format!("{value:#}"))?;
         }
     }
     out.flush()?;

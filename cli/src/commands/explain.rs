@@ -42,7 +42,7 @@ pub(crate) fn run(arguments: &Explain, color: Color) -> io::Result<ExitCode> {
         ExplainFormat::Text => write!(out, "{}", why::render(&why))?,
         ExplainFormat::Json => {
             let value = serde_json::to_value(&why).map_err(io::Error::other)?;
-            writeln!(out, "{value:#}")?;
+            out.write_json(&format!("{value:#}"))?;
         }
     }
     out.flush()?;

@@ -11,7 +11,7 @@ use crate::exit_code::ExitCode;
 use crate::files::{self, Readers};
 use crate::gate::Gate;
 use crate::output::complain;
-use crate::{batch, input, many, report};
+use crate::{batch, input, many, mask, report};
 
 pub(crate) fn run(arguments: &args::Maintain, color: Color) -> io::Result<ExitCode> {
     let (file, gate) = (
@@ -57,9 +57,11 @@ pub(crate) fn run(arguments: &args::Maintain, color: Color) -> io::Result<ExitCo
     let played = many::map(rehearsal.orders(), |(by, nodes)| rehearsal.play(*by, nodes));
     let (mut best, others) = maintenance::best(played);
     gate.apply(&mut best.verdict)?;
+    // The script compares the cluster with what was rehearsed, so nothing can be hidden in it.
+    let has_values = mask::current().text(best.script()) != best.script();
     let mut document = match &arguments.script {
         Some(script) => {
-            files::write_script(script, best.script())?;
+            files::write_script(Readers::only_owner_if(has_values), script, best.script())?;
             let mut document = maintenance::document_without_script(&best, &others);
             document.parts.push(DocumentPart::Paragraph(format!(
                 "The script is in {}. Its first lines say how to run it.",
@@ -67,17 +69,16 @@ pub(crate) fn run(arguments: &args::Maintain, color: Color) -> io::Result<ExitCo
             )));
             document
         }
+        None if has_values => {
+            let mut document = maintenance::document_without_script(&best, &others);
+            let why = "The script is left out, because it has the value of a variable: --script FILE writes it.";
+            document.parts.push(DocumentPart::Paragraph(why.to_owned()));
+            document
+        }
         None => maintenance::document(&best, &others),
     };
     cluster::place_cases(&mut document, file, &scenario);
-    report::write_for(
-        Readers::Usual,
-        "Maintenance",
-        &document,
-        &best,
-        &arguments.reports,
-        color,
-    )?;
+    report::write("Maintenance", &document, &best, &arguments.reports, color)?;
     Ok(if best.succeeds() {
         ExitCode::Ok
     } else {

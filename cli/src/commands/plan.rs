@@ -9,10 +9,9 @@ use swarmlab_core::simulation::RunOptions;
 
 use crate::args::{self, Color, Overrides};
 use crate::exit_code::ExitCode;
-use crate::files::Readers;
 use crate::gate::Gate;
 use crate::output::complain;
-use crate::{cluster, files, input, report, stacks};
+use crate::{cluster, files, input, mask, report, stacks};
 
 pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> {
     let wrong_input = if arguments.detailed_exitcode {
@@ -31,6 +30,7 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
     question.prune = arguments.prune == Some(true);
     let own_variables = scenario.environment.clone();
     let client = stacks::bring_files(&mut scenario, files, &question.files)?;
+    stacks::hide_values(&scenario, &client, std::slice::from_ref(&question));
     // Without a given cluster, assume that the external resources of the stack files exist.
     if arguments.has_cluster() {
         question.assumed = plan::assume_unread(&mut scenario, &client, &question.files);
@@ -53,7 +53,7 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
     let mut options = PlanOptions::default();
     options.resolve_image.clone_from(&arguments.resolve_image);
     options.with_registry_auth = arguments.with_registry_auth == Some(true);
-    options.shows_values = arguments.show_values;
+    options.shows_values = mask::is_off();
     let mut plan = question.plan(&simulation, &scenario, &options);
     plan.relative_to(&here);
     gate.apply(&mut plan.verdict)?;
@@ -67,9 +67,7 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
         rehearsal.environment.extend(own_variables);
         files::write_scenario(path, &rehearsal, arguments.force)?;
     }
-    let readers = Readers::only_owner_if(arguments.show_values);
-    report::write_for(
-        readers,
+    report::write(
         &format!("Stack {}", plan.stack),
         &plan::document(&plan),
         &plan,

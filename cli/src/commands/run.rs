@@ -26,7 +26,8 @@ use crate::args::{Color, Format, Live, Picture, Run, Show};
 use crate::exit_code::ExitCode;
 use crate::files;
 use crate::input::{self, Past};
-use crate::output::{self, complain};
+use crate::mask;
+use crate::output::{self, SafeStdout, complain};
 use crate::progress::Progress;
 use crate::report;
 
@@ -49,6 +50,7 @@ pub(crate) fn run(arguments: &Run, color: Color) -> io::Result<ExitCode> {
     let mut tally = Tally::default();
     for (index, path) in arguments.files.iter().enumerate() {
         let is_first = index == 0;
+        mask::begin(mask::is_off());
         tally.count(play(path, is_first, arguments, color, &mut out)?);
         out.flush()?;
     }
@@ -108,7 +110,7 @@ fn play(
     is_first: bool,
     arguments: &Run,
     color: Color,
-    out: &mut impl Write,
+    out: &mut SafeStdout,
 ) -> io::Result<ExitCode> {
     let (live, report) = match arguments.format.live() {
         Ok(live) => (Some(live), None),
@@ -152,7 +154,7 @@ fn play(
                 Some(Live::Json) => seconds.see(&record),
                 Some(Live::Jsonl) => {
                     let ids = &simulation.swarm().kernel.ids;
-                    writeln!(out, "{}", json::record(&record, ids))?;
+                    out.write_json(&json::record(&record, ids).to_string())?;
                 }
                 Some(Live::Text) | None => {}
             }
@@ -259,9 +261,9 @@ fn what_if(arguments: &Run, scenario: &ParsedScenario) -> Option<Cases> {
     cases.flatten()
 }
 
-fn write_json(out: &mut impl Write, record: &Record<'_>) -> io::Result<()> {
+fn write_json(out: &mut SafeStdout, record: &Record<'_>) -> io::Result<()> {
     let value = serde_json::to_value(record).map_err(io::Error::other)?;
-    writeln!(out, "{value}")
+    out.write_json(&value.to_string())
 }
 
 /// Writes the pictures. They show a copy of the simulation, so that they do not interrupt the run.
@@ -278,7 +280,10 @@ fn draw(
     let mut simulation = simulation.fork();
     for Picture { at, path } in pictures {
         simulation.run_until(*at);
-        files::write(path, &picture::svg(&simulation, scenario))?;
+        files::write(
+            path,
+            &mask::current().drawing(&picture::svg(&simulation, scenario)),
+        )?;
     }
     Ok(())
 }
@@ -519,7 +524,7 @@ fn write_line(
         EntryKind::Holds => GOOD,
         EntryKind::Fails => BAD,
     };
-    for (index, text) in line.text.lines().enumerate() {
+    for (index, text) in mask::current().text(&line.text).lines().enumerate() {
         let (at, mark) = if index == 0 {
             (at.as_str(), line.kind.mark())
         } else {

@@ -10,7 +10,6 @@ use swarmlab_core::sizing::{self, Lose, ResizableCluster};
 
 use crate::args::{self, Color, Overrides};
 use crate::exit_code::ExitCode;
-use crate::files::Readers;
 use crate::gate::Gate;
 use crate::output::complain;
 use crate::{cluster, input, report, stacks};
@@ -31,6 +30,7 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
         .flat_map(|stack| stack.files.clone())
         .collect();
     let client = stacks::bring_files(&mut scenario, &arguments.stacks, &files)?;
+    stacks::hide_values(&scenario, &client, &stacks);
     for stack in &stacks {
         plan::assume_unread(&mut scenario, &client, &stack.files);
     }
@@ -46,8 +46,7 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
     let mut document = sizing::document(&sizing);
     let file = arguments.stacks.first().or(arguments.against.as_ref());
     cluster::place_cases(&mut document, file.map(PathBuf::as_path), &scenario);
-    report::write_for(
-        Readers::Usual,
+    report::write(
         &document.title,
         &document,
         &sizing,

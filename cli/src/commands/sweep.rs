@@ -13,7 +13,7 @@ use swarmlab_core::report::json::SCHEMA_VERSION;
 use crate::args::{self, Color, SweepFormat};
 use crate::batch::{self, End, Sink};
 use crate::exit_code::ExitCode;
-use crate::{input, output, report};
+use crate::{input, mask, output, report};
 
 const BAD: Style = AnsiColor::Red.on_default();
 const HEADING: Style = Style::new().bold();
@@ -29,6 +29,11 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
     } = arguments;
     let is_document = matches!(format, SweepFormat::Csv | SweepFormat::Json);
     batch::check_shard(parts, *format == SweepFormat::Jsonl, is_document)?;
+    mask::learn(|values| {
+        for it in &arguments.vary {
+            values.show(it.name.trim_start_matches("environment."), &it.values);
+        }
+    });
     let Some((input, scenario)) = batch::load(file, &arguments.overrides, color)? else {
         return Ok(ExitCode::Input);
     };
@@ -69,11 +74,18 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
             writeln!(out, "\n{DIM}One of them in full: {again}{DIM:#}")?;
         }
         SweepFormat::Csv => {
-            let mut table = csv::Writer::from_writer(&mut out);
+            let (mut table, mask) = (csv::Writer::from_writer(Vec::new()), mask::current());
             for record in sweep.csv_rows(&runs) {
-                table.write_record(record.iter().map(|text| escape::cell(text).into_owned()))?;
+                table.write_record(
+                    record
+                        .iter()
+                        .map(|text| escape::cell(&mask.text(text)).into_owned()),
+                )?;
             }
-            table.flush()?;
+            let bytes = table
+                .into_inner()
+                .map_err(csv::IntoInnerError::into_error)?;
+            out.write_formatted(&String::from_utf8_lossy(&bytes))?;
             output::complain_of_assumptions(&assumed);
         }
         SweepFormat::Json => {
@@ -93,8 +105,7 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
                     .map(serde_json::from_str)
                     .collect::<Result<_, _>>()?,
             };
-            serde_json::to_writer(&mut out, &record)?;
-            writeln!(out)?;
+            out.write_json(&serde_json::to_string(&record)?)?;
         }
         SweepFormat::Text | SweepFormat::Jsonl => {}
     }

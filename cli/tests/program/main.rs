@@ -26,6 +26,7 @@ mod run;
 mod safety;
 mod saving;
 mod schemas;
+mod secrets;
 mod serve;
 mod stacks;
 mod sweep;
@@ -371,4 +372,10 @@ fn what_was_saved_can_be_loaded_and_played() {
     let (stdout, ..) = run(&["run", "--quiet", &path], "");
     assert!(stdout.contains("ended at 6.2"), "{stdout}");
     std::fs::remove_dir_all(&folder).expect("the folder");
+}
+
+/// How many cases a law gets whose cases start the program. `PROPTEST_CASES` asks for more.
+fn law_case_count(usual: u32) -> u32 {
+    let asked = std::env::var("PROPTEST_CASES").ok();
+    asked.and_then(|it| it.parse().ok()).unwrap_or(usual)
 }

@@ -1,0 +1,69 @@
+//! The values that the running command keeps out of its output.
+//!
+//! Whatever loads a scenario or a stack file for a report adds its values here, and `output` and `report` hide them.
+//! So a new report is masked without doing anything. `shell`, `serve` and `learn` add none: they stand in for docker.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use swarmlab_core::report::mask::{KnownValues, ValueMask};
+
+#[derive(Default)]
+struct CommandMask {
+    values: KnownValues,
+    mask: Arc<ValueMask>,
+    /// `--show-values`
+    is_off: bool,
+}
+
+static MASK: Mutex<Option<CommandMask>> = Mutex::new(None);
+
+fn lock() -> MutexGuard<'static, Option<CommandMask>> {
+    MASK.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Begins a command, or the next file of one, with no values.
+pub(crate) fn begin(shows_values: bool) {
+    *lock() = Some(CommandMask {
+        is_off: shows_values,
+        ..CommandMask::default()
+    });
+}
+
+/// Whether the caller has asked to see values.
+pub(crate) fn is_off() -> bool {
+    lock().as_ref().is_some_and(|it| it.is_off)
+}
+
+/// Changes what is hidden from now on.
+pub(crate) fn learn(add: impl FnOnce(&mut KnownValues)) {
+    let mut own = lock();
+    let own = own.get_or_insert_default();
+    add(&mut own.values);
+    own.mask = Arc::new(own.values.mask());
+}
+
+/// The mask for output. It is empty with `--show-values`.
+pub(crate) fn current() -> Arc<ValueMask> {
+    let own = lock();
+    let own = own.as_ref().filter(|it| !it.is_off);
+    own.map(|it| Arc::clone(&it.mask)).unwrap_or_default()
+}
+
+/// The mask for files that are kept with a project, whatever the caller wants to see.
+pub(crate) fn always() -> ValueMask {
+    let own = lock();
+    own.as_ref()
+        .map(|it| ValueMask::clone(&it.mask))
+        .unwrap_or_default()
+}
+
+/// The mask for output, with the values in a file that has mistakes.
+pub(crate) fn with_file(text: &str) -> ValueMask {
+    if is_off() {
+        return ValueMask::default();
+    }
+    let known = lock().as_ref().map(|it| it.values.clone());
+    let mut values = known.unwrap_or_default();
+    values.add_unparsed(text);
+    values.mask()
+}
