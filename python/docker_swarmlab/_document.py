@@ -14,9 +14,11 @@ class Document:
 
     _core: _native.Report | _native.Findings | _native.Answer
 
-    def render(self, format: Literal["text", "markdown", "html"] = "text") -> str:
-        """The report. As HTML it is one page with nothing to load."""
-        return self._core.render(format)
+    def render(
+        self, format: Literal["text", "markdown", "html"] = "text", *, show_values: bool = False
+    ) -> str:
+        """The report, without the values of variables. As HTML it is one page with nothing to load."""
+        return self._core.render(format, show_values)
 
     def data(self) -> dict[str, Any]:
         """The whole result as plain data, with the keys of the program's JSON."""

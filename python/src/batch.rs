@@ -20,7 +20,7 @@ use swarmlab_core::explore::sequences::{GoOn, SequenceBatch, SequenceResult, Seq
 use swarmlab_core::explore::sweep::{self, Summary, Sweep, SweepBatch, Variation};
 
 use crate::error;
-use crate::lab::{Lab, WIDTH, render};
+use crate::lab::{Lab, WIDTH};
 use crate::questions::Answer;
 
 /// A batch with the players that no thread uses at the moment.
@@ -235,6 +235,7 @@ fn kind(name: &str) -> PyResult<Kind> {
 /// Collects the runs of a batch in order.
 #[pyclass(module = "docker_swarmlab._native")]
 pub(crate) struct Results {
+    lab: Py<Lab>,
     runs: Runs,
     cursor: Cursor,
     journal: Option<Journal>,
@@ -280,6 +281,7 @@ impl Results {
     #[new]
     fn new(py: Python<'_>, batch: &Batch, resume: Option<PathBuf>) -> PyResult<Self> {
         let mut results = Self {
+            lab: batch.lab.clone_ref(py),
             runs: batch.runs.clone(),
             cursor: Cursor::new(Shard::ALL),
             journal: None,
@@ -346,7 +348,7 @@ impl Results {
         };
         let (batch, results) = (&pool.batch, &self.sequences);
         let findings = interruptible(py, |go_on| batch.findings_with_remedies(results, go_on))?;
-        Answer::of_search(&findings)
+        Answer::of_search(self.lab.clone_ref(py), &findings)
     }
 
     fn findings(&mut self, py: Python<'_>) -> PyResult<Findings> {
@@ -354,12 +356,13 @@ impl Results {
             return Err(error::of_value("a sweep has no findings"));
         };
         let verdicts = std::mem::take(&mut self.verdicts);
-        Ok(Findings(py.detach(|| pool.batch.findings(verdicts))))
+        let findings = py.detach(|| pool.batch.findings(verdicts));
+        Ok(Findings(findings, self.lab.clone_ref(py)))
     }
 }
 
 #[pyclass(frozen, module = "docker_swarmlab._native")]
-pub(crate) struct Findings(findings::Findings);
+pub(crate) struct Findings(findings::Findings, Py<Lab>);
 
 #[pymethods]
 impl Findings {
@@ -384,12 +387,12 @@ impl Findings {
         Some(self.0.kept(requirement, way)?.to_yaml())
     }
 
-    fn render(&self, py: Python<'_>, format: &str) -> PyResult<String> {
+    fn render(&self, py: Python<'_>, format: &str, show_values: bool) -> PyResult<String> {
         let extent = if format == "text" {
             Extent::SHORT
         } else {
             Extent::FULL
         };
-        py.detach(|| render(&document(&self.0, "", extent), format))
+        py.detach(|| (self.1.get()).render(document(&self.0, "", extent), format, show_values))
     }
 }

@@ -11,6 +11,7 @@ use swarmlab_core::context::Ties;
 use swarmlab_core::explore::batch::{self, BatchInput};
 use swarmlab_core::lab;
 use swarmlab_core::report::document::{self, Document};
+use swarmlab_core::report::mask::ValueMask;
 use swarmlab_core::scenario::{ParsedScenario, Scenario, Setting};
 use swarmlab_core::simulation::{Budget, Options};
 use swarmlab_core::time::SimTime;
@@ -156,13 +157,13 @@ impl Lab {
     }
 
     /// The report, and why the run has failed if it has.
-    fn run(&self, py: Python<'_>) -> PyResult<(Report, Option<String>)> {
+    fn run(lab: Py<Self>, py: Python<'_>) -> PyResult<(Report, Option<String>)> {
         py.detach(|| {
-            let result = self.lab().run();
+            let result = lab.get().lab().run();
             let failure = result.as_ref().err().map(ToString::to_string);
             match result {
-                Ok(report) => Ok((Report(report), failure)),
-                Err(lab::Error::Failed(report)) => Ok((Report(*report), failure)),
+                Ok(report) => Ok((Report(report, lab), failure)),
+                Err(lab::Error::Failed(report)) => Ok((Report(*report, lab), failure)),
                 Err(other) => Err(error::of_lab(other)),
             }
         })
@@ -170,6 +171,26 @@ impl Lab {
 }
 
 impl Lab {
+    /// A report about the scenario in a format.
+    pub(crate) fn render(
+        &self,
+        mut document: Document,
+        format: &str,
+        shows_values: bool,
+    ) -> PyResult<String> {
+        if !shows_values {
+            ValueMask::of(&self.scenario).document(&mut document);
+        }
+        match format {
+            "text" => Ok(document::text(&document, WIDTH)),
+            "markdown" => Ok(document::markdown(&document)),
+            "html" => Ok(document::html(&document)),
+            _ => Err(error::of_value(format!(
+                "expected the format text, markdown or html, found `{format}`"
+            ))),
+        }
+    }
+
     pub(crate) fn lab(&self) -> lab::Lab {
         let (given, loader) = (self.input.files.clone(), self.loader.clone());
         lab::Lab::new(&self.input)
@@ -182,7 +203,7 @@ impl Lab {
 }
 
 #[pyclass(frozen, module = "docker_swarmlab._native")]
-pub(crate) struct Report(lab::Report);
+pub(crate) struct Report(lab::Report, Py<Lab>);
 
 #[pymethods]
 impl Report {
@@ -194,18 +215,7 @@ impl Report {
         Session::new(self.0.end.fork())
     }
 
-    fn render(&self, py: Python<'_>, format: &str) -> PyResult<String> {
-        py.detach(|| render(&self.0.document(), format))
-    }
-}
-
-pub(crate) fn render(document: &Document, format: &str) -> PyResult<String> {
-    match format {
-        "text" => Ok(document::text(document, WIDTH)),
-        "markdown" => Ok(document::markdown(document)),
-        "html" => Ok(document::html(document)),
-        _ => Err(error::of_value(format!(
-            "expected the format text, markdown or html, found `{format}`"
-        ))),
+    fn render(&self, py: Python<'_>, format: &str, show_values: bool) -> PyResult<String> {
+        py.detach(|| self.1.get().render(self.0.document(), format, show_values))
     }
 }

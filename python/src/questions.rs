@@ -10,11 +10,12 @@ use swarmlab_core::report::document::Document;
 use swarmlab_core::{maintenance, plan, sizing};
 
 use crate::error;
-use crate::lab::{Lab, render};
+use crate::lab::Lab;
 
 /// A result as data and as a report.
 #[pyclass(frozen, module = "docker_swarmlab._native")]
 pub(crate) struct Answer {
+    lab: Py<Lab>,
     json: String,
     document: Document,
     /// For each requirement of a search, the scenario that breaks it.
@@ -22,23 +23,24 @@ pub(crate) struct Answer {
 }
 
 impl Answer {
-    fn new(result: &impl Serialize, document: Document) -> PyResult<Self> {
+    fn new(lab: Py<Lab>, result: &impl Serialize, document: Document) -> PyResult<Self> {
         let json = serde_json::to_string(result).map_err(error::of_value)?;
         Ok(Self {
+            lab,
             json,
             document,
             scenarios: Vec::new(),
         })
     }
 
-    pub(crate) fn of_search(findings: &SequenceFindings) -> PyResult<Self> {
+    pub(crate) fn of_search(lab: Py<Lab>, findings: &SequenceFindings) -> PyResult<Self> {
         let stories = findings
             .requirements
             .iter()
             .map(|it| it.counterexample.as_ref());
         Ok(Self {
             scenarios: stories.map(|story| Some(story?.kept.to_yaml())).collect(),
-            ..Self::new(findings, findings.document("", Extent::FULL))?
+            ..Self::new(lab, findings, findings.document("", Extent::FULL))?
         })
     }
 }
@@ -46,30 +48,31 @@ impl Answer {
 #[pymethods]
 impl Answer {
     #[staticmethod]
-    fn plan(py: Python<'_>, lab: &Lab, file: &str, stack: &str) -> PyResult<Self> {
-        let ask = || py.detach(|| lab.lab().plan(file, stack).map_err(error::of_lab));
+    fn plan(py: Python<'_>, lab: Py<Lab>, file: &str, stack: &str) -> PyResult<Self> {
+        let ask = || py.detach(|| lab.get().lab().plan(file, stack).map_err(error::of_lab));
         let mut found = crate::files::with_files(vec![file.to_owned()], ask)?;
         found.relative_to(&std::env::current_dir()?.to_string_lossy());
-        Self::new(&found, plan::document(&found))
+        Self::new(lab, &found, plan::document(&found))
     }
 
     #[staticmethod]
-    fn maintain(py: Python<'_>, lab: &Lab, reboot: &str) -> PyResult<Self> {
+    fn maintain(py: Python<'_>, lab: Py<Lab>, reboot: &str) -> PyResult<Self> {
         let reboot = Duration::from_nanos(error::duration_ns(reboot)?);
-        let found = py.detach(|| lab.lab().maintain(reboot).map_err(error::of_lab))?;
-        Self::new(&found, maintenance::document(&found, &[]))
+        let found = py.detach(|| lab.get().lab().maintain(reboot).map_err(error::of_lab))?;
+        Self::new(lab, &found, maintenance::document(&found, &[]))
     }
 
     #[staticmethod]
-    fn size(py: Python<'_>, lab: &Lab, files: Vec<String>, lose: &str) -> PyResult<Self> {
+    fn size(py: Python<'_>, lab: Py<Lab>, files: Vec<String>, lose: &str) -> PyResult<Self> {
         let lose: Lose = lose.parse().map_err(error::of_value)?;
+        let own = lab.get();
         let found = crate::files::with_files(files.clone(), || {
             py.detach(move || {
                 let files: Vec<&str> = files.iter().map(String::as_str).collect();
-                lab.lab().size(&files, &lose).map_err(error::of_lab)
+                own.lab().size(&files, &lose).map_err(error::of_lab)
             })
         })?;
-        Self::new(&found, sizing::document(&found))
+        Self::new(lab, &found, sizing::document(&found))
     }
 
     fn json(&self) -> &str {
@@ -80,7 +83,7 @@ impl Answer {
         &self.scenarios
     }
 
-    fn render(&self, format: &str) -> PyResult<String> {
-        render(&self.document, format)
+    fn render(&self, format: &str, show_values: bool) -> PyResult<String> {
+        (self.lab.get()).render(self.document.clone(), format, show_values)
     }
 }

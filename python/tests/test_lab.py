@@ -31,6 +31,14 @@ def test_a_run_equals_that_of_the_program(program: Program) -> None:
     assert "<Shop>" not in report.render("html")
 
 
+def test_reports_hide_the_values_of_variables() -> None:
+    line = "docker service create -d --name db -e WORD=zqmarker app"
+    lab = Lab(f"cluster: {{managers: 1}}\nsteps: [run: {line}, run: {line}]")
+    for result in [lab.run(check=False), swarmlab.check(lab)]:
+        assert "zqmarker" not in repr(result) + result._repr_html_() + result.render("markdown")
+        assert "zqmarker" in result.render(show_values=True)
+
+
 def test_a_failed_run_raises() -> None:
     lab = Lab.load("scenario.yaml", set={"REPLICAS": 1})
     with pytest.raises(swarmlab.RunError, match="line 7") as caught:
