@@ -101,6 +101,16 @@ fn a_limit_of_restarts_that_is_never_reached() {
 }
 
 #[test]
+fn a_version_is_not_broken_because_its_node_has_lost_power() {
+    let steps = "
+- run: docker service create -d --name db --constraint node.hostname==worker1 app:1
+- {at: 10s, run: docker service update -d db}
+- {at: 20s, crash: worker1}
+- {at: 22s, recover: worker1}";
+    check(90, steps, &expect![""]);
+}
+
+#[test]
 fn a_rollback_that_leads_back_to_the_broken_version() {
     let steps = "
 - run: docker service create -d --name web --replicas 4 app:1

@@ -7,7 +7,7 @@
 //! Left out: what docker itself explains, such as a refused update of a config.
 
 use super::stalls::{Stall, StallKind, restart_supervisor};
-use crate::base::collections::{FlatMap, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::time::SECOND;
 use crate::base::units::Duration;
 use crate::manager::orchestrator::restart::OLD_TASK_TIMEOUT_NS;
@@ -205,8 +205,15 @@ impl<'s> PitfallFinder<'s> {
         let own = self
             .tasks()
             .filter(|task| task.spec == self.service.spec.task);
-        let mut failed = own.filter(|task| task.status.state > TaskState::Complete);
-        if !is_rolled_back && !failed.any(|task| !task.status.err.is_empty()) {
+        let has_failed =
+            |task: &&Task| task.status.state > TaskState::Complete && !task.status.err.is_empty();
+        let failed: Vec<&Task> = own.filter(has_failed).collect();
+        // One failure from which a slot has recovered, as after a loss of power, says nothing about the version.
+        let running = self
+            .tasks()
+            .filter(|it| it.status.state == TaskState::Running);
+        let mut recovered: FlatSet<_> = running.map(Task::slot_key).collect();
+        if !is_rolled_back && failed.iter().all(|it| recovered.remove(&it.slot_key())) {
             return None;
         }
         let image = &self.service.spec.task.container.image;
