@@ -29,8 +29,9 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
     let mut question = stacks::question(files, name, &here);
     question.prune = arguments.prune == Some(true);
     let own_variables = scenario.environment.clone();
-    let client = stacks::bring_files(&mut scenario, files, &question.files)?;
-    stacks::hide_values(&scenario, &client, std::slice::from_ref(&question));
+    let stack = std::slice::from_ref(&question);
+    let client = stacks::bring_files(&mut scenario, files, stack, &here)?;
+    stacks::hide_values(&scenario, &client, stack);
     // Without a given cluster, assume that the external resources of the stack files exist.
     if arguments.has_cluster() {
         question.assumed = plan::assume_unread(&mut scenario, &client, &question.files);

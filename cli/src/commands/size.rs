@@ -3,7 +3,7 @@
 use std::io;
 use std::path::PathBuf;
 
-use swarmlab_core::plan::{self, Deployment};
+use swarmlab_core::plan;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::shell::HostShells;
 use swarmlab_core::sizing::{self, Lose, ResizableCluster};
@@ -21,15 +21,8 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
     };
     let here = std::env::current_dir()?;
     let here = here.to_string_lossy();
-    let stacks = arguments.stacks.chunks(1);
-    let stacks: Vec<Deployment> = stacks
-        .map(|file| stacks::question(file, None, &here))
-        .collect();
-    let files: Vec<String> = stacks
-        .iter()
-        .flat_map(|stack| stack.files.clone())
-        .collect();
-    let client = stacks::bring_files(&mut scenario, &arguments.stacks, &files)?;
+    let stacks = stacks::one_each(&arguments.stacks, &here);
+    let client = stacks::bring_files(&mut scenario, &arguments.stacks, &stacks, &here)?;
     stacks::hide_values(&scenario, &client, &stacks);
     for stack in &stacks {
         plan::assume_unread(&mut scenario, &client, &stack.files);
@@ -67,7 +60,7 @@ fn resizable(
 ) -> ResizableCluster {
     let cluster = ResizableCluster::of(scenario, &arguments.limits.budget().into());
     if arguments.has_cluster() {
-        return cluster;
+        return cluster.deployed_by(client);
     }
     let zone = match &arguments.lose {
         Lose::Zone(label) => Some(label.clone()),

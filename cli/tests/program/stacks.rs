@@ -1,8 +1,9 @@
 //! Stack files from the disk, in the shell and in plans.
 
 use std::fmt::Write as _;
+use std::path::Path;
 
-use expect_test::expect_file;
+use expect_test::{expect, expect_file};
 
 use crate::plan::directory;
 use crate::{program, run_in};
@@ -91,4 +92,106 @@ volumes: {store: {driver_opts: {type: none, o: bind, device: /srv/store}}}",
         std::fs::remove_dir_all(folder).expect("the directory");
     }
     expect_file!["expected/stack-plans.txt"].assert_eq(&text);
+}
+
+/// The last line that a command prints, and its exit code.
+fn last_line(folder: &Path, line: &str, variables: &[(&str, &str)]) -> String {
+    let (out, error, code) = run_in(folder, &line.split(' ').collect::<Vec<_>>(), variables);
+    let last = out.lines().last().unwrap_or(error.trim());
+    format!("{line}: {} {last}\n", code.expect("an exit code"))
+}
+
+#[test]
+fn the_callers_variables_do_not_reach_the_deployments_of_the_cluster() {
+    let stack = "
+services:
+  web: {image: 'shop:${TAG:-1}', volumes: ['data:/data'], deploy: {resources: {reservations: {memory: '${MEMORY:-1G}'}}}}
+volumes: {data: {name: '${VOLUME:-rows}'}}
+";
+    let cluster = "
+cluster: {managers: [{availability: drain}], workers: [{memory: 4GiB}]}
+steps: [run: docker stack deploy -d -c shop.yml shop]
+";
+    let files = [
+        ("shop.yml", stack),
+        ("blog.yml", stack),
+        ("c.yaml", cluster),
+    ];
+    let folder = directory("callers-variables", &files);
+    let plan = "plan shop.yml --detailed-exitcode --against";
+    let size = "size blog.yml --lose nothing --against c.yaml";
+    let said = [
+        last_line(&folder, &format!("{plan} c.yaml"), &[]),
+        last_line(
+            &folder,
+            &format!("{plan} c.yaml --save two.yaml"),
+            &[("TAG", "2")],
+        ),
+        last_line(&folder, &format!("{plan} two.yaml"), &[("TAG", "2")]),
+        last_line(&folder, &format!("{plan} two.yaml"), &[("TAG", "3")]),
+        last_line(&folder, &format!("{plan} c.yaml"), &[("VOLUME", "other")]),
+        last_line(&folder, size, &[("MEMORY", "3G")]),
+        last_line(&folder, size, &[("MEMORY", "4G")]),
+    ];
+    std::fs::remove_dir_all(folder).expect("the directory");
+    expect![[r#"
+        plan shop.yml --detailed-exitcode --against c.yaml: 0 ✓ Everything runs and stays as it is.
+        plan shop.yml --detailed-exitcode --against c.yaml --save two.yaml: 2 ✓ Everything would run, after 9.1s; shop_web has a gap of 600ms.
+        plan shop.yml --detailed-exitcode --against two.yaml: 0 ✓ Everything runs and stays as it is.
+        plan shop.yml --detailed-exitcode --against two.yaml: 2 ✓ Everything would run, after 9.1s; shop_web has a gap of 600ms.
+        plan shop.yml --detailed-exitcode --against c.yaml: 2 ! shop_web starts without its data; everything would run, after 9.1s; shop_web has a gap of 600ms.
+        size blog.yml --lose nothing --against c.yaml: 0 ✓ The cluster is just large enough with its 1 worker.
+        size blog.yml --lose nothing --against c.yaml: 1 ✗ The cluster is too small: it needs 2 workers, and has 1.
+    "#]].assert_eq(&said.concat());
+}
+
+#[test]
+fn each_file_of_size_is_a_stack_with_its_own_name_and_folder() {
+    let folder = directory("stack-folders", &[]);
+    for name in ["shop", "blog", "old/blog"] {
+        let own = folder.join(name);
+        let config = format!("{}.conf", name.len());
+        let stack = format!(
+            "services: {{app: {{image: app, configs: [main], deploy: {{replicas: 2, resources: {{reservations: {{memory: 16G}}}}}}}}}}\n\
+             configs: {{main: {{file: ./{config}}}}}"
+        );
+        std::fs::create_dir_all(&own).expect("a folder");
+        std::fs::write(own.join(config), "a = 1").expect("a file");
+        std::fs::write(own.join("compose.prod.yml"), stack).expect("a file");
+    }
+    let said = [
+        "plan shop/compose.prod.yml --nodes 1+0",
+        "size --lose nothing shop/compose.prod.yml ./shop/compose.prod.yml",
+        "size --lose nothing shop/compose.prod.yml blog/compose.prod.yml",
+        "size --lose nothing shop/compose.prod.yml blog/compose.prod.yml old/blog/compose.prod.yml",
+    ]
+    .map(|line| last_line(&folder, line, &[]));
+    std::fs::remove_dir_all(folder).expect("the directory");
+    expect![[r#"
+        plan shop/compose.prod.yml --nodes 1+0: 1 ✗ compose-prod_app lacks tasks.
+        size --lose nothing shop/compose.prod.yml ./shop/compose.prod.yml: 0 ✓ 3 managers without workers are enough.
+        size --lose nothing shop/compose.prod.yml blog/compose.prod.yml: 0 ✓ 3 managers and 1 worker are enough.
+        size --lose nothing shop/compose.prod.yml blog/compose.prod.yml old/blog/compose.prod.yml: 0 ✓ 3 managers and 3 workers are enough.
+    "#]].assert_eq(&said.concat());
+}
+
+#[test]
+fn a_zone_is_known_although_the_managers_alone_would_do() {
+    let cluster = "
+cluster: {managers: 3, workers: [{name: a, labels: {zone: a}}, {name: b, labels: {zone: b}}]}
+steps: [run: docker service create -d --name web --replicas 2 nginx]
+";
+    let folder = directory("spare-zones", &[("c.yaml", cluster)]);
+    let said = ["zone", "rack"].map(|it| {
+        last_line(
+            &folder,
+            &format!("size --against c.yaml --lose zone={it}"),
+            &[],
+        )
+    });
+    std::fs::remove_dir_all(folder).expect("the directory");
+    expect![[r#"
+        size --against c.yaml --lose zone=zone: 0 ✓ The cluster is large enough: 0 workers would do, and it has 2.
+        size --against c.yaml --lose zone=rack: 2 swarmlab: no node has the label `rack`: name a label whose values are the zones
+    "#]].assert_eq(&said.concat());
 }

@@ -12,13 +12,7 @@ use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
 
 /// The deployment of a file, as a stack with its name.
 pub(super) fn deployment(file: &str) -> Deployment {
-    let name = file.rsplit('/').next().unwrap_or(file);
-    Deployment {
-        stack: name.rsplit_once('.').map_or(name, |it| it.0).to_owned(),
-        files: vec![file.to_owned()],
-        prune: false,
-        assumed: Vec::new(),
-    }
+    Deployment::of_files(&[file.to_owned()]).swap_remove(0)
 }
 
 impl Lab {
@@ -79,7 +73,8 @@ impl Lab {
 
     /// How many workers its services and these stack files need to survive a loss, as `swarmlab size` tells it.
     pub fn size(&self, files: &[&str], lose: &Lose) -> Result<Sizing, Error> {
-        let stacks: Vec<Deployment> = files.iter().map(|file| deployment(file)).collect();
+        let files: Vec<String> = files.iter().map(|&it| it.to_owned()).collect();
+        let stacks = Deployment::of_files(&files);
         sizing::size(
             &ResizableCluster::of(self.cluster_for(&stacks)?, &self.budget.into()),
             &stacks,

@@ -17,6 +17,7 @@ mod headline;
 mod judge;
 mod losses;
 mod mask;
+mod names;
 mod networks;
 mod play;
 mod rehearsal;
@@ -38,7 +39,8 @@ pub use losses::Loss;
 pub use risks::{Risk, RiskKind};
 pub(crate) use risks::{is_possible_for, possible_nodes};
 pub use session::{likely_stack, plan_in_session};
-pub use variables::override_variables;
+pub(crate) use variables::export_line;
+pub use variables::{override_variables, share_variables};
 
 use crate::base::collections::FlatMap;
 use crate::base::time::MINUTE;

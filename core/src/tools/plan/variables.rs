@@ -7,6 +7,37 @@ use crate::run::scenario::{Action, Scenario, Step};
 use crate::run::simulation::{Simulation, follow_lines};
 use crate::shell::{HostShells, quoted};
 
+/// Adds the variables of `caller` to a cluster, except those that its own steps and files mention: these have made the
+/// cluster without them. Call it before the planned files are added.
+pub fn share_variables(cluster: &mut Scenario, caller: &HostShells) {
+    let mut own = used_by_steps(cluster);
+    let in_files = cluster.files.values().flat_map(|text| in_script(text));
+    own.extend(in_files.map(str::to_owned));
+    let shared = caller.shell().variables().filter(|it| !own.contains(it.0));
+    for (name, value) in shared {
+        let known = cluster.environment.entry(name.to_owned());
+        known.or_insert_with(|| value.to_owned());
+    }
+}
+
+/// The line that gives the variables of a deployment the values that `caller` has, if `client` has others.
+pub(crate) fn export_line(
+    question: &Deployment,
+    caller: &HostShells,
+    client: &HostShells,
+) -> Option<String> {
+    let uses = variable_uses(caller, &question.files).unwrap_or_default();
+    let changed = uses.iter().filter_map(|name| {
+        let value = caller
+            .variable(name)
+            .filter(|value| client.variable(name) != Some(value))?;
+        Some(format!("{name}={}", quoted(value)))
+    });
+    let changed: FlatSet<String> = changed.collect();
+    let changed: Vec<String> = changed.into_iter().collect();
+    (!changed.is_empty()).then(|| format!("export {}", changed.join(" ")))
+}
+
 /// Gives the variables of the stack files the values that `caller` has, where the cluster has others. Its steps
 /// keep theirs: it gets a step that exports the new ones.
 pub fn override_variables(
@@ -17,19 +48,7 @@ pub fn override_variables(
 ) {
     let mut client = simulation.swarm().kernel.client.clone();
     client.stand_at(cluster.first_manager());
-    let uses = variable_uses(caller, &question.files).unwrap_or_default();
-    let changed = uses.iter().filter_map(|name| {
-        let value = caller
-            .variable(name)
-            .filter(|value| client.variable(name) != Some(value))?;
-        Some(format!("{name}={}", quoted(value)))
-    });
-    let changed: FlatSet<String> = changed.collect();
-    if !changed.is_empty() {
-        let line = format!(
-            "export {}",
-            changed.into_iter().collect::<Vec<_>>().join(" ")
-        );
+    if let Some(line) = export_line(question, caller, &client) {
         let action = Action::Run {
             on: cluster.first_manager().to_owned(),
             line,
@@ -43,12 +62,18 @@ pub fn override_variables(
 
 /// The variables that a deployment uses, and the steps of its cluster.
 pub(super) fn used(cluster: &Scenario, question: &Deployment) -> BTreeSet<String> {
-    let mut uses = variable_uses(&cluster.client(), &question.files).unwrap_or_default();
+    let mut names = used_by_steps(cluster);
+    names.extend(variable_uses(&cluster.client(), &question.files).unwrap_or_default());
+    names
+}
+
+fn used_by_steps(cluster: &Scenario) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
     let followed = follow_lines(cluster);
     let (client, mut others) = (&followed.client, followed.paths.clone());
     for path in followed.paths.iter().map(std::slice::from_ref) {
         if let Some(more) = variable_uses(client, path) {
-            uses.extend(more);
+            names.extend(more);
             let referred = referred_files(client, path);
             others.retain(|other| *other != path[0] && !referred.contains_key(other));
         }
@@ -59,11 +84,9 @@ pub(super) fn used(cluster: &Scenario, question: &Deployment) -> BTreeSet<String
         Action::Run { line, .. } => Some(line.as_str()),
         _ => None,
     });
-    let mut names = BTreeSet::new();
     for script in scripts.map(|text| &**text).chain(lines) {
         names.extend(in_script(script).map(str::to_owned));
     }
-    names.extend(uses);
     names
 }
 

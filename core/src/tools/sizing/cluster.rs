@@ -13,6 +13,8 @@ pub struct ResizableCluster {
     scenario: ParsedScenario,
     /// The stack files and their environment, if labels and external objects are assumed to exist.
     assumes: Option<HostShells>,
+    /// Whoever deploys the stacks, with variables that the steps of the scenario do not have.
+    pub(super) caller: Option<HostShells>,
     /// The label of the zones, which a new cluster has three of.
     zone: Option<String>,
     pub(crate) options: RunOptions,
@@ -28,6 +30,7 @@ impl ResizableCluster {
         Self {
             scenario,
             assumes: None,
+            caller: None,
             zone: None,
             options: options.clone(),
         }
@@ -44,11 +47,19 @@ impl ResizableCluster {
         }
     }
 
+    /// Deploys the stacks with the variables of `caller`. The steps of the scenario keep theirs.
+    #[must_use]
+    pub fn deployed_by(self, caller: HostShells) -> Self {
+        Self {
+            caller: Some(caller),
+            ..self
+        }
+    }
+
     /// The files and the environment of the client that deploys.
     pub(super) fn client(&self) -> HostShells {
-        self.assumes
-            .clone()
-            .unwrap_or_else(|| self.scenario.client())
+        let own = self.assumes.as_ref().or(self.caller.as_ref());
+        own.cloned().unwrap_or_else(|| self.scenario.client())
     }
 
     /// Sorts the workers, so that those that are removed first are last: nodes that no service is bound to

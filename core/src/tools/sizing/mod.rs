@@ -176,7 +176,7 @@ pub fn size(
     lose: &Lose,
 ) -> Result<Sizing, Error> {
     let (present, stacks) = (cluster.present_workers(), &in_order(cluster, stacks));
-    let bound = Bound::find(cluster, stacks)?;
+    let bound = Bound::find(cluster, stacks, lose)?;
     let given = cluster.with_workers(present.unwrap_or(1), stacks).scenario;
     let mut cluster = cluster.clone();
     cluster.sort_workers(&bound.nodes);

@@ -13,6 +13,7 @@ use crate::run::report::rooms::NodeCapacity;
 use crate::run::report::stalls::{self, StallKind};
 use crate::run::scenario::{Action, Step};
 use crate::run::simulation::{RunOptions, Simulation};
+use crate::shell::HostShells;
 use crate::state::message::finding;
 use crate::state::model::{Node, NodeRole, NodeState, TaskName};
 use crate::tools::plan::{self, Deployment};
@@ -73,7 +74,7 @@ impl<'t> SizeTrial<'t> {
             .partition(|one| is_whole && bound.has(one.service()));
         let mut trial = Self {
             assumed: grown.assumed,
-            groups: groups(&simulation, lose)?,
+            groups: groups(&simulation, lose),
             simulation: Arc::new(simulation),
             bound,
             unplaced,
@@ -320,10 +321,19 @@ pub(super) struct Bound {
 }
 
 impl Bound {
-    /// Looks which services none of many added workers could take.
-    pub(super) fn find(cluster: &ResizableCluster, stacks: &[Deployment]) -> Result<Self, Error> {
+    /// Looks which services none of many added workers could take, and whether any node has a zone.
+    pub(super) fn find(
+        cluster: &ResizableCluster,
+        stacks: &[Deployment],
+        lose: &Lose,
+    ) -> Result<Self, Error> {
         let workers = cluster.present_workers().unwrap_or(0).max(WORKERS_TRIED) * 2;
         let (simulation, grown) = deployed(cluster, workers, stacks)?;
+        if let Lose::Zone(label) = lose
+            && groups(&simulation, lose).is_empty()
+        {
+            return Err(Error::UnknownLabel(label.clone()));
+        }
         let context = &simulation.swarm().kernel;
         let mut bound = Self::default();
         let nodes = context.store.nodes();
@@ -364,10 +374,13 @@ fn deployed(
     let mut at = last.unwrap_or_default() + 10 * SECOND;
     let from = at;
     for stack in stacks {
-        let action = Action::Run {
-            on: scenario.first_manager().to_owned(),
-            line: stack.line(&scenario, &plan::PlanOptions::default()),
-        };
+        let mut line = stack.line(&scenario, &plan::PlanOptions::default());
+        let export = |caller| plan::export_line(stack, caller, &HostShells::default());
+        if let Some(export) = cluster.caller.as_ref().and_then(export) {
+            line = format!("{export}; {line}");
+        }
+        let on = scenario.first_manager().to_owned();
+        let action = Action::Run { on, line };
         scenario.steps.push(Step::new(at, action));
         at = at + SECOND;
     }
@@ -400,8 +413,8 @@ fn deployed(
     Ok((simulation, grown))
 }
 
-/// The nodes or zones that fail.
-fn groups(simulation: &Simulation, lose: &Lose) -> Result<Vec<FailureGroup>, Error> {
+/// The nodes or zones that fail. A small cluster may have no node in a zone.
+fn groups(simulation: &Simulation, lose: &Lose) -> Vec<FailureGroup> {
     let store = &simulation.swarm().kernel.store;
     let nodes = store.nodes().map(|node| &**node);
     let mut nodes: Vec<&Node> = nodes
@@ -415,20 +428,17 @@ fn groups(simulation: &Simulation, lose: &Lose) -> Result<Vec<FailureGroup>, Err
         may_be_unavoidable: false,
     };
     match lose {
-        Lose::Nothing => Ok(Vec::new()),
-        Lose::Node => Ok(nodes
+        Lose::Nothing => Vec::new(),
+        Lose::Node => nodes
             .into_iter()
             .map(|node| group((node.hostname().to_owned(), vec![node.id])))
-            .collect()),
+            .collect(),
         Lose::Zone(label) => {
             let labelled = nodes
                 .iter()
                 .map(|it| (it.hostname(), &it.spec.annotations.labels));
             let mut zones = FailureDomain::among(labelled);
             zones.retain(|it| it.key == *label);
-            if zones.is_empty() {
-                return Err(Error::UnknownLabel(label.clone()));
-            }
             let ids: FlatMap<&str, NodeId> =
                 nodes.iter().map(|it| (it.hostname(), it.id)).collect();
             let zones = zones.into_iter().map(|it| {
@@ -438,7 +448,7 @@ fn groups(simulation: &Simulation, lose: &Lose) -> Result<Vec<FailureGroup>, Err
                     .filter_map(|name| ids.get(name.as_str()).copied());
                 group((it.label.clone(), nodes.collect()))
             });
-            Ok(zones.collect())
+            zones.collect()
         }
     }
 }
