@@ -17,7 +17,7 @@ class Document:
     def render(
         self, format: Literal["text", "markdown", "html"] = "text", *, show_values: bool = False
     ) -> str:
-        """The report, without the values of variables. As HTML it is one page with nothing to load."""
+        """The report, with values hidden. As HTML it is one page with nothing to load."""
         return self._core.render(format, show_values)
 
     def data(self) -> dict[str, Any]:
