@@ -147,11 +147,7 @@ impl KnownValues {
             self.add_name(constraint);
         }
         for mount in &container.mounts {
-            self.add_name(&mount.target);
-            // A stack file may have put a variable into the path of a bind mount.
-            if !mount.source.contains(['/', '\\']) {
-                self.add_name(&mount.source);
-            }
+            self.add_mount(&mount.source, &mount.target);
         }
         for variable in &container.env {
             self.add_environment(variable);
@@ -174,6 +170,14 @@ impl KnownValues {
             texts.extend((key != LABEL_IMAGE).then(|| value.clone()));
         }
         self.present.push((spec.name.clone(), texts));
+    }
+
+    /// The path of a bind mount is no name: a variable in it stays hidden.
+    fn add_mount(&mut self, source: &str, target: &str) {
+        self.add_name(target);
+        if !source.contains(['/', '\\']) {
+            self.add_name(source);
+        }
     }
 
     fn add_call(&mut self, call: &Call, client: &HostShells) {
@@ -219,10 +223,7 @@ impl KnownValues {
             FlagValue::Texts(texts) => texts,
             FlagValue::Network(network, _) => return self.add_name(&network.target),
             FlagValue::Reference(file) => return self.add_name(&file.source),
-            FlagValue::Mount(Ok(mount)) => {
-                self.add_name(&mount.source);
-                return self.add_name(&mount.target);
-            }
+            FlagValue::Mount(Ok(mount)) => return self.add_mount(&mount.source, &mount.target),
             _ => return,
         };
         if FREE_OPTIONS.contains(&option) {

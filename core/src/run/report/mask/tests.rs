@@ -88,6 +88,7 @@ environment: {WORD: declared-word, NAME: shop}
 steps:
 - run: export LATER=exported-word; for i in first-round; do echo $i; done
 - run: docker service create --name $NAME -e A=option-word -e LATER redis --requirepass pattern-word
+- run: docker service update --mount-add type=bind,src=/srv/$WORD,dst=/data shop
 - run: docker service update --env-add B=added-word --bogus shop
 ";
     let mask = ValueMask::of(&ParsedScenario::parse(text).expect("a scenario").0);
