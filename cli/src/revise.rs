@@ -9,7 +9,7 @@ use crate::claims;
 use crate::files::{self, Encoding, Readers, explained};
 
 const BYTE_ORDER_MARK: &str = "\u{feff}";
-/// Another command holds the lock for moments. Whoever holds it for longer is not about to write the file.
+/// How long to wait for the lock. swarmlab holds it only for one write, so after this the file is written without it.
 const LOCK_PATIENCE: Duration = Duration::from_secs(10);
 
 /// Replaces the text of a file, which is empty if there is none, and returns the new one. The file keeps its encoding,

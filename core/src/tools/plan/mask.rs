@@ -1,8 +1,8 @@
 //! Hides values in a plan before any format sees it: plans are posted on pull requests.
 //!
 //! The [mask of all reports](crate::run::report::mask) takes out the values that it knows. The fields that a
-//! deployment changes need more, because the cluster has values that nobody knows here: a job that plans has no
-//! secrets. So an old word is shown only if the new stack files have it literally.
+//! deployment changes need more, because a CI job without secrets does not know the values that were
+//! deployed. So an old word is shown only if the new stack files have it literally.
 
 use serde_json::Value;
 

@@ -13,7 +13,7 @@ pub struct ResizableCluster {
     scenario: ParsedScenario,
     /// The stack files and their environment, if labels and external objects are assumed to exist.
     assumes: Option<HostShells>,
-    /// Whoever deploys the stacks, with variables that the steps of the scenario do not have.
+    /// The caller's files and variables. They apply to the new stacks, not to the steps of the scenario.
     pub(super) caller: Option<HostShells>,
     /// The label of the zones, which a new cluster has three of.
     zone: Option<String>,

@@ -465,7 +465,7 @@ impl Stage {
             caller.process.shell(),
         );
         let elapsed_ns = context.now.since(line.called_at);
-        // curl succeeds whatever the status is, and nobody reads the answer to a step.
+        // curl exits with 0 on HTTP 501, so the step would pass although its request is not simulated.
         if let Some(refusal) = response.filter(|it| it.status == NOT_IMPLEMENTED)
             && self.lines.is_step(process)
             && Failure::of(&refusal.body) == Failure::NotSimulated
