@@ -105,7 +105,7 @@ fn last_line(folder: &Path, line: &str, variables: &[(&str, &str)]) -> String {
 fn the_callers_variables_do_not_reach_the_deployments_of_the_cluster() {
     let stack = "
 services:
-  web: {image: 'shop:${TAG:-1}', volumes: ['data:/data'], deploy: {resources: {reservations: {memory: '${MEMORY:-1G}'}}}}
+  web: {image: 'shop:${TAG:-1}', environment: [MODE], volumes: ['data:/data'], deploy: {resources: {reservations: {memory: '${MEMORY:-1G}'}}}}
 volumes: {data: {name: '${VOLUME:-rows}'}}
 ";
     let cluster = "
@@ -130,6 +130,7 @@ steps: [run: docker stack deploy -d -c shop.yml shop]
         last_line(&folder, &format!("{plan} two.yaml"), &[("TAG", "2")]),
         last_line(&folder, &format!("{plan} two.yaml"), &[("TAG", "3")]),
         last_line(&folder, &format!("{plan} c.yaml"), &[("VOLUME", "other")]),
+        last_line(&folder, &format!("{plan} c.yaml"), &[("MODE", "fast")]),
         last_line(&folder, size, &[("MEMORY", "3G")]),
         last_line(&folder, size, &[("MEMORY", "4G")]),
     ];
@@ -140,6 +141,7 @@ steps: [run: docker stack deploy -d -c shop.yml shop]
         plan shop.yml --detailed-exitcode --against two.yaml: 0 ✓ Everything runs and stays as it is.
         plan shop.yml --detailed-exitcode --against two.yaml: 2 ✓ Everything would run, after 9.1s; shop_web has a gap of 600ms.
         plan shop.yml --detailed-exitcode --against c.yaml: 2 ! shop_web starts without its data; everything would run, after 9.1s; shop_web has a gap of 600ms.
+        plan shop.yml --detailed-exitcode --against c.yaml: 2 ✓ Everything would run, after 9.1s; shop_web has a gap of 600ms.
         size blog.yml --lose nothing --against c.yaml: 0 ✓ The cluster is just large enough with its 1 worker.
         size blog.yml --lose nothing --against c.yaml: 1 ✗ The cluster is too small: it needs 2 workers, and has 1.
     "#]].assert_eq(&said.concat());

@@ -62,7 +62,8 @@ pub(crate) fn stack_texts(
             ("environment", []) => passed_on(client, text.expanded.trim_end_matches('=')),
             _ => continue,
         };
-        let is_passed = |name: &String, value: &String| client.variable(name) == Some(value);
+        let is_passed =
+            |name: &String, value: &String| client.variable(name).unwrap_or_default() == value;
         passed.extend(variables.into_iter().map(|(name, value)| StackText {
             variables: Vec::from_iter(
                 is_passed(&name, &value).then(|| (name.clone(), 0..value.len())),
@@ -114,9 +115,11 @@ pub(crate) fn env_file_values(client: &HostShells, path: &str) -> Vec<(String, S
     variables.collect()
 }
 
+/// A variable that a container takes from the client. It is empty if it is not set, and still counts as used.
 fn passed_on(client: &HostShells, name: &str) -> Vec<(String, String)> {
-    let value = client.variable(name).into_iter();
-    value.map(|it| (name.to_owned(), it.to_owned())).collect()
+    let value = client.variable(name).unwrap_or_default();
+    let is_name = !name.is_empty() && !name.contains('=');
+    Vec::from_iter(is_name.then(|| (name.to_owned(), value.to_owned())))
 }
 
 struct TextReader<'c> {
