@@ -52,6 +52,17 @@ pub(crate) enum Past {
     Forgotten,
 }
 
+impl Past {
+    /// The options of a run that needs this much.
+    pub(crate) fn options(self, overrides: &Overrides, budget: Budget) -> RunOptions {
+        let mut options = RunOptions::from(options(overrides));
+        options.forget_past = self != Self::Kept;
+        options.hand_over_records = self == Self::Passing;
+        options.budget = budget;
+        options
+    }
+}
+
 /// Reads a scenario and creates its simulation. `None` if it is invalid; the errors have been
 /// printed.
 pub(crate) fn load(
@@ -61,7 +72,21 @@ pub(crate) fn load(
     budget: Budget,
     color: Color,
 ) -> Option<(ParsedScenario, Simulation)> {
-    let settings = &overrides.set;
+    load_with(
+        path,
+        &overrides.set,
+        &past.options(overrides, budget),
+        color,
+    )
+}
+
+/// The same with any options.
+pub(crate) fn load_with(
+    path: &Path,
+    settings: &[Setting],
+    options: &RunOptions,
+    color: Color,
+) -> Option<(ParsedScenario, Simulation)> {
     let read = read(path).and_then(|text| Ok((parse_beside(&text, settings, path)?, text)));
     let (parsed, text) = match read {
         Ok(read) => read,
@@ -82,11 +107,7 @@ pub(crate) fn load(
             return None;
         }
     };
-    let mut options = RunOptions::from(options(overrides));
-    options.forget_past = past != Past::Kept;
-    options.hand_over_records = past == Past::Passing;
-    options.budget = budget;
-    match Simulation::start(&scenario, &options) {
+    match Simulation::start(&scenario, options) {
         Ok(simulation) => Some((scenario, simulation)),
         Err(diagnostics) => {
             report(&diagnostics);

@@ -10,8 +10,8 @@ use anstyle::{AnsiColor, Style};
 use std::time::{Duration, Instant};
 use swarmlab_core::diagnostic::Diagnostic;
 use swarmlab_core::escape;
-use swarmlab_core::lab::Assumption;
 use swarmlab_core::report::problems::{Problem, ProblemSeverity};
+use swarmlab_core::report::verdict::{Assumption, DecidingRace, Verdict};
 
 use crate::args::Color;
 use crate::mask;
@@ -177,7 +177,22 @@ pub(crate) fn write_assumptions(out: &mut impl Write, assumed: &[Assumption]) ->
         .try_for_each(|it| writeln!(out, "? assumed: {it}\n    {DIM}→ {}{DIM:#}", it.remedy))
 }
 
-/// The same on standard error, beside a format that has no place for them.
+/// Writes the races that a result hangs on, each with its other outcome.
+pub(crate) fn write_races(out: &mut impl Write, races: &[DecidingRace]) -> io::Result<()> {
+    const DIM: Style = Style::new().dimmed();
+    let mut races = races.iter();
+    races.try_for_each(|it| writeln!(out, "? race: {it}\n    {DIM}→ {}{DIM:#}", it.otherwise))
+}
+
+/// Writes the races and the assumptions of a verdict on standard error.
+pub(crate) fn complain_of_doubts(verdict: &Verdict) {
+    for it in &verdict.races {
+        complain!("race: {it} → {}", it.otherwise);
+    }
+    complain_of_assumptions(&verdict.assumed);
+}
+
+/// Writes assumptions on standard error, beside a format that has no place for them.
 pub(crate) fn complain_of_assumptions(assumed: &[Assumption]) {
     for it in assumed {
         complain!("assumed: {it} → {}", it.remedy);

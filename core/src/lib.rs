@@ -32,7 +32,7 @@ mod compat;
 pub use base::{diagnostic, escape, kernel, time, units};
 pub use manager::scheduler;
 pub use run::{report, scenario, simulation};
-pub use state::{context, message, model, store};
+pub use state::{chance, context, engine::bugs as engine_bugs, message, model, store};
 #[cfg(feature = "schema")]
 pub use tools::playground_schema;
 #[cfg(feature = "proptest")]

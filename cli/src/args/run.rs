@@ -81,6 +81,8 @@ pub(crate) enum Show {
     Availability,
     /// Every round of a restart loop, instead of a summary.
     Repeats,
+    /// Every tie, delay and race, as the key `choices` that repeats the run.
+    Choices,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

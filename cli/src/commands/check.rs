@@ -121,7 +121,7 @@ fn run_faults(batch: &CaseBatch, report: &CheckReport<'_>, reports: bool) -> io:
         for what in &verdict.cut_short {
             complain!("swarmlab: not known: {what}");
         }
-        output::complain_of_assumptions(&verdict.assumed);
+        output::complain_of_doubts(&verdict);
     }
     let mut verdicts = Vec::new();
     let print: Sink<'_> = &mut output::write_document;
@@ -205,7 +205,7 @@ fn run_sequences(
         {
             complain!("swarmlab: {line}");
         }
-        output::complain_of_assumptions(&verdict.assumed);
+        output::complain_of_doubts(&verdict);
     }
     Ok(
         if verdict.passes

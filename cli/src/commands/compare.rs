@@ -89,6 +89,11 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
             let names = names.as_ref().map(String::as_str);
             write!(out, "{}", compare::render(&comparison, names))?;
             let Both { a, b } = comparison.verdicts.clone();
+            let mut races = a.races;
+            for it in b.races {
+                it.merge_into(&mut races);
+            }
+            output::write_races(&mut out, &races)?;
             let mut assumed = a.assumed;
             for it in b.assumed {
                 it.merge_into(&mut assumed);

@@ -124,7 +124,9 @@ fn play(
     };
     let past = telling.past(live);
     let budget = arguments.limits.budget();
-    let loaded = input::load(path, &arguments.overrides, past, budget, color);
+    let mut options = past.options(&arguments.overrides, budget);
+    options.notes_choices = arguments.show.contains(&Show::Choices);
+    let loaded = input::load_with(path, &arguments.overrides.set, &options, color);
     let Some((scenario, mut simulation)) = loaded else {
         return Ok(ExitCode::Input);
     };
@@ -311,6 +313,9 @@ pub(crate) struct Record<'r> {
     /// With `--show raft`: the managers at the end.
     #[serde(skip_serializing_if = "Option::is_none")]
     raft: Option<BTreeMap<u32, RaftView>>,
+    /// With `--show choices`: the entries of `choices` that repeat the run, each as YAML.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    choices: Option<Vec<String>>,
     /// With `--format jsonl`: `result`, in the last line.
     #[serde(skip_serializing_if = "Option::is_none")]
     kind: Option<&'static str>,
@@ -337,6 +342,13 @@ const TYPED: Style = AnsiColor::Cyan.on_default();
 impl Played<'_> {
     fn seed(&self) -> u64 {
         self.simulation.swarm().kernel.settings.seed
+    }
+
+    /// The entries of `choices` that repeat the run, if they are asked for.
+    fn choices(&self, arguments: &Run) -> Option<Vec<String>> {
+        let made = self.simulation.choices_made().iter();
+        let made = made.map(|it| it.choice.to_string());
+        (arguments.show.contains(&Show::Choices)).then(|| made.collect())
     }
 
     /// Writes the problems. Expectations are skipped if the timeline has shown them already.
@@ -370,6 +382,15 @@ impl Played<'_> {
         }
         if arguments.show.contains(&Show::Availability) {
             writeln!(out, "{}", availability::chart(&self.outcome.services))?;
+        }
+        if let Some(choices) = self.choices(arguments) {
+            writeln!(
+                out,
+                "choices:{}",
+                if choices.is_empty() { " []" } else { "" }
+            )?;
+            choices.iter().try_for_each(|it| writeln!(out, "- {it}"))?;
+            writeln!(out)?;
         }
         self.write_end(out, arguments)
     }
@@ -438,6 +459,10 @@ impl Played<'_> {
         for what in &verdict.cut_short {
             writeln!(out, "{TROUBLE}! not known: {what}{TROUBLE:#}")?;
         }
+        for what in &verdict.unfollowed {
+            writeln!(out, "{TROUBLE}! {what}{TROUBLE:#}")?;
+        }
+        output::write_races(out, &verdict.races)?;
         output::write_assumptions(out, &verdict.assumed)?;
         let count = self.outcome.expectations.len();
         let failed = self.outcome.failed().count();
@@ -478,6 +503,7 @@ impl Played<'_> {
             failed: self.outcome.failed().count(),
             what_if: self.what_if.as_ref(),
             raft: shows_raft.then(|| raft(&self.simulation.swarm().kernel)),
+            choices: self.choices(arguments),
             kind: None,
         }
     }

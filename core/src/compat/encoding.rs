@@ -32,7 +32,7 @@ impl From<Scenario> for ParsedScenario {
     }
 }
 
-/// Loses `operations`, and the keys of `lesson` that a [`Lesson`](crate::run::scenario::Lesson) lacks.
+/// Loses `operations`, `choices`, and the keys of `lesson` that a [`Lesson`](crate::run::scenario::Lesson) lacks.
 impl From<ParsedScenario> for Scenario {
     fn from(parsed: ParsedScenario) -> Self {
         let mut scenario = parsed.scenario;

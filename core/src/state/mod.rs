@@ -3,10 +3,11 @@
 //!
 //! May use: `base`, `shell`.
 //! Modules, each using only those before it: `network`, `request_stats`, `model`, `store`, `endpoints`,
-//! `constraint`, `api`, `ca`, `message`, `engine`, `raft`, `observed`, `context`, `naming`, `registry`, `template`, `payload`.
+//! `constraint`, `api`, `ca`, `message`, `engine`, `chance`, `raft`, `observed`, `context`, `naming`, `registry`, `template`, `payload`.
 
 pub mod api;
 pub mod ca;
+pub mod chance;
 pub mod constraint;
 pub mod context;
 pub(crate) mod endpoints;

@@ -1,11 +1,12 @@
 //! What a snapshot of a real cluster has shown that is no object of the swarm: the answers of its registries, and
 //! tasks that keep failing.
 
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::model::{Platform, RestartPolicy, ServiceSpec, TaskSpec, UpdateConfig};
+use super::model::{Cidr, Platform, RestartPolicy, ServiceSpec, TaskSpec, UpdateConfig};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::SECOND;
@@ -14,6 +15,12 @@ use crate::base::time::SECOND;
 const STOP_GRACE_PERIOD_NS: u64 = 10 * SECOND;
 /// How the error of an engine begins if it could not pull an image.
 const NO_SUCH_IMAGE: &str = "No such image";
+
+/// The subnet of the network `bridge`, unless the engine is told another.
+pub(crate) const DEFAULT_BRIDGE: Cidr = Cidr {
+    address: Ipv4Addr::new(172, 17, 0, 0),
+    prefix_bits: 16,
+};
 
 /// What [`Observed::unread`] calls the output of `docker info`.
 pub(crate) const INFO: &str = "info";
@@ -33,6 +40,8 @@ pub(crate) struct Observed {
     pub(crate) unfinished: Vec<String>,
     /// The kinds of objects that the engine did not show.
     pub(crate) unread: Vec<String>,
+    /// Whether an overlay network or an address pool overlaps [`DEFAULT_BRIDGE`], so that the engines must use another.
+    pub(crate) has_other_bridge: bool,
     /// What the import could not keep.
     pub(crate) left_out: Vec<String>,
 }

@@ -16,7 +16,8 @@ use crate::node::agent::adopt_volumes;
 use crate::state::context::Components;
 use crate::state::engine::Assignments;
 use crate::state::model::{
-    Cluster, ContainerStatus, GenericResource, Service, ServiceSpec, Task, TaskState, Text,
+    Cluster, ContainerStatus, GenericResource, Service, ServiceSpec, SpecForm, Task, TaskState,
+    Text,
 };
 
 /// A task from before the simulation.
@@ -72,6 +73,11 @@ impl OldTask {
     fn created(&self, cluster: &Cluster, service: &Service, now: SimTime) -> Task {
         let made_from = Service {
             spec: Arc::clone(self.spec.as_ref().unwrap_or(&service.spec)),
+            // A snapshot keeps the form of the present spec only.
+            form: self
+                .spec
+                .as_ref()
+                .map_or(service.form, |_| SpecForm::default()),
             ..service.clone()
         };
         let mut task = new_task(cluster, &made_from, self.slot, self.node, now);

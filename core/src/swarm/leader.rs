@@ -1,7 +1,6 @@
 //! The components of the leading manager (`manager/manager.go` becomeLeader).
 
 use crate::base::ids::NodeId;
-use crate::base::rng::Stream;
 use crate::manager::allocator::Allocator;
 use crate::manager::csi::VolumeManager;
 use crate::manager::dispatcher::Dispatcher;
@@ -13,7 +12,8 @@ use crate::manager::orchestrator::task_reaper::TaskReaper;
 use crate::manager::orchestrator::update::UpdateSupervisor;
 use crate::manager::orchestrator::{constraint_enforcer, volume_enforcer};
 use crate::manager::scheduler::Scheduler;
-use crate::state::context::{Context, Event, Ties};
+use crate::state::chance::{ChoiceSubject, race};
+use crate::state::context::{Context, Event};
 use crate::state::engine::{Assignments, StatusReport};
 use crate::state::model::TaskState;
 use crate::state::store::{Change, Commit, Delta};
@@ -172,7 +172,7 @@ impl Leader {
             for change in &commit.changes {
                 replicated.on_change(context, change);
             }
-            if judges_first(context, &commit.changes) {
+            if replicated.updates.is_busy() && judges_first(context, &commit.changes) {
                 replicated.watch_updates(context, &commit.changes);
             }
             replicated.on_commit(context);
@@ -326,15 +326,15 @@ impl Leader {
 }
 
 /// Whether an update counts a failure before the failed task is replaced. Upstream, the two race.
-fn judges_first(context: &Context, changes: &[Change]) -> bool {
+fn judges_first(context: &mut Context, changes: &[Change]) -> bool {
     if let Some(followed) = &context.followed {
         return followed.judges_first(&context.store, changes);
     }
-    let wins = |change: &Change| {
+    let (mut chooser, _) = context.chooser();
+    changes.iter().any(|change| {
         matches!(change, Change::Task(Delta::Updated { new, .. })
             if new.status.state > TaskState::Running
                 && new.desired_state <= TaskState::Running
-                && Stream::new(context.settings.seed, "races of updates").block_at(new.id.0).is_multiple_of(2))
-    };
-    context.settings.ties == Ties::Seeded && changes.iter().any(wins)
+                && chooser.is_upset(&race::FAILURE_ORDER, ChoiceSubject::Task(new), new.id.0, false))
+    })
 }

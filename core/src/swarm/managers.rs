@@ -15,6 +15,7 @@ use super::sessions::Break;
 use super::{Leader, Swarm};
 use crate::base::ids::NodeId;
 use crate::state::context::{RaftStep, RecordKind};
+use crate::state::engine::bugs::EngineBug;
 use crate::state::raft::{MemberId, ProcessState, RaftNews};
 use crate::state::store::Store;
 
@@ -212,6 +213,15 @@ impl Swarm {
         self.acting = Some(member);
         self.update_copies();
         self.leader = Leader::start(&mut self.kernel);
+        if let Some((jobs, seat)) = self
+            .leader
+            .jobs
+            .as_mut()
+            .zip(self.kernel.raft.seat_of(member))
+            && EngineBug::JobRunsTwice.is_on(self.kernel.machine(seat.host))
+        {
+            jobs.stale_count = seat.lead_count.saturating_sub(1);
+        }
         self.leader.take_over(&mut self.kernel);
         self.reconcile_all();
         self.take_over_certificates();

@@ -8,6 +8,7 @@ use std::convert::Infallible;
 use super::{Leader, Sessions, Swarm};
 use crate::base::ids::{NodeId, ObjectId};
 use crate::base::time::SECOND;
+use crate::manager::orchestrator::constraint_enforcer;
 use crate::state::model::{Cluster, Meta};
 use crate::state::raft::Group;
 
@@ -16,6 +17,14 @@ use crate::state::raft::Group;
 const STOP_TIMEOUT_NS: u64 = 8 * SECOND;
 
 impl Swarm {
+    /// Lets the leader react to the time between the certificate of a new node and its first session.
+    pub(crate) fn check_joining(&mut self, node: NodeId) {
+        if self.kernel.settings.components.orchestrators {
+            constraint_enforcer::check_joining(&mut self.kernel, node);
+            self.settle();
+        }
+    }
+
     /// A machine leaves the swarm: its containers are removed and the node goes silent.
     pub(crate) fn leave(&mut self, node: NodeId) {
         self.enter_home(node);

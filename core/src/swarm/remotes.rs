@@ -40,22 +40,27 @@ impl Remotes {
         }
     }
 
-    /// Picks the manager to try next.
-    pub(super) fn choose(&self, stream: &mut Stream) -> Option<NodeId> {
+    /// The managers with their odds of being tried next.
+    pub(super) fn odds(&self) -> Vec<(NodeId, u64)> {
         let share = |weight: i64| u64::try_from(weight).unwrap_or(0) * PARTS + 1;
-        if self.weights.len() < 2 {
-            return self.weights.keys().next().copied();
-        }
-        let all = self.weights.values().map(|&weight| share(weight)).sum();
-        let mut draw = stream.below(all);
-        let mut weights = self.weights.iter();
-        let chosen = weights.find(|&(_, &weight)| {
-            let is_here = draw < share(weight);
-            draw = draw.saturating_sub(share(weight));
-            is_here
-        });
-        chosen.map(|(&manager, _)| manager)
+        let weights = self.weights.iter();
+        weights
+            .map(|(&manager, &weight)| (manager, share(weight)))
+            .collect()
     }
+}
+
+/// Draws the index of a manager by these odds.
+pub(super) fn draw(odds: &[(NodeId, u64)], stream: &mut Stream) -> Option<usize> {
+    if odds.len() < 2 {
+        return odds.first().map(|_| 0);
+    }
+    let mut draw = stream.below(odds.iter().map(|(_, share)| share).sum());
+    odds.iter().position(|&(_, share)| {
+        let is_here = draw < share;
+        draw = draw.saturating_sub(share);
+        is_here
+    })
 }
 
 /// The average of the old weight and the new observation, rounded up.
@@ -74,8 +79,9 @@ mod tests {
         let mut stream = Stream::new(1, "test");
         let mut counts = [0; 3];
         for _ in 0..3_000 {
-            let chosen = remotes.choose(&mut stream).expect("there are managers");
-            counts[chosen.0 as usize] += 1;
+            let odds = remotes.odds();
+            let chosen = draw(&odds, &mut stream).expect("there are managers");
+            counts[odds[chosen].0.index()] += 1;
         }
         counts
     }
@@ -116,6 +122,6 @@ mod tests {
         remotes.update(&MANAGERS.into());
         remotes.update(&[MANAGERS[2]].into());
         assert_eq!(choices(&remotes), [0, 0, 3_000]);
-        assert_eq!(Remotes::default().choose(&mut Stream::new(1, "test")), None);
+        assert_eq!(draw(&[], &mut Stream::new(1, "test")), None);
     }
 }

@@ -13,11 +13,12 @@
 //! Not modelled: a manager that becomes usable only after the agent has tried it.
 
 use super::Swarm;
-use super::remotes::Remotes;
+use super::remotes::{self, Remotes};
 use crate::base::collections::{BTreeSet, CollectTree as _, FlatMap};
 use crate::base::ids::NodeId;
 use crate::base::kernel::Timer;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
+use crate::state::chance::ChoiceKind;
 use crate::state::context::Event;
 use crate::state::engine::Assignments;
 use crate::state::raft::{MemberId, ProcessState};
@@ -204,9 +205,11 @@ impl Swarm {
         let mut remotes = self.remotes(node);
         let mut cost_ns = 0;
         for _ in 0..ATTEMPTS_MAX {
-            let Some(host) = remotes.choose(&mut self.kernel.streams.raft) else {
+            let (odds, (mut chooser, streams)) = (remotes.odds(), self.kernel.chooser());
+            let Some(drawn) = remotes::draw(&odds, &mut streams.raft) else {
                 break;
             };
+            let host = chooser.node(ChoiceKind::Manager, node, &odds, drawn);
             let is_there = |&&route: &&MemberId| {
                 let seat = self.kernel.raft.seat_of(route);
                 seat.is_some_and(|seat| seat.host == host)
@@ -277,7 +280,7 @@ impl Swarm {
         for node in nodes {
             let noticed_at = match how {
                 Break::Clean => self.kernel.now,
-                Break::Silent => self.noticed_at(),
+                Break::Silent => self.noticed_at(node),
             };
             if let Some(&AgentSession::Held(via)) = self.sessions.of.get(&node) {
                 self.note_failure(node, via);
@@ -299,11 +302,18 @@ impl Swarm {
     }
 
     /// When an agent notices that its heartbeats are no longer answered.
-    fn noticed_at(&mut self) -> SimTime {
+    fn noticed_at(&mut self, node: NodeId) -> SimTime {
         let config = &self.kernel.store.cluster().spec.dispatcher;
         let period_ns = u64::try_from(config.heartbeat_period_ns).unwrap_or(0);
-        let elapsed_ns = self.kernel.streams.raft.below(period_ns);
-        self.kernel.now + elapsed_ns + CALL_TIMEOUT_NS
+        self.kernel.now + self.delay_ns(ChoiceKind::LeaderMissed, node, CALL_TIMEOUT_NS, period_ns)
+    }
+
+    /// A duration from `least_ns` to just under `spread_ns` more, each as likely.
+    fn delay_ns(&mut self, kind: ChoiceKind, node: NodeId, least_ns: u64, spread_ns: u64) -> u64 {
+        let (mut chooser, streams) = self.kernel.chooser();
+        let drawn_ns = least_ns.saturating_add(streams.raft.below(spread_ns));
+        let most_ns = least_ns.saturating_add(spread_ns.saturating_sub(1));
+        chooser.delay_ns(kind, node, [least_ns, most_ns], drawn_ns)
     }
 
     /// Updates all sessions after a change of the network or of the managers.
@@ -330,11 +340,10 @@ impl Swarm {
                 self.note_failure(node, via);
                 let round_trip_ns = self.distance_ns(node, via).saturating_mul(2);
                 self.leader.lose(&mut self.kernel, node, round_trip_ns);
-                let since = if self.is_up(node) {
-                    self.noticed_at()
-                } else {
-                    now
-                };
+                let noticed_at = self.is_up(node).then(|| self.noticed_at(node));
+                // A manager that was removed has closed its connections.
+                let is_closed = self.kernel.raft.seat_of(via).is_none();
+                let since = noticed_at.filter(|_| !is_closed).unwrap_or(now);
                 let session = AgentSession::Silent(via, since);
                 self.sessions.of.insert(node, session);
                 self.seek(node, since);
@@ -398,11 +407,12 @@ impl Swarm {
         };
         let elapsed_ns = now.since(since).saturating_add(failed_attempt_ns);
         let backoff_ns = BACKOFF_MIN_NS.saturating_add(elapsed_ns.saturating_mul(5) / 2);
-        let wait_ns = self
-            .kernel
-            .streams
-            .raft
-            .below(backoff_ns.min(BACKOFF_MAX_NS));
+        let wait_ns = self.delay_ns(
+            ChoiceKind::Reconnect,
+            node,
+            0,
+            backoff_ns.min(BACKOFF_MAX_NS),
+        );
         let way_ns = self.distance_ns(node, via);
         let recorded = self.kernel.recorded_session(node);
         let at = recorded.unwrap_or(now.max(since) + failed_attempt_ns + wait_ns + way_ns);

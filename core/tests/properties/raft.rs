@@ -93,6 +93,7 @@ impl Bench {
             network: &network,
             snapshots: SNAPSHOTS,
             elections: None,
+            chooser: None,
         };
         let group = Group::founded(&hosts, &mut around);
         Self {
@@ -117,6 +118,7 @@ impl Bench {
             network: &self.network,
             snapshots: SNAPSHOTS,
             elections: None,
+            chooser: None,
         };
         act(&mut self.group, &mut around)
     }

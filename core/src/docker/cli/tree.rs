@@ -7,8 +7,7 @@
 use std::sync::LazyLock;
 
 use super::flags::{Flag, FlagKind, ItemKind};
-
-const HELP: &str = include_str!("help.txt");
+use super::outline::{HELP, OUTLINE};
 
 /// Flags whose type is more specific than the help says: the beginning of the command, the flags, and
 /// their type.
@@ -117,7 +116,7 @@ const HIDDEN: &[&str] = &["docker help"];
 
 /// `docker` and everything below it.
 pub static ROOT: LazyLock<CommandSpec> = LazyLock::new(|| {
-    let texts: Vec<HelpText> = HELP.split(USAGE).skip(1).map(HelpText::new).collect();
+    let texts: Vec<HelpText> = HelpText::all(OUTLINE).collect();
     CommandSpec::read("docker", "docker", &texts)
 });
 
@@ -139,8 +138,8 @@ pub struct CommandSpec {
     pub(super) flags: Vec<Flag>,
     /// Its full names, if it has several.
     aliases: Vec<&'static str>,
-    /// Its help after `Usage:` and the path.
-    help: &'static str,
+    /// The name under which its help is recorded.
+    path: &'static str,
 }
 
 /// How many arguments a command takes (`cli/required.go`).
@@ -268,7 +267,7 @@ impl CommandSpec {
             modelled: true,
             flags,
             aliases: text.aliases().collect(),
-            help: text.help,
+            path: text.path,
             ..Self::known_by_name(name)
         }
     }
@@ -283,7 +282,7 @@ impl CommandSpec {
             modelled: false,
             flags: Vec::new(),
             aliases: Vec::new(),
-            help: "",
+            path: "",
         }
     }
 
@@ -309,7 +308,8 @@ impl CommandSpec {
 
     /// The output of `--help`.
     pub fn help(&self, path: &str) -> String {
-        format!("{USAGE}{path}{}", self.help)
+        let text = HelpText::all(HELP).find(|text| text.path == self.path);
+        format!("{USAGE}{path}{}", text.map_or("", |text| text.help))
     }
 }
 
@@ -330,6 +330,10 @@ struct HelpText {
 }
 
 impl HelpText {
+    fn all(texts: &'static str) -> impl Iterator<Item = Self> {
+        texts.split(USAGE).skip(1).map(Self::new)
+    }
+
     /// The path consists of the lower-case words at the beginning of the text.
     fn new(text: &'static str) -> Self {
         let is_name = |word: &str| {

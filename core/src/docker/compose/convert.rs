@@ -20,7 +20,7 @@ use crate::state::model::{
     FileReference, GenericRequest, HealthConfig, Labels, Mount, MountOptions, MountType,
     NetworkAttachmentConfig, Placement, PortConfig, PortProtocol, PublishMode, ResourceAmounts,
     ResourceRequirements, RestartCondition, RestartPolicy, RuntimeOptions, ServiceMode,
-    ServiceSpec, TaskSpec, Ulimit, UpdateConfig, UpdateOrder,
+    ServiceSpec, SpecForm, SpecPart, TaskSpec, Ulimit, UpdateConfig, UpdateOrder,
 };
 
 /// The label with the image as written in the stack file.
@@ -155,6 +155,8 @@ pub struct StackService {
     pub key: String,
     /// The spec, with the names of secrets, configs and networks instead of their ids.
     pub spec: ServiceSpec,
+    /// The optional parts of it that the client sends.
+    pub form: SpecForm,
     /// The image as written.
     pub image: String,
     /// The error that the engine will return for an invalid value.
@@ -185,8 +187,24 @@ pub fn service(
     Ok(StackService {
         key: service.name.clone(),
         spec,
+        form: form(service.body.at("deploy")),
         image: service.body.text_of("image"),
         refusal,
+    })
+}
+
+/// The client sends some parts always, and others only if the file has them. Those with a value are set anyway.
+fn form(deploy: &ComposeNode) -> SpecForm {
+    let duration = |section: &str, key: &str| deploy.at(section).at(key).duration();
+    SpecForm::of(&|part| match part {
+        SpecPart::Resources | SpecPart::Placement | SpecPart::Privileges => true,
+        SpecPart::Dns => false,
+        SpecPart::Limits => deploy.at("resources").get("limits").is_some(),
+        SpecPart::Reservations => deploy.at("resources").get("reservations").is_some(),
+        SpecPart::RestartDelay => duration("restart_policy", "delay").is_some(),
+        SpecPart::RestartWindow => duration("restart_policy", "window").is_some(),
+        SpecPart::UpdateMonitor => duration("update_config", "monitor").is_some(),
+        SpecPart::RollbackMonitor => duration("rollback_config", "monitor").is_some(),
     })
 }
 

@@ -17,6 +17,7 @@ use crate::docker::cli::{CLIENT_COMMIT, CLIENT_VERSION, CommandOutput, EngineFor
 use crate::manager::control::ControlError;
 use crate::state::api;
 use crate::state::context::Context;
+use crate::state::engine::bugs::EngineVersion;
 use crate::state::model::{Node, NodeDescription, NodeRole};
 use crate::swarm::Swarm;
 
@@ -160,6 +161,12 @@ fn server_of(description: Option<&NodeDescription>) -> ServerVersion {
         && !engine.engine_version.is_empty()
     {
         server.version = engine.engine_version;
+    }
+    if let Some((major, minor)) = description
+        .and_then(EngineVersion::of)
+        .map(EngineVersion::oldest_api)
+    {
+        server.api_version_min = format!("{major}.{minor}");
     }
     server
 }

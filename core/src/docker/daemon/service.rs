@@ -50,7 +50,7 @@ pub(super) fn create(context: &mut Context, command: &ServiceCreate) -> Executio
         command.with_registry_auth,
     );
     let notice = pin(context, &mut spec, lookup);
-    match control::create_service(context, spec) {
+    match control::create_service_as(context, spec, command.form) {
         Ok(id) => {
             let text = context.ids.text(id);
             let mut printed = CommandOutput::printed(format!("{text}\n"));

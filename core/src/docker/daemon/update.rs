@@ -45,7 +45,9 @@ pub(super) fn update(context: &mut Context, command: &ServiceUpdate) -> Executio
     let lookup = Lookup::of_client(context, &spec, resolves, command.with_registry_auth);
     let notice = pin(context, &mut spec, lookup);
     let version = service.meta.version;
-    if let Err(error) = control::update_service(context, service.id, version, spec) {
+    if let Err(error) =
+        control::update_service_as(context, service.id, version, spec, command.form(&service))
+    {
         return CommandOutput::from(error).into();
     }
     let wait = Wait::new(service.id, command.service.clone(), command.quiet);

@@ -121,10 +121,9 @@ pub(super) fn write(
             empty(200)
         }
         // `docker system prune` asks for this. Nothing is built here, so the cache is empty.
-        ("POST", ["build", "prune"]) => found(&api::Pruned {
-            space_reclaimed: Some(0),
-            ..api::Pruned::default()
-        }),
+        ("POST", ["build", "prune"]) => {
+            found(&serde_json::json!({"CachesDeleted": null, "SpaceReclaimed": 0}))
+        }
         ("POST", ["volumes", "create"]) => create_volume(swarm, asked)?,
         ("DELETE", ["volumes", name]) => {
             volume::remove(swarm, at, name, target.flag("force"))?;

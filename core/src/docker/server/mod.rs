@@ -28,6 +28,7 @@ use crate::docker::daemon::refuse_without_manager;
 use crate::docker::http::{Request, RequestTarget, Response, TimedResponse, VERSION};
 use crate::manager::control::Refusal;
 use crate::state::api::{BodyError, from_body};
+use crate::state::engine::bugs::EngineVersion;
 use crate::swarm::Swarm;
 
 /// The oldest supported version of the API.
@@ -52,7 +53,11 @@ impl<'r> ParsedRequest<'r> {
     fn of(swarm: &Swarm, at: NodeId, request: &'r Request) -> Result<Self, Refusal> {
         let target = RequestTarget::read(&request.target);
         if let Some(version) = &target.version {
-            check_version(version)?;
+            let engine = EngineVersion::of(swarm.kernel.machine(at));
+            check_version(
+                version,
+                engine.map_or(VERSION_MIN, EngineVersion::oldest_api),
+            )?;
         }
         let media_type = request.content_type.split(';').next().unwrap_or_default();
         let is_json = media_type.trim().eq_ignore_ascii_case("application/json");
@@ -140,7 +145,7 @@ pub(super) fn ask(swarm: &mut Swarm, at: NodeId, request: &Request) -> TimedResp
 }
 
 /// Refuses unsupported versions of the API.
-fn check_version(text: &str) -> Result<(), Refusal> {
+fn check_version(text: &str, oldest: (u32, u32)) -> Result<(), Refusal> {
     let numbers = text[1..].split_once('.');
     let numbers = numbers.and_then(|(a, b)| Some((a.parse().ok()?, b.parse().ok()?)));
     let version: (u32, u32) = numbers.ok_or_else(|| Refusal::not_found("page not found"))?;
@@ -152,12 +157,12 @@ fn check_version(text: &str) -> Result<(), Refusal> {
             shown(VERSION)
         )));
     }
-    if version < VERSION_MIN {
+    if version < oldest {
         return Err(Refusal::invalid(format!(
             "client version {} is too old. Minimum supported API version is {}, please upgrade \
                  your client to a newer version",
             shown(version),
-            shown(VERSION_MIN)
+            shown(oldest)
         )));
     }
     Ok(())

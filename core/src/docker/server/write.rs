@@ -9,7 +9,7 @@ use crate::docker::http::{Response, TimedResponse};
 use crate::manager::control::{self, DataObject, Rotation};
 use crate::state::api::{self, from_base64};
 use crate::state::context::Context;
-use crate::state::model::{Annotations, Config, NodeSpec, Secret, ServiceSpec};
+use crate::state::model::{Annotations, Config, NodeSpec, Secret, ServiceSpec, SpecForm};
 use crate::swarm::Swarm;
 
 pub(super) fn answer(
@@ -115,7 +115,10 @@ fn negative(body: &str) -> Option<Refusal> {
 }
 
 /// Parses the spec of a service. Networks are found by id or name, secrets and configs by name.
-fn service_spec(context: &Context, asked: &ParsedRequest<'_>) -> Result<ServiceSpec, Refusal> {
+fn service_spec(
+    context: &Context,
+    asked: &ParsedRequest<'_>,
+) -> Result<(ServiceSpec, SpecForm), Refusal> {
     let sent: api::ServiceSpec = asked
         .decode()
         .map_err(|why| negative(asked.body).unwrap_or(why))?;
@@ -146,15 +149,15 @@ fn service_spec(context: &Context, asked: &ParsedRequest<'_>) -> Result<ServiceS
         login: asked.login,
     };
     image::pin(context, &mut spec, lookup);
-    Ok(spec)
+    Ok((spec, sent.form()))
 }
 
 fn create_service(context: &mut Context, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
-    let mut spec = service_spec(context, asked)?;
+    let (mut spec, form) = service_spec(context, asked)?;
     if spec.annotations.name.is_empty() {
         spec.annotations.name = service::invented_name(context);
     }
-    let id = control::create_service(context, spec)?;
+    let id = control::create_service_as(context, spec, form)?;
     let id = context.ids.text(id);
     let warnings = None;
     Ok(Response::json(201, &api::ServiceCreated { id, warnings }))
@@ -170,14 +173,16 @@ fn update_service(
     if asked.target.value("rollback") == "previous" {
         control::rollback_service(context, id, seen)?;
     } else {
-        let mut spec = service_spec(context, asked)?;
-        if asked.login.is_none()
-            && let Some(old) = context.store.service(id)
-        {
-            Arc::make_mut(&mut spec.task).container.pull.has_login =
-                old.spec.task.container.pull.has_login;
+        let (mut spec, mut form) = service_spec(context, asked)?;
+        if let Some(old) = context.store.service(id) {
+            // Clients send back what they were shown, which is a guess where the form is unknown.
+            form = form.as_far_as(old.form);
+            if asked.login.is_none() {
+                Arc::make_mut(&mut spec.task).container.pull.has_login =
+                    old.spec.task.container.pull.has_login;
+            }
         }
-        control::update_service(context, id, seen, spec)?;
+        control::update_service_as(context, id, seen, spec, form)?;
     }
     Ok(found(&api::ServiceUpdated::default()))
 }

@@ -9,12 +9,23 @@ use super::network::needs_ingress;
 use super::{data_object, validate};
 use crate::base::ids::ServiceId;
 use crate::state::context::Context;
+use crate::state::engine::bugs::EngineBug;
 use crate::state::model::{
-    JobIteration, JobStatus, Service, ServiceSpec, Text, UpdateState, UpdateStatus, Version,
+    EndpointMode, JobIteration, JobStatus, Service, ServiceSpec, SpecForm, SpecPart, TaskSpec,
+    Text, UpdateOrder, UpdateState, UpdateStatus, Version,
 };
 
 /// Creates a service.
 pub fn create_service(context: &mut Context, spec: ServiceSpec) -> Result<ServiceId, ControlError> {
+    create_service_as(context, spec, SpecForm::default())
+}
+
+/// The same for a spec that was sent in a known form.
+pub(crate) fn create_service_as(
+    context: &mut Context,
+    spec: ServiceSpec,
+    form: SpecForm,
+) -> Result<ServiceId, ControlError> {
     let spec = amend(&context.settings, spec);
     validate::spec(&spec)?;
     networks(context, &spec)?;
@@ -35,6 +46,7 @@ pub fn create_service(context: &mut Context, spec: ServiceSpec) -> Result<Servic
                 iteration: JobIteration::default(),
                 last_execution: now,
             }),
+            form: form.fitted_to(&spec),
             ..Service::new(spec)
         }))
     })
@@ -74,7 +86,20 @@ pub fn update_service(
     seen: Version,
     spec: ServiceSpec,
 ) -> Result<(), ControlError> {
+    let form = context.store.service(id).map(|it| it.form);
+    update_service_as(context, id, seen, spec, form.unwrap_or_default())
+}
+
+/// The same for a spec that was sent in a form of its own.
+pub(crate) fn update_service_as(
+    context: &mut Context,
+    id: ServiceId,
+    seen: Version,
+    spec: ServiceSpec,
+    form: SpecForm,
+) -> Result<(), ControlError> {
     let spec = amend(&context.settings, spec);
+    let form = form.fitted_to(&spec);
     validate::spec(&spec)?;
     let Some(current) = context.store.service(id).cloned() else {
         let message = format!("service {} not found", context.ids.text(id));
@@ -100,11 +125,13 @@ pub fn update_service(
     }
     ingress(context, &spec)?;
     super::admission::admit(context, &spec, Some(&current.spec))?;
+    note_triggers(context, &current, &spec, form);
     let now = context.now;
     context.store.update(now, |tx| {
         tx.update_service(id, |service| {
             service.previous_spec = Some(Arc::clone(&service.spec));
             service.previous_spec_version = Some(service.spec_version);
+            service.previous_form = std::mem::replace(&mut service.form, form);
             service.spec = Arc::new(spec);
             service.spec_version = seen;
             service.update_status = None;
@@ -116,6 +143,39 @@ pub fn update_service(
         });
         Ok(())
     })
+}
+
+/// Notes the bugs of engines that a change of a spec can set off.
+fn note_triggers(context: &mut Context, old: &Service, new: &ServiceSpec, form: SpecForm) {
+    let tasks = context.store.tasks_of_service(old.id);
+    let task_count = tasks
+        .filter(|it| it.is_wanted() && it.node_id.is_some())
+        .count();
+    let mut note = |bug| context.incidents.note_trigger(bug, old.id, old.name());
+    let changes_aliases = old.spec.task.networks.iter().any(|old| {
+        let mut same = new
+            .task
+            .networks
+            .iter()
+            .filter(|it| it.target == old.target);
+        same.any(|it| it.aliases != old.aliases)
+    });
+    let has_vip = (new.endpoint.as_ref()).is_none_or(|it| it.mode == EndpointMode::Vip);
+    // A node keeps the old aliases for as long as it knows any task of the service.
+    let starts_first = new
+        .update
+        .is_some_and(|it| it.order == UpdateOrder::StartFirst);
+    if changes_aliases && has_vip && task_count > usize::from(!starts_first) {
+        note(EngineBug::AliasChangeIgnored);
+    }
+    let placement = [old.form, form].map(|it| it.has(SpecPart::Placement));
+    if placement == [Some(true), Some(false)] && task_count > 0 && !old.form.differs_in_task(form) {
+        let mut task = TaskSpec::clone(&old.spec.task);
+        task.placement.clone_from(&new.task.placement);
+        if task == *new.task {
+            note(EngineBug::MissingPlacementCrash);
+        }
+    }
 }
 
 /// Restores the previous spec of a service, if the client has seen its latest version. The two specs are
@@ -142,8 +202,9 @@ pub fn rollback_service(
             "update out of sequence",
         ));
     }
-    let present = Arc::clone(&current.spec);
-    super::admission::admit(context, &previous, Some(&present))?;
+    let present = Arc::clone(current);
+    super::admission::admit(context, &previous, Some(&present.spec))?;
+    note_triggers(context, &present, &previous, present.previous_form);
     let now = context.now;
     context.store.update(now, |tx| {
         tx.update_service(id, |service| {
@@ -151,6 +212,7 @@ pub fn rollback_service(
             service.previous_spec = Some(std::mem::replace(&mut service.spec, previous));
             service.previous_spec_version = Some(service.spec_version);
             service.spec_version = previous_version;
+            std::mem::swap(&mut service.form, &mut service.previous_form);
             service.update_status = Some(UpdateStatus {
                 state: UpdateState::RollbackStarted,
                 started_at: Some(now),

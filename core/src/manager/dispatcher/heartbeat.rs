@@ -66,22 +66,42 @@ impl Heartbeat {
         period_ns.saturating_mul(GRACE_PERIODS_UNKNOWN)
     }
 
+    /// The shortest and the longest result of [`Self::grace_of_unknown_ns`].
+    pub(super) fn unknown_range_ns(self) -> [u64; 2] {
+        periods_ns(self.period_ns).map(|it| it.saturating_mul(GRACE_PERIODS_UNKNOWN))
+    }
+
+    /// The same for [`Self::grace_ns`].
+    pub(super) fn grace_range_ns(self, now: SimTime, round_trip_ns: u64) -> [u64; 2] {
+        let before = self.before.filter(|&(old_ns, changed_at)| {
+            now.since(changed_at) < old_ns.saturating_add(JITTER_NS)
+        });
+        let old_ns = before.map_or(self.period_ns, |(old_ns, _)| old_ns);
+        let [shortest_ns, _] = periods_ns(self.period_ns.min(old_ns));
+        let [_, longest_ns] = periods_ns(self.period_ns.max(old_ns));
+        [
+            (shortest_ns.saturating_mul(GRACE_PERIODS - 1)).saturating_sub(round_trip_ns),
+            longest_ns.saturating_mul(GRACE_PERIODS),
+        ]
+    }
+
     /// Whether a new leader can mark a node DOWN after this long.
     pub(super) fn is_possible_unknown(self, grace_ns: u64) -> bool {
-        let jitter_ns = JITTER_NS.min(self.period_ns / 2);
-        let shortest_ns = (self.period_ns - jitter_ns).saturating_mul(GRACE_PERIODS_UNKNOWN);
-        let longest_ns =
-            (self.period_ns.saturating_add(jitter_ns)).saturating_mul(GRACE_PERIODS_UNKNOWN);
+        let [shortest_ns, longest_ns] = self.unknown_range_ns();
         (shortest_ns..=longest_ns).contains(&grace_ns)
     }
 
-    /// Whether a silent node can be marked DOWN after this long.
+    /// Whether a silent node that uses the present period can be marked DOWN after this long.
     pub(super) fn is_possible(self, grace_ns: u64) -> bool {
-        let jitter_ns = JITTER_NS.min(self.period_ns / 2);
-        let shortest_ns = (self.period_ns - jitter_ns).saturating_mul(GRACE_PERIODS - 1);
-        let longest_ns = (self.period_ns.saturating_add(jitter_ns)).saturating_mul(GRACE_PERIODS);
+        let [shortest_ns, longest_ns] = self.grace_range_ns(SimTime::MAX, 0);
         (shortest_ns..=longest_ns).contains(&grace_ns)
     }
+}
+
+/// The shortest and the longest period that a node can be told.
+fn periods_ns(mean_ns: u64) -> [u64; 2] {
+    let jitter_ns = JITTER_NS.min(mean_ns / 2);
+    [mean_ns - jitter_ns, mean_ns.saturating_add(jitter_ns)]
 }
 
 /// A random period and the elapsed part of the time between two heartbeats.

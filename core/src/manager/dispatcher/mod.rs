@@ -18,6 +18,7 @@ use crate::base::collections::{BTreeMap, DenseMap, SortedList};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::kernel::Timer;
 use crate::base::time::{HOUR, MILLISECOND, SECOND, SimTime};
+use crate::state::chance::ChoiceKind;
 use crate::state::context::{Context, Event};
 use crate::state::engine::{Assignments, StatusReport};
 use crate::state::model::{NodeState, TaskState, TaskStatus, Text};
@@ -162,6 +163,10 @@ impl Dispatcher {
             .map(|at| at.since(context.now) + SECOND);
         let came_ns = came_ns.filter(|&grace_ns| self.heartbeat.is_possible(grace_ns));
         let grace_ns = recorded_ns.unwrap_or(grace_ns.max(came_ns.unwrap_or(0)));
+        let range_ns = self.heartbeat.grace_range_ns(context.now, round_trip_ns);
+        let range_ns = range_ns.map(|it| it.saturating_add(round_trip_ns / 2));
+        let (mut chooser, _) = context.chooser();
+        let grace_ns = chooser.delay_ns(ChoiceKind::LossNoticed, node, range_ns, grace_ns);
         self.stop_waiting(context, node);
         let timer = context.after(grace_ns, Event::NodeSilent { node });
         self.silent.insert(node, timer);
@@ -221,7 +226,12 @@ impl Dispatcher {
                 let came_ns =
                     came_ns.filter(|&grace_ns| self.heartbeat.is_possible_unknown(grace_ns));
                 let drawn_ns = drawn_ns.max(came_ns.unwrap_or(0));
-                let grace_ns = recorded_ns.unwrap_or(drawn_ns);
+                let grace_ns = context.chooser().0.delay_ns(
+                    ChoiceKind::UnknownDown,
+                    node,
+                    self.heartbeat.unknown_range_ns(),
+                    recorded_ns.unwrap_or(drawn_ns),
+                );
                 let timer = context.after(grace_ns, Event::NodeSilent { node });
                 self.silent.insert(node, timer);
             }

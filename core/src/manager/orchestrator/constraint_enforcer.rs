@@ -7,13 +7,17 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use super::task::{node_meets, parse_constraints};
+use super::task::{node_meets, parse_constraints, restart_policy};
 use crate::base::collections::StableSort as _;
-use crate::base::rng::Stream;
+use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::manager::scheduler::generic;
-use crate::state::context::{Context, Ties};
-use crate::state::model::{Availability, GenericResource, Node, Task, TaskState, Text};
+use crate::state::chance::{ChoiceKind, ChoiceSubject, race};
+use crate::state::context::Context;
+use crate::state::engine::bugs::EngineBug;
+use crate::state::model::{
+    Availability, GenericResource, Node, NodeStatus, RestartCondition, Task, TaskState, Text,
+};
 use crate::state::store::{Change, Delta};
 
 const MESSAGE_REJECTED: Text = Text::constant("task rejected by constraint enforcer");
@@ -41,12 +45,44 @@ pub(crate) fn overtake_allocator(context: &mut Context, change: &Change) {
         return;
     };
     let node = task.node_id.and_then(|id| context.store.node(id));
-    if let Some(node) = node.filter(|node| node.meta.version > task.meta.version)
+    if let Some(node) = node
+        .filter(|node| node.meta.version > task.meta.version)
+        .cloned()
         && is_seen_new(context, task)
     {
-        let node = Arc::clone(node);
         reject_noncompliant(context, &node);
     }
+}
+
+/// Checks a node that has just joined as it is before its first session: without a description, so without resources.
+pub(crate) fn check_joining(context: &mut Context, node: NodeId) {
+    let Some(node) = context.store.node(node) else {
+        return;
+    };
+    let bare = Node {
+        description: None,
+        status: NodeStatus::default(),
+        ..Node::clone(node)
+    };
+    // Other services give the node no task before it has described itself.
+    let is_early = |task: &&Arc<Task>| {
+        let reserved = &task.spec.resources.reservations;
+        let constraints = parse_constraints(&task.spec.placement.constraints);
+        (reserved.memory_bytes > 0 || reserved.cpu_nano > 0)
+            && node_meets(&constraints, &bare, &context.ids)
+    };
+    let tasks = context.store.tasks_of_node(bare.id).filter(is_early);
+    let mut tasks: Vec<Arc<Task>> = tasks.cloned().collect();
+    tasks.retain(|task| {
+        if let Some(followed) = &context.followed {
+            return followed.rejected_at(&context.store, task).is_some();
+        }
+        // Otherwise its replacement starts a few seconds later.
+        let decides = restart_policy(task).condition == RestartCondition::None;
+        let (of, (mut chooser, _)) = (ChoiceSubject::Task(task), context.chooser());
+        !chooser.is_upset(&race::JOINING_NODE, of, task.id.0, decides)
+    });
+    reject(context, tasks);
 }
 
 fn reject_noncompliant(context: &mut Context, node: &Node) {
@@ -54,6 +90,10 @@ fn reject_noncompliant(context: &mut Context, node: &Node) {
         return;
     }
     let rejected = noncompliant(context, node);
+    reject(context, rejected);
+}
+
+fn reject(context: &mut Context, rejected: Vec<Arc<Task>>) {
     if rejected.is_empty() {
         return;
     }
@@ -80,52 +120,81 @@ fn reject_noncompliant(context: &mut Context, node: &Node) {
 
 /// The tasks of a node in the order in which they get its resources. Upstream's is that of their random IDs, so a
 /// task that runs can lose against one that merely waits. By name, the older one wins.
-fn in_order<'c>(context: &'c Context, node: &Node) -> Vec<&'c Arc<Task>> {
-    let mut tasks: Vec<&Arc<Task>> = context.store.tasks_of_node(node.id).collect();
+fn in_order(context: &mut Context, node: &Node, tasks: &mut [Arc<Task>]) {
     if let Some(followed) = &context.followed {
         tasks.order_by_key(|task| {
-            Reverse(
-                followed
-                    .rejected_at(&context.store, task)
-                    .unwrap_or(SimTime::MAX),
-            )
+            let at = followed.rejected_at(&context.store, task);
+            Reverse(at.unwrap_or(SimTime::MAX))
         });
-    } else if context.settings.ties == Ties::Seeded {
-        let lots = Stream::new(context.settings.seed, "order of task IDs");
-        tasks.order_by_key(|task| lots.block_at(task.id.0));
     }
-    tasks
+    let ids: Vec<u32> = tasks.iter().map(|task| task.id.0).collect();
+    let lots = (context.chance.is_seeded()).then(|| context.chance.lots("order of task IDs"));
+    context.chooser().0.order(
+        ChoiceKind::EnforcerOrder,
+        ChoiceSubject::Node(node.id),
+        tasks,
+        &mut |order| order.order_by_key(|&index| lots.as_ref().map(|it| it.block_at(ids[index]))),
+        &|store, task| store.task_name(task),
+    );
 }
 
 /// Whether the enforcer comes upon a task while it is NEW. Upstream reads the tasks of a node only when it gets
-/// round to the node's change, so it races with orchestrators and the allocator. By name, it never does.
-fn is_seen_new(context: &Context, task: &Task) -> bool {
+/// round to the node's change, so it races with orchestrators and the allocator.
+fn is_seen_new(context: &mut Context, task: &Task) -> bool {
     if let Some(followed) = &context.followed {
         return followed.was_seen_new(&context.store, task);
     }
-    context.settings.ties == Ties::Seeded
-        && Stream::new(context.settings.seed, "races of the enforcer")
-            .block_at(task.id.0)
-            .is_multiple_of(2)
+    let decides = lacks_room(context, task);
+    let (of, (mut chooser, _)) = (ChoiceSubject::Task(task), context.chooser());
+    chooser.is_upset(&race::NEW_TASK, of, task.id.0, decides)
+}
+
+/// Whether a task has a reservation, and its node too little for all that are to run there.
+fn lacks_room(context: &Context, task: &Task) -> bool {
+    let reserved = !task.spec.resources.reservations.is_empty();
+    let Some(node) = task.node_id.filter(|_| reserved) else {
+        return false;
+    };
+    let mut free = context.machine(node).resources.clone().unwrap_or_default();
+    let tasks = context.store.tasks_of_node(node);
+    for task in tasks.filter(|it| it.is_wanted() && it.status.state < TaskState::Complete) {
+        let reserved = &task.spec.resources.reservations;
+        free.memory_bytes = free.memory_bytes.saturating_sub(reserved.memory_bytes);
+        free.cpu_nano = free.cpu_nano.saturating_sub(reserved.cpu_nano);
+    }
+    free.memory_bytes < 0 || free.cpu_nano < 0
+}
+
+/// The tasks that the enforcer counts on a node, in its order.
+fn counted(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
+    let is_counted = |task: &&Arc<Task>| {
+        let is_done_job =
+            task.desired_state == TaskState::Complete && task.status.state == TaskState::Complete;
+        task.desired_state >= TaskState::Assigned
+            && task.is_wanted()
+            && (task.status.state < TaskState::Complete
+                || is_done_job && context.leader_has(EngineBug::JobsHoldReservations))
+    };
+    let tasks = context.store.tasks_of_node(node.id).filter(is_counted);
+    let mut tasks: Vec<Arc<Task>> = tasks.cloned().collect();
+    tasks.retain(|task| {
+        let is_later = task.status.state == TaskState::New && task.meta.version > node.meta.version;
+        !is_later || is_seen_new(context, task)
+    });
+    in_order(context, node, &mut tasks);
+    tasks
 }
 
 /// The tasks that a node has to reject.
-fn noncompliant(context: &Context, node: &Node) -> Vec<Arc<Task>> {
+fn noncompliant(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
+    let tasks = counted(context, node);
     let store = &context.store;
     let description = node.description.as_ref();
     let mut available = description
         .and_then(|description| description.resources.clone())
         .unwrap_or_default();
     let mut rejected = Vec::new();
-    for task in in_order(context, node) {
-        let is_later = task.status.state == TaskState::New && task.meta.version > node.meta.version;
-        if (is_later && !is_seen_new(context, task))
-            || task.desired_state < TaskState::Assigned
-            || !task.is_wanted()
-            || task.status.state >= TaskState::Complete
-        {
-            continue;
-        }
+    for task in &tasks {
         // Upstream uses the current constraints of the service, not those of the task.
         let service = task.service_id.and_then(|service| store.service(service));
         let spec = service.map_or(&task.spec, |service| &service.spec.task);

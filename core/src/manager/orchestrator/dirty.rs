@@ -3,7 +3,7 @@
 
 use super::task::{node_meets, parse_constraints};
 use crate::base::ids::IdTexts;
-use crate::state::model::{Service, Task, TaskSpec, TaskState};
+use crate::state::model::{Service, SpecPart, Task, TaskSpec, TaskState};
 use crate::state::store::Store;
 
 /// Whether a task has to be replaced to match its service.
@@ -12,7 +12,12 @@ pub fn is_task_dirty(store: &Store, ids: &IdTexts, service: &Service, task: &Tas
         return false;
     }
     let wanted = &service.spec.task;
-    if task.spec.placement != wanted.placement && differs_only_in_placement(&task.spec, wanted) {
+    if task.form.differs_in_task(service.form) {
+        return true;
+    }
+    let has_new_placement = task.spec.placement != wanted.placement
+        || task.form.differs_in(service.form, SpecPart::Placement);
+    if has_new_placement && differs_only_in_placement(&task.spec, wanted) {
         let node = task.node_id.and_then(|node| store.node(node));
         let constraints = parse_constraints(&wanted.placement.constraints);
         // Upstream ignores other placement fields and the endpoint in this case.

@@ -30,6 +30,7 @@ pub fn new_task(
         })
     });
     let mut task = Task::new(TaskId(0), Arc::clone(&spec.task));
+    task.form = service.form;
     task.spec_version = Some(service.spec_version);
     task.service_id = Some(service.id);
     task.slot = slot;

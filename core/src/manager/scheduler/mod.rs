@@ -10,8 +10,7 @@
 //! - [`generic`], [`volumes`]: accounting of generic resources and cluster volumes.
 //! - `decisions`: writes to the store. [`explain`]: explains decisions.
 //!
-//! Where upstream iterates over Go maps in random order, [`Ties`] decides the order: by name or by
-//! seed.
+//! Where upstream iterates over Go maps in random order, the order is a [choice](crate::chance).
 //!
 //! Difference: upstream keeps deleted tasks in its queue, where they can briefly take up resources;
 //! here they are removed.
@@ -28,8 +27,8 @@ mod counts;
 mod decisions;
 mod one_off;
 mod queue;
-mod recorded_ties;
 mod tree;
+mod wishes;
 
 use std::sync::Arc;
 
@@ -37,7 +36,9 @@ use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
 use crate::base::ids::{IdTexts, ServiceId, TaskId};
 use crate::base::rng::Stream;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
-use crate::state::context::{Context, Event, Replay, Ties};
+use crate::state::chance::{ChoiceKind, ChoiceSubject, Chooser};
+use crate::state::context::{Context, Event};
+use crate::state::engine::bugs::EngineBug;
 use crate::state::model::{Node, Task, TaskState, Text, Volume};
 use crate::state::store::{Change, Delta, Store};
 use decisions::SchedulingDecision;
@@ -309,17 +310,9 @@ impl Scheduler {
         if self.pre_pending.is_empty() {
             return;
         }
-        let mut order: Vec<TaskId> = self.pre_pending.iter().copied().collect();
-        // Upstream goes through a map, so any of them can get the room that only one has.
-        if let Some(followed) = &context.followed {
-            order.order_by_key(|&id| {
-                let task = self.view.known_task(id);
-                let at = task.and_then(|task| followed.confirmed_at(&context.store, task));
-                at.unwrap_or(SimTime::MAX)
-            });
-        } else if context.settings.ties == Ties::Seeded {
-            context.streams.ties.shuffle(&mut order);
-        }
+        let mut order = self.preassigned(context);
+        let (mut chooser, streams) = context.chooser();
+        self.order_preassigned(&mut order, &mut chooser, &mut streams.ties);
         let decisions: Vec<SchedulingDecision> = order
             .into_iter()
             .filter_map(|id| {
@@ -337,6 +330,39 @@ impl Scheduler {
         for task in confirmed.missing {
             self.forget(&task);
         }
+    }
+
+    /// The tasks that wait to be confirmed, by age or as in a recording.
+    fn preassigned(&self, context: &Context) -> Vec<TaskId> {
+        let mut order: Vec<TaskId> = self.pre_pending.iter().copied().collect();
+        if let Some(followed) = &context.followed {
+            order.order_by_key(|&id| {
+                let task = self.view.known_task(id);
+                let at = task.and_then(|task| followed.confirmed_at(&context.store, task));
+                at.unwrap_or(SimTime::MAX)
+            });
+        }
+        order
+    }
+
+    /// Upstream goes through a map, so any of them can get the room that only one has.
+    fn order_preassigned(
+        &self,
+        order: &mut [TaskId],
+        chooser: &mut Chooser<'_>,
+        ties: &mut Stream,
+    ) {
+        let name = |store: &Store, id: &TaskId| {
+            let task = self.view.known_task(*id);
+            task.map(|task| store.task_name(task)).unwrap_or_default()
+        };
+        chooser.shuffle(
+            ChoiceKind::ConfirmOrder,
+            ChoiceSubject::Swarm,
+            order,
+            ties,
+            &name,
+        );
     }
 
     fn try_preassigned(
@@ -361,17 +387,20 @@ impl Scheduler {
 
     /// Tries to place all waiting tasks (`tick`).
     fn tick(&mut self, context: &mut Context) {
-        let Context {
-            store,
-            ids,
-            streams,
-            settings,
-            followed,
-            now,
-            ..
-        } = context;
-        let ties = (settings.ties == Ties::Seeded).then_some(&mut streams.ties);
-        let decisions = self.decide(store, ids, ties, followed.as_ref(), *now, &mut Unobserved);
+        let chooser = Chooser {
+            chance: &mut context.chance,
+            store: &context.store,
+            now: context.now,
+        };
+        let ties = &mut context.streams.ties;
+        let (decisions, uneven) = self.decide(chooser, ties, &context.ids, &mut Unobserved);
+        for service in uneven
+            .into_iter()
+            .filter_map(|id| context.store.service(id))
+        {
+            let bug = EngineBug::SpreadHangsScheduler;
+            (context.incidents).note_trigger(bug, service.id, service.name());
+        }
         let outcome = decisions::apply(context, &mut self.view, decisions);
         decisions::release_unused_volumes(context, &self.view);
         for task in outcome.missing {
@@ -384,36 +413,46 @@ impl Scheduler {
     }
 
     /// Decides about all waiting tasks. Placements are applied to the view, but nothing is written
-    /// to the store.
-    fn decide(
-        &mut self,
-        store: &Store,
-        ids: &IdTexts,
-        mut ties: Option<&mut Stream>,
-        followed: Option<&Replay>,
-        now: SimTime,
-        observer: &mut impl Observer,
-    ) -> Vec<SchedulingDecision> {
+    /// to the store. Also returns the services whose spread has come to no end.
+    fn decide<'p>(
+        &'p mut self,
+        mut chooser: Chooser<'p>,
+        ties: &'p mut Stream,
+        ids: &'p IdTexts,
+        observer: &'p mut impl Observer,
+    ) -> (Vec<SchedulingDecision>, Vec<ServiceId>) {
+        let (store, now) = (chooser.store, chooser.now);
         let (mut groups, mut one_offs) = self.drain_queue();
-        if let Some(stream) = &mut ties {
-            stream.shuffle(&mut groups);
-            stream.shuffle(&mut one_offs);
-        }
+        let service_name = |store: &Store, group: &Vec<Arc<Task>>| {
+            ChoiceSubject::Service(group[0].service_id).name(store)
+        };
+        let task_name = |store: &Store, task: &Arc<Task>| store.task_name(task);
+        let all = ChoiceSubject::Swarm;
+        chooser.shuffle(
+            ChoiceKind::ServiceOrder,
+            all,
+            &mut groups,
+            ties,
+            &service_name,
+        );
+        chooser.shuffle(ChoiceKind::TaskOrder, all, &mut one_offs, ties, &task_name);
         let mut decisions = Vec::with_capacity(one_offs.len());
         let mut placement = PlacementState {
             view: &mut self.view,
             ids,
+            chooser,
             ties,
-            followed,
             now,
             observer,
+            unconverged: Vec::new(),
         };
         for mut group in groups {
-            match &mut placement.ties {
-                Some(stream) => stream.shuffle(&mut group),
-                None if group.is_sorted_by_key(|task| (task.slot, task.id)) => {}
-                None => group.order_by_key(|task| (task.slot, task.id)),
+            let PlacementState { chooser, ties, .. } = &mut placement;
+            if !chooser.chance.is_seeded() && !group.is_sorted_by_key(|task| (task.slot, task.id)) {
+                group.order_by_key(|task| (task.slot, task.id));
             }
+            let service = ChoiceSubject::Service(group[0].service_id);
+            chooser.shuffle(ChoiceKind::TaskOrder, service, &mut group, ties, &task_name);
             decide_group(
                 &mut placement,
                 store,
@@ -441,7 +480,7 @@ impl Scheduler {
                 }
             }
         }
-        decisions
+        (decisions, placement.unconverged)
     }
 
     /// Empties the queue. Tasks with a spec version are grouped by service and version; the others

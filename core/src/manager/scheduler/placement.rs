@@ -9,14 +9,14 @@ use std::sync::Arc;
 
 use super::filters::Pipeline;
 use super::order::OrderKey;
-use super::recorded_ties::RecordedTies;
 use super::tree::{Candidates, DecisionTree, SpreadPreference};
 use super::view::SchedulerView;
+use super::wishes::Wishes;
 use crate::base::collections::StableSort as _;
-use crate::base::ids::{IdTexts, NodeId};
+use crate::base::ids::{IdTexts, NodeId, ServiceId};
 use crate::base::rng::Stream;
 use crate::base::time::SimTime;
-use crate::state::context::Replay;
+use crate::state::chance::{ChoiceKind, ChoiceSubject, Chooser};
 use crate::state::model::{GenericResource, Task, VolumeAttachment};
 
 /// A placed task.
@@ -129,12 +129,12 @@ pub struct BranchAsked<'b> {
 pub(super) struct PlacementState<'p, O> {
     pub(super) view: &'p mut SchedulerView,
     pub(super) ids: &'p IdTexts,
-    /// Breaks ties at random; if absent, by name.
-    pub(super) ties: Option<&'p mut Stream>,
-    /// Breaks ties as a recorded swarm did.
-    pub(super) followed: Option<&'p Replay>,
+    pub(super) chooser: Chooser<'p>,
+    pub(super) ties: &'p mut Stream,
     pub(super) now: SimTime,
     pub(super) observer: &'p mut O,
+    /// The services with tasks left that no branch was asked to take.
+    pub(super) unconverged: Vec<ServiceId>,
 }
 
 /// The result of placing a group.
@@ -152,13 +152,11 @@ impl<O: Observer> PlacementState<'_, O> {
         self.observer.group_begins();
         let mut pipeline = Pipeline::new(&members[0]);
         let spreads = spreads_of(&members[0]);
-        let mut ranked = self.ranked_nodes();
-        let mut recorded_ties = self
-            .followed
-            .map(|followed| RecordedTies::new(followed, self.view, &ranked, &members));
-        if let Some(recorded_ties) = &recorded_ties {
-            let service = members[0].service_id;
-            recorded_ties.rank(&mut ranked, |node| {
+        let service = members[0].service_id;
+        let mut ranked = self.ranked_nodes(service);
+        let mut wishes = Wishes::new(self.chooser.chance, self.view, &ranked, &members);
+        if let Some(wishes) = &wishes {
+            wishes.rank(&mut ranked, |node| {
                 let info = self.view.node(node)?;
                 if pipeline.first_failure(self.view, info, self.ids).is_some() {
                     return None;
@@ -167,22 +165,17 @@ impl<O: Observer> PlacementState<'_, O> {
                 Some((leaf, self.view.active_tasks_of_service(service, node)))
             });
         }
-        let tree = self.build_tree(
-            &members,
-            &spreads,
-            &ranked,
-            &mut pipeline,
-            recorded_ties.as_mut(),
-        );
+        let tree = self.build_tree(&members, &spreads, &ranked, &mut pipeline, wishes.as_mut());
         let wanted = i64::try_from(members.len()).unwrap_or(i64::MAX);
         let capacity = members.len();
         let mut descent = Descent {
             placement: self,
+            service,
             tree,
             ranked,
             pipeline,
             members: members.into_iter(),
-            recorded_ties,
+            wishes,
             placed: Vec::with_capacity(capacity),
         };
         descent.place_on_subtree(0, 0, wanted);
@@ -194,11 +187,15 @@ impl<O: Observer> PlacementState<'_, O> {
     }
 
     /// The nodes in the order that stands for upstream's iteration over a Go map.
-    pub(super) fn ranked_nodes(&mut self) -> Vec<NodeId> {
+    pub(super) fn ranked_nodes(&mut self, service: Option<ServiceId>) -> Vec<NodeId> {
         let mut ranked = self.view.order().to_vec();
-        if let Some(stream) = &mut self.ties {
-            stream.shuffle(&mut ranked);
-        }
+        self.chooser.shuffle(
+            ChoiceKind::NodeOrder,
+            ChoiceSubject::Service(service),
+            &mut ranked,
+            self.ties,
+            &|store, &node| ChoiceSubject::Node(node).name(store),
+        );
         ranked
     }
 
@@ -208,7 +205,7 @@ impl<O: Observer> PlacementState<'_, O> {
         spreads: &[SpreadPreference],
         ranked: &[NodeId],
         pipeline: &mut Pipeline,
-        mut recorded_ties: Option<&mut RecordedTies>,
+        mut wishes: Option<&mut Wishes>,
     ) -> DecisionTree {
         let keys = Keys::new(self.view, &members[0], self.now);
         let mut tree = DecisionTree::new();
@@ -218,8 +215,8 @@ impl<O: Observer> PlacementState<'_, O> {
             };
             let key = keys.key(self.view, node, rank);
             let leaf = tree.descend(&info.node, spreads, key.service_tasks());
-            if let Some(recorded_ties) = &mut recorded_ties {
-                recorded_ties.note_leaf(node, leaf);
+            if let Some(wishes) = &mut wishes {
+                wishes.note_leaf(node, leaf);
             }
             let passes = || pipeline.process(self.view, info, self.ids);
             tree.offer(leaf, key, members.len(), passes);
@@ -240,7 +237,7 @@ pub(super) fn spreads_of(task: &Task) -> Vec<SpreadPreference> {
 
 /// Computes the sort keys of nodes for one kind of task.
 pub(super) struct Keys {
-    service: Option<crate::base::ids::ServiceId>,
+    service: Option<ServiceId>,
     /// Recent failures by node; only nodes that have any.
     failures: Vec<(NodeId, u32)>,
 }
@@ -275,12 +272,13 @@ impl Keys {
 /// Walks down the tree and assigns the tasks of a group.
 struct Descent<'d, 'p, O> {
     placement: &'d mut PlacementState<'p, O>,
+    service: Option<ServiceId>,
     tree: DecisionTree,
     ranked: Vec<NodeId>,
     pipeline: Pipeline,
     members: std::vec::IntoIter<Arc<Task>>,
-    /// The nodes that a recorded swarm gave to these tasks.
-    recorded_ties: Option<RecordedTies>,
+    /// The nodes that the list of choices gives to these tasks.
+    wishes: Option<Wishes>,
     placed: Vec<PlacedTask>,
 }
 
@@ -312,14 +310,18 @@ impl<O: Observer> Descent<'_, '_, O> {
             let mut remainder = total % room_count;
             is_converging = false;
             let mut visits: Vec<usize> = (0..branches.len()).filter(|&i| has_room[i]).collect();
-            if let Some(stream) = &mut self.placement.ties {
-                stream.shuffle(&mut visits);
-            }
-            if let Some(recorded_ties) = &self.recorded_ties {
+            self.placement.chooser.shuffle(
+                ChoiceKind::BranchOrder,
+                ChoiceSubject::Service(self.service),
+                &mut visits,
+                self.placement.ties,
+                &|_, &visit| branches[visit].0.to_string(),
+            );
+            if let Some(wishes) = &self.wishes {
                 let spare = |&visit: &usize| {
                     let branch = branches[visit].1;
                     let tasks = self.tree.vertices[branch].tasks;
-                    recorded_ties.below(&self.tree, branch) - (target - tasks)
+                    wishes.below(&self.tree, branch) - (target - tasks)
                 };
                 visits.order_by_key(|visit| std::cmp::Reverse(spare(visit)));
             }
@@ -350,6 +352,9 @@ impl<O: Observer> Descent<'_, '_, O> {
                 placed += took;
                 is_converging = true;
             }
+        }
+        if !is_converging {
+            self.placement.unconverged.extend(self.service);
         }
         placed
     }
@@ -407,8 +412,8 @@ impl<O: Observer> Descent<'_, '_, O> {
             let key = nodes[position];
             let counts = task.is_wanted();
             self.assign(task, key, turn, &nodes);
-            if let Some(recorded_ties) = &mut self.recorded_ties {
-                recorded_ties.note_placed(leaf);
+            if let Some(wishes) = &mut self.wishes {
+                wishes.note_placed(leaf);
             }
             // A task that should be removed does not count on its node.
             let key = if counts { key.with_one_more() } else { key };
@@ -448,8 +453,8 @@ impl<O: Observer> Descent<'_, '_, O> {
     /// The next task for a candidate's node.
     #[inline]
     fn next_member(&mut self, key: OrderKey) -> Option<Arc<Task>> {
-        if let Some(recorded_ties) = &mut self.recorded_ties {
-            recorded_ties.bring_forward(
+        if let Some(wishes) = &mut self.wishes {
+            wishes.bring_forward(
                 self.ranked[key.rank() as usize],
                 self.members.as_mut_slice(),
             );

@@ -15,7 +15,8 @@ use crate::base::collections::{BinaryHeap, StableSort as _};
 use crate::base::ids::TaskId;
 use crate::base::rng::Stream;
 use crate::base::time::{SECOND, SimTime};
-use crate::state::context::Settings;
+use crate::state::chance::ChoiceSubject;
+use crate::state::context::{Context, Settings};
 use crate::state::engine::{Behaviour, OnSigterm, OutputLine, Serving};
 use crate::state::model::{ContainerStatus, Task, TaskSpec, TaskState};
 use crate::state::registry::image_of;
@@ -155,11 +156,12 @@ impl Container {
     /// Starts the process, which will be running at `at`.
     pub(super) fn start(
         &mut self,
-        settings: &Settings,
+        context: &mut Context,
         task: TaskId,
         spec: &TaskSpec,
         at: SimTime,
     ) {
+        let settings = &*context.settings;
         self.started_at = Some(at);
         if let Some(words) = script_of(settings, spec) {
             let hostname = hostname_of(spec, settings.seed, task);
@@ -190,9 +192,9 @@ impl Container {
                 code,
                 after,
             } => {
-                let draw = Stream::new(settings.seed, "crashes of containers").block_at(task.0);
-                // With 128 random bits the bias is negligible.
-                let crashes = draw % 1_000_000 < u128::from(probability.0);
+                let stored = context.store.task(task).cloned();
+                let of = (stored.as_deref()).map_or(ChoiceSubject::Swarm, ChoiceSubject::Task);
+                let crashes = context.chooser().0.crashes(of, task.0, probability.0);
                 crashes.then(|| (at + after.0, i32::from(code)))
             }
         };
@@ -245,13 +247,14 @@ impl Container {
 
     /// The container of a task that was running, or had run to completion, before the simulation
     /// began.
-    pub(super) fn of_old(settings: &Settings, task: &Task, spec: &TaskSpec, now: SimTime) -> Self {
+    pub(super) fn of_old(context: &mut Context, task: &Task, spec: &TaskSpec) -> Self {
+        let now = context.now;
         let mut container = Self {
             created_at: now,
             is_older: true,
             ..Self::default()
         };
-        container.start(settings, task.id, spec, now);
+        container.start(context, task.id, spec, now);
         if task.status.state == TaskState::Complete {
             container.end = Some((now, 0));
         }
@@ -584,7 +587,8 @@ mod tests {
         let settings = Settings::default();
         let spec = TaskSpec::default();
         let mut container = Container::default();
-        container.start(&settings, TaskId(1), &spec, SimTime(SECOND));
+        let context = &mut Context::new(settings.clone());
+        container.start(context, TaskId(1), &spec, SimTime(SECOND));
         container.end_by(SimTime(2 * SECOND), 3);
         let ending = StopRequest::of(&spec);
         let at = SimTime(5 * SECOND);

@@ -12,13 +12,14 @@ use crate::base::ids::{NodeId, ServiceId, TaskId, engine_id};
 use crate::base::time::{SECOND, SimTime};
 use crate::state::context::{Context, GapKind};
 use crate::state::endpoints::EndpointTimes;
+use crate::state::engine::bugs::EngineBug;
 use crate::state::engine::{self, BoundPort};
 use crate::state::model::{
-    Cidr, ContainerStatus, Endpoint, NodeDescription, PortConfig, PublishMode, Task, TaskSpec,
-    TaskState, Text,
+    Cidr, ContainerStatus, Endpoint, EndpointMode, NodeDescription, PortConfig, PublishMode, Task,
+    TaskSpec, TaskState, Text,
 };
 use crate::state::naming::container_name;
-use crate::state::observed::{FailureStage, ObservedFailure};
+use crate::state::observed::{DEFAULT_BRIDGE, FailureStage, ObservedFailure};
 use crate::state::payload::{self, PayloadError};
 use crate::state::registry::familiar;
 use crate::state::template;
@@ -224,7 +225,7 @@ impl Controller {
         pull::adopt(context, host, &self.spec.container);
         self.container = Some(Container {
             image: use_image(context, host, &mut self.spec),
-            ..Container::of_old(&context.settings, task, &self.spec, context.now)
+            ..Container::of_old(context, task, &self.spec)
         });
         if self.failure_at(FailureStage::Run).is_some() {
             self.end_as_observed();
@@ -388,7 +389,8 @@ impl Controller {
             .flatten();
         let mut subnets = bridges
             .flat_map(|it| &it.spec.ipam)
-            .filter_map(|it| it.subnet.parse::<Cidr>().ok());
+            .filter_map(|it| it.subnet.parse::<Cidr>().ok())
+            .chain((!context.observed.has_other_bridge).then_some(DEFAULT_BRIDGE));
         let own = || {
             context
                 .store
@@ -408,8 +410,7 @@ impl Controller {
 
     /// Starts the container. Returns when its process will be running, and whether it had already
     /// been started.
-    pub(super) fn start(&mut self, context: &Context) -> (SimTime, bool) {
-        let settings = &context.settings;
+    pub(super) fn start(&mut self, context: &mut Context) -> (SimTime, bool) {
         let container = self.container.get_or_insert_default();
         if let Some(at) = container.started_at {
             return (at.max(context.now), true);
@@ -420,7 +421,7 @@ impl Controller {
             return (at, false);
         }
         let at = context.now + timing::start_ns(context, self.task, &self.spec);
-        container.start(settings, self.task, &self.spec, at);
+        container.start(context, self.task, &self.spec, at);
         let health = context.choice(self.task).and_then(|choice| choice.health);
         if let Some(health) = health {
             container.health = Some(health::plan_recorded(&self.spec, health));
@@ -434,7 +435,7 @@ impl Controller {
     }
 
     /// Stops the container. Returns when it will have stopped.
-    pub(super) fn shutdown(&mut self, context: &Context) -> SimTime {
+    pub(super) fn shutdown(&mut self, context: &mut Context) -> SimTime {
         let pause_ns = if self.is_on_network {
             NETWORK_PAUSE_NS
         } else {
@@ -445,6 +446,16 @@ impl Controller {
             return stop_at;
         };
         container.leaves_at.get_or_insert(context.now);
+        let is_balanced =
+            (self.owner.endpoint.as_ref()).is_some_and(|it| it.spec.mode == EndpointMode::Vip);
+        if let Some(service) = self
+            .owner
+            .service
+            .filter(|_| self.is_on_network && is_balanced)
+        {
+            let name = &self.owner.service_name;
+            (context.incidents).note_trigger(EngineBug::GracePeriodDrops, service, name);
+        }
         // A process that is still starting is stopped once it is running.
         let stop_at = container.started_at.map_or(stop_at, |at| at.max(stop_at));
         let choice = context.choice(self.task);

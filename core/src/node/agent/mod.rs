@@ -4,13 +4,14 @@
 //! `controller` does the engine's work, `container` holds the state of a container, `pull` gets images, and
 //! `timing` says how long operations take. `main_process` says what a command line starts. `preview` and
 //! `health` compute ahead what depends on nothing; the rest is left to `docker::daemon::runner`. `standalone`
-//! holds the containers without a service.
+//! holds the containers without a service, and `instant_exit` the race of a process that ends as it starts.
 
 mod command_line;
 mod container;
 pub(crate) mod container_events;
 mod controller;
 mod health;
+mod instant_exit;
 mod log;
 mod main_process;
 mod pause;

@@ -268,7 +268,7 @@ impl Standalone {
 
     /// Begins a new run, whose process is running at `at`. A script decides its end as it runs; otherwise the
     /// image does.
-    pub(crate) fn start(&mut self, context: &Context, at: SimTime, is_script: bool) {
+    pub(crate) fn start(&mut self, context: &mut Context, at: SimTime, is_script: bool) {
         for (at, what) in self.container.past(context.now).into_iter().skip(1) {
             self.note(at, what);
         }
@@ -284,7 +284,7 @@ impl Standalone {
         } else {
             // Each run draws its own crash.
             let draw = TaskId(self.task.id.0 ^ (self.exits.0 << 16));
-            self.container.start(settings, draw, spec, at);
+            self.container.start(context, draw, spec, at);
         }
         self.phase = Phase::Started;
         self.is_stopped_by_hand = false;

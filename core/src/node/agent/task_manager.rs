@@ -10,6 +10,7 @@
 use super::EngineEnd;
 use super::container::StopRequest;
 use super::controller::Controller;
+use super::instant_exit::ExitRace;
 use crate::base::ids::NodeId;
 use crate::base::kernel::{EventQueue, Timer};
 use crate::base::time::{SECOND, SimTime};
@@ -31,6 +32,7 @@ pub(super) struct TaskManager {
     operation: Option<TaskOperation>,
     /// The end of the operation, or the next change of the container.
     timer: Option<Timer>,
+    exit_race: ExitRace,
     pub(super) controller: Controller,
 }
 
@@ -62,6 +64,7 @@ impl TaskManager {
             status: task.status.clone(),
             operation: None,
             timer: None,
+            exit_race: ExitRace::None,
             controller: Controller::new(context, node, task),
         }
     }
@@ -181,7 +184,14 @@ impl TaskManager {
             Some(TaskOperation::Start) if self.has_health_check() => {
                 return self.watch(context, TaskOperation::AwaitHealth, reports);
             }
-            Some(TaskOperation::Start | TaskOperation::StartAgain) => {
+            Some(TaskOperation::Start) => {
+                self.reach(context, TaskState::Running, "started", reports);
+                self.exit_race = ExitRace::begin(context).decided(context, &self.controller);
+                if self.exit_race == ExitRace::Missed {
+                    reports.pop();
+                }
+            }
+            Some(TaskOperation::StartAgain) => {
                 self.reach(context, TaskState::Running, "started", reports);
             }
             Some(operation @ (TaskOperation::AwaitHealth | TaskOperation::Wait)) => {
@@ -220,11 +230,17 @@ impl TaskManager {
         reports: &mut Vec<StatusReport>,
     ) {
         let now = context.now;
+        self.exit_race = self.exit_race.decided(context, &self.controller);
         let Some(container) = &mut self.controller.container else {
             return;
         };
         let is_awaited = operation == TaskOperation::AwaitHealth;
         if let Some(code) = container.exit_code_at(now) {
+            if let ExitRace::Seen { until } = self.exit_race
+                && now < until
+            {
+                return self.begin(context, operation, until);
+            }
             let is_unhealthy = container.is_unhealthy;
             self.operation = None;
             if code != 0 {

@@ -11,11 +11,9 @@ use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::SimTime;
 use crate::state::context::Context;
+use crate::state::engine::bugs::EngineBug;
 use crate::state::model::PublishMode;
 use crate::state::request_stats::Cause;
-
-/// The first engine version that sets up a second load balancer for a service.
-const FIXED_IN: [u32; 2] = [29, 7];
 
 /// What a node balances connections to.
 #[derive(Clone, Debug, Default)]
@@ -48,9 +46,7 @@ impl BackendCandidate {
 
 /// Whether the engine of a node loses backends when the published ports of a service change.
 pub(crate) fn loses_changed_ports(context: &Context, node: NodeId) -> bool {
-    let engine = context.machine(node).engine.as_ref();
-    let mut numbers = engine.map_or("", |it| &it.engine_version).split(['.', '-']);
-    FIXED_IN.map(|_| numbers.next().and_then(|it| it.parse().ok()).unwrap_or(0)) < FIXED_IN
+    EngineBug::PortChangeLosesTasks.is_on(context.machine(node))
 }
 
 /// The tasks of all services that have published a port, in either mode.

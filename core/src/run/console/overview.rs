@@ -87,6 +87,9 @@ impl Console {
         for what in verdict.not_simulated {
             let _ = writeln!(text, "! {what}");
         }
+        for race in &verdict.races {
+            let _ = writeln!(text, "? race: {race}");
+        }
         // Users of the shell make up their images.
         for it in verdict
             .assumed

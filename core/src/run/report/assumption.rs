@@ -94,6 +94,9 @@ assumptions! {
     NewNode "new-node",
         "a node that joins is like the last active one",
         "a node with `joined: false`";
+    EngineBug "engine-bug",
+        "bugs that engines of these versions have do not strike",
+        "an `engine_version` with the fix, from `docs/reference/engine-bugs.md`";
     Entrances "entrances",
         "requests to these routes and host ports succeed while their services serve",
         "clients under `traffic`, or `swarmlab check` without `--depth`";

@@ -1,7 +1,8 @@
 //! What a run shows: analyses and renderings of its state and its trace. None of them changes the run.
 //!
 //! `outcome` is the result of a run, with its `problems`. `finding` says what is wrong with its swarm, and `assumption`
-//! what can be taken for granted. `verdict` holds both, and decides the exit code of every command; `gate` lets findings
+//! what can be taken for granted, `engine_bugs` what its versions get wrong, and `races` what chance has decided. `verdict` holds them,
+//! and decides the exit code of every command; `gate` lets findings
 //! pass if they are `accepted`, and `metrics` writes it for Prometheus.
 //!
 //! `timeline` is for people, `json` for programs; `stalls` has what waits for ever, and `life` and `why` explain one task.
@@ -12,6 +13,7 @@ pub mod accepted;
 mod assumption;
 pub mod availability;
 pub mod document;
+mod engine_bugs;
 pub mod finding;
 mod gate;
 pub mod incremental;
@@ -26,6 +28,7 @@ pub mod outcome_document;
 pub mod picture;
 pub(crate) mod pitfalls;
 pub mod problems;
+mod races;
 pub mod reasons;
 pub mod requests;
 pub mod rooms;

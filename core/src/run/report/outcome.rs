@@ -174,6 +174,7 @@ impl Outcome {
             End::Until | End::Quiet | End::TooManyEvents => {}
         }
         verdict.cut_short.extend(unreached(scenario, moment.time));
+        verdict.unfollowed = super::races::unfollowed(&simulation.swarm().kernel);
         let observer = SwarmObserver::of(simulation).after_waiting(end == End::Overtime);
         let observed = observer.findings().into_iter().map(RatedFinding::from);
         let unmet = problems.iter().filter_map(Problem::unmet);
@@ -231,6 +232,12 @@ impl Outcome {
             self.problems
                 .iter()
                 .filter(|it| is_strict && it.severity() == ProblemSeverity::Warning),
+        );
+        let unfollowed = self.verdict.unfollowed.iter();
+        verdict.fail(
+            unfollowed
+                .filter(|it| is_strict && !self.verdict.failed.contains(it))
+                .cloned(),
         );
         verdict
     }

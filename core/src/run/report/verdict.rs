@@ -4,14 +4,17 @@ use serde::{Deserialize, Serialize};
 
 pub use super::assumption::AssumptionKind;
 use super::document::{Document, DocumentPart, ListItem, Rating, TestCase};
+pub use super::engine_bugs::BugExposure;
 use super::finding::RatedFinding;
 use super::problems::{self, Problem};
+pub use super::races::DecidingRace;
+use super::{engine_bugs, races};
 use crate::base::collections::FlatSet;
 use crate::base::credentials::{TextKind, masked};
 use crate::base::time::format_unix;
 use crate::docker::cli::Failure;
 use crate::node::agent::is_well_known;
-use crate::run::scenario::Expectation;
+use crate::run::scenario::{Expectation, ParsedScenario};
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
 use crate::state::observed::INFO;
@@ -38,6 +41,15 @@ pub struct Verdict {
     /// What is wrong with the swarm, the worst first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub findings: Vec<RatedFinding>,
+    /// The races that the result hangs on.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub races: Vec<DecidingRace>,
+    /// The entries of `choices` that the run could not follow. They fail a strict run.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unfollowed: Vec<String>,
+    /// The known bugs of engines that concern an imported cluster. Only `check` lists them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub engine_bugs: Vec<BugExposure>,
     /// The IDs of accepted findings that were not found.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stale: Vec<String>,
@@ -127,6 +139,9 @@ impl Verdict {
             cut_short: Vec::new(),
             assumed: Vec::new(),
             findings: Vec::new(),
+            races: races::deciding(&simulation.swarm().kernel),
+            unfollowed: Vec::new(),
+            engine_bugs: Vec::new(),
             stale: Vec::new(),
             snapshot: None,
             setup: Vec::new(),
@@ -168,7 +183,16 @@ impl Verdict {
                 verdict.assume(kind, [format!("{subject} ({})", details.join(", "))]);
             }
         }
+        verdict.assume(
+            AssumptionKind::EngineBug,
+            engine_bugs::assumed_absent(context),
+        );
         verdict
+    }
+
+    /// Adds the known bugs of engines that concern the services with which a scenario starts.
+    pub(crate) fn note_engine_bugs(&mut self, scenario: &ParsedScenario) {
+        self.engine_bugs = engine_bugs::exposures(scenario);
     }
 
     /// Adds the date of an imported cluster, and what its snapshot cannot tell.
@@ -229,6 +253,8 @@ impl Verdict {
             errors: Vec::new(),
             not_simulated: Vec::new(),
             findings: Vec::new(),
+            // They may be meant for the failures.
+            unfollowed: Vec::new(),
             ..self.clone()
         }
     }
@@ -284,6 +310,11 @@ impl Verdict {
             &mut self.errors,
         ];
         lists.into_iter().chain(subjects).flatten().for_each(edit);
+        for race in &mut self.races {
+            [&mut race.service, &mut race.what, &mut race.otherwise]
+                .into_iter()
+                .for_each(edit);
+        }
         for finding in &mut self.findings {
             let file = finding.place.iter_mut().map(|it| &mut it.file);
             let names = [
@@ -342,24 +373,24 @@ impl Verdict {
             },
             &self.cut_short,
         );
-        if !self.assumed.is_empty() {
-            let items = self
-                .assumed
-                .iter()
-                .map(|it| ListItem::new(it.to_string()).with([format!("→ {}", it.remedy)]));
+        add_section(
+            &mut document,
+            "Choices not made",
+            Rating::Warning,
+            &self.unfollowed,
+        );
+        let races = self.races.iter().map(|it| (it.to_string(), &it.otherwise));
+        add_notes(&mut document, "Decided by a race", races.collect());
+        let bugs: Vec<String> = self.engine_bugs.iter().map(ToString::to_string).collect();
+        if !bugs.is_empty() {
+            let items = bugs.iter().map(ListItem::new);
             document.parts.extend([
-                DocumentPart::Heading("Assumed".to_owned()),
+                DocumentPart::Heading("Known bugs of these engines".to_owned()),
                 DocumentPart::List(items.collect()),
             ]);
-            let lines: Vec<String> = self
-                .assumed
-                .iter()
-                .map(|it| format!("{it} → {}", it.remedy))
-                .collect();
-            document
-                .cases
-                .push(case("Assumed", Rating::Warning, &lines));
         }
+        let assumed = self.assumed.iter().map(|it| (it.to_string(), &it.remedy));
+        add_notes(&mut document, "Assumed", assumed.collect());
         if !self.passes || !self.cut_short.is_empty() {
             document.verdict = document.verdict.max(limit);
         }
@@ -412,6 +443,22 @@ fn add_section(document: &mut Document, heading: &str, rating: Rating, lines: &[
         ]);
         document.cases.push(case(heading, rating, lines));
     }
+}
+
+/// Adds a section of statements, each with what can be done about it.
+fn add_notes(document: &mut Document, heading: &str, notes: Vec<(String, &String)>) {
+    if notes.is_empty() {
+        return;
+    }
+    let lines = notes.iter().map(|(text, way)| format!("{text} → {way}"));
+    let lines: Vec<String> = lines.collect();
+    let items = notes.into_iter();
+    let items = items.map(|(text, way)| ListItem::new(text).with([format!("→ {way}")]));
+    document.parts.extend([
+        DocumentPart::Heading(heading.to_owned()),
+        DocumentPart::List(items.collect()),
+    ]);
+    document.cases.push(case(heading, Rating::Warning, &lines));
 }
 
 fn case(name: &str, verdict: Rating, lines: &[String]) -> TestCase {

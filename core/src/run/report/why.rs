@@ -5,6 +5,7 @@ use std::fmt::{self, Write as _};
 use serde::Serialize;
 
 use super::life::{self, Life};
+use super::races::{self, DecidingRace};
 use super::stalls::{self, Stall, StallKind};
 use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::nearest;
@@ -34,6 +35,9 @@ pub struct Why {
     /// The stalls of its service, without those about tasks that fit on no node.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub stalls: Vec<Stall>,
+    /// The races that have decided something for its service.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub races: Vec<DecidingRace>,
 }
 
 /// Explains a task, given by name (`web.3`: the newest one in its slot) or by the start of its id.
@@ -50,6 +54,8 @@ pub fn ask(simulation: &Simulation, task: &str) -> Result<Why, String> {
     let service = service.and_then(|id| store.service(id));
     let mut stalls = service.map_or_else(Vec::new, |own| stalls::of_service(swarm, own));
     stalls.retain(|stall| stall.kind != StallKind::Unplaced);
+    let mut races = races::deciding(&swarm.kernel);
+    races.retain(|race| service.is_some_and(|own| own.name() == race.service));
     Ok(Why {
         name: subject.name,
         asked_at_ns: now,
@@ -57,6 +63,7 @@ pub fn ask(simulation: &Simulation, task: &str) -> Result<Why, String> {
         explanation,
         life: life::of(simulation.records(), subject.task, ids),
         stalls,
+        races,
     })
 }
 
@@ -80,6 +87,13 @@ pub fn render(why: &Why) -> String {
     if !why.stalls.is_empty() {
         out.push('\n');
         out.push_str(&stalls::render(&why.stalls));
+    }
+    for race in &why.races {
+        let _ = writeln!(
+            out,
+            "\nThe race `{}`: {race}\n  → {}",
+            race.choice, race.otherwise
+        );
     }
     out
 }

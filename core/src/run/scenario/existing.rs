@@ -8,6 +8,7 @@ use super::{ImportedState, NodeSetup, snapshot};
 use crate::base::diagnostic::{Code, Span};
 use crate::base::yaml::NodeRef;
 use crate::state::api;
+use crate::state::model::{SpecForm, SpecPart};
 
 /// Objects that exist in the swarm from the start.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -95,6 +96,20 @@ fn placed<T: Clone>(list: &[T], tree: Option<NodeRef<'_>>, key: &str) -> Vec<Loc
         .collect()
 }
 
+impl Existing {
+    /// The optional parts of the spec of one of its services, if a snapshot has kept them.
+    pub(crate) fn form_of(&self, service: &api::ServiceSpec) -> SpecForm {
+        let past = self
+            .snapshot
+            .as_ref()
+            .and_then(|it| it.services.get(&service.name));
+        let form = past.filter(|it| it.as_sent).map(|_| service.form());
+        // `docker service inspect` fills these in, and they replace no task.
+        let form = form.unwrap_or_default().without(SpecPart::UpdateMonitor);
+        form.without(SpecPart::RollbackMonitor)
+    }
+}
+
 /// Converts the objects back to their file form, without defaults.
 pub(super) fn raise(existing: &Existing, file: &mut ClusterFile) {
     file.networks = bare(&existing.networks);
@@ -105,8 +120,11 @@ pub(super) fn raise(existing: &Existing, file: &mut ClusterFile) {
     file.snapshot.clone_from(&existing.snapshot);
     let data = file.configs.iter_mut().chain(&mut file.secrets);
     data.for_each(api::DataSpec::drop_defaults);
-    let services = file.services.iter_mut();
-    services.for_each(api::ServiceSpec::drop_defaults);
+    for service in &mut file.services {
+        let form = existing.form_of(service);
+        service.drop_defaults();
+        *service = std::mem::take(service).in_form(form, false);
+    }
 }
 
 fn bare<T: Clone>(list: &[Located<T>]) -> Vec<T> {

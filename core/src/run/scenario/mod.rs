@@ -12,6 +12,7 @@
 
 mod action;
 mod check;
+mod choices;
 mod cluster;
 mod existing;
 mod expect;
@@ -78,7 +79,7 @@ use crate::state::model::{Availability, GenericResource, Labels, NodeRole, Platf
 pub const VERSION: u32 = 1;
 /// Maximum number of nodes in a cluster.
 pub const NODE_COUNT_MAX: u32 = 10_000;
-/// Maximum number of steps, and of expectations.
+/// Maximum number of steps, of expectations, and of choices.
 pub const STEP_COUNT_MAX: u32 = 100_000;
 
 /// The cluster, steps, traffic and expectations of a [`ParsedScenario`], with all names resolved and all defaults
@@ -173,7 +174,8 @@ struct ScenarioFile {
     /// The seed of all random numbers; 1 by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     seed: Option<u64>,
-    /// How the scheduler chooses among equally good nodes: `by-name` (the default) or `seeded`.
+    /// How ties of the scheduler and races are decided: `by-name` (the default; each race ends as it mostly does) or
+    /// `seeded`.
     #[serde(skip_serializing_if = "Option::is_none")]
     ties: Option<Ties>,
     /// When the run ends. By default it ends when nothing is left to do after the last step.
@@ -221,6 +223,9 @@ struct ScenarioFile {
     /// The operations that `swarmlab check --depth` combines. By default they are derived from the cluster.
     #[serde(skip_serializing_if = "Option::is_none")]
     operations: Option<operations::OperationsFile>,
+    /// Ties, delays and races that are decided in advance. `swarmlab run --show choices` prints those of a run.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    choices: Vec<choices::ChoiceFile>,
 }
 
 impl Scenario {
@@ -270,7 +275,11 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
             )
             .help = Some(format!("this program supports `version: {VERSION}`"));
     }
-    for (key, count) in [("steps", file.steps.len()), ("expect", file.expect.len())] {
+    for (key, count) in [
+        ("steps", file.steps.len()),
+        ("expect", file.expect.len()),
+        ("choices", file.choices.len()),
+    ] {
         if count > STEP_COUNT_MAX as usize {
             let message = format!("`{key}` has {count} entries; the maximum is {STEP_COUNT_MAX}");
             checker.error(Code::Limit, root.key_span(key), message);
@@ -343,11 +352,14 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
     let operations = file.operations.as_ref().zip(root.get("operations"));
     let operations =
         operations.map(|(file, tree)| OperationFilter::lower(file, tree, &mut checker));
+    let choices = root.get("choices").filter(|_| !file.choices.is_empty());
+    let choices = choices.map(|tree| choices::lower(&file.choices, tree, &names, &mut checker));
     warn_about_the_end(&scenario, diagnostics);
     ParsedScenario {
         scenario,
         uses_well_known_images: file.well_known_images,
         engine_versions,
+        choices: choices.unwrap_or_default(),
         operations: operations.unwrap_or_default(),
         teaching,
     }
@@ -401,6 +413,7 @@ fn raise(parsed: &ParsedScenario) -> ScenarioFile {
         scenario,
         uses_well_known_images,
         engine_versions,
+        choices,
         operations,
         teaching,
     } = parsed;
@@ -414,6 +427,7 @@ fn raise(parsed: &ParsedScenario) -> ScenarioFile {
     ScenarioFile {
         version: Some(VERSION),
         operations: operations.raise(),
+        choices: choices.entries().iter().map(choices::raise).collect(),
         title: scenario.title.clone(),
         description: scenario.description.clone(),
         seed: (scenario.seed != 1).then_some(scenario.seed),

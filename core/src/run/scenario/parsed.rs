@@ -8,6 +8,7 @@ use super::{NodeSetup, OperationFilter, Scenario, ScenarioFile, Setting, Teachin
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::yaml::YamlDocument;
+use crate::state::chance::ChoiceList;
 
 /// Everything that a scenario file says. It dereferences to its [`Scenario`].
 ///
@@ -28,6 +29,8 @@ pub struct ParsedScenario {
     pub uses_well_known_images: bool,
     /// The versions of engines, such as `29.7.0`, by the name of the machine. The others have the simulated one.
     pub engine_versions: BTreeMap<String, String>,
+    /// What is not left to the default or to the seed.
+    pub choices: ChoiceList,
     pub(crate) operations: OperationFilter,
     /// It is written only with [`Scenario::lesson`].
     pub(crate) teaching: Teaching,

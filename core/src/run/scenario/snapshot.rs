@@ -113,6 +113,9 @@ pub(crate) struct ImportedService {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "schema", schemars(with = "Vec<String>"))]
     pub(crate) unsure: Vec<DefaultedField>,
+    /// Whether its spec has exactly the fields that were sent, empty ones too. Setting or unsetting one replaces tasks.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) as_sent: bool,
     /// Its tasks that `cluster.tasks` does not have, the oldest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) tasks: Vec<ImportedTask>,

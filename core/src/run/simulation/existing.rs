@@ -55,7 +55,7 @@ pub(crate) fn create(context: &mut Context, existing: &Existing) -> Result<(), D
         );
     }
     for placed in &existing.services {
-        let result = service(context, &placed.what, existing.snapshot.is_some());
+        let result = service(context, &placed.what, existing);
         done(placed.span, "service", &placed.what.name, result);
     }
     if problems.has_errors() {
@@ -87,14 +87,14 @@ fn network(context: &mut Context, network: &api::Network) -> Result<(), String> 
 fn service(
     context: &mut Context,
     service: &api::ServiceSpec,
-    is_exact: bool,
+    existing: &Existing,
 ) -> Result<(), String> {
     let mut spec = service.to_model();
     network::resolve(context, &mut Arc::make_mut(&mut spec.task).networks)
         .map_err(|refusal| format!("Error response from daemon: {}", refusal.message))?;
     look_up_references(context, &mut spec).map_err(|refusal| refusal.message)?;
-    complete_image(context, &mut spec, !is_exact);
-    let created = control::create_service(context, spec);
+    complete_image(context, &mut spec, existing.snapshot.is_none());
+    let created = control::create_service_as(context, spec, existing.form_of(service));
     created.map(|_| ()).map_err(|error| error.to_string())
 }
 

@@ -11,10 +11,10 @@ use crate::state::api;
 use crate::state::context::Context;
 use crate::state::engine::{Content, split_name};
 use crate::state::model::{
-    Cluster, Endpoint, NodeState, Service, ServiceSpec, TaskSpec, TaskState, Text, UpdateState,
-    UpdateStatus, Version,
+    Cidr, Cluster, Endpoint, NodeState, Service, ServiceSpec, TaskSpec, TaskState, Text,
+    UpdateState, UpdateStatus, Version,
 };
-use crate::state::observed::{Observed, ObservedFailure, SnapshotTime};
+use crate::state::observed::{DEFAULT_BRIDGE, Observed, ObservedFailure, SnapshotTime};
 use crate::state::registry::{familiar, local_name};
 use crate::swarm::OldTask;
 
@@ -98,7 +98,18 @@ pub(super) fn restore(
         observed,
         tasks,
     } = restorer;
-    context.observed = Arc::new(observed);
+    let ranges = existing
+        .networks
+        .iter()
+        .flat_map(|it| it.what.to_model().ipam);
+    let pools = existing.snapshot.iter().flat_map(|it| &it.address_pools);
+    let mut subnets = ranges
+        .filter_map(|it| it.subnet.parse::<Cidr>().ok())
+        .chain(pools.copied());
+    context.observed = Arc::new(Observed {
+        has_other_bridge: subnets.any(|it| it.overlaps(DEFAULT_BRIDGE)),
+        ..observed
+    });
     let plain = existing.tasks.iter().flatten().filter_map(|task| {
         let service = context.store.service_by_name(&task.service)?;
         let state = if task.is_complete {

@@ -2,7 +2,8 @@
 //!
 //! Upstream: moby `daemon/cluster/swarm.go`, `daemon/cluster/listen_addr.go`, SwarmKit
 //! `ca/certificates.go` (retries of a refused machine), `ca/server.go` (who may join). A new node
-//! is READY at once: the time between its certificate and its first session is not modelled.
+//! is READY at once. Of the time between its certificate and its first session, only what the constraint enforcer
+//! does then is modelled.
 //!
 //! Not modelled: addresses other than the machine's own.
 
@@ -294,6 +295,7 @@ impl Stage {
         let host = self.machines.host(machine);
         self.swarm.kernel.network.renumber(host, node);
         self.machines.put(machine, SwarmMembership::Member(node));
+        self.swarm.check_joining(node);
         node
     }
 

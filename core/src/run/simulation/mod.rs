@@ -40,6 +40,7 @@ use crate::docker::daemon::NO_NODE;
 use crate::docker::http::{Request, Response};
 use crate::run::scenario::{Action, Claim, ParsedScenario, Step};
 use crate::shell::Line;
+use crate::state::chance::{ChoiceList, ChoiceMade};
 use crate::state::context::Record;
 use crate::swarm::Swarm;
 use std::borrow::Cow;
@@ -265,6 +266,18 @@ impl Simulation {
         }
     }
 
+    /// From now on, follows this list instead of the scenario's; `nth` counts from here. With a seed, all other choices
+    /// are drawn from it, so that forks of one moment can go different ways.
+    pub fn choose(&mut self, list: ChoiceList, seed: Option<u64>) {
+        self.history.apply(Input::Choose { list, seed });
+    }
+
+    /// The choices since the start, or since [`Self::choose`]. As a list, they repeat the run. Empty without
+    /// [`RunOptions::notes_choices`].
+    pub fn choices_made(&self) -> &[ChoiceMade] {
+        self.swarm().kernel.chance.made()
+    }
+
     /// The commands and faults applied from outside so far, with their times.
     pub fn inputs(&self) -> impl Iterator<Item = (SimTime, Action)> {
         let inputs = self.history.inputs().iter();
@@ -293,9 +306,11 @@ impl Simulation {
                     let (on, line) = (on.clone(), request.to_line());
                     Some((moment.time, Action::Run { on, line }))
                 }
-                Input::Stdin { .. } | Input::Interrupt { .. } | Input::Add(_) | Input::Finish => {
-                    None
-                }
+                Input::Stdin { .. }
+                | Input::Interrupt { .. }
+                | Input::Add(_)
+                | Input::Choose { .. }
+                | Input::Finish => None,
             })
     }
 
@@ -508,6 +523,13 @@ pub enum Input {
         process: u32,
         /// What the client has sent.
         input: TerminalInput,
+    },
+    /// See [`Simulation::choose`].
+    Choose {
+        /// The choices that are decided.
+        list: ChoiceList,
+        /// The seed of the others.
+        seed: Option<u64>,
     },
 }
 

@@ -33,6 +33,8 @@ pub struct RunOptions {
     pub choices: Option<Arc<Choices>>,
     /// The leader writes the reports of agents after this delay, and not every 100 ms.
     pub report_delay_ns: Option<u64>,
+    /// Keep every choice, for [`choices_made`](super::Simulation::choices_made).
+    pub notes_choices: bool,
 }
 
 impl RunOptions {
@@ -94,6 +96,7 @@ impl From<Options> for RunOptions {
             budget: Budget::RUN,
             choices: None,
             report_delay_ns: None,
+            notes_choices: false,
         }
     }
 }

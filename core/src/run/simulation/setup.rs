@@ -83,6 +83,14 @@ pub(super) fn stage(
         is_traced: !options.untraced,
     };
     let mut swarm = Swarm::new(settings.with_well_known_images(scenario.uses_well_known_images));
+    if !scenario.choices.is_empty() {
+        let own = scenario.choices.entries().iter().cloned();
+        let recorded = options.choices.iter().flat_map(|it| it.listed());
+        swarm.kernel.chance.follow(own.chain(recorded).collect());
+    }
+    if options.notes_choices {
+        swarm.kernel.chance.write_down();
+    }
     swarm.kernel.meter = Meter::new(options.budget);
     if let Some(latency) = scenario.timing.network_latency {
         swarm.kernel.network = crate::state::network::HostNetwork::new(latency.0);

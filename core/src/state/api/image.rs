@@ -47,6 +47,8 @@ pub struct ImageInspect {
     #[serde(rename = "RootFS")]
     pub root_fs: RootFs,
     pub config: ImageConfig,
+    #[serde(flatten)]
+    pub constant: serde_json::Map<String, serde_json::Value>,
 }
 
 /// The layers of an image.

@@ -146,7 +146,11 @@ impl Stats {
             "read": self.read.to_rfc3339(),
             "preread": "0001-01-01T00:00:00Z",
             "pids_stats": {"current": self.pids},
-            "blkio_stats": {"io_service_bytes_recursive": []},
+            "blkio_stats": {
+                "io_service_bytes_recursive": [], "io_serviced_recursive": null, "io_queue_recursive": null,
+                "io_service_time_recursive": null, "io_wait_time_recursive": null, "io_merged_recursive": null,
+                "io_time_recursive": null, "sectors_recursive": null,
+            },
             "num_procs": 0,
             "storage_stats": {},
             "cpu_stats": cpu(self.read.0.saturating_mul(self.cpus)),

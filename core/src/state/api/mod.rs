@@ -10,6 +10,7 @@
 mod base64;
 mod container;
 mod data;
+mod form;
 mod go_json;
 mod image;
 mod local;

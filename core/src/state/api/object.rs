@@ -133,7 +133,9 @@ pub struct JobIteration {
 impl Service {
     /// A service. `insert_defaults` adds the defaults of fields that its spec omits.
     pub fn of(service: &model::Service, ids: &IdTexts, insert_defaults: bool) -> Self {
-        let spec = |spec: &model::ServiceSpec| ServiceSpec::of(spec, ids, insert_defaults);
+        let spec = |spec: &model::ServiceSpec, form, insert_defaults| {
+            ServiceSpec::of(spec, ids, insert_defaults).in_form(form, insert_defaults)
+        };
         let endpoint = service.endpoint.as_ref().map(|endpoint| {
             let addresses = endpoint.virtual_ips.iter().map(|vip| VirtualIp {
                 network_id: ids.text(vip.network),
@@ -147,8 +149,9 @@ impl Service {
         });
         Self {
             head: Head::of(ids.text(service.id), &service.meta),
-            spec: spec(&service.spec),
-            previous_spec: service.previous_spec.as_deref().map(spec),
+            spec: spec(&service.spec, service.form, insert_defaults),
+            previous_spec: (service.previous_spec.as_deref())
+                .map(|it| spec(it, service.previous_form, false)),
             endpoint: endpoint.unwrap_or_default(),
             update_status: service.update_status.as_ref().map(|status| UpdateStatus {
                 state: status.state,
@@ -289,7 +292,7 @@ impl Task {
         Self {
             head: Head::of(ids.text(task.id), &task.meta),
             labels: Labels::new(),
-            spec: TaskSpec::of(&task.spec, ids, false),
+            spec: TaskSpec::of(&task.spec, ids, false).in_form(task.form),
             service_id: task.service_id.map_or_else(String::new, |id| ids.text(id)),
             slot: task.slot,
             node_id: task.node_id.map_or_else(String::new, |id| ids.text(id)),

@@ -205,7 +205,7 @@ pub struct UpdateConfig {
     /// The action when an update fails.
     pub failure_action: FailureAction,
     /// How long an updated task is monitored for failure, in nanoseconds.
-    #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub monitor: Option<u64>,
     /// The share of tasks that may fail.
     pub max_failure_ratio: Ratio,
@@ -238,7 +238,9 @@ impl UpdateConfig {
             parallelism: self.parallelism,
             delay_ns: self.delay,
             failure_action: self.failure_action,
-            monitor_ns: self.monitor.unwrap_or_default(),
+            monitor_ns: self
+                .monitor
+                .unwrap_or(model::UpdateConfig::default().monitor_ns),
             max_failure_ratio: self.max_failure_ratio.0,
             order: self.order,
         }

@@ -58,10 +58,29 @@ pub struct CaConfig {
     /// In nanoseconds.
     #[serde(skip_serializing_if = "is_default")]
     pub node_cert_expiry: i64,
-    #[serde(rename = "ExternalCAs", skip_serializing_if = "Vec::is_empty")]
+    #[serde(
+        rename = "ExternalCAs",
+        skip_serializing_if = "Vec::is_empty",
+        serialize_with = "with_certificates"
+    )]
     pub external_cas: Vec<ExternalCa>,
     #[serde(skip_serializing_if = "is_default")]
     pub force_rotate: u64,
+}
+
+/// The engine always sends the certificate of an external CA, which the model does not keep.
+fn with_certificates<S: serde::Serializer>(all: &[ExternalCa], to: S) -> Result<S::Ok, S::Error> {
+    #[derive(Serialize)]
+    struct WithCertificate<'c> {
+        #[serde(flatten)]
+        ca: &'c ExternalCa,
+        #[serde(rename = "CACert")]
+        certificate: &'c str,
+    }
+    to.collect_seq(all.iter().map(|ca| WithCertificate {
+        ca,
+        certificate: "",
+    }))
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

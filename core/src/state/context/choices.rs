@@ -5,6 +5,9 @@
 //! choices. [`Choices`] stores them by task: the k-th simulated task in a slot corresponds to the
 //! k-th recorded one.
 //!
+//! The nodes of tasks become entries of the run's list (`chance`). Recorded times are moments, not delays, so the
+//! components turn them into the option that they offer to the list.
+//!
 //! A choice is used only where the model allows it. For example, the recorded node is preferred
 //! among equally good nodes, but a node that the scheduler would not choose is never chosen. Then
 //! the run diverges from the recording, and the comparison shows it.
@@ -14,8 +17,9 @@ use std::sync::Arc;
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::TaskId;
 use crate::base::time::SimTime;
+use crate::state::chance::{Choice, ChoiceKind, ChoiceValue};
 use crate::state::engine::Health;
-use crate::state::model::{SlotKey, Task, TaskState};
+use crate::state::model::{SlotKey, Task, TaskName, TaskState};
 use crate::state::store::{Change, Delta, Store};
 
 /// The decisions of a recorded swarm.
@@ -78,6 +82,24 @@ pub struct StartFailure {
 }
 
 impl Choices {
+    /// The nodes of its tasks, as entries of a list.
+    pub(crate) fn listed(&self) -> impl Iterator<Item = Choice> {
+        self.tasks.iter().flat_map(|((service, place), tasks)| {
+            let name = TaskName {
+                service,
+                slot_or_node: place,
+            };
+            tasks.iter().zip(1..).filter_map(move |(task, nth)| {
+                let node = ChoiceValue::Word(task.node.clone()?);
+                Some(
+                    Choice::new(ChoiceKind::Node, node)
+                        .of(name.to_string())
+                        .nth(nth),
+                )
+            })
+        })
+    }
+
     /// Adds the next task of a place.
     pub fn push(&mut self, place: RecordedSlot, choice: TaskChoice) {
         self.tasks.entry(place).or_default().push(Arc::new(choice));

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::base::collections::BTreeMap;
 use crate::base::ids::ServiceId;
 use crate::base::time::SimTime;
+use crate::state::engine::bugs::EngineBug;
 
 /// A task that has moved away from the data in its volume.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -26,6 +27,8 @@ pub(crate) struct LeftData {
 pub(crate) struct Incidents {
     left_data: Arc<BTreeMap<LeftData, SimTime>>,
     rollbacks: Arc<BTreeMap<ServiceId, SimTime>>,
+    /// The services that have met the conditions of a bug, with their names.
+    triggers: Arc<BTreeMap<(EngineBug, ServiceId), String>>,
 }
 
 impl Incidents {
@@ -36,6 +39,19 @@ impl Incidents {
     /// Notes that the `failure_action` of a service takes its update back.
     pub(crate) fn note_rollback(&mut self, now: SimTime, service: ServiceId) {
         Arc::make_mut(&mut self.rollbacks).insert(service, now);
+    }
+
+    /// Notes that a service meets the conditions of a bug that is not modelled, whatever the versions of the engines.
+    pub(crate) fn note_trigger(&mut self, bug: EngineBug, service: ServiceId, name: &str) {
+        if !self.triggers.contains_key(&(bug, service)) {
+            Arc::make_mut(&mut self.triggers).insert((bug, service), name.to_owned());
+        }
+    }
+
+    /// The bugs whose conditions were met, each with the name of a service.
+    pub(crate) fn triggers(&self) -> impl Iterator<Item = (EngineBug, &str)> {
+        let all = self.triggers.iter();
+        all.map(|((bug, _), name)| (*bug, name.as_str()))
     }
 
     /// The tasks that have left their data since a moment, by service.

@@ -32,7 +32,9 @@ pub use crate::base::kernel::{EventQueue, Timer};
 use crate::base::rng::Stream;
 use crate::base::time::{SECOND, SimTime};
 use crate::shell::HostShells;
+use crate::state::chance::{Chance, ChoiceList, Chooser};
 use crate::state::endpoints::{Endpoints, ServiceEndpoints};
+use crate::state::engine::bugs::EngineBug;
 use crate::state::engine::{HostPorts, Hosts, Images, LocalVolumes};
 use crate::state::model::{Node, NodeDescription};
 use crate::state::network::{Absences, HostNetwork};
@@ -58,6 +60,8 @@ pub struct Context {
     pub settings: Arc<Settings>,
     /// One random stream per purpose.
     pub streams: Streams,
+    /// How choices are made.
+    pub(crate) chance: Chance,
     /// Generates the ID texts of objects.
     pub ids: IdTexts,
     /// The network between the hosts.
@@ -114,9 +118,23 @@ pub struct Streams {
     pub raft: Stream,
 }
 
+impl Streams {
+    fn new(seed: u64) -> Self {
+        Self {
+            ties: Stream::new(seed, "ties"),
+            heartbeats: Stream::new(seed, "heartbeats"),
+            raft: Stream::new(seed, "raft"),
+        }
+    }
+}
+
 impl Context {
     /// The state at the start of a run.
     pub fn new(settings: Settings) -> Self {
+        let mut chance = Chance::new(settings.seed, settings.ties == Ties::Seeded);
+        if let Some(recorded) = &settings.choices {
+            chance.follow(recorded.listed().collect());
+        }
         Self {
             now: SimTime::ZERO,
             queue: EventQueue::new(),
@@ -126,11 +144,8 @@ impl Context {
             } else {
                 Trace::off()
             },
-            streams: Streams {
-                ties: Stream::new(settings.seed, "ties"),
-                heartbeats: Stream::new(settings.seed, "heartbeats"),
-                raft: Stream::new(settings.seed, "raft"),
-            },
+            streams: Streams::new(settings.seed),
+            chance,
             ids: IdTexts::new(settings.seed),
             network: HostNetwork::default(),
             absences: Absences::default(),
@@ -196,8 +211,40 @@ impl Context {
                 store: &self.store,
                 sessions: followed.sessions(),
             }),
+            chooser: Some(Chooser {
+                chance: &mut self.chance,
+                store: &self.store,
+                now: self.now,
+            }),
         };
         (&mut self.raft, around)
+    }
+
+    /// What makes choices, and the streams that they are drawn from.
+    pub(crate) fn chooser(&mut self) -> (Chooser<'_>, &mut Streams) {
+        let chooser = Chooser {
+            chance: &mut self.chance,
+            store: &self.store,
+            now: self.now,
+        };
+        (chooser, &mut self.streams)
+    }
+
+    /// Follows a list from now on, and draws all other choices from a seed, if there is one.
+    pub(crate) fn choose(&mut self, list: ChoiceList, seed: Option<u64>) {
+        if let Some(seed) = seed {
+            self.streams = Streams::new(seed);
+            self.chance.reseed(seed);
+        }
+        self.chance.follow(list);
+        let (raft, mut around) = self.raft_mut();
+        raft.choose_timeouts_again(seed.is_some(), &mut around);
+    }
+
+    /// Whether the engine of the leader has a bug.
+    pub(crate) fn leader_has(&self, bug: EngineBug) -> bool {
+        let seat = self.raft.leader().and_then(|id| self.raft.seat_of(id));
+        seat.is_some_and(|seat| bug.is_on(self.machine(seat.host)))
     }
 
     /// The recorded decisions about a task, if the run follows a recording.
@@ -218,6 +265,7 @@ impl Context {
         self.trace.record_each(commit.at, &commit.changes);
         self.recent.note(commit);
         self.changed.note(commit);
+        (self.chance).on_changes(&self.store, commit.at, &commit.changes);
         if let Some(followed) = &mut self.followed {
             followed.on_changes(&self.store, &commit.changes);
         }

@@ -8,6 +8,7 @@
 
 mod address;
 mod cluster;
+mod form;
 mod network;
 mod node;
 mod resources;
@@ -25,6 +26,8 @@ pub use cluster::{
     Founding, JoinTokens, OrchestrationConfig, RaftConfig, Root, RootCa, Secret, SecretCount,
     SecretNumber,
 };
+pub use form::SpecForm;
+pub(crate) use form::SpecPart;
 pub use network::{
     IpamConfig, Network, NetworkAttachment, NetworkAttachmentConfig, NetworkSpec, OVERLAY,
     PREDEFINED_LABEL, VirtualIp,

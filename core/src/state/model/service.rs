@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::node::named_enum;
 use super::{
     Annotations, GenericRequest, JobIteration, Labels, Meta, NetworkAttachmentConfig, Platform,
-    RuntimeOptions, Text, Version, VirtualIp,
+    RuntimeOptions, SpecForm, Text, Version, VirtualIp,
 };
 use crate::base::ids::ServiceId;
 use crate::base::time::{SECOND, SimTime};
@@ -27,10 +27,16 @@ pub struct Service {
     /// The version of the spec; 0 at creation, then the object version that the client sent with
     /// each update.
     pub spec_version: Version,
+    /// Which optional parts of the spec were sent.
+    #[serde(skip)]
+    pub form: SpecForm,
     /// The previous spec, for a rollback.
     pub previous_spec: Option<Arc<ServiceSpec>>,
     /// The version of the previous spec.
     pub previous_spec_version: Option<Version>,
+    /// The form of the previous spec.
+    #[serde(skip)]
+    pub previous_form: SpecForm,
     /// Its allocated ports and virtual IPs.
     pub endpoint: Option<Arc<Endpoint>>,
     /// The status of its last rolling update.
@@ -47,8 +53,10 @@ impl Service {
             meta: Meta::default(),
             spec: spec.into(),
             spec_version: Version::default(),
+            form: SpecForm::default(),
             previous_spec: None,
             previous_spec_version: None,
+            previous_form: SpecForm::default(),
             endpoint: None,
             update_status: None,
             job_status: None,

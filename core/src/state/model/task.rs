@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     DriverConfig, Endpoint, GenericResource, Meta, NetworkAttachment, Node, PortConfig,
-    PublishMode, Service, TaskName, TaskSpec, Text, Version, VolumeAttachment,
+    PublishMode, Service, SpecForm, TaskName, TaskSpec, Text, Version, VolumeAttachment,
 };
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
@@ -23,6 +23,9 @@ pub struct Task {
     pub meta: Meta,
     /// The service's task spec when the task was created; never changed.
     pub spec: Arc<TaskSpec>,
+    /// Which optional parts of that spec were sent.
+    #[serde(skip)]
+    pub form: SpecForm,
     /// The version of the service's spec. Tasks without one are scheduled one by one.
     pub spec_version: Option<Version>,
     /// Its service. Network attachment tasks have none.
@@ -88,6 +91,7 @@ impl Task {
             id,
             meta: Meta::default(),
             spec,
+            form: SpecForm::default(),
             spec_version: None,
             service_id: None,
             slot: 0,

@@ -161,6 +161,7 @@ impl Check {
         let mut calm = run.outcome.verdict.without_failures();
         calm.cut_short.extend(unknown.into_iter().chain(spared));
         as_written::judge(written, options, &mut problems, &mut calm)?;
+        calm.note_engine_bugs(written);
         let seed_count = usize::try_from(search.seed_count.max(1)).unwrap_or(usize::MAX);
         let single_count = singles.len().saturating_mul(seed_count);
         let seeds = (0..seed_count.min(search.run_count_max))

@@ -6,9 +6,9 @@ use super::read::{InputPart, InspectReader};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::time::SECOND;
 use crate::run::scenario::{ImportedService, SpecPatch, WallTime};
-use crate::state::api::{Dns, Port, RestartPolicy, ServiceSpec, TaskSpec, UpdateConfig};
+use crate::state::api::{Dns, Port, ServiceSpec, TaskSpec, UpdateConfig};
 use crate::state::constraint::Constraint;
-use crate::state::model::{PublishMode, UpdateState};
+use crate::state::model::{LABEL_NAMESPACE, PublishMode, RestartPolicy, UpdateState};
 use crate::state::observed::DefaultedField;
 
 /// The names of objects by id.
@@ -225,7 +225,7 @@ fn unset(field: DefaultedField, spec: &mut ServiceSpec) -> bool {
             .is_some(),
         DefaultedField::RestartPolicy => task
             .restart_policy
-            .take_if(|it| *it == RestartPolicy::default())
+            .take_if(|it| it.to_model() == RestartPolicy::default())
             .is_some(),
         DefaultedField::StopGracePeriod => {
             let grace_ns = &mut task.container_spec.stop_grace_period;
@@ -241,6 +241,17 @@ impl ServiceRead {
         spec.update_config.is_some()
             && spec.rollback_config.is_some()
             && is_filled(&spec.task_template)
+    }
+
+    /// Notes that no engine has added to its task spec. The empty parts of a service of a stack count only if they are
+    /// those that `docker stack deploy` sends: otherwise the input was edited, and a plan would replace every task.
+    pub(super) fn trust_form(&mut self) {
+        let task = &self.spec.task_template;
+        let container = &task.container_spec;
+        self.past.as_sent = task.resources.is_some()
+            && task.placement.is_some()
+            && (!container.labels.contains_key(LABEL_NAMESPACE)
+                || container.privileges.is_some() && container.dns_config != Some(Dns::default()));
     }
 
     /// Removes the defaults that `docker service inspect` has added. Tasks show their specs as they are, so one
@@ -261,12 +272,10 @@ impl ServiceRead {
             .filter(|it| !is_filled(it));
         if let Some(task) = witness {
             self.spec.task_template = task.clone();
+            self.trust_form();
         }
-        self.spec
-            .task_template
-            .container_spec
-            .dns_config
-            .take_if(|it| *it == Dns::default());
+        let dns = &mut self.spec.task_template.container_spec.dns_config;
+        dns.take_if(|it| *it == Dns::default() && !self.past.as_sent);
         for field in DefaultedField::ALL {
             if !(field.is_of_task() && witness.is_some()) && unset(field, &mut self.spec) {
                 self.past.unsure.push(field);

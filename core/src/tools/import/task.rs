@@ -165,6 +165,8 @@ pub(super) fn read(
     let spec_of = |text: &str| specs.get(text)?.as_ref();
     if shows_defaults {
         service.remove_defaults(texts.iter().rev().filter_map(|text| spec_of(text)));
+    } else {
+        service.trust_form();
     }
     service.keep_previous();
     let mut tasks = Vec::new();

@@ -12,7 +12,7 @@ use crate::manager::control::DataObject;
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::state::api::ServiceSpec;
 use crate::state::context::{Context, Record, RecordKind};
-use crate::state::model::{Config, Secret, Service, SlotKey, TaskState};
+use crate::state::model::{Config, Secret, Service, SlotKey, SpecForm, SpecPart, TaskState};
 use crate::state::store::{Change, Delta, Store};
 
 /// What a deployment does to an object.
@@ -184,7 +184,13 @@ fn compare(
     renewed: &RenewedSlots,
 ) -> ObjectChange {
     let json = |service: &Service| {
-        let mut object = ServiceSpec::of(&service.spec, &context.ids, false);
+        // A part whose form is unknown on one side is shown alike on both.
+        let form = service.form.as_far_as(old.form).as_far_as(new.form);
+        let form = SpecForm::of(&|part| {
+            form.has(part)
+                .unwrap_or(part != SpecPart::Privileges && part != SpecPart::RestartWindow)
+        });
+        let mut object = ServiceSpec::of(&service.spec, &context.ids, false).in_form(form, false);
         // Digests are of interest only where a tag has moved.
         if old.spec.task.container.image != new.spec.task.container.image {
             object
@@ -198,7 +204,14 @@ fn compare(
         value
     };
     let mut fields = Vec::new();
-    differences(&mut fields, "", Some(&json(old)), Some(&json(new)));
+    let specs = [json(old), json(new)];
+    differences(&mut fields, "", Some(&specs[0]), Some(&specs[1]));
+    for part in SpecPart::ALL
+        .into_iter()
+        .filter(|it| old.form.differs_in(new.form, *it))
+    {
+        fields.extend(empty_part(&fields, part.path(), &specs));
+    }
     let replaced = before.tasks_of_service(old.id).filter(|task| {
         task.desired_state <= TaskState::Running
             && renewed.contains(&(old.id, task.slot_key()))
@@ -220,6 +233,19 @@ fn compare(
         fields,
         ..simple(action, "service", new.name())
     }
+}
+
+/// The change between an unset part and an empty one, which has no leaves.
+fn empty_part(known: &[Field], path: &str, specs: &[Value; 2]) -> Option<Field> {
+    let pointer = format!("/{}", path.replace('.', "/"));
+    let [before, after] = specs.each_ref().map(|it| it.pointer(&pointer).cloned());
+    let is_new = before != after && !known.iter().any(|it| it.path.starts_with(path));
+    is_new.then(|| Field {
+        path: path.to_owned(),
+        before,
+        after,
+        replaces_tasks: false,
+    })
 }
 
 /// Replaces the IDs of networks by their names, which users know.

@@ -9,7 +9,7 @@ use crate::run::report::verdict::AssumptionKind;
 use crate::run::scenario::Scenario;
 use crate::state::context::Context;
 use crate::state::message::finding;
-use crate::state::model::TaskName;
+use crate::state::model::{SpecPart, TaskName};
 use crate::swarm::local_data::is_local_volume;
 
 /// The kinds of assumptions under which a service counts as unchanged.
@@ -63,6 +63,9 @@ pub(super) fn assume_unseen(
         }
         let fields = before.observed.unsure.get(&old.id).into_iter().flatten();
         unsure.extend(fields.filter(|it| it.is_of_task()).map(|_| name.clone()));
+        let is_delay_unsure = old.form.has(SpecPart::RestartDelay).is_none()
+            && old.spec.task.restart == new.spec.task.restart;
+        unsure.extend(is_delay_unsure.then(|| name.clone()));
     }
     let secrets = compose::secrets(stack, config)
         .into_iter()

@@ -7,7 +7,9 @@ use crate::base::collections::StableSort as _;
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::values::{FlagValue, generic_resources, with_default_tag};
-use crate::state::model::{EndpointSpec, FileReference, ServiceMode, ServiceSpec};
+use crate::state::model::{
+    EndpointSpec, FileReference, ServiceMode, ServiceSpec, SpecForm, SpecPart,
+};
 
 /// A service to create.
 ///
@@ -18,6 +20,8 @@ use crate::state::model::{EndpointSpec, FileReference, ServiceMode, ServiceSpec}
 pub struct ServiceCreate {
     /// The spec. Without a name, the engine generates one.
     pub spec: ServiceSpec,
+    /// The optional parts of it that the client sends.
+    pub form: SpecForm,
     /// Files with further variables. Variables of the spec override them; one without a value takes the
     /// value from the client's environment.
     pub env_files: Vec<String>,
@@ -56,10 +60,14 @@ impl ServiceCreate {
                 .map(|word| word.to_lowercase()),
             &mut spec,
         )?;
+        let usual =
+            SpecForm::of(&|it| !matches!(it, SpecPart::Privileges | SpecPart::RestartWindow));
+        let form = spec::form_after(matches, &spec, usual);
         spec::apply(matches, &mut spec)?;
         Arc::make_mut(&mut spec.task).container.mounts = spec::mounts(matches, "mount")?;
         Ok(Self {
             spec,
+            form,
             env_files: matches.texts("env-file"),
             detach: matches.flag("detach"),
             quiet: matches.flag("quiet"),

@@ -13,8 +13,8 @@ use crate::docker::cli::values::{FlagValue, MountValue};
 use crate::state::api::Signed;
 use crate::state::model::{
     ContainerSpec, DriverConfig, EndpointMode, FailureAction, HealthConfig, Labels, Mount,
-    ResourceRequirements, RestartCondition, RestartPolicy, RuntimeOptions, ServiceSpec, TaskSpec,
-    UpdateConfig, UpdateOrder,
+    ResourceRequirements, RestartCondition, RestartPolicy, RuntimeOptions, ServiceSpec, SpecForm,
+    SpecPart, TaskSpec, UpdateConfig, UpdateOrder,
 };
 
 /// Writes every flag with one value into the spec.
@@ -39,6 +39,35 @@ pub(super) fn apply(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), Com
         Some(value) => Err(CommandOutput::not_simulated(value.error())),
         None => Ok(()),
     }
+}
+
+/// The form of a spec after [`apply`]: a flag sets its part, even to the default.
+pub(super) fn form_after(matches: &Matches, spec: &ServiceSpec, form: SpecForm) -> SpecForm {
+    let any = |names: &[&str]| names.iter().any(|name| matches.changed(name));
+    let has_amounts = || matches.changed_family("limit") || matches.changed_family("reserve");
+    let has_generic = || any(&["generic-resource-add", "generic-resource-rm"]);
+    // The first flag of a family brings the defaults of the others.
+    let has_monitor = |family: &str, is_new: bool| {
+        is_new && matches.changed_family(family) || matches.changed(&format!("{family}-monitor"))
+    };
+    let is_set = |part: &SpecPart| match part {
+        SpecPart::Resources | SpecPart::Reservations => has_amounts() || has_generic(),
+        SpecPart::Limits => has_amounts(),
+        SpecPart::Placement => {
+            matches.changed_family("constraint") || matches.changed_family("placement-pref")
+        }
+        SpecPart::Dns => matches.changed_family("dns"),
+        SpecPart::Privileges => matches.changed("credential-spec"),
+        SpecPart::RestartDelay => {
+            spec.task.restart.is_none() && matches.changed_family("restart")
+                || matches.changed("restart-delay")
+        }
+        SpecPart::RestartWindow => matches.changed("restart-window"),
+        SpecPart::UpdateMonitor => has_monitor("update", spec.update.is_none()),
+        SpecPart::RollbackMonitor => has_monitor("rollback", spec.rollback.is_none()),
+    };
+    let parts = SpecPart::ALL.into_iter().filter(is_set);
+    parts.fold(form, |form, part| form.with(part, true))
 }
 
 /// Sets the endpoint mode. Only `create` converts the word to lower case before.

@@ -12,7 +12,8 @@ use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::values::{FlagValue, generic_resources, with_default_tag};
 use crate::state::model::{
-    ContainerSpec, FileReference, Labels, Mount, PortConfig, ServiceMode, ServiceSpec, TaskSpec,
+    ContainerSpec, FileReference, Labels, Mount, PortConfig, Service, ServiceMode, ServiceSpec,
+    SpecForm, TaskSpec,
 };
 
 /// A change to a service.
@@ -90,6 +91,11 @@ impl ServiceUpdate {
                 _ => Ok(()),
             })?;
         Ok(self)
+    }
+
+    /// The form of the spec after the change.
+    pub(crate) fn form(&self, current: &Service) -> SpecForm {
+        spec::form_after(&self.flags, &current.spec, current.form)
     }
 
     /// The spec after the change.

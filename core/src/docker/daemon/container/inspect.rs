@@ -7,6 +7,7 @@ use super::ps::{health, state};
 use super::{find, id_of, labels_of, name_of, ports};
 use crate::base::collections::CollectTree as _;
 use crate::base::ids::NodeId;
+use crate::base::ids::engine_id;
 use crate::base::time::SimTime;
 use crate::docker::cli::container::{Inspect, ObjectType};
 use crate::docker::cli::{CommandOutput, print};
@@ -14,6 +15,7 @@ use crate::docker::daemon::inspect::{api_node, api_task, finish};
 use crate::docker::daemon::network::endpoint_id;
 use crate::docker::daemon::{find as store, image, join, network, volume};
 use crate::node::agent::{ContainerArgv, ContainerOf, LOCAL, hostname_of};
+use crate::node::agent::{HealthState, health_config};
 use crate::state::api::{self, AnyObject};
 use crate::state::engine::is_predefined_network;
 use crate::state::model::{Mount, MountType, NodeRole};
@@ -122,8 +124,15 @@ pub(crate) fn api_container(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> 
         },
         started_at: past(container.started_at),
         finished_at: past(container.end.map(|(at, _)| at)),
-        health: container.health_at(now).map(|_| api::Health {
+        health: container.health_at(now).map(|state| api::Health {
             status: health(of, now),
+            failing_streak: match (state, &of.spec.container.healthcheck) {
+                (HealthState::Unhealthy, check) => {
+                    health_config(&check.clone().unwrap_or_default()).retries
+                }
+                _ => 0,
+            },
+            log: [],
         }),
         ..api::ContainerState::default()
     };
@@ -144,6 +153,11 @@ pub(crate) fn api_container(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> 
     }
     let settings = settings_of(swarm, at, of);
     let bridge = networks.get("bridge").cloned().unwrap_or_default();
+    let purpose = format!("sandbox of {}", id_of(swarm, of));
+    let sandbox = (state.running).then(|| engine_id(swarm.kernel.settings.seed, &purpose));
+    let sandbox_key = sandbox
+        .as_ref()
+        .map(|id| format!("/var/run/docker/netns/{}", &id[..12]));
     api::Container {
         id: id_of(swarm, of),
         created: container.created_at,
@@ -164,7 +178,11 @@ pub(crate) fn api_container(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> 
             ..settings.config
         },
         network_settings: api::NetworkSettings {
+            sandbox_id: sandbox.unwrap_or_default(),
+            sandbox_key: sandbox_key.unwrap_or_default(),
+            constant: api::constant_fields("NetworkSettings"),
             ports,
+            endpoint_id: bridge.endpoint_id,
             gateway: bridge.gateway,
             ip_address: bridge.ip_address,
             ip_prefix_len: bridge.ip_prefix_len,

@@ -291,6 +291,7 @@ pub(in crate::docker) fn inspected(
             entrypoint: or_null(line.entrypoint),
             ..api::ImageConfig::default()
         },
+        constant: api::constant_fields("Image"),
         ..api::ImageInspect::default()
     })
 }

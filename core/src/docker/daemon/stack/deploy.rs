@@ -20,6 +20,7 @@ use crate::docker::compose::{
 };
 use crate::manager::control::{self, DataObject, GrpcCode};
 use crate::state::context::Context;
+use crate::state::engine::bugs::EngineVersion;
 use crate::state::message::service as message;
 use crate::state::model::{Config, IpamConfig, NetworkSpec, Secret};
 
@@ -266,7 +267,10 @@ impl StackDeployer<'_> {
 
     fn service(&mut self, service: StackService) -> Result<ServiceId, CommandOutput> {
         let StackService {
-            mut spec, refusal, ..
+            mut spec,
+            form,
+            refusal,
+            ..
         } = service;
         let name = spec.annotations.name.clone();
         let known = self.context.store.service_by_name(&name);
@@ -321,9 +325,9 @@ impl StackDeployer<'_> {
         let done = match &known {
             Some(service) => {
                 let (id, seen) = (service.id, service.meta.version);
-                control::update_service(self.context, id, seen, spec).map(|()| id)
+                control::update_service_as(self.context, id, seen, spec, form).map(|()| id)
             }
-            None => control::create_service(self.context, spec),
+            None => control::create_service_as(self.context, spec, form),
         };
         let done = done.map_err(|error| failed(&format!("Error response from daemon: {error}")))?;
         // The client drops the warnings about new services.
@@ -336,14 +340,5 @@ impl StackDeployer<'_> {
 
 /// Clients before 29.3 sort ports only by the published one. A client is taken to have its engine's version.
 fn sorts_ports_fully(context: &Context) -> bool {
-    let version = context
-        .hosts
-        .current
-        .engine
-        .as_ref()
-        .map_or("", |engine| &engine.engine_version);
-    version
-        .split('.')
-        .map_while(|part| part.parse::<u32>().ok())
-        .ge([29, 3])
+    EngineVersion::of(&context.hosts.current) >= Some(EngineVersion([29, 3, 0]))
 }

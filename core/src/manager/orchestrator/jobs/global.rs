@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::{iteration, raise_desired_state, restart_tasks};
+use super::{copy_count, iteration, raise_desired_state, restart_tasks};
 use crate::base::collections::FlatMap;
 use crate::base::ids::{NodeId, TaskId};
 use crate::manager::orchestrator::restart::RestartSupervisor;
@@ -48,6 +48,16 @@ fn matching_nodes(context: &Context, service: &Service) -> Nodes {
 /// Creates missing tasks, replaces failed ones, removes those of earlier iterations, and shuts down
 /// those on DOWN or drained nodes.
 pub fn reconcile(context: &mut Context, restart: &mut RestartSupervisor, service: &Service) {
+    reconcile_with(context, restart, service, 0);
+}
+
+/// The same beside some orchestrators of earlier terms.
+pub(super) fn reconcile_with(
+    context: &mut Context,
+    restart: &mut RestartSupervisor,
+    service: &Service,
+    stale_count: u32,
+) {
     let nodes = matching_nodes(context, service);
     let iteration = iteration(service);
     let mut task_of_node: FlatMap<NodeId, (TaskId, TaskState)> = FlatMap::new();
@@ -66,8 +76,11 @@ pub fn reconcile(context: &mut Context, restart: &mut RestartSupervisor, service
             _ => {}
         }
     }
-    let missing = nodes.candidates.iter();
-    let missing = missing.filter(|node| !task_of_node.contains_key(node));
+    let mut missing = nodes.candidates;
+    missing.retain(|node| !task_of_node.contains_key(node));
+    if !missing.is_empty() {
+        missing = missing.repeat(copy_count(context, service, stale_count));
+    }
     let stopping: Vec<TaskId> = nodes
         .invalid
         .iter()
@@ -80,7 +93,7 @@ pub fn reconcile(context: &mut Context, restart: &mut RestartSupervisor, service
     } = context;
     let (now, cluster) = (*now, Arc::clone(store.cluster()));
     let mut batch = store.batch(now);
-    for &node in missing {
+    for node in missing {
         let mut task = new_task(&cluster, service, 0, Some(node), now);
         task.desired_state = TaskState::Complete;
         batch.update(|tx| tx.create_task(task));

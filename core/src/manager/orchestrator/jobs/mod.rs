@@ -8,7 +8,8 @@
 //! Upstream behaviour that may look like a bug here: a job ignores nodes that are lost, drained or
 //! added until it is reconciled for another reason. A failed task that its restart policy gives up
 //! is forgotten, so the next reconciliation creates a new one in its slot; with several failing
-//! slots that never ends. Slots are numbered from 0.
+//! slots that never ends. Slots are numbered from 0. A manager that loses the leadership does not stop this
+//! orchestrator, so it has two when it leads again, and both create the missing tasks.
 
 pub mod global;
 pub mod replicated;
@@ -18,7 +19,9 @@ use super::service::remove_tasks_of_service;
 use super::task_init::check_tasks;
 use crate::base::collections::FlatMap;
 use crate::base::ids::{ServiceId, TaskId};
+use crate::state::chance::{ChoiceSubject, race};
 use crate::state::context::Context;
+use crate::state::engine::bugs::EngineBug;
 use crate::state::model::{JobIteration, Service, ServiceMode, TaskState, Version};
 use crate::state::store::{Change, Delta, Stamp, WriteBatch};
 
@@ -29,6 +32,8 @@ pub struct JobsOrchestrator {
     pub restart: RestartSupervisor,
     /// Replicated jobs that needed no changes at their last reconciliation, with its inputs.
     settled: FlatMap<ServiceId, Basis>,
+    /// The orchestrators that are left from earlier terms of the leader.
+    pub(crate) stale_count: u32,
 }
 
 /// The inputs of a reconciliation: while they are unchanged, so is its result.
@@ -77,6 +82,10 @@ impl JobsOrchestrator {
                 if delta.present().is_some() {
                     self.reconcile(context, service);
                 } else {
+                    if context.store.tasks_of_service(service).next().is_some() {
+                        let bug = EngineBug::RemovedJobLeavesTasks;
+                        (context.incidents).note_trigger(bug, service, delta.object().name());
+                    }
                     remove_tasks_of_service(context, service);
                     self.restart.forget_service(service);
                     self.settled.remove(&service);
@@ -108,18 +117,16 @@ impl JobsOrchestrator {
                 }
                 let (restart, service) = (&mut self.restart, &service);
                 // Upstream only logs the error.
-                let _ = replicated::reconcile(
-                    context,
-                    restart,
-                    service,
-                    max_concurrent,
-                    total_completions,
-                );
+                let counts = (max_concurrent, total_completions);
+                let _ =
+                    replicated::reconcile_with(context, restart, service, counts, self.stale_count);
                 if self.basis(context, service) == basis {
                     self.settled.insert(id, basis);
                 }
             }
-            ServiceMode::GlobalJob => global::reconcile(context, &mut self.restart, &service),
+            ServiceMode::GlobalJob => {
+                global::reconcile_with(context, &mut self.restart, &service, self.stale_count);
+            }
             ServiceMode::Replicated { .. } | ServiceMode::Global => {}
         }
     }
@@ -131,6 +138,17 @@ impl JobsOrchestrator {
             ended_starts: self.restart.ended_starts(),
         }
     }
+}
+
+/// How often the missing tasks of a job are created: once by each orchestrator that has not seen them yet.
+fn copy_count(context: &mut Context, service: &Service, stale_count: u32) -> usize {
+    let of = ChoiceSubject::Service(Some(service.id));
+    // The version of the store tells one race from the next.
+    let first_lot = u32::try_from(context.store.version().index).unwrap_or_default() << 4;
+    let (mut chooser, _) = context.chooser();
+    let lots = (0..stale_count).map(|stale| first_lot.wrapping_add(stale));
+    let blind = lots.filter(|&lot| !chooser.is_upset(&race::SECOND_ORCHESTRATOR, of, lot, true));
+    1 + blind.count()
 }
 
 /// Passes failed tasks to the restart supervisor, if they are still wanted.

@@ -7,7 +7,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use super::{iteration, raise_desired_state, restart_tasks};
+use super::{copy_count, iteration, raise_desired_state, restart_tasks};
 use crate::base::collections::BTreeSet;
 use crate::manager::orchestrator::restart::RestartSupervisor;
 use crate::manager::orchestrator::task::new_task;
@@ -35,6 +35,23 @@ pub fn reconcile(
     service: &Service,
     max_concurrent: u64,
     total_completions: u64,
+) -> Result<(), Underflow> {
+    reconcile_with(
+        context,
+        restart,
+        service,
+        (max_concurrent, total_completions),
+        0,
+    )
+}
+
+/// The same beside some orchestrators of earlier terms.
+pub(super) fn reconcile_with(
+    context: &mut Context,
+    restart: &mut RestartSupervisor,
+    service: &Service,
+    (max_concurrent, total_completions): (u64, u64),
+    stale_count: u32,
 ) -> Result<(), Underflow> {
     let iteration = iteration(service);
     let done = context.store.done_tasks_of_job(service.id, iteration);
@@ -71,7 +88,10 @@ pub fn reconcile(
     let free = (first_slot..total_completions).filter(is_free);
     // If no slot is free, upstream uses slot 0.
     let new_slots = free.chain(std::iter::repeat(0)).take(new_count);
-    let new_slots: Vec<u64> = new_slots.collect();
+    let mut new_slots: Vec<u64> = new_slots.collect();
+    if !new_slots.is_empty() {
+        new_slots = new_slots.repeat(copy_count(context, service, stale_count));
+    }
     let Context {
         store, queue, now, ..
     } = context;

@@ -8,7 +8,8 @@
 //! Upstream an updater is a goroutine with one goroutine per worker. Here each is a state machine
 //! that is polled at the end of every transaction and after every timer. When a task ends, the
 //! restart supervisor replaces it first, with the current spec; then the failure is counted; then
-//! workers take more slots.
+//! workers take more slots. Both orders are races upstream: see `failure-order` and `next-slot` in
+//! [`crate::chance`].
 //!
 //! Not modelled: changed registry credentials, which update a service without replacing tasks.
 
@@ -59,7 +60,7 @@ impl UpdateSupervisor {
         order: SlotOrder,
     ) {
         if let Some(running) = self.updaters.get(&service.id) {
-            if running.is_for(&service.spec) {
+            if running.is_for(service) {
                 return;
             }
             self.cancel(&mut context.queue, service.id);
@@ -73,6 +74,11 @@ impl UpdateSupervisor {
             }
             self.updaters.insert(service.id, updater);
         }
+    }
+
+    /// Whether any update is running.
+    pub(crate) fn is_busy(&self) -> bool {
+        !self.updaters.is_empty()
     }
 
     /// The new tasks that a running update waits for. None if the service is not being updated.
@@ -109,14 +115,14 @@ impl UpdateSupervisor {
     ) {
         if !self.updaters.is_empty() {
             for change in changes {
-                self.on_change(context, change);
+                self.on_change(context, restart, change);
             }
         }
         self.advance(context, restart);
     }
 
     /// Watches tasks created by updates.
-    fn on_change(&mut self, context: &mut Context, change: &Change) {
+    fn on_change(&mut self, context: &mut Context, restart: &RestartSupervisor, change: &Change) {
         match change {
             Change::Task(Delta::Updated { new, .. }) if new.status.state >= TaskState::Running => {
                 let updater = new.service_id.and_then(|id| self.updaters.get_mut(&id));
@@ -125,7 +131,7 @@ impl UpdateSupervisor {
                     self.due.insert(updater.service_id());
                 }
                 if new.status.state > TaskState::Running
-                    && updater.task_failed(context, new.id) == UpdaterState::Done
+                    && updater.task_failed(context, restart, new) == UpdaterState::Done
                 {
                     let service = updater.service_id();
                     self.cancel(&mut context.queue, service);

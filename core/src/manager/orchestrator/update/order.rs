@@ -6,7 +6,9 @@
 use crate::base::collections::StableSort as _;
 use crate::base::time::SimTime;
 use crate::manager::orchestrator::slot::Slot;
-use crate::state::context::{Context, Ties};
+use crate::state::chance::{ChoiceKind, ChoiceSubject};
+use crate::state::context::Context;
+use crate::state::store::Store;
 
 /// Whether the slots are sorted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,9 +24,6 @@ pub(super) fn hand_out_order(context: &mut Context, slots: &mut [Slot], order: S
     if order == SlotOrder::Given {
         return;
     }
-    if context.settings.ties == Ties::Seeded {
-        context.streams.ties.shuffle(slots);
-    }
     if let Some(followed) = &context.followed {
         slots.order_by_key(|slot| {
             let task = slot.tasks.first();
@@ -32,4 +31,18 @@ pub(super) fn hand_out_order(context: &mut Context, slots: &mut [Slot], order: S
             next_at.unwrap_or(SimTime::MAX)
         });
     }
+    let first = slots.first().and_then(|slot| slot.tasks.first());
+    let service = ChoiceSubject::Service(first.and_then(|task| task.service_id));
+    let name = |store: &Store, slot: &Slot| {
+        let task = slot.tasks.first();
+        task.map(|task| store.task_name(task)).unwrap_or_default()
+    };
+    let (mut chooser, streams) = context.chooser();
+    chooser.shuffle(
+        ChoiceKind::SlotOrder,
+        service,
+        slots,
+        &mut streams.ties,
+        &name,
+    );
 }

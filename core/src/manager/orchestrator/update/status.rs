@@ -113,6 +113,7 @@ fn roll_back(context: &mut Context, id: ServiceId, message: Text) {
         }
         if let Some(spec) = service.previous_spec.take() {
             service.spec = spec;
+            service.form = std::mem::take(&mut service.previous_form);
             service.spec_version = service.previous_spec_version.take().unwrap_or_default();
         }
     });

@@ -14,9 +14,10 @@ use crate::base::time::{SECOND, SimTime};
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::manager::orchestrator::restart::RestartSupervisor;
 use crate::manager::orchestrator::slot::Slot;
+use crate::state::chance::{ChoiceSubject, race};
 use crate::state::context::{Context, Event};
 use crate::state::model::{
-    FailureAction, Service, ServiceSpec, Task, TaskState, UpdateConfig, UpdateOrder, UpdateState,
+    FailureAction, Service, Task, TaskState, UpdateConfig, UpdateOrder, UpdateState,
 };
 
 /// A running update.
@@ -41,6 +42,8 @@ pub(super) struct Updater {
     failure_count: u32,
     /// Tasks that failed after the last slot was taken; they are counted when monitoring starts.
     uncounted: Vec<TaskId>,
+    /// Tasks whose failure stops the update, and their workers if these take a slot before it does.
+    fatal: Vec<(TaskId, Option<usize>)>,
     /// The end of the monitoring period, once all workers are done.
     monitor_timer: Option<Timer>,
     /// The update was paused or rolled back, so it must not be marked as completed.
@@ -143,6 +146,7 @@ impl Updater {
             created,
             failure_count: 0,
             uncounted: Vec::new(),
+            fatal: Vec::new(),
             monitor_timer: None,
             is_stopped: false,
         })
@@ -173,9 +177,9 @@ impl Updater {
         }
     }
 
-    /// Whether this update is for the given spec.
-    pub(super) fn is_for(&self, spec: &Arc<ServiceSpec>) -> bool {
-        self.service.spec == *spec
+    /// Whether this update is for the present spec of a service.
+    pub(super) fn is_for(&self, service: &Service) -> bool {
+        self.service.spec == service.spec && !self.service.form.differs_in_task(service.form)
     }
 
     /// Cancels its timers.
@@ -222,7 +226,13 @@ impl Updater {
     }
 
     /// Handles the failure of a task.
-    pub(super) fn task_failed(&mut self, context: &mut Context, task: TaskId) -> UpdaterState {
+    pub(super) fn task_failed(
+        &mut self,
+        context: &mut Context,
+        restart: &RestartSupervisor,
+        failed: &Task,
+    ) -> UpdaterState {
+        let task = failed.id;
         let is_watching = self.config.failure_action != FailureAction::Continue;
         if !is_watching || !self.created.contains_key(&task) {
             return UpdaterState::Waiting;
@@ -236,12 +246,64 @@ impl Updater {
             }
             return UpdaterState::Done;
         }
+        let worker = self.racing_worker(restart, task);
+        if worker.is_none() && self.fatal.is_empty() {
+            self.take_failure(context, task);
+            return UpdaterState::Waiting;
+        }
+        let worker = worker.filter(|_| self.wins_slot(context, failed));
+        self.fatal.push((task, worker));
+        UpdaterState::Waiting
+    }
+
+    /// The worker that asks for another slot because of the very failure that stops the update.
+    fn racing_worker(&self, restart: &RestartSupervisor, task: TaskId) -> Option<usize> {
+        let (index, created) = (*self.waiting.get(&task)?, self.created.get(&task)?);
+        let is_racing = !self.queue.is_empty()
+            && self.config.delay_ns == 0
+            && !created.is_counted
+            && self.is_ratio_exceeded(self.failure_count + 1)
+            && self.may_go_on(restart, &self.workers[index]);
+        is_racing.then_some(index)
+    }
+
+    /// Whether such a worker gets its slot.
+    fn wins_slot(&self, context: &mut Context, failed: &Task) -> bool {
+        if let Some(followed) = &context.followed {
+            let taken = self.fatal.iter().filter(|(_, it)| it.is_some()).count();
+            let old = self.queue.get(taken).and_then(|slot| slot.tasks.first());
+            let next_at = old.and_then(|old| followed.next_created_at(&context.store, old));
+            return next_at.is_some_and(|at| at < context.now + SECOND);
+        }
+        let (race, goes_on_mostly) = match (self.workers.len(), self.fatal.len()) {
+            (1, _) => (&race::NEXT_SLOT_OF_ONE, false),
+            (_, 0) => (&race::NEXT_SLOT_OF_SEVERAL, true),
+            _ => (&race::FURTHER_SLOT, false),
+        };
+        let of = ChoiceSubject::Task(failed);
+        context.chooser().0.is_upset(race, of, failed.id.0, true) != goes_on_mostly
+    }
+
+    /// Handles a failure before the monitoring period.
+    fn take_failure(&mut self, context: &mut Context, task: TaskId) {
         if self.queue.is_empty() {
             self.uncounted.push(task);
         } else if self.count_failure(context, task) {
             self.queue.clear();
         }
-        UpdaterState::Waiting
+    }
+
+    /// Lets the workers that have won their races take a slot, then stops the update.
+    fn end_races(&mut self, context: &mut Context, restart: &mut RestartSupervisor) {
+        let fatal = std::mem::take(&mut self.fatal);
+        for index in fatal.iter().filter_map(|&(_, worker)| worker) {
+            self.busy_count -= usize::from(self.is_busy(index));
+            self.advance_worker(context, restart, index);
+            self.busy_count += usize::from(self.is_busy(index));
+        }
+        for (task, _) in fatal {
+            self.take_failure(context, task);
+        }
     }
 
     /// Counts a failure if it happened within the monitoring period. If there are too many, applies
@@ -258,7 +320,7 @@ impl Updater {
         }
         created.is_counted = true;
         self.failure_count += 1;
-        if !self.is_ratio_exceeded() {
+        if !self.is_ratio_exceeded(self.failure_count) {
             return false;
         }
         let status = self.service.update_status.as_ref();
@@ -279,8 +341,8 @@ impl Updater {
         clippy::cast_precision_loss,
         reason = "upstream compares 32-bit floats"
     )]
-    fn is_ratio_exceeded(&self) -> bool {
-        self.failure_count as f32 / self.dirty_count as f32 > self.config.max_failure_ratio
+    fn is_ratio_exceeded(&self, failure_count: u32) -> bool {
+        failure_count as f32 / self.dirty_count as f32 > self.config.max_failure_ratio
     }
 
     /// Lets all workers continue as far as they can, then starts monitoring.
@@ -292,6 +354,7 @@ impl Updater {
         if self.monitor_timer.is_some() {
             return UpdaterState::Waiting;
         }
+        self.end_races(context, restart);
         let mut next = 0;
         loop {
             let ended = restart.take_ended(self.service.id);

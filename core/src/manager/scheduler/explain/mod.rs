@@ -16,7 +16,8 @@ use super::Scheduler;
 use super::filters::{FilterKind, Mismatch};
 use super::placement::Turn;
 use crate::base::ids::{NodeId, TaskId};
-use crate::state::context::{Context, Ties};
+use crate::state::chance::Chooser;
+use crate::state::context::Context;
 use recorder::Recorder;
 use remedy::Remedy;
 
@@ -162,27 +163,21 @@ impl Scheduler {
             return None;
         }
         // As in a real round, preassigned tasks are handled first and use up resources.
-        let mut before: Vec<TaskId> = scheduler.pre_pending.iter().copied().collect();
+        let mut before = scheduler.preassigned(context);
         let mut ties = context.streams.ties.clone();
-        let is_seeded = context.settings.ties == Ties::Seeded;
-        if is_seeded && !before.is_empty() {
-            ties.shuffle(&mut before);
-        }
+        let mut chooser = Chooser {
+            chance: &mut context.chance.clone(),
+            store: &context.store,
+            now: context.now,
+        };
+        scheduler.order_preassigned(&mut before, &mut chooser, &mut ties);
         for id in before {
             if let Some(other) = scheduler.view.known_task(id).cloned() {
                 scheduler.try_preassigned(context, &other);
             }
         }
         let mut recorder = Recorder::new(task, &context.ids, context.now);
-        let stream = is_seeded.then_some(&mut ties);
-        scheduler.decide(
-            &context.store,
-            &context.ids,
-            stream,
-            context.followed.as_ref(),
-            context.now,
-            &mut recorder,
-        );
+        scheduler.decide(chooser, &mut ties, &context.ids, &mut recorder);
         recorder.into_explanation()
     }
 

@@ -627,6 +627,7 @@ impl World for Stage {
                 self.swarm.enter_followed();
             }
             Input::Add(steps) => self.add_steps(steps),
+            Input::Choose { list, seed } => self.swarm.kernel.choose(list, seed),
             Input::Finish => {
                 self.swarm.finish();
                 self.judge(Expectations::finish);

@@ -21,8 +21,13 @@ pub const INERT_SETTINGS: &[(&str, &str, &str)] = &[
     ("BlkioDeviceWriteIOps", "", "null"),
     ("BlkioWeight", "", "0"),
     ("BlkioWeightDevice", "", "null"),
+    ("Cgroup", "", "\"\""),
     ("CgroupParent", "cgroup-parent", "\"\""),
     ("CgroupnsMode", "cgroupns", "\"private\""),
+    ("ConsoleSize", "", "[0,0]"),
+    ("ContainerIDFile", "", "\"\""),
+    ("CpuCount", "", "0"),
+    ("CpuPercent", "", "0"),
     ("CpuPeriod", "cpu-period", "0"),
     ("CpuQuota", "cpu-quota", "0"),
     ("CpuRealtimePeriod", "cpu-rt-period", "0"),
@@ -33,18 +38,29 @@ pub const INERT_SETTINGS: &[(&str, &str, &str)] = &[
     ("DeviceCgroupRules", "device-cgroup-rule", "null"),
     ("DeviceRequests", "", "null"),
     ("Devices", "", "null"),
+    ("IOMaximumBandwidth", "", "0"),
+    ("IOMaximumIOps", "", "0"),
     ("IpcMode", "ipc", "\"private\""),
+    ("MaskedPaths", "", MASKED_PATHS),
     ("MemorySwap", "memory-swap", "0"),
     ("MemorySwappiness", "memory-swappiness", "null"),
     ("OomKillDisable", "oom-kill-disable", "false"),
     ("PidMode", "pid", "\"\""),
     ("Privileged", "privileged", "false"),
+    ("ReadonlyPaths", "", READONLY_PATHS),
     ("Runtime", "runtime", "\"runc\""),
     ("SecurityOpt", "security-opt", "null"),
     ("ShmSize", "shm-size", "67108864"),
     ("UTSMode", "uts", "\"\""),
     ("UsernsMode", "userns", "\"\""),
 ];
+
+/// What an engine hides from containers, and what it does not let them write (moby `oci/defaults.go`).
+const MASKED_PATHS: &str = r#"["/proc/asound", "/proc/acpi", "/proc/interrupts", "/proc/kcore", "/proc/keys",
+    "/proc/latency_stats", "/proc/timer_list", "/proc/timer_stats", "/proc/sched_debug", "/proc/scsi", "/sys/firmware",
+    "/sys/devices/virtual/powercap"]"#;
+const READONLY_PATHS: &str =
+    r#"["/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger"]"#;
 
 /// All settings of a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -227,6 +243,11 @@ impl HostConfig {
         }
         if matches!(self.network_mode.as_str(), "" | "default") {
             "bridge".clone_into(&mut self.network_mode);
+        }
+        if self.inert.get("Privileged") == Some(&Value::Bool(true)) {
+            for key in ["MaskedPaths", "ReadonlyPaths"] {
+                self.inert.entry(key).or_insert(Value::Null);
+            }
         }
         for (key, _, default) in INERT_SETTINGS {
             let default = || serde_json::from_str(default).unwrap_or_default();

@@ -215,13 +215,25 @@ pub struct ContainerState {
 #[serde(rename_all = "PascalCase")]
 pub struct Health {
     pub status: &'static str,
+    /// The number of retries if it is unhealthy, and 0 otherwise.
+    pub failing_streak: u64,
+    /// The probes are not kept.
+    pub log: [(); 0],
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct NetworkSettings {
+    /// Its network namespace, while it runs.
+    #[serde(rename = "SandboxID")]
+    pub sandbox_id: String,
+    pub sandbox_key: String,
+    #[serde(flatten)]
+    pub constant: serde_json::Map<String, serde_json::Value>,
     pub ports: PortMap,
-    /// This field and the next three repeat those of the default bridge network.
+    /// This field and the next four repeat those of the default bridge network.
+    #[serde(rename = "EndpointID")]
+    pub endpoint_id: String,
     pub gateway: String,
     #[serde(rename = "IPAddress")]
     pub ip_address: String,

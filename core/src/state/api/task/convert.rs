@@ -6,7 +6,8 @@ use super::super::{drop_default, is_default};
 use super::{
     Amounts, BindOptions, ConfigReference, ContainerSpec, Discrete, Dns, Driver, Generic,
     Healthcheck, Limit, Mount, Networking, Placement, PlatformSpec, Preference, Reference,
-    Resources, RestartPolicy, SecretReference, Spread, TaskSpec, TmpfsOptions, VolumeOptions,
+    Resources, RestartPolicy, SecretReference, SentRestartPolicy, Spread, TaskSpec, TmpfsOptions,
+    VolumeOptions,
 };
 use crate::base::ids::IdTexts;
 use crate::base::time::SECOND;
@@ -29,6 +30,45 @@ impl From<model::RestartPolicy> for RestartPolicy {
             delay: policy.delay_ns,
             max_attempts: policy.max_attempts,
             window: policy.window_ns,
+            has_delay: true,
+            has_window: policy.window_ns != 0,
+        }
+    }
+}
+
+impl From<SentRestartPolicy> for RestartPolicy {
+    fn from(sent: SentRestartPolicy) -> Self {
+        Self {
+            condition: sent.condition,
+            delay: sent.delay.unwrap_or(Self::default().delay),
+            max_attempts: sent.max_attempts,
+            window: sent.window.unwrap_or_default(),
+            has_delay: sent.delay.is_some(),
+            has_window: sent.window.is_some(),
+        }
+    }
+}
+
+impl From<RestartPolicy> for SentRestartPolicy {
+    fn from(policy: RestartPolicy) -> Self {
+        let has_delay = policy.has_delay || policy.delay != RestartPolicy::default().delay;
+        Self {
+            condition: policy.condition,
+            delay: has_delay.then_some(policy.delay),
+            max_attempts: policy.max_attempts,
+            window: (policy.has_window || policy.window != 0).then_some(policy.window),
+        }
+    }
+}
+
+impl RestartPolicy {
+    /// The policy in the model.
+    pub(crate) const fn to_model(&self) -> model::RestartPolicy {
+        model::RestartPolicy {
+            condition: self.condition,
+            delay_ns: self.delay,
+            max_attempts: self.max_attempts,
+            window_ns: self.window,
         }
     }
 }
@@ -187,15 +227,7 @@ impl TaskSpec {
             aliases: one.aliases.clone(),
             driver_opts: one.driver_opts.clone(),
         });
-        let restart = self
-            .restart_policy
-            .as_ref()
-            .map(|policy| model::RestartPolicy {
-                condition: policy.condition,
-                delay_ns: policy.delay,
-                max_attempts: policy.max_attempts,
-                window_ns: policy.window,
-            });
+        let restart = self.restart_policy.as_ref().map(RestartPolicy::to_model);
         let mut container = self.container_spec.to_model();
         let resources = self.resources.clone().unwrap_or_default();
         let limits = resources.limits.unwrap_or_default();

@@ -369,7 +369,7 @@ pub struct Discrete {
 
 /// When a task that has ended is replaced by a new one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "PascalCase", default, deny_unknown_fields)]
+#[serde(from = "SentRestartPolicy", into = "SentRestartPolicy")]
 pub struct RestartPolicy {
     /// Whether tasks are restarted always, only after a failure, or never.
     pub condition: RestartCondition,
@@ -378,8 +378,28 @@ pub struct RestartPolicy {
     /// The maximum number of restarts; 0 for no limit.
     pub max_attempts: u64,
     /// The window in which restarts are counted, in nanoseconds; 0 for no window.
-    #[serde(skip_serializing_if = "is_default")]
     pub window: u64,
+    /// Whether the delay is written even if it is the default.
+    pub has_delay: bool,
+    /// The same for the window.
+    pub has_window: bool,
+}
+
+/// A restart policy as JSON has it.
+#[derive(Default, Serialize, Deserialize)]
+#[serde(
+    rename = "RestartPolicy",
+    rename_all = "PascalCase",
+    default,
+    deny_unknown_fields
+)]
+struct SentRestartPolicy {
+    condition: RestartCondition,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    delay: Option<u64>,
+    max_attempts: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    window: Option<u64>,
 }
 
 /// Where tasks can run.

@@ -9,6 +9,7 @@ use super::{Group, ProcessState, RaftEvent, Surroundings};
 use crate::base::ids::NodeId;
 use crate::base::kernel::Timer;
 use crate::base::time::{SECOND, SimTime};
+use crate::state::chance::ChoiceKind;
 use crate::state::raft::MemberId;
 
 /// The initial reconnection delay.
@@ -119,12 +120,12 @@ impl Group {
             around.cancel(&mut connection.redial);
         } else if connection.is_frozen {
             self.come_up(from, to);
-        } else if connection.redial.is_none() {
+        } else if let (None, Some(seat)) = (connection.redial, self.seats.get(&to)) {
             let away_ns = around.now.since(connection.since);
             let wait_ns = REDIAL_MIN_NS.saturating_add(away_ns.saturating_mul(3) / 5);
-            let delay_ns = around.stream.below(wait_ns.min(REDIAL_MAX_NS));
-            let recorded = around.elections.zip(self.seats.get(&to));
-            let latest = recorded.and_then(|(it, seat)| it.redial_by(seat.host, around.now));
+            let delay_ns =
+                around.delay_ns(ChoiceKind::Redial, seat.host, wait_ns.min(REDIAL_MAX_NS));
+            let latest = (around.elections).and_then(|it| it.redial_by(seat.host, around.now));
             let at = (around.now + delay_ns).min(latest.unwrap_or(SimTime::MAX));
             connection.redial = Some(around.push(at, RaftEvent::Redial(from, to)));
         }

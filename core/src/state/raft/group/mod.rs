@@ -18,6 +18,7 @@ use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::base::kernel::Timer;
 use crate::base::time::SimTime;
+use crate::state::chance::ChoiceKind;
 use crate::state::model::SecretNumber;
 use crate::state::network::HostNetwork;
 pub(super) use connections::BrokenConnection;
@@ -105,6 +106,8 @@ pub struct Seat {
     /// Since when it has had no leader.
     pub(super) leaderless_since: Option<SimTime>,
     is_announced: bool,
+    /// How often its process has become the leader.
+    pub(crate) lead_count: u32,
 }
 
 /// The Raft group of a swarm.
@@ -172,7 +175,7 @@ impl Group {
             process: ProcessState::Runs,
             lock: None,
             is_locked: false,
-            ticks: Ticks::new(around.stream.below(TICK_NS)),
+            ticks: Ticks::new(around.delay_ns(ChoiceKind::TickPhase, host, TICK_NS)),
             counts_from: around.now,
             hears: None,
             timeout_ticks: ELECTION_TICKS,
@@ -186,6 +189,7 @@ impl Group {
             wrote_at: SimTime::ZERO,
             leaderless_since: Some(around.now),
             is_announced: false,
+            lead_count: 0,
         };
         self.seats.insert(id, seat);
         id
@@ -398,14 +402,25 @@ impl Group {
         id: MemberId,
         around: &mut Surroundings<'_, impl From<RaftEvent>>,
     ) -> bool {
-        let is_next = |other: &MemberId| {
-            let elections = around.elections.zip(self.seats.get(other));
-            elections.is_some_and(|(elections, seat)| elections.is_next(seat.host))
+        let Some(own) = self.seats.get(&id) else {
+            return false;
         };
-        let contacts = self.seats.get(&id).map(|seat| &seat.contacts);
-        let mut contacts = contacts.into_iter().flatten().copied();
-        let first = contacts.clone().next();
-        let Some(other) = contacts.find(is_next).or(first) else {
+        let contacts = own.contacts.iter();
+        let contacts = contacts.filter_map(|&other| Some((other, self.seats.get(&other)?.host)));
+        let (others, mut hosts): (Vec<MemberId>, Vec<NodeId>) = contacts.unzip();
+        let all = hosts.clone();
+        if let Some(elections) = around.elections {
+            hosts.order_by_key(|&host| !elections.is_next(host));
+        }
+        let chosen = match &mut around.chooser {
+            Some(chooser) => chooser.any_node(ChoiceKind::Successor, own.host, &hosts),
+            None => hosts.first().copied(),
+        };
+        let Some(other) = all
+            .iter()
+            .position(|&it| Some(it) == chosen)
+            .map(|at| others[at])
+        else {
             return false;
         };
         let Some(seat) = self.seats.get_mut(&id) else {
@@ -423,13 +438,18 @@ impl Group {
             seat.note_silence(now);
             seat.process = ProcessState::Gone;
             seat.is_locked = false;
+            seat.lead_count = 0;
             seat.member.forget();
         });
     }
 
     /// Restarts the process on a node from its disk.
     pub fn restart(&mut self, host: NodeId, around: &mut Surroundings<'_, impl From<RaftEvent>>) {
-        let phase_ns = around.stream.below(TICK_NS);
+        // Stored seeds depend on a draw for workers too.
+        let mut phase_ns = around.stream.below(TICK_NS);
+        if self.member_on(host).is_some() {
+            phase_ns = around.choose_ns(ChoiceKind::TickPhase, host, [0, TICK_NS - 1], phase_ns);
+        }
         self.each_on(host, around, |seat, now| {
             if seat.process == ProcessState::Gone {
                 seat.process = ProcessState::Runs;

@@ -104,11 +104,25 @@ impl Group {
                 if seat.member.role == Role::Candidate {
                     self.news.push(RaftNews::Campaigns(id));
                 }
-                seat.timeout_ticks = ELECTION_TICKS + around.stream.below(ELECTION_TICKS);
+                seat.timeout_ticks = around.timeout_ticks(seat.host, None);
                 seat.counts_from = around.now;
                 seat.leads_since = around.now;
                 seat.answered_at.clear();
                 seat.contacts.clear();
+            }
+        }
+    }
+
+    /// Chooses the election timeouts again that have had no effect yet: those of members which lead or hear a leader.
+    pub(crate) fn choose_timeouts_again(
+        &mut self,
+        draws: bool,
+        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        for seat in self.seats.values_mut() {
+            if seat.hears.is_some() || seat.is_announced {
+                let kept = (!draws).then_some(seat.timeout_ticks);
+                seat.timeout_ticks = around.timeout_ticks(seat.host, kept);
             }
         }
     }
@@ -271,6 +285,7 @@ impl Group {
                 && !self.removed.contains(&id);
             if is_leading != seat.is_announced {
                 seat.is_announced = is_leading;
+                seat.lead_count += u32::from(is_leading);
                 self.news.push(if is_leading {
                     RaftNews::Leads(id)
                 } else {

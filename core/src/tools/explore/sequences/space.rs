@@ -159,6 +159,7 @@ impl SearchSpace {
         let mut calm = run.outcome.verdict.without_failures();
         let mut problems = check::problems(&run, search.only_expected);
         as_written::judge(&as_given, options, &mut problems, &mut calm)?;
+        calm.note_engine_bugs(&as_given);
         calm.add_problems(
             problems
                 .iter()
@@ -260,7 +261,11 @@ impl SearchSpace {
                     .iter()
                     .chain(&problems::of_containers(&branch.run)),
             );
-            for assumption in Verdict::of(&branch.run, []).assumed {
+            let verdict = Verdict::of(&branch.run, []);
+            for race in verdict.races {
+                race.merge_into(&mut self.calm.races);
+            }
+            for assumption in verdict.assumed {
                 assumption.merge_into(&mut self.calm.assumed);
             }
         }

@@ -121,6 +121,8 @@ impl Words {
             // They have only numbers and docker's own words.
             ports: service.ports.clone(),
             unsure: service.unsure.clone(),
+            // Some fields are left out.
+            as_sent: false,
         }
     }
 }

@@ -1,9 +1,8 @@
-//! Breaks ties as a recorded swarm did.
+//! Breaks ties so that tasks get the nodes that a list of choices, or a recording, wishes for them.
 //!
-//! Among equal nodes, those that got more tasks of the group in the recording come first. Branches
-//! that got more than their even share are visited first. Each node gets the task that it had in
-//! the recording. Everything else is decided as usual, so the scheduler never makes an invalid
-//! choice.
+//! Among equal nodes, those that are to get more tasks of the group come first. Branches that are to get more than
+//! their even share are visited first. Each node gets its own task. Everything else is decided as usual, so the
+//! scheduler never makes an invalid choice.
 
 use std::sync::Arc;
 
@@ -11,26 +10,30 @@ use super::tree::DecisionTree;
 use super::view::SchedulerView;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::{NodeId, TaskId};
-use crate::state::context::Replay;
+use crate::state::chance::Chance;
 use crate::state::model::{NodeState, Task};
 
-/// The recorded placement of a group.
+/// The placement that is wished for a group.
 #[derive(Clone, Debug)]
-pub(super) struct RecordedTies {
+pub(super) struct Wishes {
     nodes: FlatMap<TaskId, NodeId>,
-    /// The number of tasks that each node got.
+    /// The number of tasks that each node is to get.
     counts: FlatMap<NodeId, i64>,
-    /// The number of tasks that the nodes of each leaf got.
+    /// The number of tasks that the nodes of each leaf are to get.
     by_leaf: FlatMap<usize, i64>,
 }
 
-impl RecordedTies {
+impl Wishes {
+    /// None if no task of the group has a wish.
     pub(super) fn new(
-        followed: &Replay,
+        chance: &Chance,
         view: &SchedulerView,
         nodes: &[NodeId],
         members: &[Arc<Task>],
-    ) -> Self {
+    ) -> Option<Self> {
+        if !chance.has_wishes() {
+            return None;
+        }
         let ids: FlatMap<&str, NodeId> = nodes
             .iter()
             .filter_map(|&node| view.node(node))
@@ -38,25 +41,24 @@ impl RecordedTies {
             .filter(|info| info.node.status.state == NodeState::Ready)
             .map(|info| (info.node.hostname(), info.node.id))
             .collect();
-        let mut recorded_ties = Self {
+        let mut wishes = Self {
             nodes: FlatMap::new(),
             counts: FlatMap::new(),
             by_leaf: FlatMap::new(),
         };
         for member in members {
-            let choice = followed.of(member.id);
-            let name = choice.and_then(|choice| choice.node.as_deref());
+            let name = chance.wished_node(member.id);
             if let Some(&node) = name.and_then(|name| ids.get(name)) {
-                recorded_ties.nodes.insert(member.id, node);
-                *recorded_ties.counts.entry(node).or_default() += 1;
+                wishes.nodes.insert(member.id, node);
+                *wishes.counts.entry(node).or_default() += 1;
             }
         }
-        recorded_ties
+        (!wishes.nodes.is_empty()).then_some(wishes)
     }
 
-    /// Sorts nodes by their recorded number of tasks, highest first. One exception: if candidates
+    /// Sorts nodes by the number of tasks that they are to get, highest first. One exception: if candidates
     /// with more tasks follow, the scheduler fills up the last of several equal nodes until it
-    /// matches them, so the node with the most recorded tasks has to be the last. `place` returns
+    /// matches them, so the node that is to get the most has to be the last. `place` returns
     /// the leaf of a candidate and its number of tasks of the service, or none if it fails a
     /// filter.
     pub(super) fn rank<L: Ord>(
@@ -112,12 +114,12 @@ impl RecordedTies {
             .sum::<i64>()
     }
 
-    /// Moves the task that this node had in the recording to the front of the remaining ones.
+    /// Moves the task that this node is to get to the front of the remaining ones.
     pub(super) fn bring_forward(&self, node: NodeId, members: &mut [Arc<Task>]) {
         let found = members
             .iter()
             .position(|member| self.nodes.get(&member.id) == Some(&node));
-        // Otherwise one that no node had.
+        // Otherwise one that no node is to get.
         let found = found.or_else(|| {
             let mut members = members.iter();
             members.position(|member| !self.nodes.contains_key(&member.id))
@@ -144,7 +146,7 @@ mod tests {
         ];
         for (nodes, expected) in cases {
             let ids = || (0..nodes.len()).map(NodeId::from_index);
-            let ties = RecordedTies {
+            let ties = Wishes {
                 nodes: FlatMap::new(),
                 counts: ids().zip(nodes.iter().map(|(_, gets)| *gets)).collect(),
                 by_leaf: FlatMap::new(),

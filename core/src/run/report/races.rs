@@ -1,0 +1,97 @@
+//! What chance has decided in a run: the races that its result hangs on, and listed choices that were not made.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use crate::base::collections::StableSort as _;
+use crate::base::time::SimTime;
+use crate::state::chance::{Choice, ChoiceFate, ChoiceValue, RaceRun};
+use crate::state::context::Context;
+
+/// A race after whose other outcome a service would have fared otherwise.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct DecidingRace {
+    /// Its name in `choices`, such as `instant-exit`.
+    pub choice: String,
+    /// The service.
+    pub service: String,
+    /// When it was first run.
+    pub at_ns: SimTime,
+    /// Its outcome, such as `seen-running`.
+    pub is: String,
+    /// The probability of that, in per cent.
+    pub percent: u64,
+    /// What has happened.
+    pub what: String,
+    /// What can happen instead, with the entry of `choices` that makes it so.
+    pub otherwise: String,
+}
+
+impl DecidingRace {
+    fn of(service: &str, run: &RaceRun) -> Self {
+        let race = run.race;
+        let [taken, other] =
+            [run.is_upset, !run.is_upset].map(|it| &race.outcomes[usize::from(it)]);
+        let entry = Choice::new(race.kind, ChoiceValue::Word(other.word.to_owned())).of(service);
+        Self {
+            choice: race.kind.as_str().to_owned(),
+            service: service.to_owned(),
+            at_ns: run.at,
+            is: taken.word.to_owned(),
+            percent: race.percent(taken),
+            what: format!("{} {}", run.subject, taken.what),
+            otherwise: format!("or it {}: `choices: [{entry}]`", other.what),
+        }
+    }
+
+    /// Adds it to those of other runs, which keep one entry for each kind and service.
+    pub fn merge_into(self, all: &mut Vec<Self>) {
+        if !all
+            .iter()
+            .any(|it| (&it.choice, &it.service) == (&self.choice, &self.service))
+        {
+            all.push(self);
+        }
+    }
+}
+
+impl fmt::Display for DecidingRace {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "at {}, {} ({} % of the time)",
+            self.at_ns, self.what, self.percent
+        )
+    }
+}
+
+/// The races that have decided something, in order of time.
+pub(super) fn deciding(context: &Context) -> Vec<DecidingRace> {
+    let all = context.chance.deciding();
+    let mut all: Vec<_> = all
+        .map(|(service, run)| DecidingRace::of(service, run))
+        .collect();
+    all.order_by_key(|it| it.at_ns);
+    all
+}
+
+/// The entries of the scenario's `choices` that the run has not followed, each with the reason.
+pub(super) fn unfollowed(context: &Context) -> Vec<String> {
+    // Those of a recording or a search are in no file.
+    let written = context.chance.fates().filter(|(it, _)| it.span.line > 0);
+    let texts = written.filter_map(|(choice, fate)| {
+        let why = match fate {
+            ChoiceFate::Followed => return None,
+            ChoiceFate::Unmet => "the run has no such choice".to_owned(),
+            ChoiceFate::Impossible(at, why) => format!("at {at}, {why}"),
+        };
+        Some(format!(
+            "line {}: `{choice}` is not followed: {why}",
+            choice.span.line
+        ))
+    });
+    texts.collect()
+}

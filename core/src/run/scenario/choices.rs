@@ -1,0 +1,125 @@
+//! The key `choices`: what a real swarm leaves to chance, decided in advance.
+
+use serde::{Deserialize, Serialize};
+
+use super::check::{Checker, DefinedNames};
+use crate::base::diagnostic::Code;
+use crate::base::time::{format_duration, parse_duration};
+use crate::base::yaml::NodeRef;
+use crate::state::chance::{Choice, ChoiceForm, ChoiceKind, ChoiceList, ChoiceValue, SubjectKind};
+
+const EARLIEST: &str = "earliest";
+const LATEST: &str = "latest";
+
+/// A tie, a delay or a race that is decided in advance. `docs/reference/choices.md` lists them.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Choice"))]
+#[serde(deny_unknown_fields)]
+pub(super) struct ChoiceFile {
+    /// What is chosen, such as `node`, `loss-noticed` or `instant-exit`.
+    choice: String,
+    /// The task, service or node that it is about; all by default. A service stands for all its tasks.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    of: Option<String>,
+    /// Which time that this is chosen for it, from 1; every time by default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    nth: Option<u32>,
+    /// An outcome, a node, or for a delay a duration, `earliest` or `latest`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    is: Option<String>,
+    /// For an order, the names that come first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    order: Vec<String>,
+}
+
+pub(super) fn lower(
+    files: &[ChoiceFile],
+    tree: NodeRef<'_>,
+    names: &DefinedNames,
+    checker: &mut Checker<'_>,
+) -> ChoiceList {
+    let entries = files.iter().zip(tree.elements());
+    let entries = entries.filter_map(|(file, tree)| lower_one(file, tree, names, checker));
+    entries.collect()
+}
+
+fn lower_one(
+    file: &ChoiceFile,
+    tree: NodeRef<'_>,
+    names: &DefinedNames,
+    checker: &mut Checker<'_>,
+) -> Option<Choice> {
+    let name = &file.choice;
+    let Some(kind) = ChoiceKind::parse(name) else {
+        let known = ChoiceKind::ALL.iter().map(|it| it.as_str());
+        let message = format!("there is no choice `{name}`");
+        checker.unknown_word(tree.value_span("choice"), message, name, known);
+        return None;
+    };
+    match (&file.of, kind.subject()) {
+        (Some(node), SubjectKind::Node) => names.check_node(node, tree.value_span("of"), checker),
+        (Some(_), SubjectKind::Swarm) => {
+            let message = format!("`{name}` is about the whole swarm, so it has no `of`");
+            checker.error(Code::InvalidValue, tree.key_span("of"), message);
+        }
+        _ => {}
+    }
+    if file.nth == Some(0) {
+        checker.error(
+            Code::InvalidValue,
+            tree.value_span("nth"),
+            "`nth` counts from 1",
+        );
+    }
+    let Some(is) = value(file, kind) else {
+        let key = if file.is.is_some() { "is" } else { "choice" };
+        let message = format!("`{name}` needs {}", kind.options_text());
+        checker.error(Code::InvalidValue, tree.value_span(key), message);
+        return None;
+    };
+    if let (ChoiceForm::Node, ChoiceValue::Word(node)) = (kind.form(), &is) {
+        // A machine that has joined again is `NAME~2`.
+        let machine = node.split('~').next().unwrap_or(node);
+        names.check_node(machine, tree.value_span("is"), checker);
+    }
+    Some(Choice {
+        kind,
+        of: file.of.clone(),
+        nth: file.nth,
+        is,
+        span: tree.span(),
+    })
+}
+
+/// The option, if it is written as its kind demands.
+fn value(file: &ChoiceFile, kind: ChoiceKind) -> Option<ChoiceValue> {
+    Some(match (kind.form(), file.is.as_deref(), &file.order[..]) {
+        (ChoiceForm::Order, None, [_, ..]) => ChoiceValue::Order(file.order.clone()),
+        (ChoiceForm::Delay, Some(EARLIEST), []) => ChoiceValue::Earliest,
+        (ChoiceForm::Delay, Some(LATEST), []) => ChoiceValue::Latest,
+        (ChoiceForm::Delay, Some(text), []) => ChoiceValue::Delay(parse_duration(text).ok()?),
+        (ChoiceForm::Node, Some(node), []) => ChoiceValue::Word(node.to_owned()),
+        (ChoiceForm::Either, Some(word), []) if kind.words()?.contains(&word) => {
+            ChoiceValue::Word(word.to_owned())
+        }
+        _ => return None,
+    })
+}
+
+pub(super) fn raise(choice: &Choice) -> ChoiceFile {
+    let (is, order) = match &choice.is {
+        ChoiceValue::Word(word) => (Some(word.clone()), Vec::new()),
+        ChoiceValue::Order(names) => (None, names.clone()),
+        ChoiceValue::Delay(delay_ns) => (Some(format_duration(*delay_ns)), Vec::new()),
+        ChoiceValue::Earliest => (Some(EARLIEST.to_owned()), Vec::new()),
+        ChoiceValue::Latest => (Some(LATEST.to_owned()), Vec::new()),
+    };
+    ChoiceFile {
+        choice: choice.kind.as_str().to_owned(),
+        of: choice.of.clone(),
+        nth: choice.nth,
+        is,
+        order,
+    }
+}

@@ -1,0 +1,367 @@
+//! Chance: all that a real swarm leaves to the order of Go's maps, to timers and to the scheduling of goroutines.
+//!
+//! A component that comes to such a point asks the [`Chooser`]. The answer is the first of these:
+//!
+//! 1. what the list of the run says about it, if that is possible there (`list`, `ledger`);
+//! 2. a draw from the seed: for times and crashes always, for orders and races with `ties: seeded`;
+//! 3. the default: the order of names, or the commonest real outcome of a race.
+//!
+//! The draw is made even if the list overrides it, so one entry does not shift the draws of others. `kind` is the
+//! table of all points, and `race` has the odds of races.
+
+mod kind;
+mod ledger;
+mod list;
+pub(crate) mod race;
+
+use std::sync::Arc;
+
+pub use kind::ChoiceKind;
+pub(crate) use kind::{ChoiceForm, SubjectKind};
+pub(crate) use ledger::ChoiceFate;
+pub use ledger::{ChoiceMade, ChoiceOptions};
+pub use list::{Choice, ChoiceList, ChoiceValue};
+pub use race::{Race, RaceOutcome};
+
+use self::ledger::Ledger;
+use crate::base::collections::FlatMap;
+use crate::base::ids::{NodeId, ServiceId, TaskId};
+use crate::base::rng::Stream;
+use crate::base::time::SimTime;
+use crate::state::model::Task;
+use crate::state::store::{Change, Store};
+
+/// How a run makes its choices, and what it keeps of them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Chance {
+    seed: u64,
+    /// Whether orders and races are drawn.
+    is_seeded: bool,
+    /// None unless the run has a list or writes one, so that other runs pay nothing for names.
+    ledger: Option<Arc<Ledger>>,
+    /// The first race of each kind that has decided something for a service, by its name.
+    deciding: Arc<FlatMap<(ChoiceKind, String), RaceRun>>,
+}
+
+/// How a race has ended.
+#[derive(Clone, Debug)]
+pub(crate) struct RaceRun {
+    pub(crate) race: &'static Race,
+    pub(crate) at: SimTime,
+    /// The task, or else the service.
+    pub(crate) subject: String,
+    /// Whether it had the rarer outcome.
+    pub(crate) is_upset: bool,
+}
+
+/// What a choice is about.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum ChoiceSubject<'s> {
+    Swarm,
+    Node(NodeId),
+    Service(Option<ServiceId>),
+    Task(&'s Task),
+}
+
+/// Makes choices for a component.
+#[derive(Debug)]
+pub struct Chooser<'c> {
+    pub(crate) chance: &'c mut Chance,
+    /// It has the names of subjects.
+    pub(crate) store: &'c Store,
+    pub(crate) now: SimTime,
+}
+
+impl Chance {
+    pub(crate) fn new(seed: u64, is_seeded: bool) -> Self {
+        Self {
+            seed,
+            is_seeded,
+            ..Self::default()
+        }
+    }
+
+    /// Whether orders and races are drawn.
+    pub(crate) const fn is_seeded(&self) -> bool {
+        self.is_seeded
+    }
+
+    /// Draws everything from another seed from now on.
+    pub(crate) const fn reseed(&mut self, seed: u64) {
+        (self.seed, self.is_seeded) = (seed, true);
+    }
+
+    /// A stream whose blocks are the lots of tasks, so that an additional task does not affect the others.
+    pub(crate) fn lots(&self, purpose: &str) -> Stream {
+        Stream::new(self.seed, purpose)
+    }
+
+    /// Replaces the list. Its `nth` counts from now.
+    pub(crate) fn follow(&mut self, list: ChoiceList) {
+        if self.ledger.is_some() || !list.is_empty() {
+            Arc::make_mut(self.ledger.get_or_insert_default()).follow(list);
+        }
+    }
+
+    /// Keeps every choice from now on.
+    pub(crate) fn write_down(&mut self) {
+        Arc::make_mut(self.ledger.get_or_insert_default()).write_down();
+    }
+
+    /// The choices that were kept.
+    pub(crate) fn made(&self) -> &[ChoiceMade] {
+        self.ledger.as_deref().map_or(&[], Ledger::made)
+    }
+
+    /// The entries of the list, each with what has become of it.
+    pub(crate) fn fates(&self) -> impl Iterator<Item = (&Choice, &ChoiceFate)> {
+        self.ledger.iter().flat_map(|it| it.fates())
+    }
+
+    /// The races that have decided something, with the names of their services.
+    pub(crate) fn deciding(&self) -> impl Iterator<Item = (&str, &RaceRun)> {
+        let all = self.deciding.iter();
+        all.map(|((_, service), run)| (service.as_str(), run))
+    }
+
+    /// The hostname that the list gives a task which waits for a node.
+    pub(crate) fn wished_node(&self, task: TaskId) -> Option<&str> {
+        self.ledger.as_ref()?.wished_node(task)
+    }
+
+    /// Whether any task has one.
+    pub(crate) fn has_wishes(&self) -> bool {
+        self.ledger.as_ref().is_some_and(|it| it.has_wishes())
+    }
+
+    /// Follows tasks that are created and assigned.
+    pub(crate) fn on_changes(&mut self, store: &Store, now: SimTime, changes: &[Change]) {
+        if let Some(ledger) = self.ledger.as_mut().filter(|it| it.names_nodes()) {
+            Arc::make_mut(ledger).on_changes(store, now, changes);
+        }
+    }
+}
+
+impl Chooser<'_> {
+    /// Orders items that upstream takes from a map. They stay as they are by default.
+    #[inline]
+    pub(crate) fn shuffle<T>(
+        &mut self,
+        kind: ChoiceKind,
+        of: ChoiceSubject<'_>,
+        items: &mut [T],
+        stream: &mut Stream,
+        name: &dyn Fn(&Store, &T) -> String,
+    ) {
+        self.order(kind, of, items, &mut |order| stream.shuffle(order), name);
+    }
+
+    /// The same with another way to draw: `draw` orders the indices of the items.
+    #[inline]
+    pub(crate) fn order<T>(
+        &mut self,
+        kind: ChoiceKind,
+        of: ChoiceSubject<'_>,
+        items: &mut [T],
+        draw: &mut dyn FnMut(&mut [usize]),
+        name: &dyn Fn(&Store, &T) -> String,
+    ) {
+        if items.len() > 1 && (self.chance.is_seeded || self.chance.ledger.is_some()) {
+            let store = self.store;
+            let name = |index: usize| name(store, &items[index]);
+            let mut order = self.order_of(kind, of, items.len(), draw, &name);
+            permute(&mut order, &mut |a, b| items.swap(a, b));
+        }
+    }
+
+    fn order_of(
+        &mut self,
+        kind: ChoiceKind,
+        of: ChoiceSubject<'_>,
+        count: usize,
+        draw: &mut dyn FnMut(&mut [usize]),
+        name: &dyn Fn(usize) -> String,
+    ) -> Vec<usize> {
+        let mut order: Vec<usize> = (0..count).collect();
+        if self.chance.is_seeded {
+            draw(&mut order);
+        }
+        if let Some(ledger) = &mut self.chance.ledger {
+            let mut point = Arc::make_mut(ledger).meet(self.store, self.now, kind, of);
+            point.order((0..count).map(name).collect(), &mut order);
+        }
+        order
+    }
+
+    /// A duration within a range, limits included.
+    #[inline]
+    pub(crate) fn delay_ns(
+        &mut self,
+        kind: ChoiceKind,
+        node: NodeId,
+        range_ns: [u64; 2],
+        drawn_ns: u64,
+    ) -> u64 {
+        let Some(ledger) = &mut self.chance.ledger else {
+            return drawn_ns;
+        };
+        let of = ChoiceSubject::Node(node);
+        let mut point = Arc::make_mut(ledger).meet(self.store, self.now, kind, of);
+        point.delay_ns(range_ns, drawn_ns)
+    }
+
+    /// One of several nodes, which have weights.
+    pub(crate) fn node(
+        &mut self,
+        kind: ChoiceKind,
+        of: NodeId,
+        options: &[(NodeId, u64)],
+        drawn: usize,
+    ) -> NodeId {
+        let mut index = drawn;
+        if let Some(ledger) = self.chance.ledger.as_mut().filter(|_| options.len() > 1) {
+            let of = ChoiceSubject::Node(of);
+            let named = options
+                .iter()
+                .map(|&(node, weight)| (ChoiceSubject::Node(node).name(self.store), weight));
+            let mut point = Arc::make_mut(ledger).meet(self.store, self.now, kind, of);
+            index = point.one_of(named.collect(), drawn);
+        }
+        options[index].0
+    }
+
+    /// One of several nodes that upstream takes from a map; the first by default.
+    pub(crate) fn any_node(
+        &mut self,
+        kind: ChoiceKind,
+        of: NodeId,
+        nodes: &[NodeId],
+    ) -> Option<NodeId> {
+        let options: Vec<(NodeId, u64)> = nodes.iter().map(|&node| (node, 1)).collect();
+        let purpose = format!("{} at {}", kind.as_str(), self.now.0);
+        let drawn = (self.chance.is_seeded)
+            .then(|| self.chance.lots(&purpose).below(nodes.len() as u64))
+            .and_then(|index| usize::try_from(index).ok());
+        (!nodes.is_empty()).then(|| self.node(kind, of, &options, drawn.unwrap_or(0)))
+    }
+
+    /// Whether the process of a task crashes. The probability is in millionths.
+    pub(crate) fn crashes(&mut self, of: ChoiceSubject<'_>, lot: u32, probability: u32) -> bool {
+        const ALL: u32 = 1_000_000;
+        // With 128 random bits the bias is negligible.
+        let draw = self.chance.lots("crashes of containers").block_at(lot) % u128::from(ALL);
+        let weights = [ALL.saturating_sub(probability), probability].map(u64::from);
+        let words = ChoiceKind::Crash.words().unwrap_or_default();
+        let options = [0, 1].map(|index| (words[index], weights[index]));
+        self.is_second(
+            ChoiceKind::Crash,
+            of,
+            options,
+            draw < u128::from(probability),
+        )
+    }
+
+    /// Whether a race has its rarer outcome. `lot` tells it from other races of its kind. It `decides` if its service
+    /// would fare otherwise after the other outcome.
+    pub(crate) fn is_upset(
+        &mut self,
+        race: &'static Race,
+        of: ChoiceSubject<'_>,
+        lot: u32,
+        decides: bool,
+    ) -> bool {
+        let options @ [(_, usual), (_, rare)] = race.outcomes.map(|it| (it.word, it.weight));
+        let is_drawn = self.chance.is_seeded && {
+            let draw = self.chance.lots(race.stream).block_at(lot);
+            draw % u128::from(usual + rare) < u128::from(rare)
+        };
+        let is_upset = self.is_second(race.kind, of, options, is_drawn);
+        if let Some(service) = of.service(self.store).filter(|_| decides) {
+            let key = (race.kind, service.to_owned());
+            if !self.chance.deciding.contains_key(&key) {
+                let run = RaceRun {
+                    race,
+                    at: self.now,
+                    subject: of.name(self.store),
+                    is_upset,
+                };
+                Arc::make_mut(&mut self.chance.deciding).insert(key, run);
+            }
+        }
+        is_upset
+    }
+
+    fn is_second(
+        &mut self,
+        kind: ChoiceKind,
+        of: ChoiceSubject<'_>,
+        options: [(&str, u64); 2],
+        is_drawn: bool,
+    ) -> bool {
+        let Some(ledger) = &mut self.chance.ledger else {
+            return is_drawn;
+        };
+        let options = options.map(|(word, weight)| (word.to_owned(), weight));
+        let mut point = Arc::make_mut(ledger).meet(self.store, self.now, kind, of);
+        point.one_of(options.into(), usize::from(is_drawn)) == 1
+    }
+}
+
+impl ChoiceSubject<'_> {
+    /// Its name in lists; empty for the swarm.
+    pub(crate) fn name(self, store: &Store) -> String {
+        match self {
+            Self::Swarm => String::new(),
+            Self::Node(id) => store.node(id).map_or("", |it| it.hostname()).to_owned(),
+            Self::Service(_) => self.service(store).unwrap_or_default().to_owned(),
+            Self::Task(task) => store.task_name(task),
+        }
+    }
+
+    /// The name of its service.
+    fn service(self, store: &Store) -> Option<&str> {
+        let id = match self {
+            Self::Swarm | Self::Node(_) => None,
+            Self::Service(id) => id,
+            Self::Task(task) => task.service_id,
+        };
+        Some(store.service(id?)?.name())
+    }
+}
+
+/// Moves the item at `order[index]` to `index`, by swaps.
+fn permute(order: &mut [usize], swap: &mut dyn FnMut(usize, usize)) {
+    for start in 0..order.len() {
+        let mut at = start;
+        while order[at] != start {
+            let from = std::mem::replace(&mut order[at], at);
+            swap(at, from);
+            at = from;
+        }
+        order[at] = at;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Stored seeds depend on it.
+    #[test]
+    fn shuffling_indices_is_shuffling_items() {
+        for count in 0..20 {
+            let mut expected: Vec<usize> = (100..100 + count).collect();
+            let mut items = expected.clone();
+            Stream::new(7, "ties").shuffle(&mut expected);
+            let mut chooser = Chooser {
+                chance: &mut Chance::new(7, true),
+                store: &Store::new(),
+                now: SimTime::ZERO,
+            };
+            let (kind, of) = (ChoiceKind::NodeOrder, ChoiceSubject::Swarm);
+            let stream = &mut Stream::new(7, "ties");
+            chooser.shuffle(kind, of, &mut items, stream, &|_, it| it.to_string());
+            assert_eq!(items, expected);
+        }
+    }
+}

@@ -1,0 +1,174 @@
+//! The races between goroutines that change what a swarm does, and how often each outcome was seen.
+//!
+//! The weight of an outcome is the number of real races that had it, plus one, so that none is impossible.
+
+use super::ChoiceKind;
+
+/// A race with two outcomes. A kind has several if its odds depend on the situation.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Race {
+    /// Its kind.
+    pub kind: ChoiceKind,
+    /// The commoner one, which is the default, and the other.
+    pub outcomes: [RaceOutcome; 2],
+    /// Where the weights come from.
+    pub evidence: &'static str,
+    /// The purpose of its draws. Stored seeds depend on it.
+    pub(super) stream: &'static str,
+}
+
+/// One way in which a race can end.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct RaceOutcome {
+    /// Its name in a list of choices.
+    pub word: &'static str,
+    /// Its odds against the other outcome.
+    pub weight: u64,
+    /// What happens to the subject of the race, as the rest of a sentence.
+    pub what: &'static str,
+}
+
+impl Race {
+    /// All races.
+    pub const ALL: &[&Self] = &[
+        &INSTANT_EXIT,
+        &NEXT_SLOT_OF_ONE,
+        &NEXT_SLOT_OF_SEVERAL,
+        &FURTHER_SLOT,
+        &FAILURE_ORDER,
+        &JOINING_NODE,
+        &NEW_TASK,
+        &SECOND_ORCHESTRATOR,
+    ];
+
+    /// The probability of an outcome, in whole per cent.
+    pub const fn percent(&self, outcome: &RaceOutcome) -> u64 {
+        let all = self.outcomes[0].weight + self.outcomes[1].weight;
+        (outcome.weight * 100 + all / 2) / all
+    }
+}
+
+const fn seen(count: u64, word: &'static str, what: &'static str) -> RaceOutcome {
+    RaceOutcome {
+        word,
+        weight: count + 1,
+        what,
+    }
+}
+
+/// The engine tears a container down before it reports the exit (moby `daemon/monitor.go`), while the dispatcher
+/// keeps only the last report of each 100 ms.
+pub(crate) const INSTANT_EXIT: Race = Race {
+    kind: ChoiceKind::InstantExit,
+    outcomes: [
+        seen(
+            56,
+            "seen-running",
+            "exits at once but is seen running first, so its update goes on",
+        ),
+        seen(39, "missed", "fails before anyone sees it running"),
+    ],
+    evidence: "56 of 95 tasks with the command `false` were seen running (Docker 20.10.24)",
+    stream: "races of exits",
+};
+
+const fn stops(count: u64) -> RaceOutcome {
+    seen(
+        count,
+        "stops",
+        "fails, and its update stops before the next slot",
+    )
+}
+
+const fn goes_on(count: u64) -> RaceOutcome {
+    seen(
+        count,
+        "goes-on",
+        "fails, but its update takes one more slot before it stops",
+    )
+}
+
+/// The worker of a task that fails asks for a slot while the updater hears of the failure, and a `select` takes
+/// either (`update/updater.go`).
+pub(crate) const NEXT_SLOT_OF_ONE: Race = Race {
+    kind: ChoiceKind::NextSlot,
+    outcomes: [stops(24), goes_on(0)],
+    evidence: "with parallelism 1, none of 24 start-first updates to a missing image took another slot (Docker 28.5.2)",
+    stream: "races for slots",
+};
+
+/// The same for the first of several workers.
+pub(crate) const NEXT_SLOT_OF_SEVERAL: Race = Race {
+    kind: ChoiceKind::NextSlot,
+    outcomes: [goes_on(24), stops(0)],
+    evidence: "with parallelism 2, all 24 took a third slot",
+    stream: "races for slots",
+};
+
+/// The same for the other workers.
+pub(crate) const FURTHER_SLOT: Race = Race {
+    kind: ChoiceKind::NextSlot,
+    outcomes: [stops(13), goes_on(11)],
+    evidence: "11 of those 24 also took a fourth",
+    stream: "races for slots",
+};
+
+/// The orchestrator and the updater read the same event.
+pub(crate) const FAILURE_ORDER: Race = Race {
+    kind: ChoiceKind::FailureOrder,
+    outcomes: [
+        seen(0, "replaced", "is replaced before its update counts it"),
+        seen(0, "counted", "is counted before it is replaced"),
+    ],
+    evidence: "both are in the recordings; the odds are a guess",
+    stream: "races of updates",
+};
+
+/// A node object exists before the node has described itself. It gets its global tasks at once, and when its
+/// certificate is issued, the constraint enforcer finds no resources there.
+pub(crate) const JOINING_NODE: Race = Race {
+    kind: ChoiceKind::JoiningNode,
+    outcomes: [
+        seen(
+            8,
+            "rejected",
+            "is rejected, as its node has joined but not yet reported its resources",
+        ),
+        seen(0, "accepted", "starts on the node that has joined"),
+    ],
+    evidence: "8 of 8 such tasks were rejected (Docker 28.5.2)",
+    stream: "races of joins",
+};
+
+/// The enforcer reads the tasks of a node only when it gets round to the change of the node.
+pub(crate) const NEW_TASK: Race = Race {
+    kind: ChoiceKind::NewTask,
+    outcomes: [
+        seen(0, "unseen", "waits for room on its node"),
+        seen(
+            0,
+            "seen",
+            "counts against its node before it has room, so a task there is rejected",
+        ),
+    ],
+    evidence: "both are in the recordings; the odds are a guess",
+    stream: "races of the enforcer",
+};
+
+/// Both orchestrators of such a leader read the tasks of a job, then write. The second one adds none only if it
+/// reads after the first has written.
+pub(crate) const SECOND_ORCHESTRATOR: Race = Race {
+    kind: ChoiceKind::SecondOrchestrator,
+    outcomes: [
+        seen(
+            10,
+            "twice",
+            "gets its tasks twice from a manager that leads again, and may run without end",
+        ),
+        seen(0, "once", "gets its tasks once"),
+    ],
+    evidence: "10 of 10 jobs got their first tasks twice (Docker 28.5.2)",
+    stream: "races of jobs",
+};

@@ -1,0 +1,205 @@
+//! The table of upstream bugs that users see, by the version of the engine.
+//!
+//! The versions come from the source of each release of moby up to 29.7.2. A bug is either modelled, or a component
+//! notes that a run has met its conditions, and the verdict lists it among the assumptions.
+
+use std::fmt;
+
+use crate::state::model::NodeDescription;
+
+/// The version of an engine, such as 28.2.2.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct EngineVersion(pub(crate) [u32; 3]);
+
+impl EngineVersion {
+    /// Reads the numbers at the start of `28.5.2+dfsg4`. Missing ones are 0.
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        let numbers = text
+            .split(|it: char| it != '.' && !it.is_ascii_digit())
+            .next()?;
+        let mut numbers = numbers.split('.').map(|it| it.parse().ok());
+        let major = numbers.next()??;
+        let mut next = || numbers.next().flatten().unwrap_or(0);
+        Some(Self([major, next(), next()]))
+    }
+
+    /// That of a machine, if it has told it.
+    pub(crate) fn of(machine: &NodeDescription) -> Option<Self> {
+        Self::parse(&machine.engine.as_ref()?.engine_version)
+    }
+
+    /// The oldest version of the API that it accepts, of those that are simulated.
+    pub(crate) fn oldest_api(self) -> (u32, u32) {
+        match self.0 {
+            [..29, ..] => (1, 24),
+            [29, ..3, _] => (1, 44),
+            _ => (1, 40),
+        }
+    }
+}
+
+impl fmt::Display for EngineVersion {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let [major, minor, patch] = self.0;
+        write!(f, "{major}.{minor}.{patch}")
+    }
+}
+
+/// From the first version to before the second.
+type VersionRange = [[u32; 3]; 2];
+
+const FIRST: [u32; 3] = [0; 3];
+const UNFIXED: [u32; 3] = [u32::MAX; 3];
+
+/// Declares [`EngineBug`]. A row has the name, whether it is modelled, whose engine counts, the versions, what users
+/// see, when they do, and the source.
+macro_rules! bugs {
+    ($($name:ident $id:literal, $how:ident, $whose:ident, [$($from:tt..$to:tt),*], $what:literal, $when:literal, $source:literal;)*) => {
+        /// A bug of Docker, or a change that breaks clients.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        #[non_exhaustive]
+        pub enum EngineBug {
+            $(#[doc = concat!("With it, ", $what, ".")] $name,)*
+        }
+
+        impl EngineBug {
+            /// All that are known.
+            pub const ALL: &[Self] = &[$(Self::$name),*];
+
+            const KINDS: &[(BugHandling, BugHost)] = &[$((BugHandling::$how, BugHost::$whose)),*];
+            const VERSIONS: &[&[VersionRange]] = &[$(&[$([$from, $to]),*]),*];
+            const TEXTS: &[[&str; 4]] = &[$([$id, $what, $when, $source]),*];
+        }
+    };
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum BugHandling {
+    Modelled,
+    Assumed,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum BugHost {
+    Leader,
+    Node,
+}
+
+bugs! {
+    JobRunsTwice "job-runs-twice", Modelled, Leader, [FIRST..UNFIXED],
+        "a job gets its tasks twice, and may run without end",
+        "a manager leads a second time without a restart",
+        "SwarmKit `manager/manager.go`, `becomeFollower`";
+    JobsHoldReservations "jobs-hold-reservations", Modelled, Leader, [FIRST..[29, 6, 0]],
+        "running tasks are rejected to make room for completed tasks of jobs",
+        "a job has reservations, and one of its nodes changes or a new leader starts",
+        "moby/moby#52652, moby/swarmkit#3237";
+    PortChangeLosesTasks "port-change-loses-tasks", Modelled, Node, [FIRST..[29, 7, 0]],
+        "the routing mesh does not reach the new tasks of a service",
+        "an update changes the ports that it publishes",
+        "moby/moby#51657";
+    OldClientRefused "old-client-refused", Modelled, Node, [[29, 0, 0]..UNFIXED],
+        "clients of an API before 1.44 are refused; from 29.3, those before 1.40",
+        "a program such as an older Traefik uses the socket",
+        "moby `daemon/config/config.go`; intended";
+    AliasChangeIgnored "alias-change-ignored", Assumed, Node, [FIRST..[29, 5, 0]],
+        "a new alias does not resolve, and a removed one still does",
+        "a rolling update changes the aliases of a service with a virtual IP",
+        "moby/moby#44009, moby/moby#52236";
+    GracePeriodDrops "grace-period-drops", Assumed, Node, [[25, 0, 13]..[25, 0, 15], [29, 0, 0]..[29, 1, 5]],
+        "open connections through other nodes break as soon as a task is told to stop",
+        "a task behind a virtual IP or the routing mesh is stopped",
+        "moby/moby#51842";
+    SpreadHangsScheduler "spread-hangs-scheduler", Assumed, Leader, [FIRST..[25, 0, 12], [26, 0, 0]..[28, 3, 0]],
+        "the scheduler hangs, and all new tasks stay pending",
+        "a service with a spread preference has more tasks to place, and each value is full or above its share",
+        "moby/swarmkit#3200";
+    MissingPlacementCrash "missing-placement-crash", Assumed, Leader, [FIRST..[29, 7, 0]],
+        "the engine of the leader crashes",
+        "an update through the API leaves out `Placement`, and changes nothing else in the tasks",
+        "moby/moby#37883, moby/swarmkit#2950";
+    RemovedJobLeavesTasks "removed-job-leaves-tasks", Assumed, Leader, [FIRST..[23, 0, 2]],
+        "the tasks of a job stay and keep running",
+        "the job is removed",
+        "moby/swarmkit#3112";
+    EncryptedMixedEngines "encrypted-mixed-engines", Assumed, Node, [[25, 0, 13]..[25, 0, 15], [28, 2, 2]..[28, 3, 0], [29, 0, 0]..[29, 2, 1]],
+        "no traffic passes between these engines and others",
+        "a service uses an encrypted network, and only some nodes have these versions",
+        "moby/moby#51798";
+    EncryptedCustomPort "encrypted-custom-port", Assumed, Node, [FIRST..[23, 0, 7], [24, 0, 0]..[24, 0, 3]],
+        "no traffic passes between nodes",
+        "a service uses an encrypted network, and the data path port is not 4789",
+        "moby/moby#45635";
+}
+
+impl EngineBug {
+    /// Its stable name, such as `job-runs-twice`.
+    pub const fn as_str(self) -> &'static str {
+        Self::TEXTS[self as usize][0]
+    }
+
+    /// What users see.
+    pub const fn what(self) -> &'static str {
+        Self::TEXTS[self as usize][1]
+    }
+
+    /// When they do.
+    pub const fn when(self) -> &'static str {
+        Self::TEXTS[self as usize][2]
+    }
+
+    /// Where upstream has it.
+    pub const fn source(self) -> &'static str {
+        Self::TEXTS[self as usize][3]
+    }
+
+    /// Whether engines of its versions have it in the simulation too. Otherwise it is an assumption of each run that
+    /// meets its conditions.
+    pub fn is_modelled(self) -> bool {
+        Self::KINDS[self as usize].0 == BugHandling::Modelled
+    }
+
+    /// Whether only the engine of the leader counts.
+    pub fn is_of_leader(self) -> bool {
+        Self::KINDS[self as usize].1 == BugHost::Leader
+    }
+
+    /// The versions that have it, such as `before 29.6.0`.
+    pub fn versions(self) -> String {
+        let ranges = Self::VERSIONS[self as usize].iter().map(|&[from, to]| {
+            match (from, to, EngineVersion(from), EngineVersion(to)) {
+                (FIRST, UNFIXED, ..) => "all".to_owned(),
+                (FIRST, _, _, to) => format!("before {to}"),
+                (_, UNFIXED, from, _) => format!("from {from}"),
+                (_, _, from, to) => format!("from {from} and before {to}"),
+            }
+        });
+        ranges.collect::<Vec<_>>().join("; ")
+    }
+
+    /// Whether a version has it.
+    pub(crate) fn is_in(self, EngineVersion(version): EngineVersion) -> bool {
+        let mut ranges = Self::VERSIONS[self as usize].iter();
+        ranges.any(|&[from, to]| from <= version && version < to)
+    }
+
+    /// Whether the engine of a machine has it. One that has not told its version has none.
+    pub(crate) fn is_on(self, machine: &NodeDescription) -> bool {
+        EngineVersion::of(machine).is_some_and(|version| self.is_in(version))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn versions_of_distributions_and_candidates_are_read() {
+        let read = |text| EngineVersion::parse(text).map(|it| it.0);
+        assert_eq!(read("28.5.2+dfsg4"), Some([28, 5, 2]));
+        assert_eq!(read("29.1.0-rc.1"), Some([29, 1, 0]));
+        assert_eq!(read("17.06.2-ce"), Some([17, 6, 2]));
+        assert_eq!(read("29"), Some([29, 0, 0]));
+        assert_eq!([read(""), read("dev")], [None, None]);
+    }
+}
