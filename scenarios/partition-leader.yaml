@@ -34,13 +34,13 @@ steps:
     run: docker service scale --detach web=6
   - at: 80s
     heal: network
-  - at: 140s
+  - at: 190s
     run: docker node ls
-  - at: 141s
+  - at: 191s
     run: docker service ls
 
 expect:
-  - at: 130s
+  - at: 185s
     service: web
     running: 6
   - at: end

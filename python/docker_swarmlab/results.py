@@ -205,6 +205,18 @@ class Finding:
 
 
 @dataclass(frozen=True, slots=True)
+class Race:
+    """A race that a result hangs on. `percent` is the probability of the outcome that it had."""
+
+    choice: str
+    service: str
+    at_ns: int
+    percent: int
+    what: str
+    otherwise: str
+
+
+@dataclass(frozen=True, slots=True)
 class Verdict:
     """Whether a result is good, and what that rests on. It is true if it passes."""
 
@@ -214,6 +226,8 @@ class Verdict:
     cut_short: list[str]
     assumed: Rows[Assumption]
     findings: Rows[Finding] = field(default_factory=Rows)
+    races: Rows[Race] = field(default_factory=Rows)
+    unfollowed: list[str] = field(default_factory=list)
 
     def __bool__(self) -> bool:
         return self.passes

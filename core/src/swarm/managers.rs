@@ -14,6 +14,7 @@
 use super::sessions::Break;
 use super::{Leader, Swarm};
 use crate::base::ids::NodeId;
+use crate::manager::dispatcher;
 use crate::state::context::{RaftStep, RecordKind};
 use crate::state::engine::bugs::EngineBug;
 use crate::state::raft::{MemberId, ProcessState, RaftNews};
@@ -198,7 +199,7 @@ impl Swarm {
         self.leader.stop(&mut self.kernel);
         self.leader = Leader::none();
         self.kernel.queue.retain(|event| !event.is_of_leader());
-        self.write_lock.clear();
+        self.write_lock.strand(self.acting);
         self.acting = None;
         self.end_sessions(how);
     }
@@ -211,6 +212,9 @@ impl Swarm {
             self.lose_leader(Break::Silent);
         }
         self.acting = Some(member);
+        if let Some(node) = self.write_lock.take_stranded(member) {
+            dispatcher::mark_down(&mut self.kernel, node);
+        }
         self.update_copies();
         self.leader = Leader::start(&mut self.kernel);
         if let Some((jobs, seat)) = self

@@ -10,6 +10,7 @@
 use super::Swarm;
 use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, SECOND};
+use crate::state::chance::ChoiceKind;
 use crate::state::context::Event;
 use crate::state::model::{Node, NodeRole};
 use crate::state::raft::MemberId;
@@ -18,6 +19,8 @@ use crate::state::store::{Change, Delta};
 /// Delay between a role change and the node's request for a new certificate. The request updates
 /// the node object, which makes the leader reconcile its role again.
 const CERTIFICATE_NS: u64 = 500 * MILLISECOND;
+/// The longest back-off of a connection between managers with its jitter, and a heartbeat.
+const HEIR_ANSWERS_WITHIN_NS: u64 = 10_600 * MILLISECOND;
 /// Calls of a node to the managers, and how many of them wait for a commit.
 #[derive(Clone, Copy)]
 struct Calls {
@@ -226,9 +229,33 @@ impl Swarm {
                 continue;
             }
             let (raft, mut around) = self.kernel.raft_mut();
-            if raft.add(node, &mut around).is_some() {
+            if let Some(member) = raft.add(node, &mut around) {
                 self.joining.remove(&node);
+                self.answer_for_earlier_members(node, member);
             }
+        }
+    }
+
+    /// A manager that left without being demoted is still a member. If its machine joins again, that member looks
+    /// reachable, although it has no vote.
+    fn answer_for_earlier_members(&mut self, node: NodeId, heir: MemberId) {
+        let context = &mut self.kernel;
+        let address =
+            |node| Some(&context.store.node(node)?.status.addr).filter(|it| !it.is_empty());
+        let seats = context.raft.seats();
+        let earlier = seats.filter(|(id, seat)| {
+            *id < heir && address(seat.host).is_some_and(|it| Some(it) == address(node))
+        });
+        for (member, host) in earlier
+            .map(|(id, seat)| (id, seat.host))
+            .collect::<Vec<_>>()
+        {
+            let lot = context.chance.lots("redials of heirs").block_at(heir.0);
+            let drawn_ns = u64::try_from(lot % u128::from(HEIR_ANSWERS_WITHIN_NS)).unwrap_or(0);
+            let (mut chooser, _) = context.chooser();
+            let range_ns = [0, HEIR_ANSWERS_WITHIN_NS];
+            let delay_ns = chooser.delay_ns(ChoiceKind::Redial, host, range_ns, drawn_ns);
+            context.raft.inherit(member, heir, context.now + delay_ns);
         }
     }
 }

@@ -21,7 +21,7 @@ use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::state::chance::ChoiceKind;
 use crate::state::context::Event;
 use crate::state::engine::Assignments;
-use crate::state::raft::{MemberId, ProcessState};
+use crate::state::raft::{MemberId, ProcessState, Role};
 
 /// The initial back-off, and the base of each increase (`initialSessionFailureBackoff`).
 const BACKOFF_MIN_NS: u64 = 100 * MILLISECOND;
@@ -98,6 +98,17 @@ impl Swarm {
             && runs(via)
             && runs(leader)
             && (via == leader || (seat.member.leader == Some(leader) && raft.connects(via, leader)))
+    }
+
+    /// Whether a manager campaigns although it hears the leader, which has asked it to. The leader steps down in a moment,
+    /// and closes its sessions.
+    fn is_successor(&self, via: MemberId) -> bool {
+        let raft = &self.kernel.raft;
+        let campaigns = raft
+            .seat_of(via)
+            .is_some_and(|it| it.member.role == Role::Candidate);
+        campaigns
+            && (self.acting).is_some_and(|it| raft.connects(it, via) && raft.connects(via, it))
     }
 
     /// The extra latency between a node and the leader through a manager.
@@ -334,7 +345,7 @@ impl Swarm {
         let now = self.kernel.now;
         match session {
             AgentSession::Held(via) => {
-                if self.has_route(node, via) {
+                if self.has_route(node, via) || self.is_successor(via) {
                     return;
                 }
                 self.note_failure(node, via);

@@ -9,10 +9,12 @@
 //! Upstream decides under the lock, on a store that nothing else can change meanwhile. Here the
 //! decision is therefore made when the entry is committed, not when it is proposed.
 //!
-//! Not modelled: a component that waits for the lock does nothing else meanwhile.
+//! Not modelled: a component that waits for the lock does nothing else meanwhile. Of the entries that components
+//! propose without a majority, only one that marks a node down can commit later, and it sways no election.
 
 use super::Swarm;
 use crate::base::collections::VecDeque;
+use crate::base::ids::NodeId;
 use crate::state::context::Event;
 use crate::state::raft::{MemberId, Payload};
 use crate::state::store::Commit;
@@ -43,6 +45,8 @@ pub(super) struct WriteLock {
     owed: u64,
     /// Whether the log already has the entry of the next transaction.
     is_paid: bool,
+    /// A node that a leader without a majority was marking down. The entry is in its log alone.
+    stranded: Option<(MemberId, NodeId)>,
 }
 
 impl WriteLock {
@@ -53,6 +57,22 @@ impl WriteLock {
     /// Marks the entry of the next transaction as already logged.
     pub(super) fn pay(&mut self) {
         self.is_paid = true;
+    }
+
+    /// Drops all waiting writers, and remembers the first if it gives a node up.
+    pub(super) fn strand(&mut self, leader: Option<MemberId>) {
+        let node = match self.waiting.front().filter(|_| self.news.is_empty()) {
+            Some(Writer::Component(Event::NodeSilent { node })) => Some(*node),
+            _ => None,
+        };
+        self.clear();
+        self.stranded = leader.zip(node);
+    }
+
+    /// The node that is down as soon as this member leads: its old entry commits with its first new one.
+    pub(super) fn take_stranded(&mut self, leader: MemberId) -> Option<NodeId> {
+        let (member, node) = self.stranded.take()?;
+        (member == leader).then_some(node)
     }
 
     /// Drops all waiting writers: the leader is gone.

@@ -6,6 +6,7 @@
 //! plan; to keep it, write it out as a test of its own.
 
 mod broken;
+mod choices;
 mod comparisons;
 mod findings;
 mod history;

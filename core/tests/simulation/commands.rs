@@ -196,8 +196,8 @@ fn stories_of_the_real_client() {
     check_stories(STORIES);
 }
 
-/// Runs stories and compares their output. A heading can end with the cluster of its swarm and a
-/// seed.
+/// Runs stories and compares their output. A heading can end with the cluster of its swarm, a seed, and the outcomes
+/// that races had in the recording.
 pub(crate) fn check_stories(stories: &str) {
     let mut found = String::new();
     let mut run = None;
@@ -205,11 +205,14 @@ pub(crate) fn check_stories(stories: &str) {
         let kind = line.split(' ').next().unwrap_or("");
         match kind {
             "#" => {
+                let (line, choices) = line.split_once(", choices ").unwrap_or((line, "[]"));
                 let (line, seed) = line.split_once(", seed ").unwrap_or((line, "1"));
                 let cluster = line
                     .find('{')
                     .map_or("{managers: 1, workers: 2}", |at| &line[at..]);
-                let scenario = format!("{{cluster: {cluster}, until: 900s, seed: {seed}}}");
+                let scenario = format!(
+                    "{{cluster: {cluster}, until: 900s, seed: {seed}, choices: {choices}}}"
+                );
                 run = Some(simulation(&scenario, Options::default()).1);
             }
             "." | ">" | "!" | "@" | "$" => {}

@@ -414,8 +414,16 @@ fn inspecting_a_container_prints_all_fields() {
         1|            "BlkioDeviceWriteIOps": null,
         1|            "BlkioWeight": 0,
         1|            "BlkioWeightDevice": null,
+        1|            "Cgroup": "",
         1|            "CgroupParent": "",
         1|            "CgroupnsMode": "private",
+        1|            "ConsoleSize": [
+        1|                0,
+        1|                0
+        1|            ],
+        1|            "ContainerIDFile": "",
+        1|            "CpuCount": 0,
+        1|            "CpuPercent": 0,
         1|            "CpuPeriod": 0,
         1|            "CpuQuota": 0,
         1|            "CpuRealtimePeriod": 0,
@@ -426,12 +434,35 @@ fn inspecting_a_container_prints_all_fields() {
         1|            "DeviceCgroupRules": null,
         1|            "DeviceRequests": null,
         1|            "Devices": null,
+        1|            "IOMaximumBandwidth": 0,
+        1|            "IOMaximumIOps": 0,
         1|            "IpcMode": "private",
+        1|            "MaskedPaths": [
+        1|                "/proc/asound",
+        1|                "/proc/acpi",
+        1|                "/proc/interrupts",
+        1|                "/proc/kcore",
+        1|                "/proc/keys",
+        1|                "/proc/latency_stats",
+        1|                "/proc/timer_list",
+        1|                "/proc/timer_stats",
+        1|                "/proc/sched_debug",
+        1|                "/proc/scsi",
+        1|                "/sys/firmware",
+        1|                "/sys/devices/virtual/powercap"
+        1|            ],
         1|            "MemorySwap": 0,
         1|            "MemorySwappiness": null,
         1|            "OomKillDisable": false,
         1|            "PidMode": "",
         1|            "Privileged": false,
+        1|            "ReadonlyPaths": [
+        1|                "/proc/bus",
+        1|                "/proc/fs",
+        1|                "/proc/irq",
+        1|                "/proc/sys",
+        1|                "/proc/sysrq-trigger"
+        1|            ],
         1|            "Runtime": "runc",
         1|            "SecurityOpt": null,
         1|            "ShmSize": 67108864,
@@ -471,6 +502,17 @@ fn inspecting_a_container_prints_all_fields() {
         1|            }
         1|        },
         1|        "NetworkSettings": {
+        1|            "SandboxID": "756d62c2a31eeb186421e0e9b9c444a87deb56153850ceb385f807b32c541933",
+        1|            "SandboxKey": "/var/run/docker/netns/756d62c2a31e",
+        1|            "Bridge": "",
+        1|            "GlobalIPv6Address": "",
+        1|            "GlobalIPv6PrefixLen": 0,
+        1|            "HairpinMode": false,
+        1|            "IPv6Gateway": "",
+        1|            "LinkLocalIPv6Address": "",
+        1|            "LinkLocalIPv6PrefixLen": 0,
+        1|            "SecondaryIPAddresses": null,
+        1|            "SecondaryIPv6Addresses": null,
         1|            "Ports": {
         1|                "9/tcp": [
         1|                    {
@@ -483,6 +525,7 @@ fn inspecting_a_container_prints_all_fields() {
         1|                    }
         1|                ]
         1|            },
+        1|            "EndpointID": "",
         1|            "Gateway": "",
         1|            "IPAddress": "",
         1|            "IPPrefixLen": 0,

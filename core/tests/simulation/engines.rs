@@ -169,6 +169,73 @@ fn objects_have_the_keys_of_the_real_ones() {
     expect_file!["../data/engine-objects.expected"].assert_eq(&told.join("\n"));
 }
 
+/// The values at a path such as `Mounts.*`, apart from nulls.
+fn found<'v>(value: &'v Value, path: &[&str]) -> Vec<&'v Value> {
+    let inner: Vec<&Value> = match (path.first(), value) {
+        (_, Value::Null) => return Vec::new(),
+        (None, _) => return vec![value],
+        (Some(&"*"), Value::Array(items)) => items.iter().collect(),
+        (Some(&"*"), Value::Object(fields)) => fields.values().collect(),
+        (Some(key), _) => value.get(key).into_iter().collect(),
+    };
+    inner.iter().flat_map(|it| found(it, &path[1..])).collect()
+}
+
+/// Clients index these fields without looking.
+#[test]
+fn fields_without_omitempty_are_always_sent() {
+    let mut console = console();
+    for line in [
+        "docker volume create data",
+        "docker run -d --name one -v data:/data -p 81:80 --health-cmd true nginx",
+        "tick 40s",
+    ] {
+        assert_eq!(console.type_line(line).exit_code, 0, "{line}");
+    }
+    let task = ask(&mut console, "/tasks")[0]["ID"].clone();
+    let names = [
+        ("{node}", "manager1"),
+        ("{service}", "web"),
+        ("{task}", task.as_str().expect("an ID")),
+        ("{secret}", "mysec"),
+        ("{config}", "mycfg"),
+        ("{network}", "mynet"),
+        ("{volume}", "data"),
+        ("{image}", "nginx"),
+        ("{container}/stats", "one/stats?stream=false"),
+        ("{container}", "one"),
+        (
+            "/events",
+            &format!("/events?since={}", SimTime::ZERO.to_unix()),
+        ),
+    ];
+    let (mut missing, mut count) = (BTreeSet::new(), 0);
+    for part in include_str!("../data/api-always-sent.txt")
+        .split("GET ")
+        .skip(1)
+    {
+        let (route, lines) = part.split_once('\n').expect("a route");
+        let target = names
+            .iter()
+            .fold(route.to_owned(), |it, (from, to)| it.replace(from, to));
+        let request = Request::new("GET", &target, "");
+        let (answer, _) = console.ask("manager1", &request).expect("an answer");
+        assert_eq!(answer.status, 200, "{target}: {}", answer.body);
+        let answers = serde_json::Deserializer::from_str(&answer.body).into_iter::<Value>();
+        let answers: Vec<Value> = answers.map(|it| it.expect("JSON")).collect();
+        for (path, keys) in lines.lines().filter_map(|it| it.trim().split_once(": ")) {
+            let steps: Vec<&str> = path.split('.').filter(|it| !it.is_empty()).collect();
+            for object in answers.iter().flat_map(|it| found(it, &steps)) {
+                count += 1;
+                let absent = keys.split(' ').filter(|key| object.get(key).is_none());
+                missing.extend(absent.map(|key| format!("{route} {path} {key}")));
+            }
+        }
+    }
+    assert!(missing.is_empty(), "{missing:#?}");
+    assert!(count > 200, "only {count} objects were looked at");
+}
+
 /// The engine applies event filters; the client shows whatever it receives.
 #[test]
 fn only_the_events_that_are_asked_for() {

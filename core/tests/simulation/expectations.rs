@@ -156,7 +156,7 @@ fn a_service_that_crashes_costs_the_shell_seconds() {
     expect![[r#"
         bwjt7vhofk0d5qkaswvjgipwz
         (Ctrl-C: the command would keep waiting)
-        job: job.1 fails every 5.6s, indefinitely: task: non-zero exit (1)
+        job: job.1 fails every 5.7s, indefinitely: task: non-zero exit (1)
         [15.001s] manager1$ "#]]
     .assert_eq(&(answer.text + &console.prompt()));
     let (_, mut saved) = simulation(&console.saved().to_yaml(), Options::default());

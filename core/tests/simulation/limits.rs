@@ -121,7 +121,7 @@ fn a_larger_budget_goes_further_and_changes_nothing_else() {
     let scenario =
         scenario(&json!({"steps": [{"run": "docker service create -d alpine"}], "until": "2h"}));
     let (_, stopped) = played(&scenario, BUDGET.raised_by("--budget"));
-    expect!["what happens after 3271.500s: the run is over its budget of work, 20000 steps; `--budget 10` allows ten times as much"].assert_eq(&stopped.verdict.cut_short[0]);
+    expect!["what happens after 2879.900s: the run is over its budget of work, 20000 steps; `--budget 10` allows ten times as much"].assert_eq(&stopped.verdict.cut_short[0]);
     let ends = [BUDGET.times(10), Budget::RUN].map(|budget| played(&scenario, budget).1);
     assert_eq!(
         (ends[0].end, ends[0].fingerprint),

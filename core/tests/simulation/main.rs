@@ -7,12 +7,14 @@
 mod agents;
 mod availability;
 mod checks;
+mod choices;
 mod commands;
 mod comparisons;
 mod containers;
 mod contests;
 mod convergence;
 mod curl;
+mod engine_bugs;
 mod engine_model;
 mod engines;
 mod expectations;
@@ -51,6 +53,7 @@ mod scenarios;
 mod sequences;
 mod shell;
 mod shortcuts;
+mod spec_forms;
 mod stack_config;
 mod stack_files;
 mod stacks;
@@ -64,6 +67,9 @@ mod verdicts;
 mod volumes;
 mod why;
 
+use std::time::Duration;
+
+use swarmlab_core::lab::{Lab, Outcome, Session, Verdict};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Options, Simulation};
 
@@ -76,4 +82,29 @@ fn simulation(text: &str, options: Options) -> (ParsedScenario, Simulation) {
         panic!("{}", mistakes.render(text, "test.yaml", false));
     });
     (scenario, simulation)
+}
+
+/// A run that has ended.
+struct Played {
+    session: Session,
+    verdict: Verdict,
+}
+
+impl Played {
+    fn of(text: &str) -> Self {
+        let (scenario, _) = simulation(text, Options::default());
+        let outcome = Outcome::of_run(&scenario, &Options::default().into()).expect("a run");
+        let mut session = Lab::new(scenario).start().expect("a session");
+        session.advance(Duration::from_nanos(outcome.ended_at_ns.0));
+        let verdict = outcome.verdict;
+        Self { session, verdict }
+    }
+
+    /// What a line prints on the first manager, with its lines sorted.
+    fn prints(&self, line: &str) -> String {
+        let output = self.session.fork().docker(line).expect("a line that works");
+        let mut lines: Vec<&str> = output.stdout.lines().map(str::trim_end).collect();
+        lines.sort_unstable();
+        lines.join("\n")
+    }
 }

@@ -210,7 +210,7 @@ fn managers_are_counted() {
         "partition manager2",
         "tick 30s",
         "heal",
-        "tick 30s",
+        "tick 60s",
         "crash manager3",
     ] {
         console.type_line(line);
@@ -235,7 +235,7 @@ fn managers_are_counted() {
         heal
           manager1, manager2 are unreachable: 1 of 3 managers are not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
             `recover manager1` starts it again
-        tick 30s
+        tick 60s
           manager1 is unreachable: 2 of 3 managers are still a majority, but if one more fails, nothing can be changed
             `recover manager1` starts it again
         crash manager3

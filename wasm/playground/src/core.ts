@@ -46,6 +46,20 @@ export interface Both {
   b: Message;
 }
 
+/** A bug that engines of a cluster have, and that some of its services can meet. */
+export interface BugExposure {
+  /** Its stable name, such as `job-runs-twice`. */
+  bug: string;
+  /** Whether the simulation has it too. */
+  is_modelled: boolean;
+  /** The services that can meet it. */
+  services: string[];
+  /** The versions of the cluster that have it. */
+  versions: string[];
+  /** What users see, and when. */
+  what: string;
+}
+
 /** Something that fails, with all that it breaks. */
 export interface CauseView {
   /** What it breaks, the worst first. */
@@ -106,6 +120,24 @@ export interface CutView {
   is_both_ways: boolean;
   /** The numbers of the nodes on the other side. Absent if that is all other nodes. */
   to: number[] | null;
+}
+
+/** A race after whose other outcome a service would have fared otherwise. */
+export interface DecidingRace {
+  /** When it was first run. */
+  at_ns: SimTime;
+  /** Its name in `choices`, such as `instant-exit`. */
+  choice: string;
+  /** Its outcome, such as `seen-running`. */
+  is: string;
+  /** What can happen instead, with the entry of `choices` that makes it so. */
+  otherwise: string;
+  /** The probability of that, in per cent. */
+  percent: number;
+  /** The service. */
+  service: string;
+  /** What has happened. */
+  what: string;
 }
 
 /** A decision of the scheduler about a task. */
@@ -2089,6 +2121,9 @@ export interface Sheet {
   verdict: Verdict;
 }
 
+/** A moment of simulated time, in nanoseconds since the start of the run. */
+export type SimTime = number;
+
 /** When a snapshot of a real cluster was taken. */
 export interface SnapshotDate {
   /** If not, the import had no `docker info`, and this is the last change that it shows. */
@@ -2243,6 +2278,8 @@ export interface Verdict {
   assumed: Assumption[];
   /** What a limit has kept the simulation from finding out. */
   cut_short: string[];
+  /** The known bugs of engines that concern an imported cluster. Only `check` lists them. */
+  engine_bugs: BugExposure[] | null;
   /** What has failed. */
   failed: string[];
   /** What is wrong with the swarm, the worst first. */
@@ -2251,10 +2288,14 @@ export interface Verdict {
   not_simulated: string[];
   /** Whether the exit code is 0. Assumptions do not change it. */
   passes: boolean;
+  /** The races that the result hangs on. */
+  races: DecidingRace[] | null;
   /** The date of the cluster, if it is imported. */
   snapshot: SnapshotDate | null;
   /** The IDs of accepted findings that were not found. */
   stale: string[] | null;
+  /** The entries of `choices` that the run could not follow. They fail a strict run. */
+  unfollowed: string[] | null;
 }
 
 /** A swarm at a moment. */

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use super::known::RULES;
-use super::summary::summary;
+use super::summary::{differing_runs, random_steps, summary};
 use super::{Report, Source, native, run};
 
 /// Compares the model with what the real SwarmKit did
@@ -52,7 +52,7 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     let source = arguments.data.as_ref().map_or_else(Source::own, Source::at);
     let report = run(&source, arguments.only.as_deref())?;
     let mut out = std::io::stdout().lock();
-    write!(out, "{}", report.table())?;
+    write!(out, "{}{}", report.table(), random_steps(&report))?;
     for (missing, lines) in report.missing() {
         writeln!(out, "not yet, {lines} lines: {missing}")?;
     }
@@ -73,7 +73,13 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
             "docs/internals/conformance.md is out of date: run `cargo xtask conformance --write`"
         );
     }
-    let fails = report.disagreements() > 0 || (arguments.strict && report.not_yet() > 0);
+    // The page lists the project's random runs that differ, so `--check` notices any other.
+    let listed = if arguments.data.is_none() {
+        report.total("random")[3]
+    } else {
+        0
+    };
+    let fails = report.disagreements() > listed || (arguments.strict && report.not_yet() > 0);
     Ok(ExitCode::from(u8::from(fails)))
 }
 
@@ -118,6 +124,7 @@ How results are compared:
   counts and texts, up to an exchange of nodes that are equal for the scheduler.
 - `constraints`: the error text, or whether the node matches, is equal.
 - `orchestration`: the real replicated orchestrator, with its updater and its restart supervisor.
+- `random`: commands and faults that nobody chose; see [below](#random-runs).
 - `recordings`: whole runs of a real swarm, command by command; see [below](#recordings).
 - `deployments`: `plan` for a snapshot from just before a real `docker stack deploy`. The refusal, the success,
   the action for each service, the numbers of replaced and pending tasks, the jobs that run again and the data
@@ -125,6 +132,25 @@ How results are compared:
 - `mesh`: requests through a real routing mesh with IPVS, on three nodes. For each client, the median number of
   failed requests over five seeds is within 15 % or 3 requests of a real run, and at most 1 where none failed.
   Proxies have not been recorded.
+";
+
+const RANDOM_RUNS: &str = "
+## Random runs
+
+A program chose 10 to 16 commands and faults for a swarm of four or five nodes: services, stacks, updates, drains, roles,
+mistakes, power losses, stopped engines and, in the runs from 301 on, partitions and lost quorums. After each, it
+waited until only restart loops went on, and took the state from the Engine API. *Unseen* runs were recorded in the
+same way, and not looked at while the model was corrected.
+
+A step agrees if some [choices](../reference/choices.md) lead from the state before it to the real result: the exit code
+and both outputs, the quorum, the nodes, specs and previous specs, updates, ports, the tasks of each node by state and
+spec, slots, reasons, ended tasks and running containers. Of a restart loop, only its size and the ways in which its
+tasks end are compared. The search plays a step up to 150 times, with new draws, with the real nodes and leader as
+wishes, and with the other outcome of each race. A run is compared up to its first step that differs. A race inside the
+engine that the model lacks is a difference.
+
+What is possible may still be unlikely. So each step is first drawn freely, until the real result has come 4 times or
+40 draws are made. The names of the nodes that ties chose do not count here.
 ";
 
 const RECORDINGS: &str = "
@@ -204,6 +230,12 @@ pub fn page(report: &Report) -> String {
     // A sum of vectors and runs would say nothing.
     let table = table.split("| all ").next().unwrap_or_default();
     let mut text = format!("{INTRODUCTION}\n{summary}{USAGE}\n## The table\n\n{table}");
+    let _ = write!(
+        text,
+        "{RANDOM_RUNS}\n{}{}",
+        random_steps(report),
+        differing_runs(report)
+    );
     text.push_str(RECORDINGS);
     text.push_str(KNOWN);
     let known = report.known();

@@ -170,14 +170,6 @@ pub const HINTS: Rule = Rule {
         that starts with `hint:`, such as the position in the file.",
 };
 
-/// Parts of a spec that are empty.
-pub const EMPTY_PARTS: Rule = Rule {
-    title: "empty parts of a spec",
-    reason: "Whether an empty part of a service spec appears in the JSON depends on what the client sent: \
-        `docker stack deploy` sends empty privileges, and resources without limits. The model does \
-        not keep this distinction.",
-};
-
 /// A container whose network is removed while it stops.
 pub const NETWORK_GONE: Rule = Rule {
     title: "a container that was stopped while its network was removed",
@@ -200,7 +192,6 @@ pub const RULES: &[&Rule] = &[
     &DEMOTED_ENGINE,
     &NO_IPVS,
     &HINTS,
-    &EMPTY_PARTS,
     &NETWORK_GONE,
     &OUTPUT,
     &ENGINE,

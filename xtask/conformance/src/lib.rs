@@ -13,6 +13,7 @@ pub mod mesh;
 pub mod native;
 pub mod orchestration;
 pub mod placement;
+pub mod random;
 pub mod recordings;
 pub mod source;
 pub mod summary;
@@ -26,6 +27,7 @@ pub use table::{Difference, Report, Verdict};
 /// Judges all data of a source, or only the rows that `only` selects.
 pub fn run(source: &Source, only: Option<&str>) -> anyhow::Result<Report> {
     let mut report = Report::new(only);
+    random::run(source, &mut report)?;
     exact::run(source, &mut report)?;
     placement::run(source, &mut report)?;
     constraints::run(source, &mut report)?;

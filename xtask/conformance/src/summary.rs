@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use super::Report;
+use super::random::{Odds, SETS, StepFigures};
 
 /// What the table of verdicts does not tell.
 #[derive(Clone, Debug, Default)]
@@ -22,6 +23,8 @@ pub struct Figures {
     pub free_identical: usize,
     /// The number of deployments whose outcome a snapshot cannot tell.
     pub beyond_snapshot: usize,
+    /// The steps of random runs, by row.
+    pub random: BTreeMap<&'static str, StepFigures>,
 }
 
 /// The source of the generated vectors.
@@ -40,7 +43,12 @@ pub fn summary(report: &Report) -> String {
         "orchestration",
     ];
     for (title, kinds) in [
-        ("generated vectors", &vectors[..]),
+        ("random runs, unseen", &[SETS[0].1][..]),
+        (
+            "random runs that the model was corrected with",
+            &[SETS[1].1],
+        ),
+        ("generated vectors", &vectors),
         ("whole runs, with recorded choices", &["recordings"]),
         ("deployments", &["deployments"]),
         ("mesh runs", &["mesh"]),
@@ -79,5 +87,70 @@ pub fn summary(report: &Report) -> String {
          predicts others.",
         figures.free, figures.free_agreeing, figures.free_identical, figures.beyond_snapshot
     );
+    text
+}
+
+/// The steps of the random runs in Markdown, by how often free draws give the real result. Empty without any.
+pub fn random_steps(report: &Report) -> String {
+    let rows = SETS
+        .iter()
+        .filter_map(|(_, row)| Some((row, report.figures.random.get(row)?)));
+    let rows = rows
+        .filter(|(_, it)| it.odds.len() + it.differing > 0)
+        .map(|(row, figures)| {
+            // The number of steps whose share of hits is at least one in so many.
+            let from = |draws: u64| {
+                figures
+                    .odds
+                    .iter()
+                    .filter(|it| it.hits * draws >= it.draws)
+                    .count()
+            };
+            let drawn = figures
+                .odds
+                .iter()
+                .filter(|it| matches!(it, Odds { hits: 1.., .. }))
+                .count();
+            let counts = [
+                figures.odds.len() + figures.differing,
+                from(1),
+                from(2) - from(1),
+                from(10) - from(2),
+                drawn - from(10),
+                figures.odds.len() - drawn,
+                figures.differing,
+            ];
+            format!(
+                "| {row} | {} |\n",
+                counts.map(|it| it.to_string()).join(" | ")
+            )
+        });
+    match rows.collect::<String>() {
+        none if none.is_empty() => none,
+        rows => format!(
+            "| runs | steps | in every draw | in half or more | in a tenth or more | more rarely | only by the search | never |\n\
+             | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |\n{rows}"
+        ),
+    }
+}
+
+/// The random runs that differ in Markdown, each with the first thing in which it does.
+pub fn differing_runs(report: &Report) -> String {
+    let rows = report
+        .rows()
+        .filter(|(name, _)| SETS.iter().any(|it| it.1 == *name));
+    let mut text =
+        "\n| run that differs | first in | real | model |\n| --- | --- | --- | --- |\n".to_owned();
+    for (name, row) in rows {
+        for (seed, it) in row
+            .disagree
+            .iter()
+            .filter_map(|(seed, all)| Some((seed, all.first()?)))
+        {
+            let cells = [&it.what, &it.expected, &it.actual].map(|it| it.replace('|', "\\|"));
+            let [what, real, model] = cells;
+            let _ = writeln!(text, "| {name} {seed} | {what} | `{real}` | `{model}` |");
+        }
+    }
     text
 }

@@ -3,7 +3,8 @@
 
 use swarmlab_conformance::command::{page, page_path};
 use swarmlab_conformance::placement::vector::{Spec, Step, Vector};
-use swarmlab_conformance::{Source, Verdict, deployments, mesh, placement, run};
+use swarmlab_conformance::random::recording::{RandomRun, RandomStep};
+use swarmlab_conformance::{Source, Verdict, deployments, mesh, placement, random, run};
 
 #[test]
 fn nothing_disagrees_and_the_page_is_current() {
@@ -22,6 +23,46 @@ fn nothing_disagrees_and_the_page_is_current() {
         kept == page(&report),
         "docs/internals/conformance.md is out of date: run `cargo xtask conformance --write`"
     );
+}
+
+#[test]
+fn another_result_of_a_random_step_is_noticed() {
+    let runs: Vec<RandomRun> = Source::own().lines("random").expect("readable data");
+    let mut run = runs
+        .into_iter()
+        .find(|it| it.seed == 302)
+        .expect("a recorded run");
+    let has_task = |step: &RandomStep| {
+        step.restless.is_empty() && step.state.tasks.iter().any(|it| it.state == "running")
+    };
+    let last = run
+        .steps
+        .iter()
+        .position(has_task)
+        .expect("a step with a task");
+    run.steps.truncate(last + 1);
+    assert!(random::score(&run).differences.is_empty());
+    let changes: [fn(&mut RandomStep); 4] = [
+        |step| step.printed.stdout.push_str("one more line\n"),
+        |step| step.state.tasks.retain(|it| it.state != "running"),
+        |step| {
+            step.state
+                .nodes
+                .values_mut()
+                .for_each(|it| it.state = "down".to_owned())
+        },
+        |step| {
+            step.state
+                .services
+                .values_mut()
+                .for_each(|it| it.spec["TaskTemplate"]["More"] = serde_json::json!({}))
+        },
+    ];
+    for change in changes {
+        let mut changed = run.clone();
+        change(&mut changed.steps[last]);
+        assert!(!random::score(&changed).differences.is_empty());
+    }
 }
 
 #[test]

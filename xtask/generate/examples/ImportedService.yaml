@@ -13,6 +13,7 @@ cluster:
         previous_spec: 0
         update: paused
         ports: []
+        as_sent: true
         unsure: [RestartPolicy]
         tasks: [{slot: 1, node: worker1, state: running, spec: 0}]
         failures: [{stage: run, after: 2s, exit_code: 1}]

@@ -3,6 +3,7 @@ title: A node goes away
 description: What becomes of the tasks of a node that loses power?
 seed: 7
 ties: seeded
+choices: [{choice: loss-noticed, is: latest}]
 cluster: {managers: 1, workers: 2}
 images:
   web:1: {start: 2s}

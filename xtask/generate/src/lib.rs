@@ -3,7 +3,9 @@
 //! `--check`, which is also a test, reports files that are out of date. The conformance page is
 //! written by `cargo xtask conformance --write` instead.
 
+mod choices_page;
 mod diagnostics_page;
+mod engine_bugs_page;
 mod findings_page;
 mod programs_page;
 mod scenario_page;
@@ -67,6 +69,8 @@ pub fn pages() -> Vec<Page> {
         Page::new("docs/reference/scenario.md", scenario_page::text(&schema)),
         Page::new("docs/reference/diagnostics.md", diagnostics_page::text()),
         Page::new("docs/reference/findings.md", findings_page::text()),
+        Page::new("docs/reference/choices.md", choices_page::text()),
+        Page::new("docs/reference/engine-bugs.md", engine_bugs_page::text()),
         Page::new("docs/reference/programs.md", programs_page::text()),
         Page::new("wasm/playground/src/core.ts", typescript::text(&types)),
     ];

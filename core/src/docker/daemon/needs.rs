@@ -67,13 +67,6 @@ pub(in crate::docker) fn unavailable_to(
     error: ControlError,
 ) -> CommandOutput {
     match command {
-        DockerCommand::Service(ServiceCommand::Scale(scale)) => {
-            let names = scale.services.iter().map(|(name, _)| name);
-            let errors: Vec<String> = names
-                .map(|name| format!("{name}: Error response from daemon: {error}"))
-                .collect();
-            CommandOutput::refused(errors.join("\n"))
-        }
         DockerCommand::Node(NodeCommand::Inspect(_))
         | DockerCommand::Service(ServiceCommand::Inspect(_)) => {
             let mut outcome = CommandOutput::refused(format!(
@@ -89,6 +82,12 @@ pub(in crate::docker) fn unavailable_to(
 /// The output of a command whose first request is refused (docker/cli `cli/command/inspect/inspector.go`,
 /// `cli/command/swarm/unlock_key.go`).
 pub(super) fn refused(command: &DockerCommand, refusal: Refusal) -> CommandOutput {
+    if let DockerCommand::Service(ServiceCommand::Scale(scale)) = command {
+        let names = scale.services.iter().map(|(name, _)| name);
+        let errors =
+            names.map(|name| format!("{name}: Error response from daemon: {}", refusal.message));
+        return CommandOutput::refused(errors.collect::<Vec<_>>().join("\n"));
+    }
     let mut outcome = CommandOutput::from(refusal);
     let format = match command {
         DockerCommand::Swarm(SwarmCommand::UnlockKey(key)) if !key.rotate => {

@@ -177,12 +177,7 @@ impl Dispatcher {
         if self.silent.remove(&node).is_none() || context.store.node(node).is_none() {
             return;
         }
-        let state = context.store.node(node).map(|node| node.status.state);
-        let message = match state {
-            Some(NodeState::Unknown) => MESSAGE_UNKNOWN_DOWN,
-            _ => "heartbeat failure",
-        };
-        set_state(context, node, NodeState::Down, message);
+        mark_down(context, node);
         self.await_orphans(context, node);
     }
 
@@ -360,6 +355,16 @@ impl Dispatcher {
         });
         batch.commit();
     }
+}
+
+/// Marks a node DOWN for its missing heartbeats.
+pub(crate) fn mark_down(context: &mut Context, node: NodeId) {
+    let message = match context.store.node(node).map(|node| node.status.state) {
+        None => return,
+        Some(NodeState::Unknown) => MESSAGE_UNKNOWN_DOWN,
+        Some(_) => "heartbeat failure",
+    };
+    set_state(context, node, NodeState::Down, message);
 }
 
 fn set_state(context: &mut Context, node: NodeId, state: NodeState, message: &'static str) {

@@ -7,7 +7,7 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use super::task::{node_meets, parse_constraints, restart_policy};
+use super::task::{new_task, node_meets, parse_constraints, restart_policy};
 use crate::base::collections::StableSort as _;
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
@@ -16,7 +16,8 @@ use crate::state::chance::{ChoiceKind, ChoiceSubject, race};
 use crate::state::context::Context;
 use crate::state::engine::bugs::EngineBug;
 use crate::state::model::{
-    Availability, GenericResource, Node, NodeStatus, RestartCondition, Task, TaskState, Text,
+    Availability, GenericResource, Node, NodeStatus, RestartCondition, ServiceMode, Task,
+    TaskState, Text,
 };
 use crate::state::store::{Change, Delta};
 
@@ -82,7 +83,35 @@ pub(crate) fn check_joining(context: &mut Context, node: NodeId) {
         let (of, (mut chooser, _)) = (ChoiceSubject::Task(task), context.chooser());
         !chooser.is_upset(&race::JOINING_NODE, of, task.id.0, decides)
     });
+    tasks.extend(create_misplaced(context, &bare));
     reject(context, tasks);
+}
+
+/// The tasks that a new node gets only because it has no description yet, as for `node.hostname!=NAME`.
+fn create_misplaced(context: &mut Context, bare: &Node) -> Vec<Arc<Task>> {
+    let (store, now) = (&mut context.store, context.now);
+    let Some(node) = store
+        .node(bare.id)
+        .filter(|it| it.spec.availability == Availability::Active)
+    else {
+        return Vec::new();
+    };
+    let services = store.services().filter(|it| {
+        let constraints = parse_constraints(&it.spec.task.placement.constraints);
+        it.spec.mode == ServiceMode::Global
+            && node_meets(&constraints, bare, &context.ids)
+            && !node_meets(&constraints, node, &context.ids)
+    });
+    let tasks = services.map(|it| new_task(store.cluster(), it, 0, Some(bare.id), now));
+    let (tasks, mut ids): (Vec<Task>, _) = (tasks.collect(), Vec::new());
+    let mut batch = store.batch(now);
+    for task in tasks {
+        batch.update(|tx| ids.push(tx.create_task(task)));
+    }
+    batch.commit();
+    ids.iter()
+        .filter_map(|id| store.task(*id).cloned())
+        .collect()
 }
 
 fn reject_noncompliant(context: &mut Context, node: &Node) {

@@ -10,6 +10,7 @@ use super::{
 };
 use crate::base::ids::{NodeId, ServiceId, TaskId, engine_id};
 use crate::base::time::{SECOND, SimTime};
+use crate::state::chance::{ChoiceSubject, race};
 use crate::state::context::{Context, GapKind};
 use crate::state::endpoints::EndpointTimes;
 use crate::state::engine::bugs::EngineBug;
@@ -24,6 +25,9 @@ use crate::state::payload::{self, PayloadError};
 use crate::state::registry::familiar;
 use crate::state::template;
 use std::sync::Arc;
+
+/// How long an engine waits for the answer of a peer (`bulkSyncNode`).
+const SYNC_TIMEOUT_NS: u64 = 30 * SECOND;
 
 /// Delay between removing a container from load balancing and stopping it.
 const NETWORK_PAUSE_NS: u64 = 2 * SECOND;
@@ -46,6 +50,8 @@ pub(super) struct Controller {
     pub(super) owner: TaskOwner,
     /// Whether it is attached to a network other than the node's own.
     is_on_network: bool,
+    /// When the engine has its networks, once it has begun to join them.
+    networks_at: Option<SimTime>,
     /// Whether it shares the network of its machine, or why its networks conflict.
     is_host_network: Result<bool, &'static str>,
     pub(super) machine: Arc<NodeDescription>,
@@ -111,6 +117,7 @@ impl Controller {
             failure: (context.observed.failure(task.service_id, &task.spec, node)).cloned(),
             owner: TaskOwner::of(context, task),
             is_on_network: is_published || is_attached,
+            networks_at: None,
             is_host_network: engine::check_networks(&task.networks),
             machine,
             ports: None,
@@ -159,13 +166,37 @@ impl Controller {
     }
 
     /// When the container can be created, or its image turns out to be missing.
-    pub(super) fn prepare(&self, context: &mut Context) -> SimTime {
+    pub(super) fn prepare(&mut self, context: &mut Context) -> SimTime {
         let image_at = pull::demand(context, &self.machine.hostname, &self.spec.container);
         match (timing::failure(context, self.task, false), image_at) {
             (Some(failure), _) => context.now + failure.after_ns,
-            (None, Ok(at)) => at + timing::create_ns(context, self.task),
+            (None, Ok(at)) => {
+                let networks_at = self
+                    .networks_at
+                    .unwrap_or_else(|| context.now + self.sync_ns(context));
+                self.networks_at = Some(networks_at);
+                at.max(networks_at) + timing::create_ns(context, self.task)
+            }
             (None, Err(at)) => at,
         }
+    }
+
+    /// How long the engine waits for the table of a network before it creates the container.
+    fn sync_ns(&self, context: &mut Context) -> u64 {
+        let may_wait = context.absences.is_starting(self.node, context.now)
+            && context.followed.is_none()
+            && context.store.node_count() > 1;
+        let task = context.store.task(self.task).filter(|_| may_wait);
+        let Some(task) = task.filter(|it| it.has_overlay_address()).cloned() else {
+            return 0;
+        };
+        let (of, (mut chooser, _)) = (ChoiceSubject::Task(&task), context.chooser());
+        let waits = chooser.is_upset(&race::GOSSIP_SYNC, of, task.id.0, false);
+        // It only delays the task, which is news if it happens.
+        if waits {
+            chooser.note_deciding(&race::GOSSIP_SYNC, of, true);
+        }
+        u64::from(waits) * SYNC_TIMEOUT_NS
     }
 
     /// Creates the container.

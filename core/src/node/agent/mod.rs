@@ -53,8 +53,10 @@ pub use volume::LOCAL;
 pub(crate) use volume::{adopt_volumes, check_path, stays_on_node};
 
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
+use crate::state::chance::{ChoiceSubject, race};
 pub use crate::state::engine::BoundPort;
 use crate::state::engine::{StatusReport, signal};
+use crate::state::model::RestartCondition;
 pub use crate::state::registry::familiar;
 
 use std::sync::Arc;
@@ -458,6 +460,30 @@ impl Agent {
         Some((id, manager))
     }
 
+    /// The tasks whose containers the engine failed to remove as it stopped. The agent finds them with their exit codes.
+    fn take_left_containers(&mut self, context: &mut Context) -> Vec<(TaskId, Box<TaskManager>)> {
+        let running = self.tasks.iter();
+        let running = running.filter(|(_, it)| it.status.state == TaskState::Running);
+        let tasks = running.filter_map(|(id, _)| context.store.task(*id).cloned());
+        let tasks: Vec<_> = tasks.filter(|it| it.has_overlay_address()).collect();
+        let left = tasks.iter().filter(|task| {
+            let condition = task.spec.restart.map(|it| it.condition);
+            let container = self
+                .tasks
+                .get(&task.id)
+                .and_then(|it| it.controller.container.as_ref());
+            let decides = condition == Some(RestartCondition::OnFailure)
+                && container.is_some_and(|it| matches!(it.end, Some((_, 0))))
+                && task.desired_state == TaskState::Running;
+            let (of, (mut chooser, _)) = (ChoiceSubject::Task(task), context.chooser());
+            chooser.is_upset(&race::ENGINE_STOP, of, task.id.0, decides)
+        });
+        let left: Vec<TaskId> = left.map(|task| task.id).collect();
+        let left = left.into_iter();
+        left.filter_map(|id| Some((id, self.tasks.remove(&id)?)))
+            .collect()
+    }
+
     /// Drops all tasks and removes their containers.
     pub(crate) fn drop_all(&mut self, context: &mut Context) {
         for manager in std::mem::take(&mut self.tasks).into_values() {
@@ -489,7 +515,12 @@ impl Agent {
         match self.engine_end.take() {
             Some(EngineEnd::Stopped) => {
                 let sent = self.take_report_in_flight(context);
+                let left = self.take_left_containers(context);
                 self.forget_all(context);
+                self.tasks.extend(left);
+                for manager in self.tasks.values_mut() {
+                    manager.proceed(context, &mut Vec::new());
+                }
                 return self.tasks.extend(sent);
             }
             // The engine no longer controls the containers that survived it, and ends them.

@@ -276,7 +276,20 @@ impl Chooser<'_> {
             draw % u128::from(usual + rare) < u128::from(rare)
         };
         let is_upset = self.is_second(race.kind, of, options, is_drawn);
-        if let Some(service) = of.service(self.store).filter(|_| decides) {
+        if decides {
+            self.note_deciding(race, of, is_upset);
+        }
+        is_upset
+    }
+
+    /// Notes that a race has decided something for the service of its subject.
+    pub(crate) fn note_deciding(
+        &mut self,
+        race: &'static Race,
+        of: ChoiceSubject<'_>,
+        is_upset: bool,
+    ) {
+        if let Some(service) = of.service(self.store) {
             let key = (race.kind, service.to_owned());
             if !self.chance.deciding.contains_key(&key) {
                 let run = RaceRun {
@@ -288,7 +301,6 @@ impl Chooser<'_> {
                 Arc::make_mut(&mut self.chance.deciding).insert(key, run);
             }
         }
-        is_upset
     }
 
     fn is_second(

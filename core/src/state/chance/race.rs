@@ -40,6 +40,8 @@ impl Race {
         &FAILURE_ORDER,
         &JOINING_NODE,
         &NEW_TASK,
+        &ENGINE_STOP,
+        &GOSSIP_SYNC,
         &SECOND_ORCHESTRATOR,
     ];
 
@@ -155,6 +157,42 @@ pub(crate) const NEW_TASK: Race = Race {
     ],
     evidence: "both are in the recordings; the odds are a guess",
     stream: "races of the enforcer",
+};
+
+/// An engine that stops removes its task containers while it takes its overlay networks down. Without the network, a
+/// removal fails.
+pub(crate) const ENGINE_STOP: Race = Race {
+    kind: ChoiceKind::EngineStop,
+    outcomes: [
+        seen(
+            4,
+            "removed",
+            "loses its container as its engine stops, so it counts as failed and is restarted",
+        ),
+        seen(
+            4,
+            "left",
+            "keeps its container as its engine stops, so after a clean exit it is not restarted",
+        ),
+    ],
+    evidence: "4 of 8 such containers were removed (Docker 28.5.2)",
+    stream: "races of engine stops",
+};
+
+/// An engine that joins a network asks a peer for its table and waits for the answer. It awaits one answer for each peer,
+/// so of two questions at once, one times out (moby `libnetwork/networkdb/cluster.go`, `bulkSyncNode`).
+pub(crate) const GOSSIP_SYNC: Race = Race {
+    kind: ChoiceKind::GossipSync,
+    outcomes: [
+        seen(10, "answered", "gets its network at once"),
+        seen(
+            4,
+            "timed-out",
+            "is preparing for 30 s more, as its engine has just started and waits for a peer",
+        ),
+    ],
+    evidence: "4 of 14 such tasks waited (Docker 28.5.2)",
+    stream: "races of gossip",
 };
 
 /// Both orchestrators of such a leader read the tasks of a job, then write. The second one adds none only if it

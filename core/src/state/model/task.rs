@@ -84,6 +84,11 @@ impl Clone for Task {
 }
 
 impl Task {
+    /// Whether it is on an overlay network, the ingress network included.
+    pub(crate) fn has_overlay_address(&self) -> bool {
+        self.networks.iter().any(|it| it.address.is_some())
+    }
+
     /// Creates a task without a service, for tests and callers that set the other fields
     /// themselves.
     pub fn new(id: TaskId, spec: Arc<TaskSpec>) -> Self {

@@ -14,6 +14,8 @@ const LEAVE_NS: u64 = 650 * MILLISECOND;
 const JOIN_NS: u64 = 820 * MILLISECOND;
 /// The same for a manager that finds no other one to ask. It waits for a bulk sync, which each peer does every 30 s.
 const BULK_SYNC_NS: u64 = 14 * SECOND;
+/// How long an engine that has started is busy joining its first networks.
+const STARTING_NS: u64 = 3 * SECOND;
 
 /// A period in which an engine did not gossip. What has not happened yet is at [`SimTime::MAX`].
 #[derive(Clone, Copy, Debug)]
@@ -35,6 +37,8 @@ pub(crate) struct Absence {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Absences {
     by_node: FlatMap<NodeId, Vec<Absence>>,
+    /// When engines have last started or joined the swarm.
+    started_at: FlatMap<NodeId, SimTime>,
     changes: u64,
 }
 
@@ -113,9 +117,21 @@ impl Absences {
 
     /// An engine starts, and sets up its networks from scratch.
     pub(crate) fn boot(&mut self, node: NodeId, now: SimTime) {
+        self.note_start(node, now);
         let absence = self.begin(node, now);
         absence.keeps_rules = absence.wiped_at == SimTime::MAX;
         (absence.wiped_at, absence.back_at) = (absence.wiped_at.min(now), now);
+    }
+
+    /// An engine starts to gossip, and to join the ingress network.
+    pub(crate) fn note_start(&mut self, node: NodeId, now: SimTime) {
+        self.started_at.insert(node, now);
+    }
+
+    /// Whether an engine may still be at that.
+    pub(crate) fn is_starting(&self, node: NodeId, now: SimTime) -> bool {
+        let at = self.started_at.get(&node);
+        at.is_some_and(|at| now.since(*at) < STARTING_NS)
     }
 
     /// An engine has a session, which gives it the keys and the addresses of the managers to gossip with.

@@ -46,6 +46,13 @@ impl Group {
     /// Whether a member believes it can reach another one. It notices a failure at its next
     /// message, after a timeout.
     pub fn reachability(&self, of: MemberId, as_seen_by: MemberId, now: SimTime) -> Reachability {
+        let heir = self
+            .heirs
+            .get(&of)
+            .filter(|(heir, from)| *from <= now && self.seats.contains_key(heir));
+        if let Some(&(heir, _)) = heir {
+            return self.reachability(heir, as_seen_by, now);
+        }
         let Some(connection) = self.broken.get(&(as_seen_by, of)) else {
             return Reachability::Reachable;
         };

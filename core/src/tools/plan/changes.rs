@@ -186,6 +186,8 @@ fn compare(
     let json = |service: &Service| {
         // A part whose form is unknown on one side is shown alike on both.
         let form = service.form.as_far_as(old.form).as_far_as(new.form);
+        // An import does not know these, and they replace no task.
+        let form = (form.without(SpecPart::UpdateMonitor)).without(SpecPart::RollbackMonitor);
         let form = SpecForm::of(&|part| {
             form.has(part)
                 .unwrap_or(part != SpecPart::Privileges && part != SpecPart::RestartWindow)

@@ -13,4 +13,4 @@ steps:
 expect:
 - {at: 70s, service: web, serving: 5}
 - {at: 70s, output_of: curl worker1, exit_code: 0}
-- {at: 70s, output_of: docker swarm leave, contains: leaves 2 managers out of 4}
+- {at: 70s, output_of: "docker info --format '{{.Swarm.Managers}} managers'", contains: 4 managers}

@@ -46,6 +46,7 @@ export const en = {
   assumed: "Assumed",
   alsoFound: "Also found",
   notKnown: "Not known",
+  race: "Race",
   watched: (what: string, when: string) => `In B ${what} at ${when}. A is the same swarm without that.`,
   watchedBack: "Back to A alone",
   watchedMore: "What else breaks it",

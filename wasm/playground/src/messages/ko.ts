@@ -106,6 +106,7 @@ export const ko: Messages = {
   assumed: "가정",
   alsoFound: "그 밖의 발견",
   notKnown: "알 수 없음",
+  race: "경쟁 상태",
   watched: (what, when) => `B에서는 ${when}에 장애가 납니다: ${what}. A는 장애가 없는 같은 스웜입니다.`,
   watchedBack: "A로 돌아가기",
   watchedMore: "다른 장애 보기",

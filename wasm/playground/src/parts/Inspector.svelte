@@ -10,6 +10,7 @@
   import { look, stateName } from "../tasks";
   import { colour } from "../palette";
   import Glyph from "./Glyph.svelte";
+  import Races from "./Races.svelte";
   let { player, id }: { player: Player; id: number } = $props();
 
   let task = $state.raw<TaskView | null>(null);
@@ -161,6 +162,7 @@
         </tbody>
       </table>
     {/if}
+    <Races races={why.races} />
   {:else}
     <p class="muted">{isAsking ? texts.asking : texts.undecided}</p>
   {/if}

@@ -3,6 +3,7 @@
   import type { RatedFinding, Verdict } from "../core";
   import { t, words } from "../messages";
   import Prose from "../parts/Prose.svelte";
+  import Races from "../parts/Races.svelte";
 
   /** What another search on the page has assumed too is not repeated. */
   let { verdict, told }: { verdict: Verdict; told?: Verdict } = $props();
@@ -25,6 +26,7 @@
 {#each verdict.cut_short as gap, index (index)}
   <p class="muted">{t.notKnown}: <span lang="en"><Prose text={gap} /></span></p>
 {/each}
+<Races races={verdict.races} />
 {#each assumed as { kind, what, subjects, remedy } (kind)}
   {@const text = `${what}: ${subjects.join(", ")} → ${remedy}`}
   <p class="muted">{t.assumed}: <span lang="en"><Prose {text} /></span></p>

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use super::{Findings, Recording, jobs};
 use crate::Difference;
 use crate::known::{
-    CERTIFICATES, DEMOTED_ENGINE, EMPTY_PARTS, ENGINE, HINTS, HOST_PORTS_TWICE, JOB_TASKS_STAY,
-    LOG_DRIVERS, NEWER_CLIENT, OUTPUT, PROGRESS, Rule,
+    CERTIFICATES, DEMOTED_ENGINE, ENGINE, HINTS, HOST_PORTS_TWICE, JOB_TASKS_STAY, LOG_DRIVERS,
+    NEWER_CLIENT, OUTPUT, PROGRESS, Rule,
 };
 
 /// Masks ids of 25 or 64 characters.
@@ -143,7 +143,7 @@ fn without_tasks_of(removed: &BTreeMap<&str, f64>, text: &str) -> String {
 type Change = fn(&str) -> String;
 
 /// The rules, with the function that removes each difference.
-const RULES: [(&Rule, Change); 10] = [
+const RULES: [(&Rule, Change); 9] = [
     (&PROGRESS, without_progress),
     (&LOG_DRIVERS, |text| text.replace("logentries, ", "")),
     (&CERTIFICATES, without_certificates),
@@ -153,7 +153,6 @@ const RULES: [(&Rule, Change); 10] = [
     (&NEWER_CLIENT, of_any_engine),
     (&NEWER_CLIENT, in_any_words),
     (&HINTS, without_hints),
-    (&EMPTY_PARTS, without_empty_parts),
 ];
 
 /// Removes what only some versions of the client print.
@@ -187,8 +186,9 @@ fn with_ports_of_any_client(text: &str) -> String {
     text.split("  ").map(cell).collect::<Vec<_>>().join("  ")
 }
 
-/// Gives "not found" errors of all engine and client versions the same form.
+/// Gives "not found" errors of all engine and client versions the same form, and drops a field that old ones lack.
 fn of_any_engine(text: &str) -> String {
+    let text = text.replace(r#","NoNewPrivileges":false"#, "");
     let lines = text.lines().map(|line| {
         let line = line.strip_prefix("Status: ").unwrap_or(line);
         let line = line.strip_suffix(", Code: 1").unwrap_or(line);
@@ -254,21 +254,6 @@ fn in_any_words(text: &str) -> String {
 fn without_hints(text: &str) -> String {
     let lines = text.lines().filter(|line| !line.starts_with("hint: "));
     lines.collect::<Vec<_>>().join("\n")
-}
-
-fn without_empty_parts(text: &str) -> String {
-    [
-        (r#""Privileges":{"CredentialSpec":null,"SELinuxContext":null},"#, ""),
-        (
-            r#""Privileges":{"CredentialSpec":null,"SELinuxContext":null,"NoNewPrivileges":false},"#,
-            "",
-        ),
-        (r#""Resources":{"Limits":{},"Reservations":{}}"#, r#""Resources":{}"#),
-    ]
-    .iter()
-    .fold(text.to_owned(), |text, (part, instead)| {
-        text.replace(part, instead)
-    })
 }
 
 /// Removes the progress lines of an update.

@@ -120,8 +120,8 @@ pub(super) struct NodeFile {
     /// Engine labels (`engine.labels.disk` in constraints).
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub(super) engine_labels: Labels,
-    /// The version of its engine; `28.2.2` by default. Before `29.7`, the routing mesh loses tasks when the
-    /// published ports of a service change. Nothing else depends on it.
+    /// The version of its engine; `28.2.2` by default. It decides which of the bugs in
+    /// `docs/reference/engine-bugs.md` the node has.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) engine_version: Option<String>,
     /// The number of CPUs; 4 by default.

@@ -3,19 +3,25 @@
 //! Each member connects to every other one. A broken connection is retried with a back-off that
 //! grows with its downtime (gRPC's back-off with SwarmKit's limit); a process that starts connects
 //! to all others at once. A suspended process keeps its connections, but nothing is received until
-//! it resumes.
+//! it resumes. A partition does not close a connection either: TCP sends its data again, ever more rarely.
 
 use super::{Group, ProcessState, RaftEvent, Surroundings};
 use crate::base::ids::NodeId;
 use crate::base::kernel::Timer;
-use crate::base::time::{SECOND, SimTime};
+use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::state::chance::ChoiceKind;
-use crate::state::raft::MemberId;
+use crate::state::raft::{MemberId, TICK_NS};
 
 /// The initial reconnection delay.
 const REDIAL_MIN_NS: u64 = SECOND;
 /// The maximum reconnection delay.
 const REDIAL_MAX_NS: u64 = 8 * SECOND;
+/// The first pause before TCP sends again: `TCP_RTO_MIN` and a round trip, as recorded. Each is twice the one before.
+const RETRANSMIT_MIN_NS: u64 = 208 * MILLISECOND;
+/// The longest pause between two retransmissions (`TCP_RTO_MAX`).
+const RETRANSMIT_MAX_NS: u64 = 120 * SECOND;
+/// When TCP gives a connection up (`tcp_retries2`).
+const RETRANSMITS_FOR_NS: u64 = 925 * SECOND;
 
 /// A broken connection.
 #[derive(Clone, Copy, Debug)]
@@ -27,6 +33,26 @@ pub(in crate::state::raft) struct BrokenConnection {
     /// Whether the process that accepted it has been running since, so that it still has its end.
     is_half_open: bool,
     redial: Option<Timer>,
+}
+
+impl BrokenConnection {
+    /// How long it takes from now to come up, once the network is whole.
+    fn wait_ns(&self, to: NodeId, around: &mut Surroundings<'_, impl From<RaftEvent>>) -> u64 {
+        let away_ns = around.now.since(self.since);
+        if !self.is_half_open || away_ns >= RETRANSMITS_FOR_NS {
+            let bound_ns = REDIAL_MIN_NS.saturating_add(away_ns.saturating_mul(3) / 5);
+            return around.delay_ns(ChoiceKind::Redial, to, bound_ns.min(REDIAL_MAX_NS));
+        }
+        // The first message that was lost is sent at the next tick.
+        let first_ns = around.stream.below(TICK_NS);
+        let (mut sent_ns, mut pause_ns) = (first_ns, RETRANSMIT_MIN_NS);
+        while sent_ns < away_ns {
+            sent_ns += pause_ns;
+            pause_ns = (2 * pause_ns).min(RETRANSMIT_MAX_NS);
+        }
+        let range_ns = [0, away_ns.min(RETRANSMIT_MAX_NS) + TICK_NS];
+        around.choose_ns(ChoiceKind::Redial, to, range_ns, sent_ns - away_ns)
+    }
 }
 
 impl Group {
@@ -121,10 +147,7 @@ impl Group {
         } else if connection.is_frozen {
             self.come_up(from, to);
         } else if let (None, Some(seat)) = (connection.redial, self.seats.get(&to)) {
-            let away_ns = around.now.since(connection.since);
-            let wait_ns = REDIAL_MIN_NS.saturating_add(away_ns.saturating_mul(3) / 5);
-            let delay_ns =
-                around.delay_ns(ChoiceKind::Redial, seat.host, wait_ns.min(REDIAL_MAX_NS));
+            let delay_ns = connection.wait_ns(seat.host, around);
             let latest = (around.elections).and_then(|it| it.redial_by(seat.host, around.now));
             let at = (around.now + delay_ns).min(latest.unwrap_or(SimTime::MAX));
             connection.redial = Some(around.push(at, RaftEvent::Redial(from, to)));
@@ -172,6 +195,12 @@ impl Group {
                 self.come_up(id, other);
             }
         }
+    }
+
+    /// Lets a new member answer at the address of an earlier one, once the others have dialled it again. It ignores
+    /// messages that are not for it, but accepts them.
+    pub(crate) fn inherit(&mut self, earlier: MemberId, heir: MemberId, from: SimTime) {
+        self.heirs.insert(earlier, (heir, from));
     }
 
     /// Marks a connection as up. A leader's next heartbeat is the first message on it.

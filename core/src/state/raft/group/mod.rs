@@ -120,6 +120,8 @@ pub struct Group {
     member_count: u32,
     /// Broken connections.
     pub(super) broken: FlatMap<(MemberId, MemberId), BrokenConnection>,
+    /// For a member whose machine has joined again as another one: that one, and from when it answers for both.
+    pub(super) heirs: FlatMap<MemberId, (MemberId, SimTime)>,
     /// The member whose view of the others is queried, if not the leader.
     pub(super) asked: Option<MemberId>,
     /// Connections over which nothing has been received yet.

@@ -10,6 +10,7 @@ use crate::docker::cli::print::{InspectFormat, inspect};
 use crate::docker::cli::service::ServiceCommand;
 use crate::docker::cli::{DockerCommand, parse_line};
 use crate::state::api;
+use crate::state::model::SpecForm;
 use crate::state::model::{
     Cidr, Endpoint, Meta, Node, NodeRole, NodeSpec, NodeState, NodeStatus, Service, ServiceSpec,
     Version, VirtualIp,
@@ -38,6 +39,8 @@ fn web() -> Service {
         },
         spec: Arc::new(spec),
         spec_version: Version::default(),
+        form: SpecForm::default(),
+        previous_form: SpecForm::default(),
         previous_spec: None,
         previous_spec_version: None,
         endpoint: Some(Arc::new(Endpoint {

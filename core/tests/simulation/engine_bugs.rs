@@ -1,0 +1,143 @@
+//! Bugs of engines: each shows, or is an assumption, on its versions and under its conditions alone.
+
+use swarmlab_core::engine_bugs::EngineBug;
+use swarmlab_core::lab::{Lab, Search};
+use swarmlab_core::scenario::ParsedScenario;
+
+use crate::Played;
+
+fn on_version(version: &str, steps: &str) -> Played {
+    Played::of(&format!(
+        "cluster:
+  managers: [{{name: manager1, memory: 4GiB, engine_version: {version}, labels: {{zone: a}}}}]
+steps:
+{steps}"
+    ))
+}
+
+/// The bugs that a run names among its assumptions.
+fn assumed(played: &Played) -> Vec<&'static str> {
+    let subjects = || played.verdict.assumed.iter().flat_map(|it| &it.subjects);
+    let names = EngineBug::ALL.iter().map(|it| it.as_str());
+    names
+        .filter(|name| subjects().any(|it| it.contains(name)))
+        .collect()
+}
+
+#[test]
+fn completed_jobs_hold_their_reservations_before_29_6() {
+    let steps = "\
+- {at: 0s, run: docker service create -d --name batch --mode replicated-job --replicas 4 --reserve-memory 1g alpine true}
+- {at: 60s, run: docker service create -d --name db --reserve-memory 1g redis}
+- {at: 80s, run: docker node update --label-add rack=1 manager1}";
+    let states = "docker service ps db --format '{{.CurrentState}}' | cut -d' ' -f1";
+    assert_eq!(
+        on_version("29.5.3", steps).prints(states),
+        "Rejected\nRunning"
+    );
+    assert_eq!(on_version("29.6.0", steps).prints(states), "Running");
+}
+
+#[test]
+fn a_manager_that_leads_again_gives_a_job_its_tasks_twice() {
+    let tasks = |faults: &str| {
+        let played = Played::of(&format!(
+            "cluster: {{managers: 2, workers: 2}}
+images: {{'migrate:1': {{exits: {{after: 1m}}}}}}
+choices: [{{choice: election-timeout, is: latest}}, {{choice: election-timeout, of: manager1, is: 11s}}]
+steps:
+{faults}
+- {{at: 3m, run: docker service create -d --name migrate --mode replicated-job --replicas 2 migrate:1}}
+until: 190s"
+        ));
+        let replicas = played.prints("docker service ls --format '{{.Replicas}}'");
+        (replicas, played.verdict.races.len())
+    };
+    assert_eq!(tasks(""), ("2/2 (0/2 completed)".into(), 0));
+    let again = "- {at: 10s, stop_engine: manager2}\n- {at: 70s, recover: manager2}";
+    assert_eq!(tasks(again), ("4/2 (0/2 completed)".into(), 1));
+}
+
+#[test]
+fn a_bug_that_is_not_modelled_is_assumed_on_its_versions_under_its_conditions() {
+    let create = "\
+- {at: 0s, run: docker network create -d overlay back}
+- {at: 1s, run: docker service create -d --name web --replicas 2 --network back -p 80:80 nginx}
+- {at: 2s, run: docker service create -d --name job --mode replicated-job nginx}
+";
+    for (bug, line, with, without) in [
+        (
+            "alias-change-ignored",
+            "docker service update -d --network-rm back --network-add name=back,alias=www web",
+            "29.4.0",
+            "29.5.0",
+        ),
+        (
+            "grace-period-drops",
+            "docker service update -d --force web",
+            "29.1.0",
+            "29.2.0",
+        ),
+        (
+            "removed-job-leaves-tasks",
+            "docker service rm job",
+            "20.10.24",
+            "23.0.2",
+        ),
+    ] {
+        let steps = format!("{create}- {{at: 20s, run: '{line}'}}");
+        assert_eq!(assumed(&on_version(with, &steps)), [bug]);
+        assert_eq!(assumed(&on_version(without, &steps)), [""; 0], "{bug}");
+        assert_eq!(assumed(&on_version(with, create)), [""; 0], "{bug}");
+    }
+}
+
+#[test]
+fn encrypted_networks_assume_nothing_of_equal_engines() {
+    let run = |version: &str| {
+        assumed(&Played::of(&format!(
+            "cluster: {{managers: 1, workers: [{{name: worker1, engine_version: {version}}}]}}
+steps:
+- {{at: 0s, run: docker network create -d overlay --opt encrypted safe}}
+- {{at: 1s, run: docker service create -d --name web --replicas 2 --network safe nginx}}"
+        )))
+    };
+    assert_eq!(run("28.2.2"), [""; 0]);
+    assert_eq!(run("28.5.2"), ["encrypted-mixed-engines"]);
+}
+
+#[test]
+fn a_check_of_an_import_names_the_bugs_that_concern_it() {
+    let concerns = |version: &str| {
+        let text = format!(
+            "cluster:
+  managers: [{{name: manager1, engine_version: {version}}}]
+  services:
+  - Name: proxy
+    Mode: {{Replicated: {{Replicas: 1}}}}
+    TaskTemplate:
+      ContainerSpec:
+        Image: nginx
+        Mounts: [{{Type: bind, Source: /var/run/docker.sock, Target: /var/run/docker.sock}}]
+    EndpointSpec: {{Ports: [{{TargetPort: 80, PublishedPort: 80}}]}}
+"
+        );
+        let (scenario, _) = ParsedScenario::parse(&text).expect("a scenario");
+        let verdict = Lab::new(scenario)
+            .check(&Search::default())
+            .expect("a check")
+            .verdict;
+        let bugs = verdict.engine_bugs.into_iter();
+        bugs.map(|it| it.bug).collect::<Vec<_>>()
+    };
+    assert_eq!(concerns("28.2.2"), ["port-change-loses-tasks"]);
+    assert_eq!(
+        concerns("29.1.0"),
+        [
+            "port-change-loses-tasks",
+            "old-client-refused",
+            "grace-period-drops"
+        ]
+    );
+    assert_eq!(concerns("29.7.2"), ["old-client-refused"]);
+}

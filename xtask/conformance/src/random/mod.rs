@@ -1,0 +1,57 @@
+//! Runs of a real swarm that nobody chose: random commands and faults, with the state after each.
+//!
+//! `recording` has the format. `model` plays a step, `digest` reads the model's state as the recorder read the real
+//! one, and `facts` says what is compared. `search` looks for choices that lead to the real result, and counts how
+//! often free draws do.
+
+mod digest;
+mod facts;
+mod model;
+pub mod recording;
+mod search;
+
+use std::sync::Mutex;
+
+use self::recording::RandomRun;
+pub use self::search::{Odds, Score, score};
+use super::{Report, Source, Verdict};
+
+/// The files, and the rows of their runs. The model was corrected with the first, and not with the second.
+pub const SETS: [(&str, &str); 2] = [
+    ("random-unseen", "random/unseen"),
+    ("random", "random/seen"),
+];
+
+/// The steps of the runs of one row.
+#[derive(Clone, Debug, Default)]
+pub struct StepFigures {
+    /// How often free draws gave each step that agrees.
+    pub odds: Vec<Odds>,
+    /// The number of steps that differ. A run is compared up to its first.
+    pub differing: usize,
+}
+
+/// Judges all runs.
+pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
+    for (file, row) in SETS {
+        let runs: Vec<RandomRun> = source.lines(file)?;
+        report.note_engines(row, runs.iter().map(RandomRun::release));
+        let named: Vec<_> = runs.iter().map(|it| (it.seed.to_string(), it)).collect();
+        let figures = Mutex::new(StepFigures::default());
+        report.judge_all(
+            &named,
+            |(name, _)| (row.to_owned(), name),
+            |(_, run)| {
+                let score = score(run);
+                if let Ok(mut figures) = figures.lock() {
+                    figures.differing += usize::from(!score.differences.is_empty());
+                    figures.odds.extend(&score.odds);
+                }
+                Verdict::of(score.differences)
+            },
+        );
+        let figures = figures.into_inner().unwrap_or_default();
+        report.figures.random.insert(row, figures);
+    }
+    Ok(())
+}

@@ -1,0 +1,70 @@
+//! The reference page of all choices and races.
+
+use std::fmt::Write as _;
+
+use swarmlab_core::chance::{ChoiceKind, Race};
+
+const CHOICES: &str = "\
+# Choices and races
+
+<!-- Written by `cargo xtask generate`. -->
+
+A real swarm leaves some things to chance: ties, the length of timeouts, and races between its parts. Each is a choice,
+and the first of these makes it:
+
+1. The list [`choices`](scenario.md#choice) of the scenario.
+2. The seed. It always draws delays, managers and crashes; orders and races only with `ties: seeded`.
+3. The default: the order of names, or the commonest real outcome of a race.
+
+```yaml
+choices:
+- {choice: node, of: web.1, is: worker2}
+- {choice: loss-noticed, of: worker2, is: latest}
+- {choice: instant-exit, of: web, nth: 1, is: missed}
+```
+
+`swarmlab run --show choices` prints the list that repeats a run under any seed. An entry cannot ask for what a real
+swarm never does: `node` only breaks a tie. The report names each entry that was not followed, and `--strict` fails for it.
+
+| choice | `of` | decides | write |
+|---|---|---|---|
+";
+
+const RACES: &str = "
+The seed alone draws IDs, the delays of gossip, and when clients send their requests. A task of a global service is
+`web.worker1`. Where a name occurs twice in an order, the second is `web.1~2`.
+
+## Races
+
+A report has a line `race:` for each race whose other outcome would have changed what becomes of a service, and
+[`explain`](../guides/explain.md) names it for the tasks of that service. JSON has them in `verdict.races`. They are no
+assumptions, and do not change the exit code.
+
+The odds count each outcome once more than it was seen, so none is impossible. They come from small swarms on one
+machine; yours may have others. The first outcome is the default.
+
+| race | outcome | odds | the task or service | evidence |
+|---|---|---:|---|---|
+";
+
+pub(super) fn text() -> String {
+    let mut text = CHOICES.to_owned();
+    for kind in ChoiceKind::ALL {
+        let (name, of) = (kind.as_str(), kind.subject_word().unwrap_or_default());
+        let (what, options) = (kind.what(), kind.options_text());
+        let _ = writeln!(text, "| `{name}` | {of} | {what} | {options} |");
+    }
+    text += RACES;
+    for race in Race::ALL {
+        let name = format!("`{}`", race.kind.as_str());
+        let heads = [(name.as_str(), race.evidence), ("", "")];
+        for (outcome, (name, evidence)) in race.outcomes.iter().zip(heads) {
+            let (word, percent, what) = (outcome.word, race.percent(outcome), outcome.what);
+            let _ = writeln!(
+                text,
+                "| {name} | `{word}` | {percent} % | {what} | {evidence} |"
+            );
+        }
+    }
+    text
+}

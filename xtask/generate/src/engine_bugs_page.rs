@@ -1,0 +1,46 @@
+//! The reference page of the bugs of engines.
+
+use std::fmt::Write as _;
+
+use swarmlab_core::engine_bugs::EngineBug;
+
+const BUGS: &str = "\
+# Bugs of engines
+
+<!-- Written by `cargo xtask generate`. -->
+
+Each node has an [`engine_version`](scenario.md#node): 28.2.2, unless the scenario or the import says another. It decides
+which of these bugs the node has. Everything else behaves as in 28.2.2 on every version.
+
+- A *simulated* bug happens in the run.
+- Any other is listed among the [assumptions](findings.md#assumptions) of a run that meets its conditions.
+- `swarmlab check` on an [import](../guides/import.md) lists those that concern its versions and services. JSON has them
+  in `verdict.engine_bugs`.
+
+The versions come from the source of moby's releases up to 29.7.2. The table is not complete: it lacks bugs whose conditions
+no scenario can state, such as those of firewalld.
+
+| bug | versions | of | if | then | simulated | source |
+|---|---|---|---|---|---|---|
+";
+
+pub(super) fn text() -> String {
+    let mut text = BUGS.to_owned();
+    for bug in EngineBug::ALL {
+        let cells: [&str; 7] = [
+            &format!("`{}`", bug.as_str()),
+            &bug.versions(),
+            if bug.is_of_leader() {
+                "the leader"
+            } else {
+                "any node"
+            },
+            bug.when(),
+            bug.what(),
+            if bug.is_modelled() { "yes" } else { "no" },
+            bug.source(),
+        ];
+        let _ = writeln!(text, "| {} |", cells.join(" | "));
+    }
+    text
+}
