@@ -6,6 +6,7 @@ use std::path::Path;
 use serde::Serialize;
 use swarmlab_core::explore::compare::{self, Both, Comparing, Comparison};
 use swarmlab_core::report::problems::Problem;
+use swarmlab_core::report::verdict::Verdict;
 use swarmlab_core::scenario::{ParsedScenario, Setting};
 use swarmlab_core::simulation::RunOptions;
 
@@ -88,17 +89,7 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
         ExplainFormat::Text => {
             let names = names.as_ref().map(String::as_str);
             write!(out, "{}", compare::render(&comparison, names))?;
-            let Both { a, b } = comparison.verdicts.clone();
-            let mut races = a.races;
-            for it in b.races {
-                it.merge_into(&mut races);
-            }
-            output::write_races(&mut out, &races)?;
-            let mut assumed = a.assumed;
-            for it in b.assumed {
-                it.merge_into(&mut assumed);
-            }
-            output::write_assumptions(&mut out, &assumed)?;
+            write_doubts(&mut out, comparison.verdicts.clone())?;
         }
         ExplainFormat::Json => {
             let record = Record {
@@ -119,6 +110,19 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
     } else {
         ExitCode::Failed
     })
+}
+
+/// Writes the races and the assumptions of both runs, each once.
+fn write_doubts(out: &mut impl io::Write, Both { a, b }: Both<Verdict>) -> io::Result<()> {
+    let (mut races, mut assumed) = (a.races, a.assumed);
+    for it in b.races {
+        it.merge_into(&mut races);
+    }
+    for it in b.assumed {
+        it.merge_into(&mut assumed);
+    }
+    output::write_races(out, &races)?;
+    output::write_assumptions(out, &assumed)
 }
 
 /// A comparison as JSON.

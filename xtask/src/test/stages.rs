@@ -192,7 +192,7 @@ fn run_tests(shared: &Shared, cargo: &mut Command) -> anyhow::Result<String> {
     cargo.envs(shared.extent.environment());
     cargo.arg("--no-fail-fast");
     // It takes minutes, and the stage `conformance` makes the same comparison.
-    cargo.args(["--", "--skip", "nothing_disagrees_and_the_page_is_current"]);
+    cargo.args(["--", "--skip", "the_counts_and_the_page_are_current"]);
     process::run(cargo)
 }
 

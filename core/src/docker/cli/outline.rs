@@ -8,7 +8,7 @@ pub(super) const HELP: &str = include_str!("help.txt");
 /// The same with only the first column of each table.
 pub(super) static OUTLINE: &str = {
     const LENGTH: usize = cut(&mut []);
-    const BYTES: [u8; LENGTH] = {
+    static BYTES: [u8; LENGTH] = {
         let mut bytes = [0; LENGTH];
         cut(&mut bytes);
         bytes

@@ -6,7 +6,7 @@ use super::check::{Checker, DefinedNames};
 use crate::base::diagnostic::Code;
 use crate::base::time::{format_duration, parse_duration};
 use crate::base::yaml::NodeRef;
-use crate::state::chance::{Choice, ChoiceForm, ChoiceKind, ChoiceList, ChoiceValue, SubjectKind};
+use crate::state::chance::{Choice, ChoiceForm, ChoiceKind, ChoiceList, ChoiceScope, ChoiceValue};
 
 const EARLIEST: &str = "earliest";
 const LATEST: &str = "latest";
@@ -58,8 +58,8 @@ fn lower_one(
         return None;
     };
     match (&file.of, kind.subject()) {
-        (Some(node), SubjectKind::Node) => names.check_node(node, tree.value_span("of"), checker),
-        (Some(_), SubjectKind::Swarm) => {
+        (Some(node), ChoiceScope::Node) => names.check_node(node, tree.value_span("of"), checker),
+        (Some(_), ChoiceScope::Swarm) => {
             let message = format!("`{name}` is about the whole swarm, so it has no `of`");
             checker.error(Code::InvalidValue, tree.key_span("of"), message);
         }

@@ -10,6 +10,10 @@ use crate::state::context::{Amendment, Choices, Ties};
 /// How a scenario is run. Start from [`RunOptions::default`], and set the fields that matter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "they are independent options"
+)]
 pub struct RunOptions {
     /// Override the scenario's random seed.
     pub seed: Option<u64>,

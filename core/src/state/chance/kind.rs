@@ -4,7 +4,7 @@ use super::race::Race;
 
 /// What the choices of a kind are about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum SubjectKind {
+pub(crate) enum ChoiceScope {
     Swarm,
     Node,
     Service,
@@ -39,7 +39,7 @@ macro_rules! choices {
             pub const ALL: &[Self] = &[$(Self::$name),*];
 
             const NAMES: &[&str] = &[$($id),*];
-            const FORMS: &[(SubjectKind, ChoiceForm)] = &[$((SubjectKind::$of, ChoiceForm::$form)),*];
+            const FORMS: &[(ChoiceScope, ChoiceForm)] = &[$((ChoiceScope::$of, ChoiceForm::$form)),*];
             const TEXTS: &[&str] = &[$($what),*];
         }
     };
@@ -64,7 +64,7 @@ choices! {
     Redial "redial", Node, Delay, "how long another manager waits before it connects to this one again";
     Successor "successor", Node, Node, "which manager leads after the leader is demoted";
     Crash "crash", Task, Either, "whether a container of an image with `crashes` does";
-    InstantExit "instant-exit", Task, Either, "whether a process that exits at once is seen running first";
+    ExitAtOnce "instant-exit", Task, Either, "whether a process that exits at once is seen running first";
     NextSlot "next-slot", Task, Either, "whether an update takes another slot as a failure stops it";
     FailureOrder "failure-order", Task, Either, "whether a failed task is replaced before its update counts it";
     JoiningNode "joining-node", Task, Either, "whether a node that joins rejects a global task with a reservation";
@@ -93,10 +93,10 @@ impl ChoiceKind {
     /// What `of` names: `task`, `service` or `node`. None if the choice is about the whole swarm.
     pub const fn subject_word(self) -> Option<&'static str> {
         match self.subject() {
-            SubjectKind::Swarm => None,
-            SubjectKind::Node => Some("node"),
-            SubjectKind::Service => Some("service"),
-            SubjectKind::Task => Some("task"),
+            ChoiceScope::Swarm => None,
+            ChoiceScope::Node => Some("node"),
+            ChoiceScope::Service => Some("service"),
+            ChoiceScope::Task => Some("task"),
         }
     }
 
@@ -110,7 +110,7 @@ impl ChoiceKind {
         }
     }
 
-    pub(crate) const fn subject(self) -> SubjectKind {
+    pub(crate) const fn subject(self) -> ChoiceScope {
         Self::FORMS[self as usize].0
     }
 

@@ -17,7 +17,7 @@ pub(crate) mod race;
 use std::sync::Arc;
 
 pub use kind::ChoiceKind;
-pub(crate) use kind::{ChoiceForm, SubjectKind};
+pub(crate) use kind::{ChoiceForm, ChoiceScope};
 pub(crate) use ledger::ChoiceFate;
 pub use ledger::{ChoiceMade, ChoiceOptions};
 pub use list::{Choice, ChoiceList, ChoiceValue};

@@ -63,7 +63,7 @@ const fn seen(count: u64, word: &'static str, what: &'static str) -> RaceOutcome
 /// The engine tears a container down before it reports the exit (moby `daemon/monitor.go`), while the dispatcher
 /// keeps only the last report of each 100 ms.
 pub(crate) const INSTANT_EXIT: Race = Race {
-    kind: ChoiceKind::InstantExit,
+    kind: ChoiceKind::ExitAtOnce,
     outcomes: [
         seen(
             56,
