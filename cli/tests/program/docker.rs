@@ -153,7 +153,10 @@ fn a_manager_is_asked() {
               worker2:
                 id: znjxhulpylf1rx2zagae6mx2s
             services:
+              my_db:
+                as_sent: true
               my_web:
+                as_sent: true
                 tasks:
                 - slot: 1
                   node: worker2

@@ -157,7 +157,9 @@ fn in_order(context: &mut Context, node: &Node, tasks: &mut [Arc<Task>]) {
         });
     }
     let ids: Vec<u32> = tasks.iter().map(|task| task.id.0).collect();
-    let lots = (context.chance.is_seeded()).then(|| context.chance.lots("order of task IDs"));
+    let lots = context
+        .is_seeded()
+        .then(|| context.chance.lots("order of task IDs"));
     context.chooser().0.order(
         ChoiceKind::EnforcerOrder,
         ChoiceSubject::Node(node.id),

@@ -388,6 +388,7 @@ impl Scheduler {
     /// Tries to place all waiting tasks (`tick`).
     fn tick(&mut self, context: &mut Context) {
         let chooser = Chooser {
+            is_seeded: context.is_seeded(),
             chance: &mut context.chance,
             store: &context.store,
             now: context.now,
@@ -448,7 +449,7 @@ impl Scheduler {
         };
         for mut group in groups {
             let PlacementState { chooser, ties, .. } = &mut placement;
-            if !chooser.chance.is_seeded() && !group.is_sorted_by_key(|task| (task.slot, task.id)) {
+            if !chooser.is_seeded && !group.is_sorted_by_key(|task| (task.slot, task.id)) {
                 group.order_by_key(|task| (task.slot, task.id));
             }
             let service = ChoiceSubject::Service(group[0].service_id);

@@ -35,8 +35,8 @@ use crate::state::store::{Change, Store};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Chance {
     seed: u64,
-    /// Whether orders and races are drawn.
-    is_seeded: bool,
+    /// Whether orders and races are drawn whatever the settings say.
+    is_reseeded: bool,
     /// None unless the run has a list or writes one, so that other runs pay nothing for names.
     ledger: Option<Arc<Ledger>>,
     /// The first race of each kind that has decided something for a service, by its name.
@@ -66,6 +66,8 @@ pub(crate) enum ChoiceSubject<'s> {
 /// Makes choices for a component.
 #[derive(Debug)]
 pub struct Chooser<'c> {
+    /// Whether orders and races are drawn.
+    pub(crate) is_seeded: bool,
     pub(crate) chance: &'c mut Chance,
     /// It has the names of subjects.
     pub(crate) store: &'c Store,
@@ -73,22 +75,21 @@ pub struct Chooser<'c> {
 }
 
 impl Chance {
-    pub(crate) fn new(seed: u64, is_seeded: bool) -> Self {
+    pub(crate) fn new(seed: u64) -> Self {
         Self {
             seed,
-            is_seeded,
             ..Self::default()
         }
     }
 
-    /// Whether orders and races are drawn.
-    pub(crate) const fn is_seeded(&self) -> bool {
-        self.is_seeded
+    /// Whether it has been given another seed, from which it draws everything.
+    pub(crate) const fn is_reseeded(&self) -> bool {
+        self.is_reseeded
     }
 
     /// Draws everything from another seed from now on.
     pub(crate) const fn reseed(&mut self, seed: u64) {
-        (self.seed, self.is_seeded) = (seed, true);
+        (self.seed, self.is_reseeded) = (seed, true);
     }
 
     /// A stream whose blocks are the lots of tasks, so that an additional task does not affect the others.
@@ -166,7 +167,7 @@ impl Chooser<'_> {
         draw: &mut dyn FnMut(&mut [usize]),
         name: &dyn Fn(&Store, &T) -> String,
     ) {
-        if items.len() > 1 && (self.chance.is_seeded || self.chance.ledger.is_some()) {
+        if items.len() > 1 && (self.is_seeded || self.chance.ledger.is_some()) {
             let store = self.store;
             let name = |index: usize| name(store, &items[index]);
             let mut order = self.order_of(kind, of, items.len(), draw, &name);
@@ -183,7 +184,7 @@ impl Chooser<'_> {
         name: &dyn Fn(usize) -> String,
     ) -> Vec<usize> {
         let mut order: Vec<usize> = (0..count).collect();
-        if self.chance.is_seeded {
+        if self.is_seeded {
             draw(&mut order);
         }
         if let Some(ledger) = &mut self.chance.ledger {
@@ -239,7 +240,7 @@ impl Chooser<'_> {
     ) -> Option<NodeId> {
         let options: Vec<(NodeId, u64)> = nodes.iter().map(|&node| (node, 1)).collect();
         let purpose = format!("{} at {}", kind.as_str(), self.now.0);
-        let drawn = (self.chance.is_seeded)
+        let drawn = (self.is_seeded)
             .then(|| self.chance.lots(&purpose).below(nodes.len() as u64))
             .and_then(|index| usize::try_from(index).ok());
         (!nodes.is_empty()).then(|| self.node(kind, of, &options, drawn.unwrap_or(0)))
@@ -271,7 +272,7 @@ impl Chooser<'_> {
         decides: bool,
     ) -> bool {
         let options @ [(_, usual), (_, rare)] = race.outcomes.map(|it| (it.word, it.weight));
-        let is_drawn = self.chance.is_seeded && {
+        let is_drawn = self.is_seeded && {
             let draw = self.chance.lots(race.stream).block_at(lot);
             draw % u128::from(usual + rare) < u128::from(rare)
         };
@@ -366,7 +367,8 @@ mod tests {
             let mut items = expected.clone();
             Stream::new(7, "ties").shuffle(&mut expected);
             let mut chooser = Chooser {
-                chance: &mut Chance::new(7, true),
+                is_seeded: true,
+                chance: &mut Chance::new(7),
                 store: &Store::new(),
                 now: SimTime::ZERO,
             };

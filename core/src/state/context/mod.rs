@@ -131,7 +131,7 @@ impl Streams {
 impl Context {
     /// The state at the start of a run.
     pub fn new(settings: Settings) -> Self {
-        let mut chance = Chance::new(settings.seed, settings.ties == Ties::Seeded);
+        let mut chance = Chance::new(settings.seed);
         if let Some(recorded) = &settings.choices {
             chance.follow(recorded.listed().collect());
         }
@@ -197,6 +197,7 @@ impl Context {
     /// The Raft group, with everything it needs from the simulation.
     pub fn raft_mut(&mut self) -> (&mut Group, Surroundings<'_, Event>) {
         let raft = &self.store.cluster().spec.raft;
+        let is_seeded = self.is_seeded();
         let around = Surroundings {
             now: self.now,
             queue: &mut self.queue,
@@ -212,6 +213,7 @@ impl Context {
                 sessions: followed.sessions(),
             }),
             chooser: Some(Chooser {
+                is_seeded,
                 chance: &mut self.chance,
                 store: &self.store,
                 now: self.now,
@@ -220,9 +222,15 @@ impl Context {
         (&mut self.raft, around)
     }
 
+    /// Whether orders and races are drawn. Callers can change the settings in the middle of a run.
+    pub(crate) fn is_seeded(&self) -> bool {
+        self.settings.ties == Ties::Seeded || self.chance.is_reseeded()
+    }
+
     /// What makes choices, and the streams that they are drawn from.
     pub(crate) fn chooser(&mut self) -> (Chooser<'_>, &mut Streams) {
         let chooser = Chooser {
+            is_seeded: self.is_seeded(),
             chance: &mut self.chance,
             store: &self.store,
             now: self.now,

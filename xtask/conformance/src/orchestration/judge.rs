@@ -15,6 +15,8 @@ use crate::{Difference, Verdict, known};
 
 /// An update that still creates tasks after this time never settles.
 const SETTLE_LIMIT_NS: u64 = 15 * SECOND;
+/// How often the races of an update are drawn.
+const DRAWS_MAX: u64 = 200;
 /// Go's sort is stable up to this many elements.
 const STABLE_SORT_MAX: usize = 12;
 /// The time between a node event and the comparison of the task states.
@@ -24,7 +26,7 @@ const LOOK_AFTER_NS: u64 = 300 * MILLISECOND;
 pub(super) fn judge(vector: &Vector) -> Verdict {
     let seen = match vector.kind {
         Kind::ScaleDown | Kind::ScaleUp => scale(vector),
-        Kind::Update => update(vector),
+        Kind::Update => update(vector, None),
         Kind::Restart | Kind::NodeEvent => tasks(vector),
     };
     let mut first = None;
@@ -34,6 +36,15 @@ pub(super) fn judge(vector: &Vector) -> Verdict {
             return Verdict::Agree;
         }
         first.get_or_insert(differences);
+    }
+    // Real runs that differ from each other had a race, which need not have ended as it mostly does.
+    let is_drawn = |seed| {
+        let seen = update(vector, Some(seed));
+        (vector.expect.iter()).any(|it| compare(vector, it, &seen).is_empty())
+    };
+    let has_race = matches!(vector.kind, Kind::Update) && vector.expect.len() > 1;
+    if has_race && (1..=DRAWS_MAX).any(is_drawn) {
+        return Verdict::Agree;
     }
     let differences = first.unwrap_or_default();
     let is_only_spread = differences.iter().all(|what| what.what == "kept_multiset");
@@ -78,8 +89,8 @@ fn scale(vector: &Vector) -> Expectation {
     }
 }
 
-fn update(vector: &Vector) -> Expectation {
-    let mut play = Play::new(vector, vector.replicas.unwrap_or(vector.replicas_to));
+fn update(vector: &Vector, seed: Option<u64>) -> Expectation {
+    let mut play = Play::drawn(vector, vector.replicas.unwrap_or(vector.replicas_to), seed);
     play.run_until(SimTime::ZERO + SECOND);
     play.seen.created.clear();
     play.update();

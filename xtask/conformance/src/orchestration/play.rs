@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use swarmlab_core::context::{Components, RecordKind, Settings};
+use swarmlab_core::context::{Components, RecordKind, Settings, Ties};
 use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
 use swarmlab_core::kernel::World as _;
 use swarmlab_core::model::{
@@ -67,7 +67,14 @@ fn config(update: &Update) -> UpdateConfig {
 impl<'v> Play<'v> {
     /// Creates the initial cluster, with this many replicas.
     pub(super) fn new(vector: &'v Vector, replicas: u64) -> Self {
+        Self::drawn(vector, replicas, None)
+    }
+
+    /// The same with a seed that decides its races.
+    pub(super) fn drawn(vector: &'v Vector, replicas: u64, seed: Option<u64>) -> Self {
         let settings = Settings {
+            seed: seed.unwrap_or(Settings::default().seed),
+            ties: seed.map_or(Ties::ByName, |_| Ties::Seeded),
             components: Components {
                 orchestrators: true,
                 scheduler: false,

@@ -166,6 +166,7 @@ impl Scheduler {
         let mut before = scheduler.preassigned(context);
         let mut ties = context.streams.ties.clone();
         let mut chooser = Chooser {
+            is_seeded: context.is_seeded(),
             chance: &mut context.chance.clone(),
             store: &context.store,
             now: context.now,
