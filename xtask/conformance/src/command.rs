@@ -124,7 +124,7 @@ How results are compared:
   counts and texts, up to an exchange of nodes that are equal for the scheduler.
 - `constraints`: the error text, or whether the node matches, is equal.
 - `orchestration`: the real replicated orchestrator, with its updater and its restart supervisor.
-- `random`: commands and faults that nobody chose; see [below](#random-runs).
+- `random`: randomly generated commands and faults; see [below](#random-runs).
 - `recordings`: whole runs of a real swarm, command by command; see [below](#recordings).
 - `deployments`: `plan` for a snapshot from just before a real `docker stack deploy`. The refusal, the success,
   the action for each service, the numbers of replaced and pending tasks, the jobs that run again and the data

@@ -1,4 +1,4 @@
-//! Runs of a real swarm that nobody chose: random commands and faults, with the state after each.
+//! Randomly generated runs of a real swarm: commands and faults, with the state after each.
 //!
 //! `recording` has the format. `model` plays a step, `digest` reads the model's state as the recorder read the real
 //! one, and `facts` says what is compared. `search` looks for choices that lead to the real result, and counts how
