@@ -4,10 +4,10 @@
   import { t } from "../messages";
   import Prose from "./Prose.svelte";
 
-  let { races = [] }: { races?: DecidingRace[] | undefined } = $props();
+  let { races }: { races: DecidingRace[] | null | undefined } = $props();
 </script>
 
-{#each races as { choice, service, what, percent, otherwise } (choice + service)}
+{#each races ?? [] as { choice, service, what, percent, otherwise } (choice + service)}
   {@const text = `${what} (${String(percent)} %) → ${otherwise}`}
   <p class="muted">{t.race}: <span lang="en"><Prose {text} /></span></p>
 {/each}
