@@ -10,7 +10,6 @@
   import { look, stateName } from "../tasks";
   import { colour } from "../palette";
   import Glyph from "./Glyph.svelte";
-  import Races from "./Races.svelte";
   let { player, id }: { player: Player; id: number } = $props();
 
   let task = $state.raw<TaskView | null>(null);
@@ -162,7 +161,6 @@
         </tbody>
       </table>
     {/if}
-    <Races races={why.races} />
   {:else}
     <p class="muted">{isAsking ? texts.asking : texts.undecided}</p>
   {/if}
