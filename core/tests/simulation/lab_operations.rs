@@ -80,7 +80,8 @@ fn an_invariant_is_checked_after_every_event() -> Result<(), Error> {
           at 5.400s: the invariant "both serve" is false"#]]
     .assert_eq(&format!("{error:?}"));
 
-    waited.docker("docker service update --force shop_web")?;
+    let updated = waited.docker("docker service update --force shop_web");
+    assert!(matches!(updated, Err(Error::Violated(_))));
     assert!(!waited.verdict().passes);
     Ok(())
 }

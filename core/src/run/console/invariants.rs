@@ -3,6 +3,7 @@
 use std::fmt;
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::swarm::Swarm;
 
@@ -14,8 +15,15 @@ pub(crate) type InvariantCheck = Box<dyn Fn(&Swarm) -> Option<String> + Send + S
 pub(crate) struct CallerInvariants {
     // They only look, so a panic in one leaves the console intact.
     holding: Vec<Arc<AssertUnwindSafe<InvariantCheck>>>,
-    /// What was wrong, each with its time.
-    pub(crate) violations: Vec<String>,
+    /// Forks share those from before they parted, so it is enough that one of them reports it.
+    broken: Vec<Arc<BrokenInvariant>>,
+}
+
+/// It fails the test if it is dropped before anyone was told of it.
+struct BrokenInvariant {
+    /// What was wrong, with its time.
+    what: String,
+    is_told: AtomicBool,
 }
 
 impl CallerInvariants {
@@ -28,15 +36,42 @@ impl CallerInvariants {
             let Some(what) = check.0(swarm) else {
                 return true;
             };
-            self.violations
-                .push(format!("at {}: {what}", swarm.kernel.now));
+            self.broken.push(Arc::new(BrokenInvariant {
+                what: format!("at {}: {what}", swarm.kernel.now),
+                is_told: AtomicBool::new(false),
+            }));
             false
         });
+    }
+
+    /// Whether one is broken that [`tell`](Self::tell) has not returned yet.
+    pub(crate) fn has_untold(&self) -> bool {
+        (self.broken.iter()).any(|it| !it.is_told.load(Ordering::Relaxed))
+    }
+
+    /// All that was wrong. The caller has to pass it on to the test.
+    pub(crate) fn tell(&self) -> Vec<String> {
+        for broken in &self.broken {
+            broken.is_told.store(true, Ordering::Relaxed);
+        }
+        self.broken.iter().map(|it| it.what.clone()).collect()
+    }
+}
+
+impl Drop for BrokenInvariant {
+    fn drop(&mut self) {
+        // A second panic would abort the whole test program.
+        assert!(
+            *self.is_told.get_mut() || std::thread::panicking(),
+            "a session has ended with a broken invariant:\n  {}",
+            self.what
+        );
     }
 }
 
 impl fmt::Debug for CallerInvariants {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.violations.fmt(f)
+        let broken = self.broken.iter().map(|it| &it.what);
+        f.debug_list().entries(broken).finish()
     }
 }

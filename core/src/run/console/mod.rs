@@ -105,9 +105,9 @@ pub struct Console {
 type Said = Result<String, String>;
 
 impl Console {
-    /// The conditions of a test that have been false.
-    pub(crate) fn violations(&self) -> &[String] {
-        &self.state.invariants.violations
+    /// The conditions of a test, which are checked after every event.
+    pub(crate) const fn invariants(&self) -> &invariants::CallerInvariants {
+        &self.state.invariants
     }
 
     /// A console at the beginning of a scenario. Each line has this budget, and is taken back if it exceeds it.

@@ -240,6 +240,16 @@ impl ConsoleState {
         while self.advance(moment) != StopReason::Arrived && !self.simulation.is_over_budget() {}
     }
 
+    /// Lets the events happen that are due now.
+    pub(crate) fn run_due_events(&mut self) {
+        let now = self.now();
+        self.simulation.run_while(RunLimit::until(now), |run| {
+            self.invariants.check(run.swarm());
+            true
+        });
+        self.simulation.run_until(now);
+    }
+
     /// Runs until every service has converged. False if nothing more happens or an hour passes before that.
     pub(crate) fn converge(&mut self) -> bool {
         self.run_to_convergence().0
@@ -302,6 +312,7 @@ impl ConsoleState {
             if self.simulation.is_waiting(process) {
                 let node = node.to_owned();
                 self.simulation.act(Action::Interrupt { node });
+                self.invariants.check(self.simulation.swarm());
             }
         }
         let (records, first) = self.simulation.records_from(first);

@@ -36,7 +36,12 @@ impl SwarmOperator for Session {
 
 impl Session {
     /// Adds a condition that is checked now and after every event. Once it is false or an error,
-    /// [`apply`](Self::apply) and [`verdict`](Self::verdict) fail.
+    /// [`apply`](Self::apply), [`settle`](Self::settle) and [`verdict`](Self::verdict) fail. Until one of these has told
+    /// of it, the next `docker`, `inject` or `converge` that has no error of its own returns [`Error::Violated`].
+    ///
+    /// # Panics
+    ///
+    /// When the session is dropped with a broken invariant of which no call has told.
     pub fn invariant(
         &mut self,
         name: &str,
@@ -52,6 +57,25 @@ impl Session {
             }
         }));
         state.invariants.check(state.simulation.swarm());
+    }
+
+    /// Fails if an invariant is broken of which no call has told yet, as after [`advance`](Self::advance).
+    pub fn check_invariants(&self) -> Result<(), Error> {
+        let invariants = self.console.invariants();
+        if invariants.has_untold() {
+            return Err(self.violation(&invariants.tell(), &[]));
+        }
+        Ok(())
+    }
+
+    /// Waits until the cluster has come to rest, and fails as [`apply`](Self::apply) does. It ends an operation that a
+    /// test has made of commands and faults.
+    pub fn settle(&mut self) -> Result<(), Error> {
+        if self.story.is_empty() {
+            return self.begin_story();
+        }
+        Patience::among_restless(self.simulation()).settle(self, &|run| !run.has_lapse());
+        self.judge()
     }
 
     /// Does an operation from beginning to end, after the scenario's own steps. A node is away for a minute.
@@ -85,7 +109,7 @@ impl Session {
         end.finish();
         let mut verdict =
             Outcome::of(&self.saved(), &end, End::Until, Vec::new(), Vec::new()).verdict;
-        verdict.fail(self.console.violations().iter().cloned());
+        verdict.fail(self.console.invariants().tell());
         verdict.cut_short.extend_from_slice(&self.cut_short);
         verdict
     }
@@ -148,20 +172,24 @@ impl Session {
         });
         let unknown = problems::of_containers(&end);
         let lines: Vec<String> = lines
-            .chain(self.console.violations().iter().cloned())
+            .chain(self.console.invariants().tell())
             .chain(unknown.iter().map(Problem::to_string))
             .collect();
         if lines.is_empty() {
             return Ok(());
         }
         let named: Vec<&str> = failed().flat_map(|(it, _)| it.claim.services()).collect();
+        Err(self.violation(&lines, &named))
+    }
+
+    fn violation(&self, lines: &[String], services: &[&str]) -> Error {
         let mut scenario = self.saved();
         scenario.description = Some(lines.join("\n"));
-        Err(Error::Violated(Box::new(Counterexample::new(
+        Error::Violated(Box::new(Counterexample::new(
             self.story.clone(),
-            &named,
+            services,
             lines.join("\n"),
             scenario,
-        ))))
+        )))
     }
 }

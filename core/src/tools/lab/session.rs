@@ -104,14 +104,14 @@ impl Session {
                 hint: None,
                 missing_files: Vec::new(),
             }))),
-            None => Ok(Output {
+            None => self.check_invariants().map(|()| Output {
                 stdout: typed.stdout,
                 stderr: typed.stderr,
             }),
         }
     }
 
-    /// Advances the simulated time.
+    /// Advances the simulated time. An [invariant](Self::invariant) that breaks meanwhile fails a later call.
     pub fn advance(&mut self, duration: Duration) {
         let moment = SimTime(self.now_ns().saturating_add(nanoseconds(duration)));
         self.console.state_mut().go_to_moment(moment);
@@ -121,8 +121,7 @@ impl Session {
     /// and a job has completed. The error lists the services that do not get there.
     pub fn converge(&mut self) -> Result<(), Error> {
         // Steps that are due now, as at the start, may create the services to wait for.
-        let now = SimTime(self.now_ns());
-        self.simulation_mut().run_until(now);
+        self.console.state_mut().run_due_events();
         let has_converged = self.console.state_mut().converge();
         // After a mistake in the scenario, the services that were meant may not even exist.
         for problem in problems::of_commands(self.simulation()) {
@@ -134,7 +133,7 @@ impl Session {
             }
         }
         if has_converged && problems::of_containers(self.simulation()).is_empty() {
-            return Ok(());
+            return self.check_invariants();
         }
         Err(Error::NotConverged(problems::of_unconverged(
             self.simulation(),
@@ -154,7 +153,7 @@ impl Session {
         self.console.state_mut().act(fault.0);
         match self.simulation().idle_faults().get(idle_count) {
             Some(idle) => Err(Error::Fault(idle.why.clone())),
-            None => Ok(()),
+            None => self.check_invariants(),
         }
     }
 
