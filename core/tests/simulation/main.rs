@@ -26,6 +26,7 @@ mod gossip;
 mod ignored;
 mod lab;
 mod lab_operations;
+mod lab_strategies;
 mod limits;
 mod logs;
 mod maintenance;

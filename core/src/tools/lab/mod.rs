@@ -22,6 +22,7 @@
 //! Core does no I/O: files come from [`Lab::files`].
 
 mod apply;
+mod choices;
 mod error;
 mod fault;
 mod property;
@@ -33,6 +34,7 @@ mod view;
 use std::fmt;
 use std::sync::Arc;
 
+pub use choices::OpenChoice;
 pub use error::Error;
 pub use fault::Fault;
 pub use property::Property;
@@ -45,6 +47,7 @@ pub use crate::run::report::verdict::{Assumption, Verdict};
 pub use crate::run::scenario::{
     ClusterBuilder, NodeBuilder, Operation, OperationKind, ParsedScenario, Scenario, node,
 };
+pub use crate::state::chance::{Choice, ChoiceKind, ChoiceValue};
 pub use crate::state::model::TaskState;
 pub use crate::tools::explore::check::Search;
 pub use crate::tools::explore::findings::Findings;
@@ -74,6 +77,8 @@ pub struct Lab {
     /// What has to hold from the moment at which the scenario has settled.
     always: Vec<Property>,
     budget: Budget,
+    /// Whether its source names the seed or the ties, be it with their defaults.
+    sets_chance: bool,
 }
 
 /// The result of a run.
@@ -100,12 +105,18 @@ impl Report {
 
 /// The source of a scenario: its text, or a [`ParsedScenario`].
 #[derive(Clone, Debug)]
-pub struct Source(Result<ParsedScenario, Error>);
+pub struct Source {
+    scenario: Result<ParsedScenario, Error>,
+    sets_chance: bool,
+}
 
 impl From<&str> for Source {
     fn from(text: &str) -> Self {
         let parsed = ParsedScenario::parse(text).map(|(scenario, _warnings)| scenario);
-        Self(parsed.map_err(|mistakes| Error::Scenario(mistakes.render(text, "scenario", false))))
+        Self {
+            scenario: parsed.map_err(|it| Error::Scenario(it.render(text, "scenario", false))),
+            sets_chance: choices::names_chance_key(text),
+        }
     }
 }
 
@@ -129,7 +140,10 @@ impl From<Scenario> for Source {
 
 impl From<ParsedScenario> for Source {
     fn from(scenario: ParsedScenario) -> Self {
-        Self(Ok(scenario))
+        Self {
+            scenario: Ok(scenario),
+            sets_chance: false,
+        }
     }
 }
 
@@ -140,7 +154,10 @@ impl From<ClusterBuilder> for Source {
             let messages: Vec<&str> = errors.iter().map(|error| &*error.message).collect();
             Error::Scenario(messages.join("\n"))
         });
-        Self(scenario)
+        Self {
+            scenario,
+            sets_chance: false,
+        }
     }
 }
 
@@ -148,7 +165,14 @@ impl From<&BatchInput> for Source {
     fn from(input: &BatchInput) -> Self {
         let options = RunOptions::from(input.options);
         let scenario = input.parse(&[]).map_err(Error::from);
-        Self(scenario.map(|it| it.edited(|it| options.put_into(it))))
+        let mut keys = input.settings.iter().map(|it| it.name.as_str());
+        Self {
+            scenario: scenario.map(|it| it.edited(|it| options.put_into(it))),
+            sets_chance: options.seed.is_some()
+                || options.ties.is_some()
+                || keys.any(|key| choices::CHANCE_KEYS.contains(&key))
+                || choices::names_chance_key(&input.text),
+        }
     }
 }
 
@@ -156,9 +180,13 @@ impl Lab {
     /// A lab for a scenario: the text of a scenario file, or a [`ParsedScenario`]. [`run`](Self::run),
     /// [`start`](Self::start) and [`check`](Self::check) return its errors.
     pub fn new(scenario: impl Into<Source>) -> Self {
-        let Source(scenario) = scenario.into();
+        let Source {
+            scenario,
+            sets_chance,
+        } = scenario.into();
         Self {
             scenario,
+            sets_chance,
             always: Vec::new(),
             budget: Budget::RUN,
             files: Arc::new(|_| None),
@@ -240,7 +268,7 @@ impl Lab {
     }
 
     /// Sets the seed of everything that SwarmKit leaves to chance. With another seed, the scheduler may
-    /// choose other nodes that are equally suitable.
+    /// choose other nodes that are equally suitable. Strategies then draw no choices.
     #[must_use]
     pub fn seed(mut self, seed: u64) -> Self {
         if let Ok(scenario) = &mut self.scenario {
@@ -293,7 +321,18 @@ impl Lab {
 
     /// The lab as a scenario file, with its files, properties and operations.
     pub fn to_yaml(&self) -> Result<String, Error> {
-        Ok(self.scenario()?.to_yaml())
+        let scenario = self.scenario()?;
+        // A scenario does not write defaults, but this one keeps strategies from drawing choices.
+        let is_by_name = self.sets_chance && !choices::has_seed_or_ties(&scenario);
+        let ties = if is_by_name { "ties: by-name\n" } else { "" };
+        Ok(format!("{ties}{}", scenario.to_yaml()))
+    }
+
+    /// The names of its machines; none if it has errors.
+    #[cfg(feature = "proptest")]
+    pub(crate) fn machine_names(&self) -> Vec<String> {
+        let nodes = self.scenario.iter().flat_map(|it| &it.nodes);
+        nodes.map(|it| it.name.clone()).collect()
     }
 
     /// The scenario with the files that its commands read.

@@ -2,6 +2,7 @@
 //!
 #![doc = include_str!("guide.md")]
 
+mod chance;
 mod command;
 mod describe;
 mod driver;
@@ -10,13 +11,15 @@ mod plan;
 mod play;
 mod scene;
 mod service;
+mod shrink;
 mod story;
 
+pub use chance::choices;
 pub use driver::{Driver, run};
 pub use node::{cluster, node};
 pub use plan::{Plan, PlanStep, operations, plan, plan_with};
 pub use scene::{Scene, StandingTask, TaskGroup, scene, scene_with};
 pub use service::{demanding_service, service};
-pub use story::{LabStory, clusters, sequences, stories};
+pub use story::{LabStory, clusters, sequences, stories, stories_on};
 
 pub use crate::compat::in_tools_strategies::*;

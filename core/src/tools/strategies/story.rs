@@ -1,69 +1,108 @@
-//! Random clusters with names, and random operations on the caller's own lab.
+//! Random clusters with names, and random operations and choices on the caller's own lab.
 
 use std::fmt;
 use std::ops::RangeInclusive;
+use std::sync::Arc;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
+use proptest::strategy::{NewTree, ValueTree};
+use proptest::test_runner::TestRunner;
 
-use crate::tools::lab::{ClusterBuilder, Error, Lab, Operation, Session, node};
+use super::chance;
+use super::shrink::{CandidateSource, CandidateTree, ShrunkBy, replaced, shorter};
+use crate::tools::lab::{Choice, ClusterBuilder, Error, Lab, OpenChoice, Operation, Session, node};
+
+const ZONES: [&str; 3] = ["a", "b", "c"];
+const MEMORY_GIB: [u32; 3] = [4, 8, 16];
+
+/// The number of managers, and the zone and memory of each worker.
+type ClusterDraw = (u32, Vec<(&'static str, u32)>);
 
 /// Clusters of one or three drained managers and so many workers: `w1`, `w2` and so on. Each has 4 to 16 GiB, and
 /// the first three are in the zones `a`, `b` and `c` (the label `zone`).
 pub fn clusters(workers: RangeInclusive<usize>) -> impl Strategy<Value = ClusterBuilder> {
-    const ZONES: [&str; 3] = ["a", "b", "c"];
-    (
-        select(&[1, 3][..]),
-        vec((select(&ZONES[..]), select(&[4, 8, 16][..])), workers),
-    )
-        .prop_map(|(managers, workers)| {
-            let cluster = ClusterBuilder::new().manager(node("manager").count(managers).drained());
-            workers
-                .into_iter()
-                .enumerate()
-                .fold(cluster, |cluster, (index, (zone, gib))| {
-                    cluster.worker(
-                        node(&format!("w{}", index + 1))
-                            .label("zone", ZONES.get(index).unwrap_or(&zone))
-                            .memory_mib(gib * 1024),
-                    )
-                })
-        })
+    let fewest = *workers.start();
+    let worker = (select(&ZONES[..]), select(&MEMORY_GIB[..]));
+    ShrunkBy {
+        source: (select(&[1, 3][..]), vec(worker, workers)),
+        simpler: move |cluster: &ClusterDraw| smaller_clusters(cluster, fewest),
+    }
+    .prop_map(|(managers, workers)| {
+        let cluster = ClusterBuilder::new().manager(node("manager").count(managers).drained());
+        workers
+            .into_iter()
+            .enumerate()
+            .fold(cluster, |cluster, (index, (zone, gib))| {
+                cluster.worker(
+                    node(&format!("w{}", index + 1))
+                        .label("zone", ZONES.get(index).unwrap_or(&zone))
+                        .memory_mib(gib * 1024),
+                )
+            })
+    })
+}
+
+fn smaller_clusters((managers, workers): &ClusterDraw, fewest: usize) -> Vec<ClusterDraw> {
+    let mut lists = vec![workers[..fewest].to_vec()];
+    lists.extend(shorter(workers).into_iter().filter(|it| it.len() >= fewest));
+    for (at, &(zone, gib)) in workers.iter().enumerate() {
+        let less = MEMORY_GIB.into_iter().filter(|&it| it < gib);
+        lists.extend(less.map(|gib| replaced(workers, at, (zone, gib))));
+        let earlier = ZONES
+            .into_iter()
+            .filter(|&it| it < zone && at >= ZONES.len());
+        lists.extend(earlier.map(|zone| replaced(workers, at, (zone, gib))));
+    }
+    let mut all = vec![(1, workers.clone())];
+    all.extend(lists.into_iter().map(|workers| (*managers, workers)));
+    all
 }
 
 /// Up to `most` of the [operations of a lab](Lab::operations), for [`Lab::play`]. A lab with an error has none, and
-/// `play` returns that error.
+/// `play` returns that error. [`stories_on`] draws ties, delays and races too.
 pub fn sequences(lab: &Lab, most: usize) -> impl Strategy<Value = Vec<Operation>> + use<> {
     let all = lab.operations().unwrap_or_default();
     vec(any::<Index>(), 0..=most).prop_map(move |picks| picked(&all, &picks))
 }
 
-/// A random cluster with the lab that `lab_of` makes of it, and up to `most` operations. Both shrink.
+/// A random cluster with the lab that `lab_of` makes of it, entries for its [open choices](Lab::open_choices), and up
+/// to `most` operations. All of it shrinks.
 pub fn stories(
     clusters: impl Strategy<Value = ClusterBuilder>,
     lab_of: impl Fn(ClusterBuilder) -> Lab,
     most: usize,
 ) -> impl Strategy<Value = LabStory> {
-    (clusters, vec(any::<Index>(), 0..=most)).prop_map(move |(cluster, picks)| {
-        let lab = lab_of(cluster.clone());
-        LabStory {
-            operations: picked(&lab.operations().unwrap_or_default(), &picks),
-            cluster,
-            lab,
-        }
-    })
+    let stage_of = move |cluster: ClusterBuilder| StoryStage::new(lab_of(cluster.clone()), cluster);
+    Stories {
+        clusters,
+        stage_of: Arc::new(stage_of),
+        most,
+    }
+}
+
+/// The same for a lab that has its own machines.
+pub fn stories_on(lab: &Lab, most: usize) -> impl Strategy<Value = LabStory> + use<> {
+    let stage = StoryStage::new(lab.clone(), ClusterBuilder::new());
+    Stories {
+        clusters: Just(ClusterBuilder::new()),
+        stage_of: Arc::new(move |_| Arc::clone(&stage)),
+        most,
+    }
 }
 
 fn picked(all: &[Operation], picks: &[Index]) -> Vec<Operation> {
+    let picks = picks.iter().filter(|_| !all.is_empty());
+    valid(all, picks.map(|it| it.get(all).clone()))
+}
+
+/// Leaves out the operations that cannot be done at their turn.
+fn valid(all: &[Operation], operations: impl IntoIterator<Item = Operation>) -> Vec<Operation> {
     let mut sequence = Vec::new();
-    for operation in picks
-        .iter()
-        .filter(|_| !all.is_empty())
-        .map(|it| it.get(all))
-    {
-        if operation.can_follow(&sequence, all) {
-            sequence.push(operation.clone());
+    for operation in operations {
+        if all.contains(&operation) && operation.can_follow(&sequence, all) {
+            sequence.push(operation);
         }
     }
     sequence
@@ -73,12 +112,15 @@ fn picked(all: &[Operation], picks: &[Index]) -> Vec<Operation> {
 #[derive(Clone)]
 #[non_exhaustive]
 pub struct LabStory {
-    /// The machines of the lab.
+    /// The machines that were drawn; none from [`stories_on`].
     pub cluster: ClusterBuilder,
-    /// The lab.
+    /// The lab, with the choices.
     pub lab: Lab,
     /// The operations in their order.
     pub operations: Vec<Operation>,
+    /// The ties, delays and races that were drawn.
+    pub choices: Vec<Choice>,
+    stage: Arc<StoryStage>,
 }
 
 impl LabStory {
@@ -86,10 +128,211 @@ impl LabStory {
     pub fn play(&self) -> Result<Session, Error> {
         self.lab.play(&self.operations)
     }
+
+    fn with_operations(&self, operations: Vec<Operation>) -> Self {
+        self.stage.story(operations, self.choices.clone())
+    }
+
+    /// The same on a stage where nodes or zones have other names, or none.
+    fn moved(&self, stage: &Arc<StoryStage>, rename: &dyn Fn(&str) -> Option<String>) -> Self {
+        let operations = self.operations.iter();
+        let operations =
+            operations.filter_map(|it| Some(Operation::new(it.kind, &rename(&it.subject)?)));
+        let choices = chance::renamed(&self.choices, &stage.open, rename);
+        stage.story(operations.collect(), choices)
+    }
+
+    /// The same with two subjects in each other's place.
+    fn swapped(&self, stage: &Arc<StoryStage>, one: &str, other: &str) -> Self {
+        self.moved(stage, &|name| {
+            let pairs = [(one, other), (other, one), (name, name)];
+            let (_, new) = pairs.into_iter().find(|&(old, _)| old == name)?;
+            Some(new.to_owned())
+        })
+    }
+
+    fn with_fewer_operations(&self) -> Vec<Self> {
+        let lists = shorter(&self.operations).into_iter();
+        lists.map(|it| self.with_operations(it)).collect()
+    }
+
+    /// The ways to tell it on another cluster.
+    fn retold_on(&self, stage: &Arc<StoryStage>) -> Vec<Self> {
+        let same = self.moved(stage, &|name| Some(name.to_owned()));
+        let (old, new) = (&self.stage.machines, &stage.machines);
+        let mut stories = Vec::new();
+        // Machines are often numbered, so those behind a gap take over the names.
+        let gap = old.len().saturating_sub(new.len());
+        for start in (0..=new.len()).rev().filter(|_| gap > 0) {
+            let moved = self.moved(stage, &|name| match old.iter().position(|it| it == name) {
+                None => Some(name.to_owned()),
+                Some(at) if at < start => Some(new[at].clone()),
+                Some(at) => (at >= start + gap).then(|| new[at - gap].clone()),
+            });
+            stories.extend((moved.operations.len() == self.operations.len()).then_some(moved));
+        }
+        for (at, lost) in self.operations.iter().enumerate() {
+            let heirs = stage.operations.iter().filter(|it| it.kind == lost.kind);
+            for heir in heirs.filter(|_| !stage.operations.contains(lost)) {
+                stories.push(self.swapped(stage, &lost.subject, &heir.subject));
+                let operations = replaced(&self.operations, at, heir.clone());
+                stories.push(stage.story(operations, same.choices.clone()));
+            }
+        }
+        stories.push(stage.story(same.operations.clone(), Vec::new()));
+        stories.insert(0, same);
+        stories
+    }
+
+    /// The same cluster with fewer choices, fewer operations, or operations that are earlier in the lab's list.
+    fn simpler(&self) -> Vec<Self> {
+        let stage = &self.stage;
+        let lists = chance::simpler(&self.choices, &stage.open).into_iter();
+        let mut stories: Vec<Self> = lists
+            .map(|it| stage.story(self.operations.clone(), it))
+            .collect();
+        stories.extend(self.with_fewer_operations());
+        let ranks = |story: &Self| -> Vec<Option<usize>> {
+            let rank = |it| stage.operations.iter().position(|known| known == it);
+            story.operations.iter().map(rank).collect()
+        };
+        for (at, operation) in self.operations.iter().enumerate() {
+            for earlier in stage.operations.iter().take_while(|it| *it != operation) {
+                if earlier.kind == operation.kind {
+                    let swapped = self.swapped(stage, &operation.subject, &earlier.subject);
+                    // An operation may only be there to move a task to the subject of a later one.
+                    stories.extend(swapped.with_fewer_operations());
+                    stories.extend((ranks(&swapped) < ranks(self)).then_some(swapped));
+                }
+                stories.push(self.with_operations(replaced(&self.operations, at, earlier.clone())));
+            }
+        }
+        stories
+    }
 }
 
 impl fmt::Debug for LabStory {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?} on {:?}", self.operations, self.cluster)
+        write!(f, "{:?}", self.operations)?;
+        let cluster = format!("{:?}", self.cluster);
+        if cluster != "[]" {
+            write!(f, " on {cluster}")?;
+        }
+        if !self.choices.is_empty() {
+            let choices: Vec<String> = self.choices.iter().map(Choice::to_string).collect();
+            write!(f, " with choices: [{}]", choices.join(", "))?;
+        }
+        Ok(())
+    }
+}
+
+/// A lab, and what can be drawn for it.
+struct StoryStage {
+    cluster: ClusterBuilder,
+    lab: Lab,
+    machines: Vec<String>,
+    operations: Vec<Operation>,
+    open: Vec<OpenChoice>,
+}
+
+impl StoryStage {
+    fn new(lab: Lab, cluster: ClusterBuilder) -> Arc<Self> {
+        Arc::new(Self {
+            machines: lab.machine_names(),
+            operations: lab.operations().unwrap_or_default(),
+            open: lab.open_choices().unwrap_or_default(),
+            cluster,
+            lab,
+        })
+    }
+
+    fn story(self: &Arc<Self>, operations: Vec<Operation>, choices: Vec<Choice>) -> LabStory {
+        LabStory {
+            cluster: self.cluster.clone(),
+            lab: self.lab.clone().choose(choices.iter().cloned()),
+            operations: valid(&self.operations, operations),
+            choices,
+            stage: Arc::clone(self),
+        }
+    }
+}
+
+struct Stories<S, F> {
+    clusters: S,
+    stage_of: Arc<F>,
+    most: usize,
+}
+
+impl<S: fmt::Debug, F> fmt::Debug for Stories<S, F> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "stories({:?}, {})", self.clusters, self.most)
+    }
+}
+
+impl<S, F> Strategy for Stories<S, F>
+where
+    S: Strategy<Value = ClusterBuilder>,
+    F: Fn(ClusterBuilder) -> Arc<StoryStage>,
+{
+    type Tree = CandidateTree<LabStory, StoryShrinker<S::Tree, F>>;
+    type Value = LabStory;
+
+    fn new_tree(&self, runner: &mut TestRunner) -> NewTree<Self> {
+        let clusters = self.clusters.new_tree(runner)?;
+        let rest = (vec(any::<Index>(), 0..=self.most), any::<u64>());
+        let (picks, seed) = rest.new_tree(runner)?.current();
+        let stage = (self.stage_of)(clusters.current());
+        let operations = picked(&stage.operations, &picks);
+        let shrinker = StoryShrinker {
+            clusters,
+            stage_of: Arc::clone(&self.stage_of),
+            phase: ShrinkPhase::Operations,
+        };
+        let story = stage.story(operations, chance::drawn(&stage.open, seed));
+        Ok(CandidateTree::new(story, shrinker))
+    }
+}
+
+/// What is being shrunk. The cluster comes before the choices: while every order is written out, a story does not
+/// depend on the names of its nodes.
+#[derive(Clone, Copy)]
+enum ShrinkPhase {
+    Operations,
+    Cluster,
+    Rest,
+}
+
+struct StoryShrinker<T, F> {
+    clusters: T,
+    stage_of: Arc<F>,
+    phase: ShrinkPhase,
+}
+
+impl<T, F> CandidateSource<LabStory> for StoryShrinker<T, F>
+where
+    T: ValueTree<Value = ClusterBuilder>,
+    F: Fn(ClusterBuilder) -> Arc<StoryStage>,
+{
+    fn offer(&mut self, best: &LabStory, is_new: bool) -> Option<Vec<LabStory>> {
+        let mut has_moved = match (self.phase, is_new) {
+            (ShrinkPhase::Operations, true) => return Some(best.with_fewer_operations()),
+            (ShrinkPhase::Rest, _) => return is_new.then(|| best.simpler()),
+            (ShrinkPhase::Operations, false) | (ShrinkPhase::Cluster, true) => {
+                self.clusters.simplify()
+            }
+            (ShrinkPhase::Cluster, false) => self.clusters.complicate(),
+        };
+        // The best cluster is known to fail.
+        let best_cluster = format!("{:?}", best.cluster);
+        while has_moved && format!("{:?}", self.clusters.current()) == best_cluster {
+            has_moved = self.clusters.simplify();
+        }
+        if has_moved {
+            self.phase = ShrinkPhase::Cluster;
+            Some(best.retold_on(&(self.stage_of)(self.clusters.current())))
+        } else {
+            self.phase = ShrinkPhase::Rest;
+            Some(best.simpler())
+        }
     }
 }

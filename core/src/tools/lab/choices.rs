@@ -1,0 +1,179 @@
+//! The choices that a lab leaves open, for strategies to draw.
+
+use super::{Choice, ChoiceKind, ChoiceValue, Error, Lab, ParsedScenario};
+use crate::base::collections::StableSort as _;
+use crate::base::yaml::YamlDocument;
+use crate::state::chance::{ChoiceForm, Race};
+use crate::state::context::Ties;
+use crate::state::model::{Availability, NodeRole, Service, ServiceMode};
+use crate::state::store::Store;
+
+/// Orders name at most this many slots of a service.
+const SLOTS_MAX: u64 = 16;
+
+/// Something that a real swarm leaves to chance, and that a lab has not decided.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct OpenChoice {
+    /// What is chosen.
+    pub kind: ChoiceKind,
+    /// The service or node. None stands for all that have no entry of their own.
+    pub of: Option<String>,
+    /// The names to order, or the values to take one of.
+    pub options: Vec<String>,
+}
+
+impl OpenChoice {
+    fn new<T: ToString>(
+        kind: ChoiceKind,
+        of: Option<&str>,
+        options: impl IntoIterator<Item = T>,
+    ) -> Self {
+        Self {
+            kind,
+            of: of.map(str::to_owned),
+            options: options.into_iter().map(|it| it.to_string()).collect(),
+        }
+    }
+
+    /// Whether its options are put in an order. If not, one of them is taken.
+    pub fn is_order(&self) -> bool {
+        self.kind.form() == ChoiceForm::Order
+    }
+
+    /// The entry that puts these options first, or takes the first of them. Other names and repeated ones are left
+    /// out; none if no name remains.
+    pub fn entry(&self, picks: &[String]) -> Option<Choice> {
+        let mut names: Vec<String> = Vec::new();
+        for pick in picks {
+            if self.options.contains(pick) && !names.contains(pick) {
+                names.push(pick.clone());
+            }
+        }
+        let is = match names.first()?.as_str() {
+            _ if self.is_order() => ChoiceValue::Order(names),
+            "earliest" => ChoiceValue::Earliest,
+            "latest" => ChoiceValue::Latest,
+            word => ChoiceValue::Word(word.to_owned()),
+        };
+        let mut entry = Choice::new(self.kind, is);
+        entry.of.clone_from(&self.of);
+        // The replacement of a rejected task runs the same race, and no real swarm loses it every time.
+        entry.nth = (self.kind == ChoiceKind::NewTask).then_some(1);
+        Some(entry)
+    }
+}
+
+impl Lab {
+    /// Decides ties, delays and races, as the key `choices` of a scenario does. Entries that the lab already has for
+    /// the same subject win. An entry that the run does not meet has no effect.
+    #[must_use]
+    pub fn choose(self, choices: impl IntoIterator<Item = Choice>) -> Self {
+        self.edited(|it| {
+            let own = it.choices.entries().iter().cloned();
+            it.choices = own.chain(choices).collect();
+        })
+    }
+
+    /// What strategies draw for it: orders of nodes, services, tasks and slots, the times at which a loss is noticed,
+    /// and races. A lab that sets `seed` or `ties` has none, and nothing is open that its own `choices` decide.
+    pub fn open_choices(&self) -> Result<Vec<OpenChoice>, Error> {
+        let mut session = self.start()?;
+        if self.sets_chance || has_seed_or_ties(session.script()) {
+            return Ok(Vec::new());
+        }
+        session.finish_setup()?;
+        let scenario = session.script();
+        let mut all = open_in(&session.simulation().swarm().kernel.store, scenario);
+        all.retain(|open| {
+            let mut own = scenario.choices.entries().iter();
+            open.options.len() > usize::from(open.is_order())
+                && !own.any(|it| it.kind == open.kind && (it.of.is_none() || it.of == open.of))
+        });
+        Ok(all)
+    }
+}
+
+/// Whether a scenario has another seed or other ties than the default.
+pub(super) fn has_seed_or_ties(scenario: &ParsedScenario) -> bool {
+    scenario.seed != 1 || scenario.ties != Ties::default()
+}
+
+/// The keys with which a scenario keeps strategies from drawing choices, even if they have their default values.
+pub(super) const CHANCE_KEYS: [&str; 2] = ["seed", "ties"];
+
+pub(super) fn names_chance_key(text: &str) -> bool {
+    let has_key = |it: YamlDocument<'_>| CHANCE_KEYS.iter().any(|key| it.root().get(key).is_some());
+    CHANCE_KEYS.iter().any(|key| text.contains(key)) && YamlDocument::parse(text).is_ok_and(has_key)
+}
+
+fn open_in(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {
+    const ENDS: [&str; 2] = ["latest", "earliest"];
+    // A node whose manager dies notices that early exactly if the leader's timeout for it ends early: both follow its
+    // last heartbeat. The model draws them apart, so `earliest` alone would lose workers that a real swarm keeps.
+    let managers = store.nodes().filter(|it| it.role == NodeRole::Manager);
+    let notices = &ENDS[..if managers.count() > 1 { 1 } else { 2 }];
+    let is_drained = |name: &str| {
+        let mut nodes = store.nodes();
+        nodes.any(|it| it.hostname() == name && it.spec.availability == Availability::Drain)
+    };
+    let takers: Vec<&str> = (scenario.nodes.iter())
+        .filter(|it| it.availability != Availability::Drain || !is_drained(&it.name))
+        .map(|it| it.name.as_str())
+        .collect();
+    let mut all = vec![
+        // For the services that a test creates later.
+        OpenChoice::new(ChoiceKind::NodeOrder, None, &takers),
+        OpenChoice::new(
+            ChoiceKind::ServiceOrder,
+            None,
+            store.services().map(|it| it.name()),
+        ),
+        OpenChoice::new(ChoiceKind::UnknownDown, None, ENDS),
+        OpenChoice::new(ChoiceKind::LossNoticed, None, notices),
+    ];
+    for &kind in ChoiceKind::ALL {
+        // The other outcome is the default.
+        let races = Race::ALL.iter().filter(|race| race.kind == kind);
+        let mut words: Vec<&str> = races.map(|race| race.outcomes[1].word).collect();
+        words.order();
+        words.dedup();
+        all.push(OpenChoice::new(kind, None, words));
+    }
+    for service in store.services() {
+        let (name, count) = match service.spec.mode {
+            ServiceMode::Replicated { replicas } => (service.name(), replicas.min(SLOTS_MAX)),
+            ServiceMode::Global | ServiceMode::GlobalJob => continue,
+            ServiceMode::ReplicatedJob { .. } => (service.name(), 0),
+        };
+        let slots: Vec<String> = (1..=count).map(|slot| format!("{name}.{slot}")).collect();
+        all.extend([
+            OpenChoice::new(ChoiceKind::NodeOrder, Some(name), &takers),
+            OpenChoice::new(ChoiceKind::TaskOrder, Some(name), &slots),
+            OpenChoice::new(ChoiceKind::SlotOrder, Some(name), &slots),
+            OpenChoice::new(
+                ChoiceKind::BranchOrder,
+                Some(name),
+                branches(store, scenario, service),
+            ),
+        ]);
+    }
+    let nodes = scenario.nodes.iter();
+    all.extend(nodes.map(|it| OpenChoice::new(ChoiceKind::LossNoticed, Some(&it.name), notices)));
+    all
+}
+
+/// The values of the node labels over which a service is spread.
+fn branches<'s>(store: &'s Store, scenario: &'s ParsedScenario, service: &Service) -> Vec<&'s str> {
+    let written = scenario.nodes.iter().map(|it| &it.labels);
+    let labels = written.chain(store.nodes().map(|it| &it.spec.annotations.labels));
+    let mut values = Vec::new();
+    for labels in labels {
+        let preferences = service.spec.task.placement.preferences.iter();
+        let keys = preferences.filter_map(|it| it.strip_prefix("node.labels."));
+        values.extend(keys.filter_map(|key| labels.get(key)).map(String::as_str));
+    }
+    values.order();
+    values.dedup();
+    values
+}

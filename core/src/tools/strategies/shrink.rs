@@ -1,0 +1,128 @@
+//! Shrinking by lists of candidates: the first that still fails is taken, until none does.
+
+use std::fmt;
+
+use proptest::strategy::{NewTree, Strategy, ValueTree};
+use proptest::test_runner::TestRunner;
+
+use crate::base::collections::BTreeSet;
+
+/// Offers values that are simpler than one that fails.
+pub(super) trait CandidateSource<T> {
+    /// The next ones to try, the boldest first; none at the end. `is_new` unless all earlier ones for `best` passed.
+    fn offer(&mut self, best: &T, is_new: bool) -> Option<Vec<T>>;
+}
+
+impl<T, F: Fn(&T) -> Vec<T>> CandidateSource<T> for F {
+    fn offer(&mut self, best: &T, is_new: bool) -> Option<Vec<T>> {
+        is_new.then(|| self(best))
+    }
+}
+
+/// Tries candidates. Values that print alike are tried once, since each costs a simulation.
+pub(super) struct CandidateTree<T, C> {
+    best: T,
+    is_new: bool,
+    trying: Option<T>,
+    waiting: std::vec::IntoIter<T>,
+    seen: BTreeSet<String>,
+    candidates: C,
+}
+
+impl<T: fmt::Debug, C: CandidateSource<T>> CandidateTree<T, C> {
+    pub(super) fn new(best: T, candidates: C) -> Self {
+        let mut seen = BTreeSet::new();
+        seen.insert(format!("{best:?}"));
+        Self {
+            best,
+            is_new: true,
+            trying: None,
+            waiting: Vec::new().into_iter(),
+            seen,
+            candidates,
+        }
+    }
+
+    fn next(&mut self) -> Option<T> {
+        loop {
+            if let Some(next) = self.waiting.find(|it| self.seen.insert(format!("{it:?}"))) {
+                return Some(next);
+            }
+            let is_new = std::mem::take(&mut self.is_new);
+            self.waiting = self.candidates.offer(&self.best, is_new)?.into_iter();
+        }
+    }
+}
+
+impl<T: Clone + fmt::Debug, C: CandidateSource<T>> ValueTree for CandidateTree<T, C> {
+    type Value = T;
+
+    fn current(&self) -> T {
+        self.trying.as_ref().unwrap_or(&self.best).clone()
+    }
+
+    fn simplify(&mut self) -> bool {
+        if let Some(failing) = self.trying.take() {
+            (self.best, self.is_new) = (failing, true);
+            self.waiting = Vec::new().into_iter();
+        }
+        self.trying = self.next();
+        self.trying.is_some()
+    }
+
+    fn complicate(&mut self) -> bool {
+        // After the last candidate, going back to the best is a step too: false would end the shrinking of the
+        // test's other arguments.
+        let has_passed = self.trying.take().is_some();
+        if has_passed {
+            self.trying = self.next();
+        }
+        has_passed
+    }
+}
+
+/// The values of `source`, shrunk to those that `simpler` lists.
+pub(super) struct ShrunkBy<S, F> {
+    pub(super) source: S,
+    pub(super) simpler: F,
+}
+
+impl<S: fmt::Debug, F> fmt::Debug for ShrunkBy<S, F> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.source.fmt(f)
+    }
+}
+
+impl<S, F> Strategy for ShrunkBy<S, F>
+where
+    S: Strategy<Value: Clone>,
+    F: Fn(&S::Value) -> Vec<S::Value> + Clone,
+{
+    type Tree = CandidateTree<S::Value, F>;
+    type Value = S::Value;
+
+    fn new_tree(&self, runner: &mut TestRunner) -> NewTree<Self> {
+        let drawn = self.source.new_tree(runner)?.current();
+        Ok(CandidateTree::new(drawn, self.simpler.clone()))
+    }
+}
+
+/// The list without all items, without each half, each quarter and so on, down to single items.
+pub(super) fn shorter<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
+    let (mut lists, mut length) = (Vec::new(), items.len());
+    while length > 0 {
+        for start in (0..items.len()).step_by(length) {
+            let end = items.len().min(start + length);
+            lists.push([&items[..start], &items[end..]].concat());
+        }
+        length = if length > 1 { length.div_ceil(2) } else { 0 };
+    }
+    lists
+}
+
+/// The list with one item replaced.
+pub(super) fn replaced<T: Clone>(items: &[T], at: usize, item: T) -> Vec<T> {
+    let mut items = items.to_vec();
+    items[at] = item;
+    items
+}
