@@ -127,7 +127,9 @@ class Lab:
 
     def always(self, *properties: Property) -> Self:
         """A lab that also expects these at every moment, once its steps have settled."""
-        return self._with_text(self._core.extended(properties, (), None))
+        count = self._core.expectation_count()
+        settling = (*self._source.settling, *range(count, count + len(properties)))
+        return self._with_text(self._core.extended(properties, (), None), settling)
 
     def at_end(self, *properties: Property) -> Self:
         """A lab that also expects these at the end of a run, and after each operation."""
@@ -137,9 +139,24 @@ class Lab:
         """A lab whose searches and strategies use only these: `"maintain"`, `"outage zone=a"`."""
         return self._with_text(self._core.extended((), (), operations))
 
-    def _with_text(self, text: str) -> Self:
+    def choose(self, *choices: str) -> Self:
+        """A lab with more `choices`, such as `"{choice: loss-noticed, of: w1, is: latest}"`.
+
+        Entries that the lab has for the same subject win. One that a run never meets has no effect.
+        """
+        if not choices:
+            return self
+        text, count = (
+            self._core.chosen(choices, self._source.settling),
+            self._core.expectation_count(),
+        )
+        return self._with_text(text, tuple(range(count - len(self._source.settling), count)))
+
+    def _with_text(self, text: str, settling: tuple[int, ...] | None = None) -> Self:
+        if settling is None:
+            settling = self._source.settling
         lab = object.__new__(type(self))
-        lab.__setstate__(replace(self._source, text=text, settings=[]))
+        lab.__setstate__(replace(self._source, text=text, settings=[], settling=settling))
         return lab
 
     def operations(self) -> list[str]:

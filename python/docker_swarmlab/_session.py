@@ -31,6 +31,10 @@ class Session:
         """Advance until every service has all its tasks. Raises `NotConvergedError`."""
         self._core.converge()
 
+    def settle(self) -> None:
+        """Wait until the cluster has come to rest. Raises `ViolationError` as `apply` does."""
+        self._core.settle()
+
     def inject(self, fault: str, *operands: str | timedelta) -> None:
         """Inject or end a fault, by its name in scenario files: `inject("crash", "worker1")`.
 
@@ -40,19 +44,19 @@ class Session:
 
     def tasks(self, service: str) -> Rows[Task]:
         """The newest task of each slot of a service, and older ones that are still to run."""
-        return decode_rows(Task, json.loads(self._core.tasks(service)))
+        return decode_rows(Task, json.loads(self._checked().tasks(service)))
 
     def running(self, service: str) -> int:
         """The number of running tasks of a service, as the managers see it."""
-        return self._core.running(service)
+        return self._checked().running(service)
 
     def serving(self, service: str) -> int:
         """The number of tasks of a service that really run and are healthy."""
-        return self._core.serving(service)
+        return self._checked().serving(service)
 
     def nodes(self) -> Rows[NodeSnapshot]:
         """The nodes with their labels, free resources and serving tasks."""
-        return decode_rows(NodeSnapshot, json.loads(self._core.nodes()))
+        return decode_rows(NodeSnapshot, json.loads(self._checked().nodes()))
 
     def apply(self, operation: str) -> None:
         """Do an operation such as `maintain w1` from beginning to end.
@@ -64,7 +68,9 @@ class Session:
     def invariant(self, name: str, holds: Callable[[ClusterSnapshot], object]) -> None:
         """Check a condition now and after every event. It must not use this session.
 
-        Once it is false or raises an exception, `apply` and `verdict` fail.
+        Once it is false or raises an exception, `apply`, `settle` and `verdict` fail. Any other
+        call that breaks it raises `ViolationError`. If it is false at once, or that call has an
+        error of its own, the next call that runs, forks or counts does.
         """
         self._core.invariant(name, lambda text: holds(decode(ClusterSnapshot, json.loads(text))))
 
@@ -78,7 +84,7 @@ class Session:
 
     def fork(self) -> "Session":
         """A copy that continues on its own."""
-        return Session(self._core.fork())
+        return Session(self._checked().fork())
 
     @property
     def now(self) -> timedelta:
@@ -96,6 +102,14 @@ class Session:
     def picture(self) -> str:
         """The nodes and their tasks as SVG."""
         return self._core.picture()
+
+    def _checked(self) -> _native.Session:
+        self._core.check_invariants()
+        return self._core
+
+    def __del__(self) -> None:
+        # Python prints an exception from here, and pytest makes a warning of it.
+        self._core.check_invariants()
 
     def _repr_svg_(self) -> str:
         return self.picture()

@@ -26,6 +26,8 @@ class Source:
     until: str | None
     allow_read: tuple[Path, ...] = ()
     budget: int = 1
+    settling: tuple[int, ...] = ()
+    """The indices of the expectations that `Lab.always` has added."""
 
 
 def written(value: Value) -> str:

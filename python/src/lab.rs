@@ -10,12 +10,14 @@ use swarmlab::loader::Loader;
 use swarmlab_core::context::Ties;
 use swarmlab_core::explore::batch::{self, BatchInput};
 use swarmlab_core::lab;
+use swarmlab_core::model::NodeRole;
 use swarmlab_core::report::document::{self, Document};
 use swarmlab_core::report::mask::ValueMask;
 use swarmlab_core::scenario::{ParsedScenario, Scenario, Setting};
-use swarmlab_core::simulation::{Budget, Options};
+use swarmlab_core::simulation::{Budget, Options, RunOptions};
 use swarmlab_core::time::SimTime;
 
+use crate::choices::{self, OpenChoice};
 use crate::property::{self, PropertyFields};
 use crate::session::Session;
 use crate::{error, files};
@@ -130,6 +132,51 @@ impl Lab {
         py.detach(|| lab.to_yaml().map_err(error::of_lab))
     }
 
+    /// The text of a scenario with these choices. The expectations with the indices `settling` begin when the steps
+    /// have settled, which the choices may delay: they get a new beginning, and come last.
+    fn chosen(
+        &self,
+        py: Python<'_>,
+        entries: Vec<String>,
+        settling: Vec<usize>,
+    ) -> PyResult<String> {
+        py.detach(move || {
+            let mut scenario = self.scenario.clone();
+            RunOptions::from(self.input.options).put_into(&mut scenario);
+            let chosen = choices::parse(&entries, &scenario)?;
+            let mut always = Vec::new();
+            for (index, expectation) in std::mem::take(&mut scenario.expectations)
+                .into_iter()
+                .enumerate()
+            {
+                if settling.contains(&index) {
+                    always.push(lab::Property::from(expectation.claim));
+                } else {
+                    scenario.expectations.push(expectation);
+                }
+            }
+            let lab = self.lab_of(scenario).choose(chosen);
+            let lab = always.into_iter().fold(lab, lab::Lab::always);
+            lab.to_yaml().map_err(error::of_lab)
+        })
+    }
+
+    fn expectation_count(&self) -> usize {
+        self.scenario.expectations.len()
+    }
+
+    /// The names of the workers, and then those of the managers.
+    fn machines(&self) -> Vec<&str> {
+        let mut nodes: Vec<_> = self.scenario.nodes.iter().collect();
+        nodes.sort_by_key(|it| it.role == NodeRole::Manager);
+        nodes.into_iter().map(|it| it.name.as_str()).collect()
+    }
+
+    fn open_choices(&self, py: Python<'_>) -> PyResult<Vec<OpenChoice>> {
+        let all = py.detach(|| self.lab().open_choices().map_err(error::of_lab))?;
+        Ok(all.into_iter().map(OpenChoice).collect())
+    }
+
     fn operations(&self, py: Python<'_>) -> PyResult<Vec<String>> {
         let all = py.detach(|| self.lab().operations().map_err(error::of_lab))?;
         Ok(all.into_iter().map(String::from).collect())
@@ -192,8 +239,12 @@ impl Lab {
     }
 
     pub(crate) fn lab(&self) -> lab::Lab {
+        self.lab_of(&self.input)
+    }
+
+    fn lab_of(&self, source: impl Into<lab::Source>) -> lab::Lab {
         let (given, loader) = (self.input.files.clone(), self.loader.clone());
-        lab::Lab::new(&self.input)
+        lab::Lab::new(source)
             .within(self.budget)
             .files(move |name| {
                 let given = given.get(name).cloned();

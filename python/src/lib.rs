@@ -7,6 +7,7 @@
 #![cfg(not(test))]
 
 mod batch;
+mod choices;
 mod error;
 mod files;
 mod lab;
@@ -25,6 +26,8 @@ mod _native {
 
     #[pymodule_export]
     use crate::batch::{Batch, Findings, Results};
+    #[pymodule_export]
+    use crate::choices::OpenChoice;
     #[pymodule_export]
     use crate::lab::{Lab, Report};
     #[pymodule_export]

@@ -46,12 +46,20 @@ impl Session {
         let duration = Duration::from_nanos(error::duration_ns(duration)?);
         self.with(py, |session| {
             session.advance(duration);
-            Ok(())
+            session.check_invariants()
         })
     }
 
     fn converge(&self, py: Python<'_>) -> PyResult<()> {
         self.with(py, lab::Session::converge)
+    }
+
+    fn settle(&self, py: Python<'_>) -> PyResult<()> {
+        self.with(py, lab::Session::settle)
+    }
+
+    fn check_invariants(&self, py: Python<'_>) -> PyResult<()> {
+        self.with(py, |session| session.check_invariants())
     }
 
     fn inject(&self, py: Python<'_>, fault: &str, operands: Vec<String>) -> PyResult<()> {
