@@ -5,12 +5,14 @@
 //!   event: creating, iterating and dropping a tree is slow even if it is empty. They also suit what has
 //!   at most an entry per node or service: each kind of tree is some 7,000 lines for LLVM to optimise.
 //! - [`SortedList`] and [`DenseMap`] hold the largest sets of tasks.
+//! - `CopyOnWrite` lets forks share any of them.
 //!
 //! In WebAssembly, the trees are flat too, and all types share one sort function: the copies of the
 //! standard library's code for each type would be more than a third of the download.
 //!
 //! Only what the core uses is implemented.
 
+mod copy_on_write;
 mod dense_map;
 mod map;
 mod set;
@@ -19,6 +21,7 @@ mod sorted_list;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use copy_on_write::CopyOnWrite;
 pub use dense_map::DenseMap;
 pub use map::FlatMap;
 pub use set::FlatSet;

@@ -7,7 +7,7 @@ use std::net::Ipv4Addr;
 
 use super::ranges::Ranges;
 use super::serial::Serial;
-use crate::base::collections::FlatMap;
+use crate::base::collections::{CopyOnWrite, FlatMap};
 use crate::base::ids::NetworkId;
 use crate::state::model::{Cidr, Founding, IpamConfig, Labels, Network};
 
@@ -27,7 +27,7 @@ pub(super) const VXLAN_OPTION: &str = "com.docker.network.driver.overlay.vxlanid
 #[derive(Clone, Debug)]
 pub(super) struct Addresses {
     founding: Founding,
-    networks: FlatMap<NetworkId, Allocated>,
+    networks: FlatMap<NetworkId, CopyOnWrite<Allocated>>,
     /// The subnets of all networks.
     subnets: Ranges,
     vxlans: Serial,
@@ -117,7 +117,7 @@ impl Addresses {
                 pools: Vec::new(),
                 vxlan: None,
             };
-            self.networks.insert(network.id, allocated);
+            self.networks.insert(network.id, allocated.into());
             return Some(AllocationState {
                 ipam: Vec::new(),
                 options: Labels::new(),
@@ -182,7 +182,8 @@ impl Addresses {
             let (first, last) = bounds(pool.subnet);
             self.subnets.insert(first, last);
         }
-        self.networks.insert(network.id, Allocated { pools, vxlan });
+        self.networks
+            .insert(network.id, Allocated { pools, vxlan }.into());
         Some(AllocationState { ipam, options })
     }
 

@@ -21,7 +21,7 @@ use addresses::Addresses;
 use ports::Ports;
 use waiting::{AllocationObstacle, Waiting, WaitingKey};
 
-use crate::base::collections::{BTreeMap, BTreeSet, FlatSet, StableSort as _};
+use crate::base::collections::{BTreeMap, BTreeSet, CopyOnWrite, FlatSet, StableSort as _};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::{MINUTE, SimTime};
 use crate::state::context::Context;
@@ -43,7 +43,7 @@ pub struct Allocator {
     /// The ingress network.
     ingress: Option<NetworkId>,
     /// Networks by ID text, which specs may use instead of names.
-    networks_by_text: BTreeMap<String, NetworkId>,
+    networks_by_text: CopyOnWrite<BTreeMap<String, NetworkId>>,
     /// Changes since the last commit.
     work: Vec<Work>,
     /// Tasks waiting for allocation.
@@ -77,7 +77,7 @@ impl Allocator {
             addresses: Addresses::new(&context.store.cluster().founding),
             ports: Ports::default(),
             ingress: None,
-            networks_by_text: BTreeMap::new(),
+            networks_by_text: CopyOnWrite::default(),
             work: Vec::new(),
             waiting: Waiting::default(),
             holders: BTreeSet::new(),

@@ -12,7 +12,9 @@ use std::sync::Arc;
 use super::counts::CountsByNode;
 use super::generic;
 use super::volumes::VolumeSet;
-use crate::base::collections::{BTreeMap, BTreeSet, FlatMap, StableSort as _, VecDeque};
+use crate::base::collections::{
+    BTreeMap, BTreeSet, CopyOnWrite, FlatMap, StableSort as _, VecDeque,
+};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{MINUTE, SimTime};
 use crate::state::model::{
@@ -34,7 +36,7 @@ pub struct SchedulerView {
     /// The number of node entries ever created, to detect tasks counted on an earlier entry.
     entries_made: u32,
     known: Vec<KnownTask>,
-    active_by_service: BTreeMap<Option<ServiceId>, CountsByNode>,
+    active_by_service: BTreeMap<Option<ServiceId>, CopyOnWrite<CountsByNode>>,
     failures: FlatMap<FailureKey, FlatMap<NodeId, VecDeque<SimTime>>>,
     volumes: VolumeSet,
     /// Incremented by everything that can change the result of a filter.

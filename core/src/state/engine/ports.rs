@@ -5,7 +5,7 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 
-use crate::base::collections::FlatMap;
+use crate::base::collections::{CopyOnWrite, FlatMap};
 use crate::base::ids::TaskId;
 use crate::state::model::{PortConfig, PortProtocol};
 
@@ -33,7 +33,7 @@ impl From<PortConfig> for BoundPort {
 
 /// The ports of all machines that are not held by tasks, by hostname.
 #[derive(Clone, Debug, Default)]
-pub struct HostPorts(FlatMap<String, MachinePorts>);
+pub struct HostPorts(CopyOnWrite<FlatMap<String, MachinePorts>>);
 
 #[derive(Clone, Debug, Default)]
 struct MachinePorts {
