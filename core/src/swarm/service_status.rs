@@ -4,6 +4,7 @@
 //! heartbeat times out. `docker service ls` keeps docker's own count.
 
 use super::Swarm;
+use crate::base::ids::ServiceId;
 use crate::base::time::MINUTE;
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::manager::orchestrator::task::{is_invalid_node, node_meets, parse_constraints};
@@ -148,6 +149,13 @@ impl Swarm {
         let container = self.cluster().container_of(task);
         container.is_some_and(|container| container.runs_at(self.kernel.now))
             && task.node_id.is_some_and(|node| self.has_power(node))
+    }
+
+    /// The services whose containers may have changed since the last call, perhaps repeated.
+    pub(crate) fn take_touched_services(&mut self) -> impl Iterator<Item = ServiceId> {
+        let store = &self.kernel.store;
+        let tasks = self.agents.take_unjudged().into_tasks(store);
+        (tasks.into_iter()).filter_map(|task| store.task(task)?.service_id)
     }
 
     /// Whether it runs and is healthy.

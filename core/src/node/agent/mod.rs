@@ -91,6 +91,8 @@ pub struct Agents {
     pub(crate) standalones: Standalones,
     /// The containers that may have changed.
     pub(crate) touched: TouchedContainers,
+    /// The same for expectations, which take them at other times. None until they first do.
+    unjudged: Option<TouchedContainers>,
 }
 
 impl Agents {
@@ -102,13 +104,24 @@ impl Agents {
     /// The agent of a node; created if necessary.
     pub(crate) fn get_mut(&mut self, node: NodeId) -> &mut Agent {
         self.touched.add_node(node);
+        if let Some(unjudged) = &mut self.unjudged {
+            unjudged.add_node(node);
+        }
         self.own(node)
     }
 
     /// The same for a change that concerns only the container of one task.
     pub(crate) fn get_mut_for(&mut self, node: NodeId, task: TaskId) -> &mut Agent {
         self.touched.add_task(task);
+        if let Some(unjudged) = &mut self.unjudged {
+            unjudged.add_task(task);
+        }
         self.own(node)
+    }
+
+    /// The containers that may have changed since the last call. The first call only starts the list.
+    pub(crate) fn take_unjudged(&mut self) -> TouchedContainers {
+        std::mem::take(self.unjudged.get_or_insert_default())
     }
 
     fn own(&mut self, node: NodeId) -> &mut Agent {

@@ -11,14 +11,16 @@ use claims::look;
 pub(super) use claims::{holds, newest_task};
 
 use super::stage::Stage;
-use crate::base::collections::{BTreeMap, BTreeSet, FlatMap, FlatSet, StableSort as _};
+use crate::base::collections::{
+    BTreeMap, BTreeSet, CopyOnWrite, FlatMap, FlatSet, StableSort as _,
+};
 use crate::base::ids::ServiceId;
 use crate::base::time::SimTime;
 use crate::run::scenario::{Claim, Expectation, When};
 use crate::state::context::RecordKind;
 use crate::state::message::{Message, expect as message};
 use crate::state::model::Version;
-use crate::state::store::Stamp;
+use crate::state::store::{Stamp, Store};
 use crate::swarm::Swarm;
 
 /// The state of an expectation.
@@ -57,7 +59,7 @@ pub enum ExpectationOutcome {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Expectations {
     list: Arc<[Expectation]>,
-    judgements: Vec<Judgement>,
+    judgements: CopyOnWrite<Vec<Judgement>>,
     /// Times at which expectations are evaluated, with their index; the next one is last.
     due: Vec<(SimTime, usize)>,
     /// The store version for which watched expectations were last evaluated.
@@ -76,37 +78,76 @@ struct WatchedExpectations {
     /// To be evaluated at the next change, in any order and possibly repeated.
     open: Vec<usize>,
     /// Those whose result only depends on one service, with the time until which it is known.
-    by_service: BTreeMap<ServiceId, FlatSet<usize>>,
+    by_service: BTreeMap<ServiceId, ServiceWatch>,
     /// When a container of the service next changes its state by itself.
     expiring: BTreeSet<(SimTime, usize)>,
     /// The names of services for which `by_service` is valid.
     names: Option<Stamp>,
     /// Services whose tasks or containers may have changed since the last evaluation.
     touched: Vec<ServiceId>,
+    /// Services whose containers their agents may have changed since then.
+    suspects: FlatSet<ServiceId>,
+    /// Whether something has happened that can concern any service.
+    is_in_doubt: bool,
+    /// The version of the store for which the stamps in `by_service` were last compared.
+    compared: Option<Version>,
+}
+
+/// The expectations that wait for a change of one service.
+#[derive(Clone, Debug, Default)]
+struct ServiceWatch {
+    indexes: FlatSet<usize>,
+    /// The stamp of its tasks when the first of them was evaluated.
+    tasks: Option<Stamp>,
+}
+
+impl ServiceWatch {
+    fn open_into(&mut self, open: &mut Vec<usize>) {
+        open.extend(self.indexes.iter());
+        self.indexes.clear();
+        self.tasks = None;
+    }
 }
 
 impl WatchedExpectations {
     /// Evaluates everything at the next change.
     fn open_all(&mut self) {
-        for indexes in self.by_service.values_mut() {
-            self.open.extend(indexes.iter());
-            indexes.clear();
+        for watch in self.by_service.values_mut() {
+            watch.open_into(&mut self.open);
         }
         self.expiring.clear();
         self.touched.clear();
+        self.suspects.clear();
+    }
+
+    /// Finds the services that have changed in any way. The others need no evaluation, whatever has happened.
+    fn resolve_doubt(&mut self, store: &Store) {
+        self.touched.extend(std::mem::take(&mut self.suspects));
+        if self.compared.replace(store.version()) == Some(store.version()) {
+            return;
+        }
+        for (&service, watch) in &mut self.by_service {
+            if watch.tasks != Some(store.tasks_stamp(service)) {
+                watch.open_into(&mut self.open);
+            }
+        }
     }
 
     /// Takes the expectations whose result may have changed, in order.
-    fn take_open(&mut self, swarm: &Swarm) -> Vec<usize> {
+    fn take_open(&mut self, swarm: &mut Swarm) -> Vec<usize> {
+        self.suspects.extend(swarm.take_touched_services());
         let names = Some(swarm.kernel.store.names_stamp());
         if self.names != names {
             self.names = names;
             self.open_all();
         }
+        if std::mem::take(&mut self.is_in_doubt) {
+            self.resolve_doubt(&swarm.kernel.store);
+        }
         for service in self.touched.drain(..) {
-            if let Some(indexes) = self.by_service.get_mut(&service) {
-                self.open.extend(indexes.iter());
-                indexes.clear();
+            self.suspects.remove(&service);
+            if let Some(watch) = self.by_service.get_mut(&service) {
+                watch.open_into(&mut self.open);
             }
         }
         while let Some(&(until, index)) = self.expiring.first()
@@ -134,7 +175,9 @@ impl WatchedExpectations {
         // A service that does not exist can only be created, which changes the names.
         let service = store.service_by_name(&claim.service);
         let service = service.map_or(NO_SERVICE, |service| service.id);
-        self.by_service.entry(service).or_default().insert(index);
+        let watch = self.by_service.entry(service).or_default();
+        watch.indexes.insert(index);
+        watch.tasks.get_or_insert(store.tasks_stamp(service));
         if claim.serving.is_some() {
             let tasks = store.tasks_of_service(service);
             let containers = tasks.filter_map(|task| swarm.cluster().container_of(task));
@@ -170,7 +213,7 @@ impl Expectations {
         }
         due.order_by(|a, b| b.cmp(a));
         Self {
-            judgements: vec![open; expectations.len()],
+            judgements: vec![open; expectations.len()].into(),
             list: expectations.into(),
             due,
             seen: None,
@@ -219,9 +262,9 @@ impl Expectations {
     }
 
     /// Takes the `always` and `eventually` expectations that changes since the last call concern.
-    pub(super) fn take_concerned(&mut self, swarm: &Swarm) -> Vec<usize> {
+    pub(super) fn take_concerned(&mut self, swarm: &mut Swarm) -> Vec<usize> {
         let version = swarm.kernel.store.version();
-        if self.seen.replace(version) == Some(version) {
+        if self.list.is_empty() || self.seen.replace(version) == Some(version) {
             return Vec::new();
         }
         self.watched.take_open(swarm)
@@ -273,6 +316,12 @@ impl Expectations {
     /// container that ended, a node that lost power.
     pub(super) fn invalidate(&mut self) {
         self.seen = None;
+        self.invalidate_all();
+    }
+
+    /// The same after the store may have been exchanged for that of another swarm, whose stamps say nothing.
+    pub(super) fn invalidate_store(&mut self) {
+        self.seen = None;
         self.watched.open_all();
     }
 
@@ -289,7 +338,9 @@ impl Expectations {
 
     /// Invalidates earlier evaluations, because something is changed from outside.
     pub(super) fn invalidate_all(&mut self) {
-        self.watched.open_all();
+        self.watched.is_in_doubt = true;
+        // A tolerance runs out without any change.
+        self.watched.open.extend(self.lapses.keys());
     }
 
     /// Ends the run: evaluates everything that is still open.

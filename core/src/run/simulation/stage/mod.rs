@@ -242,7 +242,7 @@ impl Stage {
     }
 
     fn watch_expectations(&mut self) {
-        let concerned = self.expectations.take_concerned(&self.swarm);
+        let concerned = self.expectations.take_concerned(&mut self.swarm);
         if !concerned.is_empty() {
             self.judge(|expectations, stage| expectations.watch(stage, &concerned));
         }

@@ -23,6 +23,6 @@ impl Stage {
             self.wake_terminals(services, concerns_all);
         }
         self.swarm.reconcile_planes();
-        self.expectations.invalidate();
+        self.expectations.invalidate_store();
     }
 }
