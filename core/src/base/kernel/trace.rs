@@ -133,6 +133,12 @@ impl<W: Encode> Trace<W> {
         }
     }
 
+    /// Counts a record that was not made, because the trace is off. It costs the run the same.
+    pub(crate) fn count_unrecorded(&mut self) {
+        debug_assert!(self.is_off());
+        self.count += 1;
+    }
+
     /// Adds a record for each item. Items are cloned only if records are kept.
     pub fn record_each<T>(&mut self, at: SimTime, items: &[T])
     where

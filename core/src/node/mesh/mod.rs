@@ -42,6 +42,8 @@ pub struct Mesh {
     /// The index of each table in `tables`.
     numbers: BTreeMap<TableKey, u32>,
     tables: Vec<BackendTable>,
+    /// How often the backends of a table have changed.
+    revision: u64,
     /// Container files that were changed.
     files: BTreeMap<TaskId, Files>,
     /// The number of names that were resolved.
@@ -107,8 +109,13 @@ impl Mesh {
         }
         let backends = balancer.backends.iter();
         let backends = backends.map(|&(index, is_open)| (facts[index].task.id, is_open));
-        self.table(number).replace(backends);
+        self.revision += u64::from(self.table(number).replace(backends));
         Some(number)
+    }
+
+    /// Changes whenever the backends of a table do.
+    pub(crate) fn revision(&self) -> u64 {
+        self.revision
     }
 
     /// The table at an index.
@@ -158,7 +165,7 @@ pub(crate) fn published_by(service: &Service, port: MeshPort, mode: PublishMode)
 
 /// The service that publishes an ingress port, and the target port.
 pub(crate) fn published(store: &Store, port: MeshPort) -> Option<(ServiceId, u32)> {
-    let mut services = store.services();
+    let mut services = store.services_by_port(port.0);
     services.find_map(|service| {
         let target = published_by(service, port, PublishMode::Ingress)?;
         Some((service.id, target))

@@ -63,8 +63,11 @@ impl BackendTable {
         };
     }
 
-    /// Replaces the backends, which are given oldest first. The round goes on where it was.
-    pub(super) fn replace(&mut self, backends: impl DoubleEndedIterator<Item = (TaskId, bool)>) {
+    /// Replaces the backends, which are given oldest first. The round goes on where it was. False if they are the same.
+    pub(super) fn replace(
+        &mut self,
+        backends: impl DoubleEndedIterator<Item = (TaskId, bool)>,
+    ) -> bool {
         let entry = |(task, is_open)| TableEntry { task, is_open };
         let before = std::mem::replace(&mut self.backends, backends.rev().map(entry).collect());
         let used = before
@@ -74,6 +77,7 @@ impl BackendTable {
             .rev()
             .find_map(|old| self.tasks().position(|task| task == old.task));
         self.last = place.and_then(|place| u32::try_from(place).ok());
+        before != self.backends
     }
 
     /// Whether a task is a backend.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use super::arrivals::ArrivalTimes;
 use super::entry_point::BackendPath;
+use super::health_checks::SteadyCheck;
 use super::setup::ClientSetup;
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
@@ -32,7 +33,11 @@ pub(super) struct Client {
     /// The nodes that it sends requests to, in turn.
     pub(super) entry_points: Vec<u32>,
     /// Whether each of them failed the last health check.
-    pub(super) passed_over: Vec<bool>,
+    passed_over: Vec<bool>,
+    /// The places of those that did not.
+    usable: Vec<usize>,
+    /// How long the next health check would have the same results.
+    pub(super) last_check: Option<SteadyCheck>,
     next_door: u32,
     /// The time of the next health check.
     pub(super) check_at_ns: u64,
@@ -90,6 +95,8 @@ impl Client {
             next_address: 0,
             entry_points: Vec::new(),
             passed_over: Vec::new(),
+            usable: Vec::new(),
+            last_check: None,
             next_door: 0,
             check_at_ns: every.map_or(u64::MAX, |every| setup.from.0 / every * every),
             connections: vec![None; setup.keep_alive as usize],
@@ -123,22 +130,37 @@ impl Client {
         }
         self.entered = vec![0; entry_points.len()];
         self.passed_over = vec![false; entry_points.len()];
+        self.usable = (0..entry_points.len()).collect();
+        self.last_check = None;
         self.entry_points = entry_points;
+    }
+
+    /// Runs a health check of each entry point.
+    pub(super) fn check(&mut self, mut answers: impl FnMut(u32) -> bool) {
+        self.usable.clear();
+        for (place, &entry_point) in self.entry_points.iter().enumerate() {
+            self.passed_over[place] = !answers(entry_point);
+            self.usable
+                .extend((!self.passed_over[place]).then_some(place));
+        }
     }
 
     /// Picks the entry point for the next connection; none if all failed their health check.
     #[inline]
     pub(super) fn next_door(&mut self) -> Option<usize> {
         let count = self.entry_points.len();
-        for _ in 0..count {
-            let place = self.next_door as usize;
-            let place = if place < count { place } else { 0 };
-            self.next_door = u32::try_from(place + 1).unwrap_or(0);
-            if !self.passed_over[place] {
-                return Some(place);
-            }
-        }
-        None
+        let first = self.next_door as usize;
+        let first = if first < count { first } else { 0 };
+        let found = if *self.passed_over.get(first)? {
+            let later = self.usable.partition_point(|&place| place < first);
+            self.usable.get(later).or(self.usable.first()).copied()
+        } else {
+            Some(first)
+        };
+        // Without any, it has gone round once.
+        let last = found.unwrap_or_else(|| (first + count - 1) % count);
+        self.next_door = u32::try_from(last + 1).unwrap_or(0);
+        found
     }
 
     /// Counts a request sent over a persistent connection.
@@ -209,6 +231,12 @@ impl Client {
     /// Whether there is anything to report for the current interval.
     pub(super) fn has_news(&self) -> bool {
         self.counts != Counts::default()
+    }
+
+    /// Ends an interval of which nobody wants the statistics. All but the counts add up until they are asked for.
+    pub(super) fn close_unrecorded(&mut self) {
+        self.sums.counts.add(&std::mem::take(&mut self.counts));
+        self.ended.clear();
     }
 
     /// Ends the interval and returns its statistics.

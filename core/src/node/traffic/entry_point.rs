@@ -43,6 +43,31 @@ pub(super) struct EntryPoint {
     pub(super) queries: u64,
 }
 
+/// What all entry points of a node have in common.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct NodeReach {
+    /// Whether it has power, and has not gone over to another swarm.
+    is_up: bool,
+    connects_outside: bool,
+    /// The latency from a client outside of the swarm.
+    outside_ns: u64,
+    wiped_ns: u64,
+}
+
+impl NodeReach {
+    pub(super) fn of(cluster: MeshView<'_>, node: NodeId, strangers: &[NodeId]) -> Self {
+        let network = &cluster.context.network;
+        let absences = cluster.context.absences.of(node).iter();
+        let mut wipes = absences.map(|it| it.wiped_at.0);
+        Self {
+            is_up: cluster.agents.has_power(node) && !strangers.contains(&node),
+            connects_outside: network.connects_outside(node),
+            outside_ns: network.usual_latency_ns(),
+            wiped_ns: wipes.rfind(|ns| *ns < u64::MAX).unwrap_or(u64::MAX),
+        }
+    }
+}
+
 /// A backend with its latency.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct BackendPath {
@@ -90,18 +115,19 @@ impl EntryPoint {
     }
 
     /// Updates whether the client can reach it.
-    pub(super) fn look(&mut self, cluster: MeshView<'_>, is_outside: bool) {
-        let network = &cluster.context.network;
-        let is_up = cluster.agents.has_power(self.node);
-        self.is_reached = is_up && (!is_outside || network.connects_outside(self.node));
-        let absences = cluster.context.absences.of(self.node).iter();
-        let mut wipes = absences.map(|it| it.wiped_at.0);
-        self.wiped_ns = wipes.rfind(|ns| *ns < u64::MAX).unwrap_or(u64::MAX);
-        self.far_ns = if is_outside {
-            network.usual_latency_ns()
+    pub(super) fn look(&mut self, node: NodeReach, is_outside: bool) {
+        self.is_reached = node.is_up && (!is_outside || node.connects_outside);
+        self.wiped_ns = node.wiped_ns;
+        self.far_ns = if is_outside { node.outside_ns } else { 0 };
+    }
+
+    /// Until when its backend table stays as it is, if nothing happens.
+    pub(super) fn steady_until_ns(&self) -> u64 {
+        if self.is_reached {
+            self.next_news_ns
         } else {
-            0
-        };
+            u64::MAX
+        }
     }
 
     /// Brings the backend table up to date.
@@ -139,6 +165,13 @@ impl EntryPoint {
             .filter(|at| *at > now)
             .min()
             .map_or(u64::MAX, |at| at.0);
+        if facts.is_empty() && matches!(destination.address, Address::Port(_)) {
+            // A port in host mode has an entry point on every node, and no table on any.
+            let cause = Balancer::default().vacancy(context, facts.iter(), self.node, now);
+            (self.table, self.vacancy) = (None, Leads::Refused(cause));
+            self.listed.clear();
+            return self.places.clear();
+        }
 
         let number = |index: usize| around.numbers.get(&facts[index].task.id).copied();
         let known = Balancer::of_service(facts.len(), &self.news, now);

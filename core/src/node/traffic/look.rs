@@ -6,7 +6,7 @@ use std::cell::OnceCell;
 
 use super::Traffic;
 use super::backend::Backend;
-use super::entry_point::EntryPoint;
+use super::entry_point::{EntryPoint, NodeReach};
 use super::setup::TrafficTarget;
 use crate::base::collections::{BTreeSet, FlatMap};
 use crate::base::ids::NodeId;
@@ -95,6 +95,12 @@ impl Traffic {
         // A new node may have the name of an old one.
         let has_new_nodes =
             self.next_node.replace(store.next_node_id()) != Some(store.next_node_id());
+        let all_nodes = || store.nodes().map(|node| node.id);
+        let has_same_nodes = self.nodes.iter().copied().eq(all_nodes());
+        if !has_same_nodes {
+            self.nodes = all_nodes().collect();
+        }
+        let known_count = self.entry_points.len();
         for client in &mut self.clients {
             let as_before = |place: usize, name: &str| {
                 let number = *client.entry_points.get(place).filter(|_| !has_new_nodes)?;
@@ -106,7 +112,10 @@ impl Traffic {
             let nodes: Vec<NodeId> = match &client.setup.target {
                 _ if client.node.is_some() => client.node.into_iter().collect(),
                 TrafficTarget::Port { nodes, .. } if nodes.is_empty() => {
-                    store.nodes().map(|node| node.id).collect()
+                    if has_same_nodes && !client.entry_points.is_empty() {
+                        continue;
+                    }
+                    self.nodes.clone()
                 }
                 TrafficTarget::Port { nodes, .. } => {
                     nodes.iter().enumerate().filter_map(find).collect()
@@ -126,23 +135,49 @@ impl Traffic {
             let entry_points: Vec<u32> = nodes
                 .into_iter()
                 .map(|node| {
-                    let next = u32::try_from(self.entry_points.len()).unwrap_or(u32::MAX);
                     let key = (node, client.destination);
-                    let number = *self.door_numbers.entry(key).or_insert(next);
-                    if number == next {
+                    self.door_numbers.get(&key).copied().unwrap_or_else(|| {
+                        let next = u32::try_from(self.entry_points.len()).unwrap_or(u32::MAX);
+                        self.door_numbers.insert(key, next);
                         self.entry_points
                             .push(EntryPoint::new(node, client.destination));
-                    }
-                    number
+                        next
+                    })
                 })
                 .collect();
             let all = &self.entry_points;
             client.take_entry_points(entry_points, |entry_point| all[entry_point as usize].node);
         }
-        for entry_point in &mut self.entry_points {
-            let destination = &self.destinations[entry_point.destination as usize];
-            entry_point.look(cluster, destination.published().is_some());
-            entry_point.is_reached &= !self.strangers.contains(&entry_point.node);
+        self.update_reach(cluster, known_count);
+    }
+
+    /// Tells the entry points how their nodes are reached. Those from `known_count` on are new.
+    fn update_reach(&mut self, cluster: MeshView<'_>, known_count: usize) {
+        let reach_of = |node| NodeReach::of(cluster, node, &self.strangers);
+        let mut changed = FlatMap::new();
+        for (&node, known) in &mut self.reach {
+            let reach = reach_of(node);
+            if std::mem::replace(known, reach) != reach {
+                changed.insert(node, reach);
+            }
+        }
+        let first = if changed.is_empty() {
+            known_count
+        } else {
+            self.reach_revision += 1;
+            0
+        };
+        for (number, entry_point) in self.entry_points.iter_mut().enumerate().skip(first) {
+            let node = entry_point.node;
+            let reach = if number < known_count {
+                changed.get(&node).copied()
+            } else {
+                Some(*self.reach.entry(node).or_insert_with(|| reach_of(node)))
+            };
+            if let Some(reach) = reach {
+                let destination = &self.destinations[entry_point.destination as usize];
+                entry_point.look(reach, destination.published().is_some());
+            }
         }
     }
 }

@@ -22,6 +22,7 @@ mod connection;
 mod destination;
 mod entry_point;
 mod exits;
+mod health_checks;
 mod look;
 mod next_sender;
 mod persistent;
@@ -31,7 +32,7 @@ mod setup;
 
 pub use setup::{Arrivals, ClientSetup, TrafficTarget};
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{BTreeMap, CopyOnWrite, FlatMap};
 use std::sync::Arc;
 
 use crate::base::ids::{NodeId, TaskId};
@@ -41,12 +42,12 @@ use crate::node::mesh::{Mesh, MeshView};
 use crate::node::proxy::Proxies;
 use crate::state::context::{Context, RecordKind};
 use crate::state::model::PortProtocol;
-use crate::state::request_stats::{INTERVAL_NS, RequestResult, Sums};
+use crate::state::request_stats::{Counts, INTERVAL_NS, RequestResult, Sums};
 use attempt::{Deed, Shot};
 use backend::Backend;
 use client::Client;
 use destination::{Address, Destination};
-use entry_point::{Around, EntryPoint};
+use entry_point::{Around, EntryPoint, NodeReach};
 use next_sender::NextSender;
 
 /// All clients and their backends.
@@ -59,7 +60,12 @@ pub struct Traffic {
     relays: BTreeMap<u64, relay::Relay>,
     destinations: Vec<Destination>,
     entry_points: Vec<EntryPoint>,
-    door_numbers: BTreeMap<(NodeId, u32), u32>,
+    door_numbers: CopyOnWrite<BTreeMap<(NodeId, u32), u32>>,
+    /// The nodes of the swarm at the last look.
+    nodes: Vec<NodeId>,
+    /// What the entry points of each node were last told, and how often any of that has changed.
+    reach: FlatMap<NodeId, NodeReach>,
+    reach_revision: u64,
     backends: Vec<Backend>,
     numbers: BTreeMap<TaskId, u32>,
     /// The backends that can still have open requests.
@@ -188,10 +194,13 @@ impl Traffic {
             return None;
         }
         let after = |ns: u64| SimTime((ns / INTERVAL_NS + 1).saturating_mul(INTERVAL_NS));
-        if self.is_busy() {
-            return Some(after(self.now_ns));
-        }
+        let end = after(self.now_ns);
         let arrivals = self.clients.iter().filter_map(|it| it.arrivals.next());
+        // This is asked several times for each event, and mostly the first client decides it.
+        let is_soon = |at_ns| (self.now_ns..end.0).contains(&at_ns);
+        if arrivals.clone().any(is_soon) || self.is_busy() {
+            return Some(end);
+        }
         arrivals.min().map(after)
     }
 
@@ -204,15 +213,29 @@ impl Traffic {
     /// The clients with their total statistics, in scenario order.
     pub fn sums(&self) -> impl Iterator<Item = (&str, Sums)> {
         let clients = self.clients[..self.sender_count].iter().zip(0..);
-        clients.map(|(client, number)| {
-            let mut sums = client.sums.clone();
-            let (from, node_of) = (SimTime(self.interval_ns), |entry_point| {
-                self.node_of(entry_point)
-            });
-            let mut interval = client.clone().close(number, from, node_of);
-            interval.tasks = answered(&self.backends, number);
-            sums.add(&interval);
-            (client.setup.name.as_str(), sums)
+        clients.map(|(client, number)| (client.setup.name.as_str(), self.sums_at(number)))
+    }
+
+    /// The total statistics of the first client with a name.
+    pub(crate) fn sums_of(&self, name: &str) -> Option<Sums> {
+        let (_, number) = self.setups().zip(0..).find(|(it, _)| it.name == name)?;
+        Some(self.sums_at(number))
+    }
+
+    fn sums_at(&self, number: u32) -> Sums {
+        let mut client = self.clients[number as usize].clone();
+        let mut interval = client.close(number, SimTime(self.interval_ns), |it| self.node_of(it));
+        interval.tasks = answered(&self.backends, number);
+        client.sums.add(&interval);
+        client.sums
+    }
+
+    /// The clients with only the counts of [`Self::sums`].
+    pub(crate) fn counts(&self) -> impl Iterator<Item = (&ClientSetup, Counts)> {
+        self.clients[..self.sender_count].iter().map(|client| {
+            let mut counts = client.sums.counts;
+            counts.add(&client.counts);
+            (&*client.setup, counts)
         })
     }
 
@@ -348,35 +371,17 @@ impl Traffic {
         }
     }
 
-    /// Runs the health checks of external load balancers.
-    fn run_health_checks(&mut self, cluster: MeshView<'_>, mesh: &mut Mesh) {
-        let mut around = Around {
-            mesh,
-            context: cluster.context,
-            destinations: &self.destinations,
-            backends: &self.backends,
-            numbers: &self.numbers,
-        };
-        for client in &mut self.clients {
-            if client.check_at_ns > self.now_ns {
-                continue;
-            }
-            for (&entry_point, passed_over) in
-                client.entry_points.iter().zip(&mut client.passed_over)
-            {
-                let entry_point = &mut self.entry_points[entry_point as usize];
-                *passed_over = !entry_point.answers(self.now_ns, &mut around);
-            }
-            client.plan_check();
-        }
-    }
-
     /// Records the statistics since the last call.
     pub(crate) fn close(&mut self, context: &mut Context) {
         self.settle_all();
-        let entry_points = &self.entry_points;
+        let (entry_points, is_recorded) = (&self.entry_points, !context.trace.is_off());
         for (client, number) in self.clients[..self.sender_count].iter_mut().zip(0..) {
             if !client.has_news() {
+                continue;
+            }
+            if !is_recorded {
+                client.close_unrecorded();
+                context.trace.count_unrecorded();
                 continue;
             }
             let node_of = |entry_point: u32| entry_points[entry_point as usize].node;
@@ -386,8 +391,10 @@ impl Traffic {
             let record = RecordKind::Traffic(Arc::new(interval));
             context.trace.record(SimTime(self.now_ns), record);
         }
-        for backend in &mut self.backends {
-            backend.answered.fill(0);
+        if is_recorded {
+            for backend in &mut self.backends {
+                backend.answered.fill(0);
+            }
         }
         self.interval_ns = self.now_ns;
         let backends = &self.backends;

@@ -19,7 +19,6 @@ use crate::base::yaml::ScalarPlace;
 use crate::run::report::availability::{Availability, Point};
 use crate::run::report::finding::{FindingKind, RatedFinding, left_data, outage_remedy};
 use crate::run::report::outcome::Update;
-use crate::run::report::traffic;
 use crate::run::scenario::{
     Claim, Count, Expectation, ParsedScenario, ServiceClaim, TrafficClaim, Translated, When,
 };
@@ -415,8 +414,7 @@ impl Judged {
             return None;
         };
         claim.failed?;
-        let clients = traffic::sums(run);
-        let own = clients.iter().find(|one| one.client == claim.client)?;
+        let own = run.swarm().traffic.sums_of(&claim.client)?;
         Some((own.counts.failed(), own.counts.sent))
     }
 }

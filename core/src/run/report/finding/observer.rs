@@ -65,14 +65,11 @@ impl<'s> SwarmObserver<'s> {
             swarm.kernel.raft.awaited_key(host)?;
             Some(SwarmFinding::locked(&hostname(swarm, host)))
         }));
-        all.extend(swarm.traffic.setups().zip(swarm.traffic.sums()).filter_map(
-            |(client, (_, sums))| {
-                let mut finding =
-                    SwarmFinding::requests(&client.name, sums.counts.failed(), sums.counts.sent)?;
-                finding.remedy.take_if(|_| client.retries > 0);
-                Some(finding)
-            },
-        ));
+        all.extend(swarm.traffic.counts().filter_map(|(client, counts)| {
+            let mut finding = SwarmFinding::requests(&client.name, counts.failed(), counts.sent)?;
+            finding.remedy.take_if(|_| client.retries > 0);
+            Some(finding)
+        }));
         worst_first(all)
     }
 

@@ -239,8 +239,7 @@ fn look_at_page(stage: &Stage, claim: &PageClaim, report: &mut ClaimReport) {
 }
 
 fn look_at_traffic(swarm: &Swarm, claim: &TrafficClaim, report: &mut ClaimReport) {
-    let mut clients = swarm.traffic.sums();
-    let Some((_, sums)) = clients.find(|(name, _)| *name == claim.client) else {
+    let Some(sums) = swarm.traffic.sums_of(&claim.client) else {
         return report.text("client", false, "");
     };
     let counts = &sums.counts;
