@@ -106,10 +106,10 @@ impl<'s> PitfallFinder<'s> {
             })
         };
         let stopped: Vec<&Task> = stopped.filter(|task| !has_recovered(task)).collect();
+        let last = self.container(stopped.last()?)?;
         let mut names: Vec<String> = stopped.iter().map(|task| self.name(task)).collect();
         names.order();
         names.dedup();
-        let last = self.container(stopped.last()?)?;
         let Some(EarlyStop {
             stopped_after_ns,
             ready_after_ns,
@@ -141,7 +141,8 @@ impl<'s> PitfallFinder<'s> {
     fn two_in_slot(&self) -> Pitfall {
         let spec = &self.service.spec;
         let starts_first = spec.update.unwrap_or_default().order == UpdateOrder::StartFirst;
-        if starts_first || spec.mode.is_of_nodes() {
+        let is_replaced = |task: &Task| task.desired_state > TaskState::Running;
+        if starts_first || spec.mode.is_of_nodes() || !self.tasks().any(is_replaced) {
             return None;
         }
         let mut last: FlatMap<u64, &Task> = FlatMap::new();
@@ -236,27 +237,21 @@ impl<'s> PitfallFinder<'s> {
             return None;
         };
         let store = &self.swarm.kernel.store;
-        let running = self
-            .tasks()
-            .filter(|task| task.status.state == TaskState::Running);
-        let running: Vec<&Task> = running.collect();
+        let running = || (self.tasks()).filter(|task| task.status.state == TaskState::Running);
+        let running_count = running().count() as u64;
+        if running_count <= replicas {
+            return None;
+        }
         let down = |task: &&Task| {
             let node = task.node_id.and_then(|id| store.node(id));
             node.filter(|node| node.status.state == NodeState::Down)
         };
-        let lost: Vec<&Task> = running
-            .iter()
-            .copied()
-            .filter(|task| down(task).is_some())
-            .collect();
+        let lost: Vec<&Task> = running().filter(|task| down(task).is_some()).collect();
         let node = lost.first().and_then(down)?;
-        if running.len() as u64 <= replicas {
-            return None;
-        }
         let remove = CommandLine::with("docker node rm --force", node.hostname());
         Some((
             message::lost_tasks_counted(
-                running.len() as u64,
+                running_count,
                 replicas,
                 lost.len() as u64,
                 node.hostname(),

@@ -176,7 +176,7 @@ struct StallFinder<'s> {
     swarm: &'s Swarm,
     service: &'s Service,
     tasks: Vec<&'s Task>,
-    /// The network of the service that has no free address, if there is one.
+    /// The network of the service that has no free address, if a task needs one.
     full: Option<&'s Network>,
     found: Vec<Stall>,
 }
@@ -184,14 +184,16 @@ struct StallFinder<'s> {
 impl<'s> StallFinder<'s> {
     fn at(swarm: &'s Swarm, service: &'s Service) -> Self {
         let store = &swarm.kernel.store;
-        let allocator = swarm.leader.allocator.as_ref();
+        let tasks: Vec<&Task> = (store.tasks_of_service(service.id))
+            .map(|task| &**task)
+            .collect();
+        let has_new = tasks.iter().any(|task| task.status.state == TaskState::New);
+        let allocator = swarm.leader.allocator.as_ref().filter(|_| has_new);
         let full = allocator.and_then(|allocator| allocator.full_network(service));
         Self {
             swarm,
             service,
-            tasks: (store.tasks_of_service(service.id))
-                .map(|task| &**task)
-                .collect(),
+            tasks,
             full: full.and_then(|network| store.network(network).map(|network| &**network)),
             found: Vec::new(),
         }
@@ -290,8 +292,29 @@ impl<'s> StallFinder<'s> {
         }
     }
 
+    /// Whether the last update has completed, and left each slot with at most one task, of the current spec.
+    fn is_up_to_date(&self) -> bool {
+        let (context, own) = (&self.swarm.kernel, self.service);
+        let state = own.update_status.as_ref().map(|status| status.state);
+        let mut wanted =
+            (self.tasks.iter()).filter(|task| task.desired_state <= TaskState::Running);
+        // The tasks are in the order of their slots.
+        let mut last_slot = None;
+        matches!(
+            state,
+            None | Some(UpdateState::Completed | UpdateState::RollbackCompleted)
+        ) && wanted.all(|task| {
+            last_slot.replace(task.slot_key()) != Some(task.slot_key())
+                && !is_task_dirty(&context.store, &context.ids, own, task)
+        })
+    }
+
     /// Checks whether the last update is complete when none is in progress.
     fn find_stopped_update(&mut self) {
+        // A search asks this of every service after each run, and nearly all have nothing to report.
+        if self.is_up_to_date() {
+            return;
+        }
         let (store, ids) = (&self.swarm.kernel.store, &self.swarm.kernel.ids);
         let own = self.service;
         let wanted = self.tasks.iter().copied();
@@ -360,11 +383,14 @@ impl<'s> StallFinder<'s> {
     /// Finds tasks without an address. Every node needs an address in the ingress network, so a large swarm
     /// needs a larger subnet than docker's default.
     fn find_unaddressed(&mut self) {
-        let waits = |task: &&Task| matches!(self.reason(task), Some(Reason::NoAddress));
-        let tasks: Vec<&Task> = self.tasks.iter().copied().filter(waits).collect();
-        let Some(network) = self.full.filter(|_| !tasks.is_empty()) else {
+        let Some(network) = self.full else {
             return;
         };
+        let waits = |task: &&Task| matches!(self.reason(task), Some(Reason::NoAddress));
+        let tasks: Vec<&Task> = self.tasks.iter().copied().filter(waits).collect();
+        if tasks.is_empty() {
+            return;
+        }
         let (names, name) = (self.names(&tasks), network.name());
         let subnets: Vec<&str> = network.ipam.iter().map(|ipam| &*ipam.subnet).collect();
         let subnets = subnets.join(", ");
@@ -389,6 +415,9 @@ impl<'s> StallFinder<'s> {
 
     /// Finds tasks that fit on no node, grouped by the scheduler's error.
     fn find_unplaced(&mut self, awaited: &[TaskId]) {
+        if self.tasks.iter().all(|task| self.reason(task).is_none()) {
+            return;
+        }
         let mut by_reason: FlatMap<(bool, &str), Vec<&Task>> = FlatMap::new();
         let mut forgotten = Vec::new();
         for task in self.tasks.iter().copied() {
@@ -460,6 +489,9 @@ impl<'s> StallFinder<'s> {
     /// Finds slots whose task ended and was not replaced although it could be. Whether that is intended
     /// cannot be known: a container that is stopped as unhealthy can exit with code 0, too.
     fn find_given_up(&mut self) {
+        if (self.tasks.iter()).all(|task| task.desired_state != TaskState::Shutdown) {
+            return;
+        }
         let constraints = parse_constraints(&self.service.spec.task.placement.constraints);
         let may_run = |task: &Task| {
             let node = self.node(task);
