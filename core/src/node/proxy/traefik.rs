@@ -6,12 +6,12 @@
 //! Not modelled: TLS, middlewares other than `stripprefix`, its own health checks, TCP and UDP routers, other
 //! providers, and the connections that it keeps open to its servers.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use super::route::{Handling, Matcher, ProxyRoute, RouteTable, Upstream, UpstreamCall};
 use super::rule;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
-use crate::base::ids::NetworkId;
+use crate::base::ids::{NetworkId, ServiceId};
 use crate::base::time::{SECOND, parse_duration};
 use crate::state::constraint::strip_prefix_fold;
 use crate::state::model::{MountType, Service, ServiceSpec, Task, TaskSpec, TaskState};
@@ -68,32 +68,63 @@ pub(super) struct Traefik {
     has_file: bool,
     /// Whether it asks the engine of its own node.
     pub(super) uses_socket: bool,
+    /// Derived from the options when it first reads its routes, which it then does every few seconds.
+    fixed: OnceLock<FixedRoutes>,
+}
+
+/// The part of a table that does not depend on the services.
+#[derive(Clone, Debug)]
+struct FixedRoutes {
+    table: RouteTable,
+    reads_swarm: bool,
+    /// Whether it looks at services without the label `enable`.
+    exposes_all: bool,
+    /// The first provider that is not modelled.
+    other_provider: Option<String>,
 }
 
 /// A service that Traefik looks at, with its labels below `traefik.`.
 type Exposed<'s> = (&'s Service, &'s TraefikKeys);
 
-/// The labels below `traefik.` of all services, in the order of the store. Proxies read them far more often than
+/// The labels below `traefik.` of services, in the order of the store. Proxies read them far more often than
 /// they change.
 #[derive(Debug, Default)]
-pub(super) struct ServiceLabels(Vec<(Arc<ServiceSpec>, TraefikKeys)>);
+pub(super) struct ServiceLabels {
+    /// The specs of all services.
+    specs: Vec<Arc<ServiceSpec>>,
+    /// The services that have labels from which a route can follow.
+    labelled: Vec<(ServiceId, TraefikKeys)>,
+}
 
 impl ServiceLabels {
     /// These, unless a service has changed.
     pub(super) fn current(self: &Arc<Self>, store: &Store) -> Arc<Self> {
-        let known = self.0.iter().map(|(spec, _)| Arc::as_ptr(spec));
+        let known = self.specs.iter().map(Arc::as_ptr);
         if known.eq(store.services().map(|it| Arc::as_ptr(&it.spec))) {
             return Arc::clone(self);
         }
-        let all = store.services().map(|service| {
+        let labelled = store.services().filter_map(|service| {
             let labels = service.spec.annotations.labels.iter();
             let labels = labels.filter_map(|(key, value)| {
                 let key = strip_prefix_fold(key, "traefik.")?;
                 Some((key.to_ascii_lowercase(), value.clone()))
             });
-            (Arc::clone(&service.spec), TraefikKeys(labels.collect()))
+            let labels = TraefikKeys(labels.collect());
+            let says_more = labels.0.keys().any(|key| key != "enable");
+            says_more.then_some((service.id, labels))
         });
-        Arc::new(Self(all.collect()))
+        Arc::new(Self {
+            specs: store.services().map(|it| Arc::clone(&it.spec)).collect(),
+            labelled: labelled.collect(),
+        })
+    }
+
+    /// The services that a Traefik looks at.
+    fn exposed<'s>(&'s self, store: &'s Store, by_default: bool) -> Vec<Exposed<'s>> {
+        let all = self.labelled.iter();
+        all.filter(|(_, labels)| labels.get("enable").map_or(by_default, is_true))
+            .filter_map(|(id, labels)| Some((&**store.service(*id)?, labels)))
+            .collect()
     }
 }
 
@@ -183,6 +214,7 @@ impl Traefik {
             options,
             has_file,
             uses_socket,
+            fixed: OnceLock::new(),
         })
     }
 
@@ -206,6 +238,24 @@ impl Traefik {
 
     /// Its table. Without an answer, it has not been able to ask for services.
     pub(super) fn table(&self, own: &Task, answer: Option<(&Store, &ServiceLabels)>) -> RouteTable {
+        let fixed = self.fixed.get_or_init(|| self.fixed_routes());
+        let mut table = fixed.table.clone();
+        if let Some((store, labels)) = answer.filter(|_| fixed.reads_swarm) {
+            let exposed = labels.exposed(store, fixed.exposes_all);
+            self.add_routers(&mut table, own, store, &exposed);
+        }
+        if let Some(provider) = &fixed.other_provider {
+            table
+                .doubts
+                .push(format!("the routes of its provider {provider}"));
+            if !fixed.reads_swarm {
+                table.add_default(Vec::new(), Handling::Unknown);
+            }
+        }
+        table
+    }
+
+    fn fixed_routes(&self) -> FixedRoutes {
         let options = &self.options;
         let mut table = RouteTable::default();
         let reads_swarm = self.has_file
@@ -259,32 +309,17 @@ impl Traefik {
         table
             .doubts
             .extend(unread.map(|key| format!("its option {key}")));
-        if let Some((store, labels)) = answer.filter(|_| reads_swarm) {
-            self.add_routers(&mut table, own, store, labels);
-        }
         let mut providers = options.names("providers.");
         providers.retain(|it| !reads_swarm || !["swarm", "docker"].contains(it));
         // Version 1 has `--docker`.
         providers.extend(options.has_below("docker").then_some("docker"));
-        if let Some(provider) = providers.first() {
-            table
-                .doubts
-                .push(format!("the routes of its provider {provider}"));
+        FixedRoutes {
+            table,
+            reads_swarm,
+            exposes_all: (options.of_provider("providers.", "exposedbydefault"))
+                .is_none_or(is_true),
+            other_provider: providers.first().map(|&it| it.to_owned()),
         }
-        if !reads_swarm && !providers.is_empty() {
-            table.add_default(Vec::new(), Handling::Unknown);
-        }
-        table
-    }
-
-    fn exposed<'s>(&self, store: &'s Store, labels: &'s ServiceLabels) -> Vec<Exposed<'s>> {
-        let is_default = self.options.of_provider("providers.", "exposedbydefault");
-        let all = store.services().zip(&labels.0);
-        all.map(|(service, (_, labels))| (&**service, labels))
-            .filter(|(_, labels)| {
-                !labels.0.is_empty() && labels.get("enable").or(is_default).is_none_or(is_true)
-            })
-            .collect()
     }
 
     /// Traefik's services by name, each with where its requests go.
@@ -315,12 +350,11 @@ impl Traefik {
         table: &mut RouteTable,
         own: &Task,
         store: &Store,
-        labels: &ServiceLabels,
+        exposed: &[Exposed<'_>],
     ) {
-        let exposed = self.exposed(store, labels);
-        let backends = self.backends(&mut table.doubts, (own, store), &exposed);
+        let backends = self.backends(&mut table.doubts, (own, store), exposed);
         let mut routes = Vec::new();
-        for (service, labels) in &exposed {
+        for (service, labels) in exposed {
             let name = service.name();
             let others = ["tcp.", "udp.", "frontend."].into_iter();
             let others = others.filter(|prefix| labels.has_below(prefix));
