@@ -524,16 +524,20 @@ impl Container {
 /// ID.
 pub fn hostname_of(spec: &TaskSpec, seed: u64, task: TaskId) -> String {
     match spec.container.hostname.as_str() {
-        "" => container_id(seed, task)[..12].to_owned(),
+        "" => format!("{:012x}", id_stream(seed, task).next_u64() >> 16),
         name => name.to_owned(),
     }
 }
 
 /// The container ID of a task: 64 hexadecimal digits.
 pub fn container_id(seed: u64, task: TaskId) -> String {
-    let mut stream = Stream::new(seed, &format!("container {}", task.0));
+    let mut stream = id_stream(seed, task);
     let [a, b, c, d] = std::array::from_fn(|_| stream.next_u64());
     format!("{a:016x}{b:016x}{c:016x}{d:016x}")
+}
+
+fn id_stream(seed: u64, task: TaskId) -> Stream {
+    Stream::new(seed, &format!("container {}", task.0))
 }
 
 #[cfg(test)]

@@ -75,9 +75,9 @@ impl<'s> MeshView<'s> {
             .hosts
             .iter()
             .filter_map(|line| line.split_once(' '));
-        let gateway = HOST_GATEWAY.to_string();
+        let resolve = |address: &str| address.replace("host-gateway", &HOST_GATEWAY.to_string());
         let mut entries: Vec<(String, String)> = extra
-            .map(|(address, names)| (address.replace("host-gateway", &gateway), names.to_owned()))
+            .map(|(address, names)| (resolve(address), names.to_owned()))
             .collect();
         let bridge = self
             .agents

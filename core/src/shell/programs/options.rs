@@ -39,7 +39,17 @@ impl OptionError {
 impl OptionTable {
     /// The first name of an option, and whether it takes a value.
     fn find(self, name: &str) -> Option<(&'static str, bool)> {
-        self.0.split(' ').find_map(|row| {
+        // Every probe of a health check reads its options, so only the rows that have the text are taken apart.
+        let mut rows = self
+            .0
+            .match_indices(name.chars().next_back()?)
+            .filter_map(|(at, last)| {
+                let end = at + last.len();
+                let before = self.0[..end].strip_suffix(name)?;
+                let start = before.rfind(' ').map_or(0, |blank| blank + 1);
+                self.0[start..].split(' ').next()
+            });
+        rows.find_map(|row| {
             let mut names = row.trim_matches(['~', '=']).split('|').peekable();
             let first = *names.peek()?;
             names

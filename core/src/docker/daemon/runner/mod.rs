@@ -129,10 +129,9 @@ impl Runner {
     /// Starts a program outside of the shell. None if the process can go on.
     fn call(&mut self, swarm: &mut Swarm, site: ContainerSite, call: &Call) -> Option<RunnerStep> {
         let name = call.words.first()?;
-        let options = call.options();
         let listens = |word: &String| word.starts_with('-') && word.contains('l');
         match call.program {
-            Some(Outside::Top) if options.is_ok() => return Some(RunnerStep::Sleeps(None)),
+            Some(Outside::Top) if call.options().is_ok() => return Some(RunnerStep::Sleeps(None)),
             // Whatever its other options are, this is a server of the image.
             Some(Outside::Nc) if call.words.iter().any(listens) => {}
             None | Some(Outside::Docker) => {}
@@ -150,7 +149,7 @@ impl Runner {
                 if let Some(host) = contacts.internet.clone() {
                     self.returned = Some(CommandOutput::default().with_exit_code(1));
                     let is_endless =
-                        program == Outside::Ping && options.is_ok_and(|it| !it.has("-c"));
+                        program == Outside::Ping && call.options().is_ok_and(|it| !it.has("-c"));
                     return Some(RunnerStep::Meets(Unknown::Internet { host, is_endless }));
                 }
                 let Some(wait) = wait else {

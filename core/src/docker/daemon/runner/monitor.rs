@@ -160,7 +160,7 @@ impl HealthMonitor {
         let is_warming = self.warm_at.is_some_and(|at| began_at < at);
         let has_written = swarm.kernel.container_news.written.contains(&site.id);
         self.steady = Some((
-            ReadSet::new(swarm, site, usage, began_at, is_warming || has_written),
+            ReadSet::new(swarm, site, usage, began_at, is_warming || has_written).fresh(),
             self.next_at.since(began_at),
         ));
     }

@@ -89,6 +89,8 @@ pub(super) struct ReadSet {
     files: Option<Files>,
     /// When the round began, if it has used the network.
     network_at: Option<SimTime>,
+    /// Whether `files` are known to be current at the next check.
+    is_fresh: bool,
     /// Whether the next round has to run. If so, whether a run waits for it.
     due: Option<bool>,
 }
@@ -105,7 +107,16 @@ impl ReadSet {
         Self {
             files: usage.files.then(|| container_files(swarm, site.id)),
             network_at: usage.network.then_some(began_at),
+            is_fresh: false,
             due: (has_effects || usage.clock).then_some(false),
+        }
+    }
+
+    /// For a caller that checks it before anything else happens.
+    pub(super) fn fresh(self) -> Self {
+        Self {
+            is_fresh: true,
+            ..self
         }
     }
 
@@ -126,7 +137,8 @@ impl ReadSet {
                     .since(*next_at)
                     .next_multiple_of(period_ns.max(1));
         }
-        if self.due != Some(true)
+        if !std::mem::take(&mut self.is_fresh)
+            && self.due != Some(true)
             && self
                 .files
                 .as_ref()

@@ -51,6 +51,9 @@ impl CurlOptions {
         if let Err((code, text)) = result.and_then(|it| self.deliver(&it, printed, save)) {
             self.fail(printed, code, &text);
         }
+        if self.write_out.is_empty() {
+            return;
+        }
         let time = format!("{}.{:03}000", ms / 1_000, ms % 1_000);
         let mut text = self.write_out.replace("\\n", "\n").replace("\\t", "\t");
         for (name, value) in VARIABLES.iter().zip([&status, &status, &time, &address]) {
