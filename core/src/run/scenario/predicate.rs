@@ -35,6 +35,17 @@ impl Count {
         }
     }
 
+    /// The number at which counting can stop, because it matches and so does every greater one.
+    pub(crate) fn enough(self) -> Option<usize> {
+        match self {
+            Self::Between {
+                at_least,
+                at_most: None,
+            } => usize::try_from(at_least?).ok(),
+            _ => None,
+        }
+    }
+
     /// Whether every number matches.
     pub(super) const fn is_open(&self) -> bool {
         matches!(

@@ -47,17 +47,21 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
                 });
             };
             let node = claim.node.as_deref();
-            let count = |wanted: &dyn Fn(&Task) -> bool| {
+            let count_up_to = |most: usize, wanted: &dyn Fn(&Task) -> bool| {
                 let tasks = store.tasks_of_service(service.id);
                 let tasks = tasks.filter(|task| node.is_none_or(|name| is_on(store, task, name)));
-                tasks.filter(|task| wanted(task)).count() as u64
+                tasks.filter(|task| wanted(task)).take(most).count() as u64
             };
+            let count = |wanted: &dyn Fn(&Task) -> bool| count_up_to(usize::MAX, wanted);
             let is_desired = |task: &Task| task.desired_state <= TaskState::Running;
             report.count("running", claim.running, || {
                 count(&|task| task.status.state == TaskState::Running)
             });
+            // A search requires one serving task of every service, and asks at each change of any of its tasks.
+            let enough = claim.serving.and_then(Count::enough);
+            let most = enough.filter(|_| report.seen.is_none());
             report.count("serving", claim.serving, || {
-                count(&|task| swarm.serves(task))
+                count_up_to(most.unwrap_or(usize::MAX), &|task| swarm.serves(task))
             });
             report.count("desired", claim.desired, || count(&is_desired));
             report.count("pending", claim.pending, || {

@@ -178,13 +178,21 @@ impl WatchedExpectations {
         let watch = self.by_service.entry(service).or_default();
         watch.indexes.insert(index);
         watch.tasks.get_or_insert(store.tasks_stamp(service));
-        if claim.serving.is_some() {
-            let tasks = store.tasks_of_service(service);
-            let containers = tasks.filter_map(|task| swarm.cluster().container_of(task));
-            let changes = containers.filter_map(|one| one.next_state_at(swarm.kernel.now));
-            self.expiring
-                .extend(changes.min().map(|until| (until, index)));
+        let Some(serving) = claim.serving else {
+            return;
+        };
+        let (mut missing, mut until) = (serving.enough(), None);
+        for task in store.tasks_of_service(service) {
+            // While enough of the earlier tasks serve, the others cannot matter.
+            if missing == Some(0) {
+                break;
+            }
+            missing = missing.map(|it| it - usize::from(swarm.serves(task)));
+            let container = swarm.cluster().container_of(task);
+            let next = container.and_then(|it| it.next_state_at(swarm.kernel.now));
+            until = until.min(next).or(until).or(next);
         }
+        self.expiring.extend(until.map(|until| (until, index)));
     }
 }
 
