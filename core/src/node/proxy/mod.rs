@@ -103,7 +103,11 @@ impl Proxy {
 
     /// Reads its routes, unless it keeps those that it has: nginx always does, and Traefik if it gets no answer or the
     /// same one.
-    fn read(&self, cluster: MeshView<'_>, labels: &mut Arc<ServiceLabels>) -> Arc<RouteTable> {
+    fn read(
+        &self,
+        cluster: MeshView<'_>,
+        labels: &mut dyn FnMut() -> Arc<ServiceLabels>,
+    ) -> Arc<RouteTable> {
         let store = &cluster.context.store;
         let is_answered = self.is_answered(cluster.context);
         match (&self.traefik, &self.table) {
@@ -113,8 +117,8 @@ impl Proxy {
                 Arc::clone(table)
             }
             (Some(traefik), _) => {
-                *labels = labels.current(store);
-                Arc::new(traefik.table(&self.task, is_answered.then_some((store, &**labels))))
+                let labels = labels();
+                Arc::new(traefik.table(&self.task, is_answered.then_some((store, &*labels))))
             }
         }
     }
@@ -196,6 +200,7 @@ impl Proxies {
     fn read_due(&mut self, context: &mut Context, agents: &Agents, now: SimTime) {
         (self.due_at, self.has_unstarted) = (None, false);
         let before = std::mem::replace(&mut context.now, now);
+        let mut has_labels = false;
         self.tasks.retain(|&id, proxy| {
             // Whether a Traefik has ended is seen when it is due.
             if proxy.traefik.is_some() && proxy.next_at > now {
@@ -221,15 +226,23 @@ impl Proxies {
                 let is_news =
                     is_answered && proxy.traefik.is_some() && proxy.read_from != Some(version);
                 let shared = proxy.task.service_id.filter(|_| is_news);
+                let mut labels = || {
+                    if !std::mem::replace(&mut has_labels, true) {
+                        self.labels = self.labels.current(&context.store);
+                    }
+                    Arc::clone(&self.labels)
+                };
                 let table = shared
                     .and_then(|it| self.last_read.get(&it)?.table_for(&proxy.task, version))
-                    .unwrap_or_else(|| proxy.read(MeshView { context, agents }, &mut self.labels));
+                    .unwrap_or_else(|| proxy.read(MeshView { context, agents }, &mut labels));
                 if is_answered {
                     proxy.read_from = Some(version);
                 }
-                let service = agent.container_of(id).map_or("", |it| it.service_name);
-                for doubt in &table.doubts {
-                    context.gaps.note(now, GapKind::Route, service, doubt);
+                if (proxy.table.as_ref()).is_none_or(|known| known.doubts != table.doubts) {
+                    let service = agent.container_of(id).map_or("", |it| it.service_name);
+                    for doubt in &table.doubts {
+                        context.gaps.note(now, GapKind::Route, service, doubt);
+                    }
                 }
                 let count = now.since(started_at) / proxy.period_ns + 1;
                 proxy.next_at = started_at + proxy.period_ns.saturating_mul(count);
@@ -253,7 +266,9 @@ impl Proxies {
         task: &Arc<Task>,
         is_fresh: bool,
     ) -> Option<Arc<RouteTable>> {
-        let read = |proxy: &Proxy| proxy.read(cluster, &mut Arc::clone(&self.labels));
+        let read = |proxy: &Proxy| {
+            proxy.read(cluster, &mut || self.labels.current(&cluster.context.store))
+        };
         match self.tasks.get(&task.id) {
             Some(Proxy {
                 table: Some(table), ..

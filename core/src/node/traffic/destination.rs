@@ -4,9 +4,13 @@ use super::setup::TrafficTarget;
 use crate::base::ids::{NetworkId, ServiceId};
 use crate::base::time::SimTime;
 use crate::node::mesh::{self, BackendCandidate, MeshPort, MeshView, NamedService};
+use crate::state::endpoints::ServiceEndpoints;
 use crate::state::model::{PortProtocol, PublishMode, TaskState};
 use crate::state::request_stats::Cause;
 use crate::state::store::Store;
+
+/// The services that have published any port, oldest first.
+pub(super) type Publishing<'c> = [(ServiceId, &'c ServiceEndpoints)];
 
 /// What a client connects to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -100,14 +104,20 @@ impl Destination {
     }
 
     /// Updates it from the cluster.
-    pub(super) fn look(&mut self, cluster: MeshView<'_>, has_gossip_changed: bool) {
+    pub(super) fn look(
+        &mut self,
+        cluster: MeshView<'_>,
+        publishing: &Publishing<'_>,
+        has_gossip_changed: bool,
+    ) {
         let context = cluster.context;
         let (mut facts, mut hosts, mut is_rotating) = (Vec::new(), Vec::new(), false);
         let was_off_network = self.is_off_network;
         match &self.address {
             &Address::Port(port) => {
                 let port = (port, self.protocol);
-                facts = mesh::publishers(cluster, port);
+                let services = publishing.iter().filter(|(_, it)| it.ports.contains(&port));
+                facts.extend(services.flat_map(|(id, _)| mesh::facts_of(cluster, *id)));
                 let on_hosts = facts
                     .iter()
                     .filter(|it| it.target_port(port, PublishMode::Host).is_some());

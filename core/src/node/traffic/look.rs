@@ -9,9 +9,16 @@ use super::backend::Backend;
 use super::entry_point::{EntryPoint, NodeReach};
 use super::setup::TrafficTarget;
 use crate::base::collections::{BTreeSet, FlatMap};
-use crate::base::ids::NodeId;
+use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::SimTime;
 use crate::node::mesh::MeshView;
+use crate::state::endpoints::ServiceEndpoints;
+
+/// Few services publish a port, so the destinations share one search for them.
+fn publishing(cluster: MeshView<'_>) -> Vec<(ServiceId, &ServiceEndpoints)> {
+    let all = cluster.context.own_endpoints();
+    all.filter(|(_, it)| !it.ports.is_empty()).collect()
+}
 
 impl Traffic {
     /// Updates destinations, backends and entry points.
@@ -22,8 +29,9 @@ impl Traffic {
         let has_changed = changes != self.network_changes || node_count != self.node_count;
         self.network_changes = changes;
         self.node_count = node_count;
+        let publishing = publishing(cluster);
         for destination in &mut self.destinations {
-            destination.look(cluster, has_changed);
+            destination.look(cluster, &publishing, has_changed);
         }
         self.update_backends(cluster);
         self.update_entry_points(cluster);
@@ -32,7 +40,7 @@ impl Traffic {
 
     /// Updates what a new client needs. The cluster has not changed since the last look.
     pub(super) fn look_for_client(&mut self, destination: u32, cluster: MeshView<'_>) {
-        self.destinations[destination as usize].look(cluster, false);
+        self.destinations[destination as usize].look(cluster, &publishing(cluster), false);
         self.update_backends(cluster);
         self.update_entry_points(cluster);
     }

@@ -91,10 +91,8 @@ impl<'s> PitfallFinder<'s> {
     fn health_check(&self) -> Pitfall {
         let settings = &self.swarm.kernel.settings;
         let is_own = |task: &&Task| task.spec == self.service.spec.task;
-        let stopped = self.tasks().filter(is_own).filter(|task| {
-            let container = self.container(task);
-            container.is_some_and(Container::is_unhealthy)
-        });
+        let is_unhealthy = |task: &&Task| self.container(task).is_some_and(Container::is_unhealthy);
+        let stopped = self.tasks().filter(is_unhealthy).filter(is_own);
         // A slot that has recovered since is no pitfall.
         let has_recovered = |old: &Task| {
             self.tasks().any(|it| {

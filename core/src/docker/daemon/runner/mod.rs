@@ -27,7 +27,7 @@ use crate::docker::cli::{CommandOutput, Failure};
 use crate::docker::container_fs::{container_files, read_only_paths, set_container_files};
 use crate::docker::wait_step::WaitStep;
 use crate::node::mesh::Contacts;
-use crate::shell::{Call, Outside, Printed, Process, ProcessStep, Snag};
+use crate::shell::{Call, Files, Outside, Printed, Process, ProcessStep, Snag};
 use crate::swarm::Swarm;
 
 /// A loop without a pause goes on after this time.
@@ -66,7 +66,18 @@ pub(crate) fn advance_in(
     process: &mut Process,
     returned: Option<&CommandOutput>,
 ) -> Result<ProcessStep, Snag> {
-    let before = container_files(swarm, site.id);
+    let files = container_files(swarm, site.id);
+    advance_with(swarm, site, process, returned, &files)
+}
+
+/// The same, given the files that the container has now.
+fn advance_with(
+    swarm: &mut Swarm,
+    site: ContainerSite,
+    process: &mut Process,
+    returned: Option<&CommandOutput>,
+    before: &Files,
+) -> Result<ProcessStep, Snag> {
     let mut files = before.clone();
     process.protect(read_only_paths(swarm, site.id));
     if let Some(it) = returned {
@@ -75,7 +86,7 @@ pub(crate) fn advance_in(
     // Its files are put together from layers, and taken apart again.
     swarm.kernel.meter.spend(Expense::steps(files.count() / 4));
     let step = process.advance(&mut files, swarm.kernel.now.0, &mut swarm.kernel.meter);
-    if !files.is_same(&before) {
+    if !files.is_same(before) {
         swarm.kernel.edit_count += 1;
         if let Err(why) = set_container_files(swarm, site.id, &files) {
             return Ok(process.abort(&why));
@@ -97,15 +108,22 @@ impl Runner {
 
     fn run(&mut self, swarm: &mut Swarm, site: ContainerSite) -> RunnerStep {
         let now = swarm.kernel.now;
+        // The files with the count of edits for which they are valid. Putting them together is most of a probe.
+        let mut known: Option<(u64, Files)> = None;
         loop {
             if let Some(step) = self.poll(swarm, site) {
                 return step;
             }
-            let step = advance_in(
+            let edit_count = swarm.kernel.edit_count;
+            known.take_if(|it| it.0 != edit_count);
+            let (_, files) =
+                known.get_or_insert_with(|| (edit_count, container_files(swarm, site.id)));
+            let step = advance_with(
                 swarm,
                 site,
                 &mut self.process,
                 self.returned.take().as_ref(),
+                files,
             );
             let reads = self.process.take_reads();
             self.usage.files |= reads.files;

@@ -158,12 +158,14 @@ impl Stage {
         for client in self.account.clients.iter() {
             let count_at = |at: SimTime| {
                 let ns = at.min(client.until).0.saturating_sub(client.from.0);
-                let requests =
-                    u128::from(client.rate.0) * u128::from(ns) / u128::from(1000 * SECOND);
+                let scaled = u128::from(client.rate.0) * u128::from(ns);
+                // This is done for each client at each event, and a wide division is slow.
+                let requests = match u64::try_from(scaled) {
+                    Ok(scaled) => scaled / (1000 * SECOND),
+                    Err(_) => u64::try_from(scaled / u128::from(1000 * SECOND)).unwrap_or(u64::MAX),
+                };
                 let checks = client.check_every.and_then(|every| ns.checked_div(every.0));
-                u64::try_from(requests)
-                    .unwrap_or(u64::MAX)
-                    .saturating_add(checks.unwrap_or(0))
+                requests.saturating_add(checks.unwrap_or(0))
             };
             let count = count_at(to).saturating_sub(count_at(from));
             meter.spend(Expense::work(count.saturating_mul(REQUEST_BYTES)));
