@@ -3,16 +3,21 @@
 //! For each kind of input, ten runs of a small scenario alternate with one run of ten times its size, and
 //! the median ratio of their CPU times is printed. Both take about as long, so other load affects them
 //! alike. A ratio well above 10 indicates superlinear code.
+//! The rows of `check` compare one run of a search instead, which should cost only what it changes.
 //! Names after `--` select kinds; `--write` prints the larger scenarios instead, for a profiler.
 
 use std::fmt::Write as _;
 use std::time::Duration;
 
 use cpu_time::ThreadTime;
-// Links the allocator of the program.
-use swarmlab_benches as _;
+// This also links the allocator of the program.
+use swarmlab_benches::imported_cluster;
+use swarmlab_core::explore::batch::{Batch as _, BatchInput};
+use swarmlab_core::explore::check::{Check, CheckPlayer, Search};
+use swarmlab_core::explore::sequences::{SequenceBatch, SequencePlayer, SequenceSearch};
 use swarmlab_core::maintenance::{MaintenanceOptions, Order, Rehearsal};
 use swarmlab_core::plan::{Deployment, PlanOptions, SettledCluster};
+use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Options, RunOptions, Simulation};
 use swarmlab_core::sizing::{self, Lose, ResizableCluster};
@@ -21,6 +26,9 @@ use swarmlab_core::sizing::{self, Lose, ResizableCluster};
 const FACTOR: u32 = 10;
 /// How many ratios are measured.
 const PAIR_COUNT: usize = 11;
+
+/// How many runs of a search are timed together.
+const SAMPLE_COUNT: usize = 40;
 
 /// A kind of input.
 struct Kind {
@@ -268,6 +276,85 @@ const QUESTIONS: &[(Kind, Work)] = &[
     ),
 ];
 
+/// Times something once.
+type Timing = Box<dyn FnMut() -> Duration>;
+
+/// Two things whose times are compared, on [`imported_cluster`] with one and with ten groups.
+struct Comparison {
+    name: &'static str,
+    prepare: fn() -> [Timing; 2],
+}
+
+const COMPARISONS: &[Comparison] = &[
+    Comparison {
+        name: "check: an operation, 15 and 123 nodes",
+        // The first health checks of an import are after one second, and only concern the first operation.
+        prepare: || [1, 10].map(|groups| operation(&(imported_cluster(groups) + "until: 2s\n"))),
+    },
+    Comparison {
+        name: "check: a first operation, 15 and 123 nodes",
+        prepare: || [1, 10].map(|groups| operation(&imported_cluster(groups))),
+    },
+    Comparison {
+        name: "check: a whole run and a failure, 123 nodes",
+        prepare: || [whole_run, failure].map(|prepare| prepare(&imported_cluster(10))),
+    },
+];
+
+/// The mean time of runs that are spread evenly over `0..count`.
+fn time_sample(count: usize, mut play: impl FnMut(usize)) -> Duration {
+    let start = ThreadTime::now();
+    for number in 0..SAMPLE_COUNT {
+        play((2 * number + 1) * count / (2 * SAMPLE_COUNT));
+    }
+    start.elapsed() / u32::try_from(SAMPLE_COUNT).expect("a small number")
+}
+
+/// One operation of `check --depth 1`, with its findings.
+fn operation(text: &str) -> Timing {
+    let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
+    let (input, search) = (BatchInput::default(), SequenceSearch::new(1));
+    let batch = SequenceBatch::prepare(&input, &scenario, &search, "", &|_, _| true)
+        .expect("a valid scenario");
+    let mut player = SequencePlayer::default();
+    Box::new(move || {
+        time_sample(batch.run_count(), |number| {
+            let result = batch.play(&mut player, number, None);
+            assert!(result.is_ok_and(|it| !it.is_refused && !it.is_cut_short));
+        })
+    })
+}
+
+/// One run of `check`, with its findings.
+fn failure(text: &str) -> Timing {
+    let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
+    let check = Check::prepare(&scenario, &RunOptions::default(), &Search::default())
+        .expect("a valid scenario");
+    let order = check.play_order();
+    Box::new(move || {
+        // The run without failures starts once for all cases, not for each sample.
+        let (mut player, mut broken_count) = (CheckPlayer::default(), 0);
+        player.observe(&check, &check.cases()[order[0]]);
+        let time = time_sample(order.len(), |place| {
+            let case = &check.cases()[order[place]];
+            broken_count += player.observe(&check, case).broken.len();
+        });
+        assert!(broken_count > 0, "a service with one task has an outage");
+        time
+    })
+}
+
+/// A run from the text of the file to its outcome, as in `swarmlab run`, without printing it.
+fn whole_run(text: &str) -> Timing {
+    let text = text.to_owned();
+    Box::new(move || {
+        let start = ThreadTime::now();
+        let (scenario, _) = ParsedScenario::parse(&text).expect("a scenario");
+        Outcome::of_run(&scenario, &RunOptions::default()).expect("a valid scenario");
+        start.elapsed()
+    })
+}
+
 /// Three nodes, and a stack file with one service that publishes a range of ports.
 fn port_range(count: usize, steps: &str) -> String {
     let range = format!("10000-{}", 9_999 + count);
@@ -379,14 +466,23 @@ fn time(text: &str, work: Work) -> Duration {
     start.elapsed()
 }
 
+/// The median ratio of the second time to the first, with the two times of that pair.
+fn median(mut pair: impl FnMut() -> [Duration; 2]) -> (f64, [String; 2]) {
+    let ratio = |[first, second]: &[Duration; 2]| second.div_duration_f64(*first);
+    let mut pairs: Vec<_> = (0..PAIR_COUNT).map(|_| pair()).collect();
+    pairs.sort_by(|a, b| ratio(a).total_cmp(&ratio(b)));
+    let ms = |time: Duration| format!("{:.2} ms", time.as_secs_f64() * 1_000.0);
+    let middle = pairs[PAIR_COUNT / 2];
+    (ratio(&middle), middle.map(ms))
+}
+
 #[expect(clippy::print_stdout, reason = "a bench prints what it measured")]
 fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let (flags, names): (Vec<&String>, Vec<&String>) =
         (arguments.iter()).partition(|argument| argument.starts_with("--"));
-    let is_chosen = |kind: &&Kind| {
-        names.is_empty() || names.iter().any(|name| kind.name.contains(name.as_str()))
-    };
+    let is_chosen =
+        |row: &str| names.is_empty() || names.iter().any(|name| row.contains(name.as_str()));
     let writes = flags.iter().any(|flag| *flag == "--write");
     if !writes {
         println!(
@@ -396,7 +492,7 @@ fn main() {
     }
     let runs = KINDS.iter().map(|kind| (kind, run as Work));
     let all = runs.chain(QUESTIONS.iter().map(|(kind, work)| (kind, *work)));
-    for (kind, work) in all.filter(|(kind, _)| is_chosen(kind)) {
+    for (kind, work) in all.filter(|(kind, _)| is_chosen(kind.name)) {
         let (small, large) = (
             (kind.scenario)(kind.size),
             (kind.scenario)(kind.size * FACTOR as usize),
@@ -405,21 +501,21 @@ fn main() {
             println!("{large}");
             continue;
         }
-        let pair = |_| {
+        let (factor, [small, large]) = median(|| {
             let small = (0..FACTOR).map(|_| time(&small, work)).sum::<Duration>() / FACTOR;
-            let large = time(&large, work);
-            (large.div_duration_f64(small), small, large)
-        };
-        let mut pairs: Vec<_> = (0..PAIR_COUNT).map(pair).collect();
-        pairs.sort_by(|a, b| a.0.total_cmp(&b.0));
-        let (factor, small, large) = pairs[PAIR_COUNT / 2];
-        let ms = |time: Duration| format!("{:.2} ms", time.as_secs_f64() * 1_000.0);
+            [small, time(&large, work)]
+        });
         println!(
-            "{:34}{:>8}{:>12}{:>12}{factor:>9.1}",
-            kind.name,
-            kind.size,
-            ms(small),
-            ms(large)
+            "{:34}{:>8}{small:>12}{large:>12}{factor:>9.1}",
+            kind.name, kind.size
         );
+    }
+    for Comparison { name, prepare } in COMPARISONS.iter().filter(|it| is_chosen(it.name)) {
+        if writes {
+            return println!("{}", imported_cluster(10));
+        }
+        let [mut first, mut second] = prepare();
+        let (factor, [first, second]) = median(|| [first(), second()]);
+        println!("{name:44}{first:>10}{second:>12}{factor:>9.2}");
     }
 }

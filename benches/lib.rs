@@ -2,6 +2,10 @@
 //!
 //! Each bench checks its result, so that a fast wrong answer fails.
 
+mod imported;
+
+pub use imported::imported_cluster;
+
 use std::fmt::Write as _;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
