@@ -288,11 +288,6 @@ struct Comparison {
 const COMPARISONS: &[Comparison] = &[
     Comparison {
         name: "check: an operation, 15 and 123 nodes",
-        // The first health checks of an import are after one second, and only concern the first operation.
-        prepare: || [1, 10].map(|groups| operation(&(imported_cluster(groups) + "until: 2s\n"))),
-    },
-    Comparison {
-        name: "check: a first operation, 15 and 123 nodes",
         prepare: || [1, 10].map(|groups| operation(&imported_cluster(groups))),
     },
     Comparison {
@@ -301,13 +296,12 @@ const COMPARISONS: &[Comparison] = &[
     },
 ];
 
-/// The mean time of runs that are spread evenly over `0..count`.
-fn time_sample(count: usize, mut play: impl FnMut(usize)) -> Duration {
+/// The mean time of a draw, in runs that are spread evenly over `0..count`. `play` returns the number of its draws.
+fn time_sample(count: usize, play: impl FnMut(usize) -> usize) -> Duration {
     let start = ThreadTime::now();
-    for number in 0..SAMPLE_COUNT {
-        play((2 * number + 1) * count / (2 * SAMPLE_COUNT));
-    }
-    start.elapsed() / u32::try_from(SAMPLE_COUNT).expect("a small number")
+    let numbers = (0..SAMPLE_COUNT).map(|it| (2 * it + 1) * count / (2 * SAMPLE_COUNT));
+    let draw_count: usize = numbers.map(play).sum();
+    start.elapsed() / u32::try_from(draw_count).expect("a small number")
 }
 
 /// One operation of `check --depth 1`, with its findings.
@@ -319,8 +313,9 @@ fn operation(text: &str) -> Timing {
     let mut player = SequencePlayer::default();
     Box::new(move || {
         time_sample(batch.run_count(), |number| {
-            let result = batch.play(&mut player, number, None);
-            assert!(result.is_ok_and(|it| !it.is_refused && !it.is_cut_short));
+            let result = batch.play(&mut player, number, None).expect("a run");
+            assert!(!result.is_refused && !result.is_cut_short);
+            result.draws
         })
     })
 }
@@ -337,7 +332,9 @@ fn failure(text: &str) -> Timing {
         player.observe(&check, &check.cases()[order[0]]);
         let time = time_sample(order.len(), |place| {
             let case = &check.cases()[order[place]];
-            broken_count += player.observe(&check, case).broken.len();
+            let result = player.observe(&check, case);
+            broken_count += result.broken.len();
+            result.draws.map_or(1, |it| it.count)
         });
         assert!(broken_count > 0, "a service with one task has an outage");
         time

@@ -14,6 +14,7 @@ const DEPTH: usize = 3;
 const STRIDE: usize = 37;
 
 const SCENARIO: &str = "\
+ties: by-name
 cluster: {managers: 3, workers: 3}
 steps:
 - {at: 1s, run: docker service create -d --name web --replicas 4 --replicas-max-per-node 1 nginx}

@@ -63,6 +63,23 @@ pub(crate) fn parse(
 /// Takes whole lines of records.
 pub(crate) type Sink<'s> = &'s mut dyn FnMut(&str) -> io::Result<()>;
 
+/// What a command makes of a run.
+#[derive(Default)]
+pub(crate) struct Reaction {
+    /// For standard error.
+    pub(crate) lines: Vec<String>,
+    /// Whether no further run can change its result.
+    pub(crate) is_enough: bool,
+}
+
+impl Reaction {
+    /// Writes its lines, and returns whether it is enough.
+    fn show(self, counter: &Counter) -> bool {
+        self.lines.iter().for_each(|it| counter.say(it));
+        self.is_enough
+    }
+}
+
 /// How a batch ended.
 pub(crate) enum End {
     Complete,
@@ -76,8 +93,54 @@ pub(crate) enum End {
 pub(crate) fn run<B: Batch>(
     batch: &B,
     parts: &Parts,
-    mut sink: Option<Sink<'_>>,
+    sink: Option<Sink<'_>>,
     mut see: impl FnMut(B::Summary),
+) -> io::Result<End> {
+    run_telling(batch, parts, sink, |summary| {
+        see(summary);
+        Reaction::default()
+    })
+}
+
+/// Runs a whole batch that has no records, with a bar that counts `unit`. Ctrl-C ends it early.
+pub(crate) fn run_plain<B: Batch>(
+    batch: &B,
+    parts: &Parts,
+    unit: String,
+    mut see: impl FnMut(B::Summary) -> Reaction,
+) -> io::Result<()> {
+    let (total, stops) = (batch.run_count(), AtomicBool::new(false));
+    let work = Work {
+        batch,
+        shard: Shard::ALL,
+        has_records: false,
+        left: Mutex::new(0..total),
+        stops,
+    };
+    let counter = Counter::of(unit, total);
+    work.on_threads(job_count(parts).min(total), |chunks| {
+        for chunk in chunks {
+            counter.add(chunk.summaries.len());
+            if chunk.summaries.into_iter().any(|it| see(it).show(&counter)) || !chunk.is_complete {
+                break;
+            }
+        }
+        Ok(())
+    })
+}
+
+fn job_count(parts: &Parts) -> usize {
+    parts
+        .jobs
+        .map_or_else(rayon::current_num_threads, usize::from)
+}
+
+/// The same as [`run`], where `see` has something to say.
+pub(crate) fn run_telling<B: Batch>(
+    batch: &B,
+    parts: &Parts,
+    mut sink: Option<Sink<'_>>,
+    mut see: impl FnMut(B::Summary) -> Reaction,
 ) -> io::Result<End> {
     let shard = parts.shard.unwrap_or(Shard::ALL);
     let total = shard.run_count(batch.run_count());
@@ -110,10 +173,7 @@ pub(crate) fn run<B: Batch>(
         stops: AtomicBool::new(false),
     };
     let counter = Counter::new(done, total);
-    let jobs = parts
-        .jobs
-        .map_or_else(rayon::current_num_threads, usize::from);
-    let invalid = work.on_threads(jobs.min(total - done), |chunks| {
+    let invalid = work.on_threads(job_count(parts).min(total - done), |chunks| {
         for chunk in chunks {
             if let Some(journal) = &mut journal {
                 journal.append(&chunk.records)?;
@@ -123,7 +183,15 @@ pub(crate) fn run<B: Batch>(
             if !prints {
                 counter.add(chunk.summaries.len());
             }
-            chunk.summaries.into_iter().for_each(&mut see);
+            // Records are wanted for their own sake.
+            if chunk
+                .summaries
+                .into_iter()
+                .any(|it| see(it).show(&counter) && !has_records)
+            {
+                done = total;
+                break;
+            }
             if !chunk.is_complete {
                 return Ok(chunk.invalid);
             }

@@ -9,6 +9,8 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use swarmlab_core::simulation::Simulation;
 use swarmlab_core::time::{MILLISECOND, SECOND, format_duration};
 
+use crate::output::complain;
+
 /// The bar is shown only for operations that take longer than this.
 pub(crate) const PATIENCE: Duration = Duration::from_millis(500);
 /// How often the bar is redrawn, in Hz.
@@ -63,6 +65,7 @@ pub(crate) struct Counter {
     started_at: Instant,
     done: AtomicUsize,
     total: usize,
+    unit: String,
     bar: OnceLock<ProgressBar>,
 }
 
@@ -72,16 +75,22 @@ impl Counter {
             started_at: Instant::now(),
             done: done.into(),
             total,
+            unit: "runs".to_owned(),
             bar: OnceLock::new(),
         }
     }
 
-    /// Counts a finished run of a total that is still growing.
-    pub(crate) fn add_one_of(&self, total: usize) {
-        self.add(1);
-        if let Some(bar) = self.bar.get() {
-            bar.set_length(total as u64);
-        }
+    /// The same for something else than runs.
+    pub(crate) fn of(unit: String, total: usize) -> Self {
+        let mut counter = Self::new(0, total);
+        counter.unit = unit;
+        counter
+    }
+
+    /// Writes a line above the bar.
+    pub(crate) fn say(&self, line: &str) {
+        let say = || complain!("{line}");
+        self.bar.get().map_or_else(say, |bar| bar.suspend(say));
     }
 
     /// Counts finished runs.
@@ -89,7 +98,10 @@ impl Counter {
         let done = (count + self.done.fetch_add(count, Ordering::Relaxed)) as u64;
         if self.started_at.elapsed() > PATIENCE {
             let new = || {
-                let bar = bar(self.total as u64, "{pos} of {len} runs, {eta} left");
+                let bar = bar(
+                    self.total as u64,
+                    &format!("{{pos}} of {{len}} {}, {{eta}} left", self.unit),
+                );
                 // The runs so far took no time as far as the bar knows.
                 bar.set_position(done);
                 bar.reset_eta();

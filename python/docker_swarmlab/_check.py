@@ -7,10 +7,10 @@ from functools import partial
 from . import _native
 from ._batch import Engine, Progress, Threads, collect
 from ._document import Document
-from ._frames import Column, Rows, Table, decode_rows
+from ._frames import Column, Rows, Table, decode, decode_rows
 from ._lab import Lab
 from ._source import Duration, StrPath, check_count, written
-from .results import Fault, Problem, Violation
+from .results import Certainty, Fault, Problem, Violation
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -26,7 +26,7 @@ class Search:
     """The maximum number of moments at which each fault is tried."""
     seeds: int = 1
     runs: int = 1000
-    """Beyond this many runs, cases are sampled."""
+    """Beyond this many runs, choices and then cases are sampled."""
     only_expected: bool = False
     """Check only the scenario's own expectations."""
 
@@ -51,6 +51,8 @@ class Findings(Document, Table):
         """Whether every run met every requirement, and the scenario itself has no problems."""
         self.runs: list[int] = data["runs"]
         """The numbers of runs without faults, with one, with two, and so on."""
+        self.certainty = decode(Certainty, data["verdict"]["certainty"])
+        """Whether what holds does so for every choice of ties and timing, or in a sample."""
         self.requirements = native.requirements()
         self.problems = decode_rows(Problem, data["problems"])
         """What goes wrong without any fault."""

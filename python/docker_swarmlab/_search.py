@@ -1,5 +1,6 @@
 """The search for sequences of operations that break a requirement."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
@@ -23,14 +24,24 @@ class SequenceSearch:
     """How long a node is away."""
     seeds: int = field(default=1, kw_only=True)
     runs: int = field(default=100_000, kw_only=True)
-    """Beyond this many runs, sequences are sampled."""
+    """Beyond this many runs, choices and then sequences are sampled."""
     only_expected: bool = field(default=False, kw_only=True)
     """Check only the lab's own expectations and properties."""
     remedies: bool = field(default=True, kw_only=True)
+    faults: int = field(default=0, kw_only=True)
+    """The maximum number of failures during and between the operations."""
+    kinds: Sequence[str] | None = field(default=None, kw_only=True)
+    """Of these failures, such as `["power", "network"]`."""
 
     def __post_init__(self) -> None:
         if not 1 <= self.depth <= 8:
             raise ValueError(f"depth must be from 1 to 8, found {self.depth}")
+        if not 0 <= self.faults <= 3:
+            raise ValueError(f"faults must be from 0 to 3, found {self.faults}")
+        if self.kinds is not None and (isinstance(self.kinds, str) or not self.kinds):
+            raise ValueError(f"kinds must be a list such as ['power'], found {self.kinds!r}")
+        if self.kinds and not self.faults:
+            raise ValueError("kinds chooses among the failures: add faults=1")
         check_count("seeds", self.seeds)
         check_count("runs", self.runs)
 
@@ -56,6 +67,7 @@ def _story(finding: dict[str, Any], scenario: str) -> Counterexample:
         effect=story["effect"],
         remedy=remedy["what"] if remedy else None,
         scenario=scenario,
+        odds=story["odds"]["broken"] / story["odds"]["runs"] if "odds" in story else None,
     )
 
 

@@ -217,6 +217,14 @@ class Race:
 
 
 @dataclass(frozen=True, slots=True)
+class Certainty:
+    """For which choices of ties and timing a search knows that its requirements hold."""
+
+    kind: Literal["every-choice", "sample", "not-decided"]
+    runs: int
+
+
+@dataclass(frozen=True, slots=True)
 class Verdict:
     """Whether a result is good, and what that rests on. It is true if it passes."""
 
@@ -228,6 +236,7 @@ class Verdict:
     findings: Rows[Finding] = field(default_factory=Rows)
     races: Rows[Race] = field(default_factory=Rows)
     unfollowed: list[str] = field(default_factory=list)
+    certainty: Certainty | None = None
 
     def __bool__(self) -> bool:
         return self.passes
@@ -329,3 +338,5 @@ class Counterexample:
     """The smallest change that was found to remove it."""
     scenario: str
     """The run as a scenario file, which fails when it is run."""
+    odds: float | None = None
+    """The share of random runs in which it happens, if that depends on chance."""

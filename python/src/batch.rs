@@ -84,6 +84,8 @@ struct WantedSequences {
     runs: usize,
     only_expected: bool,
     remedies: bool,
+    faults: usize,
+    kinds: Option<Vec<String>>,
 }
 
 /// Unlike the method, it takes a token of any lifetime.
@@ -183,9 +185,17 @@ impl Batch {
             runs,
             only_expected,
             remedies,
+            faults,
+            kinds,
         } = wanted;
         let mut search = SequenceSearch::new(depth);
         search.budget = lab.get().budget;
+        search.fault_count_max = faults;
+        search.kinds = kinds
+            .iter()
+            .flatten()
+            .map(|name| kind(name))
+            .collect::<PyResult<_>>()?;
         search.lasting_ns = error::duration_ns(&lasting)?;
         (search.seed_count, search.run_count_max) = (seeds, runs);
         (search.only_expected, search.tries_remedies) = (only_expected, remedies);

@@ -122,7 +122,8 @@ fn findings(name: &str, text: &str) -> Vec<String> {
                 wrong.push(format!("{place}: {word}: {why}"));
             }
         };
-        if is_rust && name.starts_with("core/src/") {
+        // Whether a test is failing already says nothing about the host.
+        if is_rust && name.starts_with("core/src/") && !line.contains("std::thread::panicking()") {
             forbid(&NOT_IN_CORE, "core does not know its host");
         }
         let may_be_large = LARGE_ALLOWED.iter().any(|place| name.starts_with(place));

@@ -14,7 +14,10 @@ scenario's `always` and `end` expectations. Every service must also keep a servi
 finish, and no more requests may fail than without the failure. Slow links, lost disks, `mute` and `stall` are never \
 injected.
 
-With --depth, it tries operations in a row instead, the shortest sequences first, and tests remedies for what it finds.
+With --depth, it tries operations in a row instead, the shortest sequences first; --faults adds failures to them.
+
+Both try each placement, timing and race that a real swarm leaves to chance, or a sample of them if that exceeds \
+--runs. The last line says which. --ties, the key `ties` and --seeds fix the draws instead. Both test their remedies.
 
 Examples:
   swarmlab check scenario.yaml
@@ -24,10 +27,12 @@ Examples:
       all nodes with the same label, such as zone=a, lose power at once
   swarmlab check --depth 3 scenario.yaml
       the shortest sequence of operations that breaks something
+  swarmlab check --depth 2 --faults 1 scenario.yaml
+      a node that dies during an update or a drain
   swarmlab check --faults 2 scenario.yaml
       failures that only matter in pairs
-  swarmlab check --faults 0 --seeds 200 scenario.yaml
-      no failures: do the expectations hold for 200 placements?
+  swarmlab check --faults 0 scenario.yaml
+      no failures: do the expectations hold for every placement?
   swarmlab check --only-expected --keep broken scenario.yaml
       for CI; replay the failing cases with `swarmlab run broken/*.yaml`
   swarmlab check --from-docker --accepted accepted.yml --fail-on high
@@ -36,8 +41,8 @@ Examples:
       after Ctrl-C or a crash, the same command continues
 
 Exit codes:
-  0  nothing breaks
-  1  at least one failure breaks something, or the search was interrupted
+  0  nothing breaks, for every choice or in a sample
+  1  at least one failure breaks something, or it is not decided
   2  invalid arguments or an unreadable file";
 
 #[derive(Debug, Args)]
@@ -52,13 +57,14 @@ pub(crate) struct Check {
     pub(crate) file: Option<PathBuf>,
     /// Search sequences of up to N operations: maintenance, outage, update, rollback, scaling, a new node
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=8))]
-    #[arg(conflicts_with_all = ["faults", "kind", "moments"])]
+    #[arg(conflicts_with = "moments")]
     pub(crate) depth: Option<u8>,
-    /// Do not try remedies for what --depth finds
-    #[arg(long, requires = "depth")]
+    /// Do not test remedies for what is found
+    #[arg(long)]
     pub(crate) no_remedies: bool,
-    /// Maximum number of failures in a run: at once, or a pair in a row
+    /// Maximum number of failures in a run: at once, or a pair in a row. With --depth, the default is 0
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u8).range(..=3))]
+    #[arg(default_value_if("depth", ArgPredicate::IsPresent, "0"))]
     pub(crate) faults: u8,
     /// Kinds of failures to inject; default: power, zone, network, engine, freeze, process
     #[arg(long, value_name = "KIND", value_delimiter = ',', value_parser = fault_kind())]
@@ -69,10 +75,10 @@ pub(crate) struct Check {
     /// Maximum number of points in time to inject each failure at
     #[arg(long, value_name = "N", default_value_t = 16, value_parser = clap::value_parser!(u16).range(1..))]
     pub(crate) moments: u16,
-    /// Number of random seeds; each gives a placement that SwarmKit could have chosen
+    /// Repeat everything with N random seeds, instead of searching the choices
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=100_000_000))]
     pub(crate) seeds: u32,
-    /// Maximum number of runs; beyond it, cases are sampled. With --depth, the default is 100000
+    /// Maximum number of runs; beyond it, choices and then cases are sampled. With --depth, the default is 100000
     #[arg(long, value_name = "N", default_value_t = 1000, value_parser = clap::value_parser!(u32).range(1..))]
     #[arg(default_value_if("depth", ArgPredicate::IsPresent, "100000"))]
     pub(crate) runs: u32,

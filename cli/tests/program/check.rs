@@ -36,15 +36,20 @@ fn everything_goes_wrong_once() {
                   → three managers survive the loss of one, and five that of two; put them into three zones
 
             What helps:
-              no task serves: replicas on several nodes would keep serving
-              runs twice: swarm cannot stop a task on an unreachable node, so the storage has to lock out the
-                second one
+              web is served at every moment
+                  → none of these removes it without adding another: update web start-first; 2 replicas of web;
+                    add a worker like worker1
+              no task serves (not tested): replicas on several nodes would keep serving
+              web never runs twice
+                  → none of these removes it without adding another: add a worker like worker1; 3 managers
+              runs twice (not tested): swarm cannot stop a task on an unreachable node, so the storage has to
+                lock out the second one
 
-            19 runs, 18 of them with one failure that lasts 1m0s
+            19 runs, 18 of them with one failure that lasts 1m0s; with other choices, 95 in all
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
 
-            ✗ 3 of 5 requirements do not hold in every run
+            ✗ 3 of 5 requirements do not hold; the others do for every choice of ties and timing
         "#]],
     );
     let calm = ["check", "--kind", "freeze", "--only-expected", "-"];
@@ -55,11 +60,11 @@ fn everything_goes_wrong_once() {
         &expect![[r#"
             What breaks if something fails
 
-            5 runs, 4 of them with one failure that lasts 1m0s
+            5 runs, 4 of them with one failure that lasts 1m0s; with other choices, 33 in all
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
 
-            ✓ Nothing breaks: 2 of 2 requirements hold in every run
+            ✓ Nothing breaks: 2 of 2 requirements hold for every choice of ties and timing
         "#]],
     );
 }

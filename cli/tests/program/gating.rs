@@ -6,6 +6,7 @@ use crate::plan::directory;
 use crate::run_in;
 
 const CLUSTER: &str = "\
+ties: by-name
 cluster: {managers: 3, workers: 2}
 files:
   shop.yml: |
@@ -65,19 +66,23 @@ fn accepted_findings_pass_until_they_get_worse() {
               no task serves: shop_db for 32.5s [power]
 
         What helps:
-          no task serves: its data is on one node: another can serve only with storage that both reach, or
-            if the program replicates it
+          no task serves (not tested): its data is on one node: another can serve only with storage that
+            both reach, or if the program replicates it
 
         11 runs, 10 of them with one failure that lasts 30s
 
         Only single failures were tried. `--depth 2` also tries one operation after another.
+
+        Not known:
+          ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
 
         Assumed:
           these likely mistakes have no effect: shop_db runs postgres, which exits at its first start unless
             POSTGRES_PASSWORD is set
               → correct them, or see their effect with `well_known_images: true`
 
-        ! 1 of 4 requirements do not hold in every run. Findings: 1 accepted, 1 stale.
+        ! 1 of 4 requirements do not hold; the others do in a sample of 1 draw. Findings: 1 accepted, 1
+          stale.
     "#]].assert_eq(&run("check c.yaml --kind power --lasting 30s --accepted a.yml").0);
     // A longer outage is worse than the entry of `check`, but not than that of `maintain`.
     let medium = "- {id: check/served/shop_db, severity: medium, reason: pinned}";

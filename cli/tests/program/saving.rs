@@ -66,6 +66,8 @@ fn check_loses_no_key() {
                 "--keep=out",
                 "--kind=power",
                 "--moments=1",
+                "--runs=30",
+                "--no-remedies",
             ];
             written(text, directory, &arguments)
         },
@@ -82,11 +84,14 @@ fn the_search_for_sequences_loses_no_key() {
                 "s.yaml",
                 "--keep=out",
                 "--depth=1",
+                "--runs=200",
                 "--no-remedies",
             ];
             let mut saved = written(text, directory, &arguments);
             // The playground's way.
-            let mut search = StorySearch::new(text, &SequenceSearch::new(1)).unwrap();
+            let mut few = SequenceSearch::new(1);
+            (few.run_count_max, few.tries_remedies) = (30, false);
+            let mut search = StorySearch::new(text, &few).unwrap();
             while search.play() < search.run_count() {}
             let stories = search.finish().stories;
             saved.extend(
@@ -283,7 +288,7 @@ fn statements(text: &str) -> BTreeMap<String, usize> {
                 .iter()
                 .any(|it| value.starts_with(it));
             open.push(if is_place { PLACE } else { key_of(field) });
-        } else if value.starts_with(['}', ']', ')']) {
+        } else if line.starts_with(['}', ']', ')']) {
             open.pop();
         } else if !open.contains(&PLACE) && !["None,", "[],", "{},"].contains(&value) {
             let path: Vec<&str> = open

@@ -2,7 +2,7 @@
 //! data, and the `context` that every component is handed.
 //!
 //! May use: `base`, `shell`.
-//! Modules, each using only those before it: `network`, `request_stats`, `model`, `store`, `endpoints`,
+//! Modules, each using only those before it: `network`, `request_stats`, `model`, `store`, `facts`, `endpoints`,
 //! `constraint`, `api`, `ca`, `message`, `engine`, `chance`, `raft`, `observed`, `context`, `naming`, `registry`, `template`, `payload`.
 
 pub mod api;
@@ -12,6 +12,7 @@ pub mod constraint;
 pub mod context;
 pub(crate) mod endpoints;
 pub mod engine;
+pub(crate) mod facts;
 pub mod message;
 pub mod model;
 pub(crate) mod naming;

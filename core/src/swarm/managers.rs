@@ -226,6 +226,7 @@ impl Swarm {
         {
             jobs.stale_count = seat.lead_count.saturating_sub(1);
         }
+        self.note_lost_nodes();
         self.leader.take_over(&mut self.kernel);
         self.reconcile_all();
         self.take_over_certificates();

@@ -40,6 +40,7 @@ impl Swarm {
             raft.crash(node, &mut around);
             self.handle_raft_news();
         } else if was_up && self.kernel.store.node(node).is_some() {
+            self.note_lost_nodes();
             self.leader.lose(&mut self.kernel, node, 0);
         }
     }

@@ -9,7 +9,8 @@
 //! (`managers`). `write_lock` decides when they may write, `sessions` through which manager agents
 //! reach them. `adoption` lets a swarm start with tasks that run already. `planes` holds the control
 //! planes of further swarms, of which one is entered at a time, and `split` moves nodes between the halves
-//! of a split swarm. `spells` notes when services or the `quorum` were out.
+//! of a split swarm. `spells` notes when services or the `quorum` were out, and `future` tells a search
+//! what the state is.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`.
 
@@ -18,6 +19,7 @@ mod certificates;
 mod containers;
 mod entrances;
 mod expiry;
+mod future;
 mod invariants;
 mod leader;
 pub(crate) mod local_data;

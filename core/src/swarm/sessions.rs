@@ -21,7 +21,8 @@ use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::state::chance::ChoiceKind;
 use crate::state::context::Event;
 use crate::state::engine::Assignments;
-use crate::state::raft::{MemberId, ProcessState, Role};
+use crate::state::facts::StateFacts;
+use crate::state::raft::{Group, MemberId, ProcessState, Role};
 
 /// The initial back-off, and the base of each increase (`initialSessionFailureBackoff`).
 const BACKOFF_MIN_NS: u64 = 100 * MILLISECOND;
@@ -69,6 +70,39 @@ impl Sessions {
     pub(super) fn forget(&mut self, node: NodeId) {
         self.of.remove(&node);
         self.remotes.remove(&node);
+    }
+
+    /// As [`HasFuture::tell`](crate::state::facts::HasFuture::tell).
+    pub(super) fn tell(&self, raft: &Group, facts: &mut StateFacts<'_>) {
+        let Self {
+            of,
+            remotes,
+            // At rest, nothing is.
+            on_the_way: _,
+        } = self;
+        let mut routes = Vec::new();
+        for (&node, session) in of {
+            let via = match session {
+                AgentSession::Held(via) => raft.seat_of(*via).map(|it| it.host),
+                AgentSession::Silent(..) | AgentSession::Seeks { .. } => None,
+            };
+            facts.of_node(node, "session", via.is_some());
+            routes.extend(via.filter(|&it| it != node).map(|via| (node, via)));
+        }
+        for &(node, via) in &routes {
+            facts.of_node(via, "serves a worker", ());
+            if routes[0].1 != via || facts.is_one_draw {
+                facts.of_node(node, "via", via);
+            }
+        }
+        // A search does not go by the odds.
+        for (&node, it) in remotes
+            .iter()
+            .filter(|_| facts.is_one_draw)
+            .collect::<Vec<_>>()
+        {
+            facts.of_node(node, "odds", it.odds());
+        }
     }
 }
 
@@ -216,8 +250,15 @@ impl Swarm {
         let mut remotes = self.remotes(node);
         let mut cost_ns = 0;
         for _ in 0..ATTEMPTS_MAX {
-            let (odds, (mut chooser, streams)) = (remotes.odds(), self.kernel.chooser());
-            let Some(drawn) = remotes::draw(&odds, &mut streams.raft) else {
+            let odds = remotes.odds();
+            let explored = self
+                .kernel
+                .chance
+                .is_explored()
+                .then(|| self.explored_manager(node, &routes, &odds))
+                .flatten();
+            let (mut chooser, streams) = self.kernel.chooser();
+            let Some(drawn) = explored.or_else(|| remotes::draw(&odds, &mut streams.raft)) else {
                 break;
             };
             let host = chooser.node(ChoiceKind::Manager, node, &odds, drawn);
@@ -232,6 +273,39 @@ impl Swarm {
             remotes.note_failure(host);
         }
         routes.first().map(|&route| (route, cost_ns))
+    }
+
+    /// The index of the manager that a search lets a node try.
+    #[inline(never)]
+    fn explored_manager(
+        &mut self,
+        node: NodeId,
+        routes: &[MemberId],
+        odds: &[(NodeId, u64)],
+    ) -> Option<usize> {
+        let host_of = |member: &MemberId| Some(self.kernel.raft.seat_of(*member)?.host);
+        let (leader, followers): (Vec<_>, Vec<_>) =
+            routes.iter().partition(|&&it| Some(it) == self.acting);
+        let answering: Vec<NodeId> = followers
+            .into_iter()
+            .chain(leader)
+            .filter_map(host_of)
+            .collect();
+        let silent = odds
+            .iter()
+            .map(|it| it.0)
+            .filter(|&it| self.is_silent(node, it));
+        let silent: Vec<NodeId> = silent.collect();
+        // A manager uses only itself.
+        let host = match answering[..] {
+            [own] if own == node => own,
+            _ => self
+                .kernel
+                .chance
+                .explorer()?
+                .manager(node, &answering, &silent)?,
+        };
+        odds.iter().position(|it| it.0 == host)
     }
 
     /// The manager weights of a node.
@@ -287,6 +361,7 @@ impl Swarm {
 
     /// Ends all sessions because the leader is gone.
     pub(super) fn end_sessions(&mut self, how: Break) {
+        self.note_lost_nodes();
         let nodes: Vec<NodeId> = self.sessions.of.keys().copied().collect();
         for node in nodes {
             let noticed_at = match how {
@@ -332,6 +407,7 @@ impl Swarm {
         if self.kernel.raft.is_empty() {
             return;
         }
+        self.note_lost_nodes();
         let nodes: Vec<NodeId> = self.sessions.of.keys().copied().collect();
         for node in nodes {
             self.refresh_session(node);
@@ -412,6 +488,14 @@ impl Swarm {
         }
         if waits.is_some() {
             return;
+        }
+        if self
+            .kernel
+            .chance
+            .explorer()
+            .is_some_and(|it| it.pace.lost.contains(&node))
+        {
+            self.note_lost_nodes();
         }
         let Some((via, failed_attempt_ns)) = self.try_managers(node) else {
             return;

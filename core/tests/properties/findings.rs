@@ -57,7 +57,7 @@ const EXPECTATIONS: [&str; 9] = [
     "{at: 5s, service: s0, exists: true}",
 ];
 
-/// Two services on two or three workers. Further steps can be appended.
+/// Two services on two or three workers, in the one draw that all commands play. Further steps can be appended.
 fn cluster() -> impl Strategy<Value = String> {
     let worker = (select(&["a", "b"][..]), select(&[4, 8][..]));
     let service = (1..=3_u32, subsequence(&FLAGS[..], 0..=3));
@@ -68,7 +68,7 @@ fn cluster() -> impl Strategy<Value = String> {
         });
         let workers = workers.collect::<Vec<_>>().join(", ");
         let mut text = format!(
-            "cluster: {{managers: [{managers}], workers: [{workers}]}}\n\
+            "ties: by-name\ncluster: {{managers: [{managers}], workers: [{workers}]}}\n\
              images: {{bad: {{exits: {{code: 1, after: 1s}}}}, slow: {{warm_up: 8s}}}}\nsteps:\n"
         );
         for (index, (replicas, flags)) in services.iter().enumerate() {

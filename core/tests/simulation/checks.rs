@@ -18,6 +18,7 @@ fn check(text: &str, wanted: &Search, expected: &Expect) {
 
 /// A service that is updated while it is being used.
 const SHOP: &str = "\
+ties: by-name
 cluster: {managers: [{name: m, availability: drain}], workers: [{name: a}, {name: b}]}
 traffic: [{name: people, to: '80', rate: 5, from: 5s, until: 30s}]
 steps:
@@ -59,16 +60,21 @@ fn one_thing_at_a_time() {
                   → three managers survive the loss of one, and five that of two; put them into three zones
 
             What helps:
-              no task serves: its tasks share a node: allow more nodes, and set `max_replicas_per_node`
-              the update does not complete: `docker service update` resumes it; --update-failure-action and
-                --update-max-failure-ratio keep it from pausing
-              requests fail: clients that retry, or a load balancer with health checks for its nodes
+              no task serves (not tested): its tasks share a node: allow more nodes, and set
+                `max_replicas_per_node`
+              the update does not complete (not tested): `docker service update` resumes it;
+                --update-failure-action and --update-max-failure-ratio keep it from pausing
+              requests fail (not tested): clients that retry, or a load balancer with health checks for its
+                nodes
 
             54 runs, 53 of them with one failure that lasts 1m0s
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
 
-            ✗ 3 of 4 requirements do not hold in every run
+            Not known:
+              ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
+
+            ✗ 3 of 4 requirements do not hold; the others do in a sample of 1 draw
         "#]],
     );
 }
@@ -109,9 +115,10 @@ expect:
             Not known:
               ! what a failure of m does at 1 of 15 moments: a command is typed there before it would be
                 repaired
-              ! what failures do to line 8: `at` and `eventually` are judged only without any
+              ! what failures do to line 9: `at` and `eventually` are judged only without any
+              ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
 
-            ✗ 1 of 2 requirements do not hold in every run
+            ✗ 1 of 2 requirements do not hold; the others do in a sample of 1 draw
         "#]],
     );
 }
@@ -153,14 +160,19 @@ fn what_needs_two_faults_is_told_only_once() {
                   → three managers survive the loss of one, and five that of two; put them into three zones
 
             What helps:
-              no task serves: its tasks share a node: allow more nodes, and set `max_replicas_per_node`
-              the update does not complete: `docker service update` resumes it; --update-failure-action and
-                --update-max-failure-ratio keep it from pausing
-              requests fail: clients that retry, or a load balancer with health checks for its nodes
+              no task serves (not tested): its tasks share a node: allow more nodes, and set
+                `max_replicas_per_node`
+              the update does not complete (not tested): `docker service update` resumes it;
+                --update-failure-action and --update-max-failure-ratio keep it from pausing
+              requests fail (not tested): clients that retry, or a load balancer with health checks for its
+                nodes
 
             26 runs, 6 of them with one failure that lasts 1m0s, 19 with several
 
-            ✗ 3 of 4 requirements do not hold in every run
+            Not known:
+              ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
+
+            ✗ 3 of 4 requirements do not hold; the others do in a sample of 1 draw
         "#]],
     );
 }
@@ -190,7 +202,10 @@ expect:
 
             20 runs without a failure
 
-            ✗ 1 of 4 requirements do not hold in every run
+            Not known:
+              ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
+
+            ✗ 1 of 4 requirements do not hold; the others do in a sample of 20 draws
         "#]],
     );
 }
@@ -293,11 +308,11 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
               ✗ If manager1 fails
                   web: serving at least 3: serving 2 for 1m7s [power]
               ✗ If worker1 fails
-                  web: serving at least 3: serving 2 for 15.4s [power]
+                  web: serving at least 3: serving 2 for 22s [power]
               ✗ If worker2 fails
-                  web: serving at least 3: serving 2 for 15.4s [power]
+                  web: serving at least 3: serving 2 for 22s [power]
 
-            10 runs, 9 of them with one failure that lasts 1m0s
+            10 runs, 9 of them with one failure that lasts 1m0s; with other choices, 129 in all
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
 
@@ -309,16 +324,16 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
         text,
         &wanted,
         &expect![[r#"
-        What breaks if something fails
+            What breaks if something fails
 
-        1 run without a failure
+            1 run without a failure
 
-        Not known:
-          ✗ line 3: web: serving at least 3: no run has a failure while it applies; allow more `--runs` or
-            another `--kind`
+            Not known:
+              ✗ line 3: web: serving at least 3: no run has a failure while it applies; allow more `--runs` or
+                another `--kind`
 
-        ✗ 1 of 1 requirements were not tested
-    "#]],
+            ✗ 1 of 1 requirements were not tested: not decided
+        "#]],
     );
 }
 
@@ -343,9 +358,11 @@ expect: [{at: end, service: app, serving: 1}]
             What breaks if something fails
 
               ✗ If worker1 loses power, and after its repair worker2 loses power
-                  app: serving 1: serving 0
+                  app: serving 1: serving 0 (in 49 of 100 random runs)
+              ✗ If worker2 loses power, and after its repair worker1 loses power
+                  app: serving 1: serving 0 (in 51 of 100 random runs)
 
-            16 runs, 3 of them with one failure that lasts 1m0s, 12 with several
+            16 runs, 3 of them with one failure that lasts 1m0s, 12 with several; with other choices, 418 in all
 
             ✗ 1 of 1 requirements do not hold in every run
         "#]],

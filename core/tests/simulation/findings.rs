@@ -176,6 +176,7 @@ until: 2m"
 }
 
 const PINNED: &str = "
+ties: by-name
 cluster: {managers: [{name: m, count: 3, availability: drain}], workers: 2}
 files:
   app.yml: 'services: {db: {image: redis, deploy: {placement: {constraints: [node.hostname == worker1]}}}}'
@@ -249,13 +250,16 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
               no task serves: app_db for 1m2.5s [power]
 
         What helps:
-          no task serves: replicas on several nodes would keep serving
+          no task serves (not tested): replicas on several nodes would keep serving
 
         6 runs, 5 of them with one failure that lasts 1m0s
 
         Only single failures were tried. `--depth 2` also tries one operation after another.
 
-        ✗ 2 of 4 requirements do not hold in every run
+        Not known:
+          ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
+
+        ✗ 2 of 4 requirements do not hold; the others do in a sample of 1 draw
     "#]]
     .assert_eq(&lab.check(&power()).expect("a check").to_string());
     let mut search = SequenceSearch::new(1);
@@ -268,11 +272,15 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
               1. maintain worker1, then app_db on worker1
               during step 1: serving 0 for 57.6s
 
-        9 runs cover all 10 sequences of up to 1 operation: maintain worker1, worker2, new-node; outage m1,
-        m2, m3 and 3 more; update app_db; rollback app_db; join new-node. A node is away for 1m0s. The
-        scheduler's ties are broken by name; `--seeds` tries random orders.
+        In 12 runs, the search covers all 11 sequences of up to 1 operation. Its operations: maintain
+        worker1, worker2, new-node; outage m1, m2, m3 and 3 more; update app_db; rollback app_db; scale
+        app_db; join new-node. A node is away for 1m0s. The scheduler's ties are broken by name, which a
+        real one never does.
 
-        ✗ 2 of 4 requirements break; nothing else does in all 10 sequences of up to 1 operation
+        Not known:
+          ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
+
+        ✗ 2 of 4 requirements break; the others hold in a sample of 1 draw
     "#]].assert_eq(&lab.search(&search).expect("a search").to_string());
 }
 
@@ -295,14 +303,16 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
               at first db on worker1
               1. maintain worker1, then db on worker2
               during step 1: db.1 finds an empty volume rows on worker2: what it had is on worker1
-              → bind db to node.hostname==worker1: then it holds for all 2 sequences of up to 1 operation
+              → bind db to node.hostname==worker1: then it holds for every choice of ties and timing
               `docker service update --detach --constraint-add node.hostname==worker1 db`
               or in the stack file: `deploy: {placement: {constraints: ["node.hostname==worker1"]}}`
+              it costs: db is down as long as that node is away; 1 task of db waits for a node during
+                `maintain worker1`
 
-        2 runs cover all 2 sequences of up to 1 operation: maintain worker1, worker2. A node is away for
-        1m0s. The scheduler's ties are broken by name; `--seeds` tries random orders.
+        In 3 runs, the search covers all 2 sequences of up to 1 operation. Its operations: maintain worker1,
+        worker2. A node is away for 1m0s.
 
-        ✗ 2 of 4 requirements break; nothing else does in all 2 sequences of up to 1 operation
+        ✗ 2 of 4 requirements break; the others hold for every choice of ties and timing
     "#]].assert_eq(&findings.to_string());
     let story = findings
         .requirements
@@ -338,7 +348,8 @@ expect:
 #[test]
 fn all_commands_see_the_same_failure_domains() {
     let lab = Lab::new(
-        "cluster: {managers: [{name: m, count: 3, availability: drain}], workers: 4}
+        "ties: by-name
+cluster: {managers: [{name: m, count: 3, availability: drain}], workers: 4}
 steps:
 - {at: 1s, run: for n in 1 2; do docker node update --label-add disk=ssd worker$n; done}
 - {at: 1s, run: for n in 3 4; do docker node update --label-add rack=r1 worker$n; done}
@@ -372,7 +383,11 @@ fn a_check_has_a_client_for_each_of_many_host_ports() {
     };
     let findings = lab.check(&search).expect("a check");
     assert!(listed(&findings.verdict).contains("check/answered/web:8069"));
-    assert_eq!(findings.verdict.cut_short, [""; 0]);
+    let mut unknown = findings.verdict.cut_short.iter();
+    assert!(
+        unknown.all(|it| it.contains("this is a sample")),
+        "{findings}"
+    );
 }
 
 /// The second new task dies while the third finds no node, so a slot still has two tasks when the rollback begins.

@@ -156,8 +156,11 @@ fn a_cluster_keeps_the_nodes_that_a_failure_needs() {
 #[test]
 fn a_lab_with_a_seed_or_ties_has_no_open_choices() -> Result<(), Error> {
     assert_ne!(Lab::new(TIE).open_choices()?, []);
-    let written = ["seed: 1", "seed: 2", "ties: by-name"].map(|it| Lab::new(format!("{TIE}{it}")));
-    for lab in written.into_iter().chain([Lab::new(TIE).seed(1)]) {
+    // The default seed is not saved.
+    for lab in [Lab::new(format!("{TIE}seed: 1")), Lab::new(TIE).seed(1)] {
+        assert_eq!(lab.open_choices()?, []);
+    }
+    for lab in ["seed: 2", "ties: by-name"].map(|it| Lab::new(format!("{TIE}{it}"))) {
         assert_eq!(lab.open_choices()?, []);
         assert_eq!(Lab::new(lab.to_yaml()?).open_choices()?, []);
     }

@@ -6,6 +6,7 @@
 
 mod agents;
 mod availability;
+mod chance_search;
 mod checks;
 mod choices;
 mod commands;

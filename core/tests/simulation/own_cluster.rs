@@ -91,8 +91,9 @@ fn the_worst_failure_comes_first_and_can_be_played() {
         );
     }
     expect![[r#"
-        worker1 fails: no task serves for 1m2.5s (2)
+        worker1 fails: no task serves for 1m32.5s (2)
         the process of a task ends: no task serves for 5.6s (1)
+        manager2 fails: serving 2 for 2.2s (2)
     "#]]
     .assert_eq(&told);
 }
@@ -111,7 +112,7 @@ fn with_its_remedy_applied_no_hazard_is_found_again() {
     let mut applied_count = 0;
     for entry in std::fs::read_dir(folder).expect(folder) {
         let text = std::fs::read_to_string(entry.expect(folder).path()).expect("a text");
-        let (search, found) = stories(&text);
+        let (search, found) = stories(&format!("{text}ties: by-name"));
         let story = &found.stories[0];
         let run = &search.story(story.index).expect("a run").kept;
         for pair in story.steps.windows(2) {

@@ -384,11 +384,18 @@ fn a_check_sends_clients_to_the_routes() {
         What breaks if something fails
 
           ✗ If manager1 fails
-              no task serves: shop_db for 1m6.1s, shop_traefik for 1m6.1s [stop]
-              requests fail: shop.example.com (145 of 389 fail) [stop, data, gossip]
+              no task serves: shop_db for 1m31.6s (in 13 of 71 random runs), shop_traefik for 1m31.6s [stop]
+              requests fail: shop.example.com (185 of 389 fail) [stop, data, gossip]
           ✗ If worker1 fails
-              no task serves: shop_web for 14.5s [stop]
-              requests fail: shop.example.com (110 of 389 fail) [stop, data, gossip]
+              no task serves: shop_db for 21.1s (in 30 of 71 random runs), shop_web for 21.1s (in 33 of 71
+                random runs) [stop]
+              requests fail: shop.example.com (110 of 389 fail) (in 33 of 71 random runs) [stop, data,
+                gossip]
+          ✗ If worker2 fails
+              no task serves: shop_db for 21.1s (in 28 of 71 random runs), shop_web for 21.1s (in 38 of 71
+                random runs) [stop]
+              requests fail: shop.example.com (110 of 389 fail) (in 38 of 71 random runs) [stop, data,
+                gossip]
 
         Also found:
           ! if the engine of manager1 shuts down, the quorum is lost for 1m1.4s, with manager1 away (0 of 1
@@ -396,18 +403,21 @@ fn a_check_sends_clients_to_the_routes() {
               → three managers survive the loss of one, and five that of two; put them into three zones
 
         What helps:
-          no task serves: replicas on several nodes would keep serving
+          no task serves (not tested): replicas on several nodes would keep serving
 
-        13 runs, 12 of them with one failure that lasts 1m0s
+        13 runs, 12 of them with one failure that lasts 1m0s; with other choices, 134 in all
 
         Only single failures were tried. `--depth 2` also tries one operation after another.
+
+        Not known:
+          ! what other choices of ties and timing do: this is a sample; more `--runs` may cover them
 
         Assumed:
           these likely mistakes have no effect: shop_db runs postgres, which exits at its first start unless
             POSTGRES_PASSWORD is set
               → correct them, or see their effect with `well_known_images: true`
 
-        ✗ 4 of 10 requirements do not hold in every run
+        ✗ 4 of 10 requirements do not hold; the others do in a sample of 134 runs
     "#]]
     .assert_eq(&findings.to_string());
 }

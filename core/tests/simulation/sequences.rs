@@ -23,7 +23,7 @@ fn search(text: &str, search: &SequenceSearch) -> SequenceFindings {
     Lab::new(text).search(search).expect("a valid scenario")
 }
 
-/// Each scenario in `data/hazards` survives any single operation.
+/// With ties by name, each scenario in `data/hazards` survives any single operation.
 #[test]
 fn hazards_are_found_replayed_and_remedied() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/hazards");
@@ -35,7 +35,10 @@ fn hazards_are_found_replayed_and_remedied() {
     let mut told = String::new();
     for path in paths {
         let text = std::fs::read_to_string(&path).expect("a text");
-        let findings = search(&text, &SequenceSearch::new(3).only_expected());
+        let findings = search(
+            &format!("{text}ties: by-name"),
+            &SequenceSearch::new(3).only_expected(),
+        );
         let _ = writeln!(told, "{findings}");
         let story = findings.requirements[0]
             .counterexample
@@ -59,30 +62,34 @@ fn a_search_says_what_it_has_covered() {
     expect![[r#"
         Search for sequences of operations
 
-        21 runs cover all 91 sequences of up to 2 operations: maintain w1, w2, new-node; outage m, w1, w2,
-        new-node; update web; rollback web; scale web; join new-node. A node is away for 1m0s. The
-        scheduler's ties are broken by name; `--seeds` tries random orders.
+        In 142 runs, the search covers all 91 sequences of up to 2 operations. Its operations: maintain w1,
+        w2, new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node
+        is away for 1m0s.
 
-        ✓ Every requirement holds for all 91 sequences of up to 2 operations
+        ✓ Every requirement holds for every choice of ties and timing
 
         Search for sequences of operations
 
-        39 runs cover 699 of 847 sequences (82.5 %) of up to 3 operations: maintain w1, w2, new-node; outage
-        m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node is away for 1m0s.
-        The scheduler's ties are broken by name; `--seeds` tries random orders.
+        In 40 runs, the search covers 279 of 847 sequences (32.9 %) of up to 3 operations. Its operations:
+        maintain w1, w2, new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join
+        new-node. A node is away for 1m0s.
 
         Not known:
           ! what the other sequences do: this is a sample, and `--runs` allows more
+          ! what other choices of ties and timing do: this is a sample; more `--runs` may cover them
 
-        ! Every requirement holds for 699 of 847 sequences (82.5 %) of up to 3 operations
+        ! Every requirement holds in a sample of 40 runs
 
         Search for sequences of operations
 
-        171 runs cover all 273 sequences of up to 2 operations: maintain w1, w2, new-node; outage m, w1, w2,
-        new-node; update web; rollback web; scale web; join new-node. A node is away for 1m0s. The
-        scheduler's ties are broken by the seeds 1 to 3.
+        In 276 runs, the search covers all 273 sequences of up to 2 operations. Its operations: maintain w1,
+        w2, new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node
+        is away for 1m0s. The scheduler's ties are broken by the seeds 1 to 3.
 
-        ✓ Every requirement holds for all 273 sequences of up to 2 operations
+        Not known:
+          ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
+
+        ! Every requirement holds in a sample of 3 draws
     "#]].assert_eq(&told.join("\n"));
 }
 
@@ -158,9 +165,9 @@ operations: {only: [outage manager2]}";
     }
     expect![[r#"
         passes: false; what failures do to line 4: `at` and `eventually` are judged only without any; nothing was tested: it takes an operation, and an expectation with `always` or `at: end`
-        passes: false; m$ docker servce ls: docker: unknown command: docker servce; in 1 of the runs docker refused a command, first at `run docker servce ls`
-        passes: true; in 1 of the runs docker refused a command, first at `run docker network create -d overlay once, run docker network create -d overlay once`
-        passes: true; in 1 of the runs the cluster stayed busy or a node did not come back, first at `outage manager2`
+        passes: false; m$ docker servce ls: docker: unknown command: docker servce; in 6 of the runs docker refused a command, first at `run docker servce ls`
+        passes: true; in 6 of the runs docker refused a command, first at `run docker network create -d overlay once, run docker network create -d overlay once`
+        passes: true; in 4 of the runs the cluster stayed busy or a node did not come back, first at `outage manager2`
         passes: true; nodes with these labels do not fail together: host=x
     "#]].assert_eq(&told);
 }
@@ -182,9 +189,9 @@ fn it_says_so_if_no_remedy_helps() {
               → none of these removes it without adding another: update web after each maintenance and
                 outage
 
-        8 runs cover all 8 sequences of up to 1 operation: maintain w1, w2, new-node; outage m, w1, w2,
-        new-node; update web; rollback web; join new-node. A node is away for 1m0s. The scheduler's ties are
-        broken by name; `--seeds` tries random orders.
+        The search has ended after 2 runs, with nothing left to break. Its operations: maintain w1, w2,
+        new-node; outage m, w1, w2, new-node; update web; rollback web; join new-node. A node is away for
+        1m0s.
 
         ✗ 1 of 1 requirements break
     "#]].assert_eq(&findings.to_string());

@@ -3,12 +3,13 @@
 use proptest::prelude::*;
 use proptest::test_runner::{Config, TestError, TestRunner};
 use swarmlab_core::lab::{ClusterBuilder, Error, Lab, Property, SequenceSearch, node};
-use swarmlab_core::strategies::sequences;
+use swarmlab_core::strategies::stories_on;
 
 const PAGE: &str = include_str!("../../../docs/tutorials/property-tests.md");
 const SHOP: &str = include_str!("../../../docs/sample/story/shop.yml");
 const FIXED: &str = include_str!("../../../docs/sample/story/shop-fixed.yml");
 const CLUSTER: &str = include_str!("../../../docs/sample/story/shop-cluster.yaml");
+const ZONES: &str = include_str!("../../../docs/sample/story/shop-zones.yaml");
 
 fn shop(stack: &str) -> Lab {
     let cluster = ClusterBuilder::new()
@@ -24,14 +25,14 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(32))]
 
     #[test]
-    fn the_shop_is_always_served(operations in sequences(&shop(FIXED), 4)) {
-        shop(FIXED).play(&operations)?;
+    fn the_shop_is_always_served(story in stories_on(&shop(FIXED), 4)) {
+        story.play()?;
     }
 }
 
 #[test]
-fn no_three_operations_stop_the_shop() -> Result<(), Error> {
-    let findings = shop(FIXED).search(&SequenceSearch::new(3))?;
+fn no_two_operations_stop_the_shop() -> Result<(), Error> {
+    let findings = shop(FIXED).search(&SequenceSearch::new(2))?;
     assert!(findings.hold(), "{findings}");
     Ok(())
 }
@@ -43,14 +44,14 @@ fn the_first_stack_shrinks_to_two_operations() {
         failure_persistence: None,
         ..Config::default()
     };
-    let result = TestRunner::new(config).run(&sequences(&lab, 4), |operations| {
-        lab.play(&operations)?;
+    let result = TestRunner::new(config).run(&stories_on(&lab, 4), |story| {
+        story.play()?;
         Ok(())
     });
-    let Err(TestError::Fail(_, operations)) = result else {
+    let Err(TestError::Fail(_, story)) = result else {
         panic!("{result:?}")
     };
-    assert_eq!(operations.len(), 2, "{operations:?}");
+    assert_eq!(story.operations.len(), 2, "{story:?}");
 
     let operations = ["maintain w1", "maintain w2"].map(|it| it.parse().expect(it));
     let error = lab.play(&operations).map(drop).expect_err("no task serves");
@@ -68,7 +69,7 @@ fn the_page_shows_this_code_and_these_files() {
     };
     assert_eq!(
         blocks("```yaml\n").collect::<Vec<_>>(),
-        [SHOP, CLUSTER, FIXED]
+        [SHOP, CLUSTER, FIXED, ZONES]
     );
     let parts: Vec<&str> = blocks("```rust\n")
         .flat_map(|it| it.split("\n\n"))

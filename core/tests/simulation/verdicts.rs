@@ -31,6 +31,7 @@ fn successes(scenario: &ParsedScenario) -> Vec<&'static str> {
     };
     let search = Search {
         fault_count_max: 0,
+        run_count_max: 2,
         only_expected: true,
         ..Search::default()
     };

@@ -68,6 +68,19 @@ export interface CauseView {
   what: Message;
 }
 
+/** What "holds" means in the result of a search. */
+export interface Certainty {
+  /** For which choices it is known. */
+  kind: CertaintyKind;
+  /** The number of runs that it rests on. */
+  runs: number;
+  /** If the ties were fixed, or left to `--seeds`: the number of seeds. */
+  seeds: number | null;
+}
+
+/** For which choices a search knows that its requirements hold. */
+export type CertaintyKind = "every-choice" | "sample" | "not-decided";
+
 /** How two runs differ, in words. */
 export interface ComparisonView {
   /** Commands and faults that only one run has. */
@@ -106,7 +119,7 @@ export interface Coverage {
   covered: number;
   /** The greatest number of operations. A search ends early once every requirement is broken. */
   depth: number;
-  /** The number of runs: one operation each, and the start. */
+  /** The number of runs: one draw of an operation each, or of the set-up. */
   runs: number;
   /** The number of sequences up to that length, for all seeds. */
   sequences: number;
@@ -1806,6 +1819,14 @@ export interface Notice {
   what: string;
 }
 
+/** How often something happens if chance has its real odds. */
+export interface Odds {
+  /** The number of runs in which it does. */
+  broken: number;
+  /** The number of runs, each with another seed. */
+  runs: number;
+}
+
 /** An event of one of the two runs. */
 export interface PartLine {
   /** The event as a line of the timeline. */
@@ -2172,6 +2193,8 @@ export interface StoryView {
   cost: Message | null;
   /** The index of the requirement. */
   index: number;
+  /** How often it happens, if that depends on chance. */
+  odds: Odds | null;
   /** The requirement. */
   promise: Message;
   /** The start, and then each operation. */
@@ -2227,8 +2250,14 @@ export interface TaskView {
 
 /** A change with which a requirement holds. */
 export interface TestedRemedy {
-  /** The command that makes it; none for a new node. */
+  /** What has to be true of the program for it to be safe. */
+  assumes: string | null;
+  /** For which choices it holds. */
+  certainty: Certainty;
+  /** The command that makes it; none for new nodes. */
   command: string | null;
+  /** What it takes, and what is worse with it. */
+  costs: string[];
   /** What was searched with it. */
   coverage: Coverage;
   /** The same in the service's entry of a stack file. */
@@ -2276,6 +2305,8 @@ export type UpdateWaitKind = "node" | "stop" | "start" | "health" | "delay" | "m
 export interface Verdict {
   /** What the simulation has taken for granted, one entry for each kind. */
   assumed: Assumption[];
+  /** How much of all that is left to chance a search has tried. Only `check` has it. */
+  certainty: Certainty | null;
   /** What a limit has kept the simulation from finding out. */
   cut_short: string[];
   /** The known bugs of engines that concern an imported cluster. Only `check` lists them. */

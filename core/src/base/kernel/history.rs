@@ -293,6 +293,11 @@ impl<W: World> History<W> {
         }
     }
 
+    /// The world, for a change that no input repeats. Only a history that never seeks may use it.
+    pub(crate) const fn world_mut(&mut self) -> &mut W {
+        &mut self.world
+    }
+
     /// The current point of the run.
     pub(crate) fn position(&self) -> HistoryPosition {
         HistoryPosition {

@@ -2,12 +2,18 @@
 //!
 //! Two runs that differ in one override show its effect. This has no counterpart upstream.
 
-use crate::state::context::{Amendment, Settings};
+use crate::state::context::{Amendment, Context};
 use crate::state::model::{ServiceSpec, SpecEdit, UpdateOrder};
 use crate::state::registry::image_of;
 
 /// Applies the overrides to a spec.
-pub(super) fn amend(settings: &Settings, mut spec: ServiceSpec) -> ServiceSpec {
+pub(super) fn amend(context: &Context, mut spec: ServiceSpec) -> ServiceSpec {
+    for (service, edit) in &*context.edits {
+        if *service == spec.annotations.name && edit.is_for(&spec) {
+            edit.apply(&mut spec);
+        }
+    }
+    let settings = &context.settings;
     let amendment = settings.amendment;
     if amendment == Amendment::default() || spec.mode.is_job() {
         return spec;

@@ -26,7 +26,7 @@ pub(crate) fn create_service_as(
     spec: ServiceSpec,
     form: SpecForm,
 ) -> Result<ServiceId, ControlError> {
-    let spec = amend(&context.settings, spec);
+    let spec = amend(context, spec);
     validate::spec(&spec)?;
     networks(context, &spec)?;
     validate::ports(&context.store, &context.ids, &spec, None)?;
@@ -98,7 +98,7 @@ pub(crate) fn update_service_as(
     spec: ServiceSpec,
     form: SpecForm,
 ) -> Result<(), ControlError> {
-    let spec = amend(&context.settings, spec);
+    let spec = amend(context, spec);
     let form = form.fitted_to(&spec);
     validate::spec(&spec)?;
     let Some(current) = context.store.service(id).cloned() else {

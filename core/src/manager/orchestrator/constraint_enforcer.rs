@@ -12,12 +12,13 @@ use crate::base::collections::StableSort as _;
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::manager::scheduler::generic;
-use crate::state::chance::{ChoiceKind, ChoiceSubject, race};
+use crate::state::chance::{Alike, ChoiceKind, ChoiceSubject, race};
 use crate::state::context::Context;
 use crate::state::engine::bugs::EngineBug;
+use crate::state::facts::digest;
 use crate::state::model::{
-    Availability, GenericResource, Node, NodeStatus, RestartCondition, ServiceMode, Task,
-    TaskState, Text,
+    Availability, GenericResource, Node, NodeStatus, ResourceAmounts, RestartCondition,
+    ServiceMode, Task, TaskState, Text,
 };
 use crate::state::store::{Change, Delta};
 
@@ -155,6 +156,19 @@ fn in_order(context: &mut Context, node: &Node, tasks: &mut [Arc<Task>]) {
             let at = followed.rejected_at(&context.store, task);
             Reverse(at.unwrap_or(SimTime::MAX))
         });
+    }
+    if let Some(explorer) = context.chance.explorer().filter(|_| tasks.len() > 1) {
+        let room = node
+            .description
+            .as_ref()
+            .and_then(|it| it.resources.as_ref());
+        let room = room.map_or((0, 0), |it| (it.cpu_nano, it.memory_bytes));
+        if !ResourceAmounts::fit(tasks.iter().map(|it| &it.spec.resources.reservations), room) {
+            explorer.reorder(tasks, |_, task| {
+                let reserves = !task.spec.resources.reservations.is_empty();
+                Alike::of(digest(reserves.then_some(task.id)))
+            });
+        }
     }
     let ids: Vec<u32> = tasks.iter().map(|task| task.id.0).collect();
     let lots = context

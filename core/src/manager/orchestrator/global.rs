@@ -18,6 +18,7 @@ use super::update::{SlotOrder, UpdateSupervisor};
 use crate::base::collections::{BTreeMap, BTreeSet};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::state::context::Context;
+use crate::state::facts::{HasFuture, StateFacts};
 use crate::state::model::{Availability, Node, Service, ServiceMode, SlotKey, Task, TaskState};
 use crate::state::store::{Change, Delta, Store};
 
@@ -238,4 +239,17 @@ fn delete_tasks_of_node(context: &mut Context, node: NodeId) {
         batch.update(|tx| tx.delete_task(id));
     }
     batch.commit();
+}
+
+impl HasFuture for GlobalOrchestrator {
+    fn tell(&self, facts: &mut StateFacts<'_>) {
+        let Self {
+            restart,
+            updates,
+            restart_tasks,
+        } = self;
+        facts.require(restart_tasks.is_empty());
+        restart.tell(facts);
+        updates.tell(facts);
+    }
 }

@@ -15,6 +15,7 @@ use super::update::{SlotOrder, UpdateSupervisor};
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, FlatSet, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::state::context::Context;
+use crate::state::facts::{HasFuture, StateFacts};
 use crate::state::model::{Service, ServiceMode, SlotKey, Task, TaskState};
 use crate::state::store::{Change, Delta, Store};
 
@@ -249,4 +250,18 @@ fn remove_slots(context: &mut Context, slots: Vec<Slot>) {
         });
     }
     batch.commit();
+}
+
+impl HasFuture for ReplicatedOrchestrator {
+    fn tell(&self, facts: &mut StateFacts<'_>) {
+        let Self {
+            restart,
+            updates,
+            restart_tasks,
+            reconcile_services,
+        } = self;
+        facts.require(restart_tasks.is_empty() && reconcile_services.is_empty());
+        restart.tell(facts);
+        updates.tell(facts);
+    }
 }

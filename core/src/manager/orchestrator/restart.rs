@@ -13,6 +13,7 @@ use crate::base::ids::{IdTexts, ServiceId, TaskId};
 use crate::base::kernel::{EventQueue, Timer};
 use crate::base::time::{MINUTE, SimTime};
 use crate::state::context::{Context, Event};
+use crate::state::facts::{HasFuture, StateFacts};
 use crate::state::model::{
     Availability, NodeState, RestartCondition, Service, ServiceMode, SlotKey, Task, TaskState,
     Version,
@@ -463,5 +464,57 @@ fn goal_of(store: &crate::state::store::Store, task: &Task) -> TaskState {
         TaskState::Complete
     } else {
         TaskState::Running
+    }
+}
+
+impl HasFuture for RestartSupervisor {
+    fn tell(&self, facts: &mut StateFacts<'_>) {
+        let Self {
+            delays,
+            awaited,
+            history,
+            // These are about delays, or only save work.
+            generation: _,
+            ended_starts: _,
+            watched: _,
+            ended: _,
+        } = self;
+        facts.require(delays.is_empty() && awaited.is_empty());
+        let (store, now) = (facts.store, facts.now);
+        for (service, slots) in history
+            .iter()
+            .filter_map(|(id, it)| Some((store.service(*id)?, it)))
+        {
+            for (
+                &slot,
+                RestartHistory {
+                    spec_version,
+                    total_restarts,
+                    instants,
+                },
+            ) in slots
+            {
+                let newest = store.tasks_of_slot(service.id, slot).last();
+                // The count starts anew with another version.
+                let counts = [
+                    newest.and_then(|it| it.spec_version),
+                    Some(service.spec_version),
+                ]
+                .map(|it| it == *spec_version);
+                let policy = service.spec.task.restart.unwrap_or_default();
+                let recent = instants
+                    .iter()
+                    .filter(|&&it| !has_left(it, policy.window_ns, now));
+                let ages_ns: Vec<u64> = recent.map(|&it| now.since(it)).collect();
+                let total = if instants.is_empty() {
+                    *total_restarts
+                } else {
+                    0
+                };
+                if counts.contains(&true) && (total > 0 || !ages_ns.is_empty()) {
+                    facts.of_slot(service.id, slot, "restarts", (counts, total, ages_ns));
+                }
+            }
+        }
     }
 }

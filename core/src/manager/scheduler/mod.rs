@@ -10,7 +10,8 @@
 //! - [`generic`], [`volumes`]: accounting of generic resources and cluster volumes.
 //! - `decisions`: writes to the store. [`explain`]: explains decisions.
 //!
-//! Where upstream iterates over Go maps in random order, the order is a [choice](crate::chance).
+//! Where upstream iterates over Go maps in random order, the order is a [choice](crate::chance). `alike` arranges it
+//! for a search.
 //!
 //! Difference: upstream keeps deleted tasks in its queue, where they can briefly take up resources;
 //! here they are removed.
@@ -23,6 +24,7 @@ pub mod placement;
 pub mod view;
 pub mod volumes;
 
+mod alike;
 mod counts;
 mod decisions;
 mod one_off;
@@ -39,6 +41,7 @@ use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::state::chance::{ChoiceKind, ChoiceSubject, Chooser};
 use crate::state::context::{Context, Event};
 use crate::state::engine::bugs::EngineBug;
+use crate::state::facts::{HasFuture, StateFacts};
 use crate::state::model::{Node, Task, TaskState, Text, Volume};
 use crate::state::store::{Change, Delta, Store};
 use decisions::SchedulingDecision;
@@ -348,7 +351,7 @@ impl Scheduler {
     /// Upstream goes through a map, so any of them can get the room that only one has.
     fn order_preassigned(
         &self,
-        order: &mut [TaskId],
+        order: &mut Vec<TaskId>,
         chooser: &mut Chooser<'_>,
         ties: &mut Stream,
     ) {
@@ -356,6 +359,9 @@ impl Scheduler {
             let task = self.view.known_task(*id);
             task.map(|task| store.task_name(task)).unwrap_or_default()
         };
+        if chooser.chance.is_explored() {
+            alike::arrange_preassigned(chooser, &self.view, order);
+        }
         chooser.shuffle(
             ChoiceKind::ConfirmOrder,
             ChoiceSubject::Swarm,
@@ -417,7 +423,7 @@ impl Scheduler {
     /// to the store. Also returns the services whose spread has come to no end.
     fn decide<'p>(
         &'p mut self,
-        mut chooser: Chooser<'p>,
+        chooser: Chooser<'p>,
         ties: &'p mut Stream,
         ids: &'p IdTexts,
         observer: &'p mut impl Observer,
@@ -429,14 +435,6 @@ impl Scheduler {
         };
         let task_name = |store: &Store, task: &Arc<Task>| store.task_name(task);
         let all = ChoiceSubject::Swarm;
-        chooser.shuffle(
-            ChoiceKind::ServiceOrder,
-            all,
-            &mut groups,
-            ties,
-            &service_name,
-        );
-        chooser.shuffle(ChoiceKind::TaskOrder, all, &mut one_offs, ties, &task_name);
         let mut decisions = Vec::with_capacity(one_offs.len());
         let mut placement = PlacementState {
             view: &mut self.view,
@@ -447,11 +445,29 @@ impl Scheduler {
             observer,
             unconverged: Vec::new(),
         };
+        let is_explored = placement.chooser.chance.is_explored();
+        if is_explored {
+            placement.arrange_groups(&mut groups);
+            placement.arrange_tasks(&mut one_offs);
+        }
+        let PlacementState { chooser, ties, .. } = &mut placement;
+        chooser.shuffle(
+            ChoiceKind::ServiceOrder,
+            all,
+            &mut groups,
+            ties,
+            &service_name,
+        );
+        chooser.shuffle(ChoiceKind::TaskOrder, all, &mut one_offs, ties, &task_name);
         for mut group in groups {
-            let PlacementState { chooser, ties, .. } = &mut placement;
-            if !chooser.is_seeded && !group.is_sorted_by_key(|task| (task.slot, task.id)) {
+            if !placement.chooser.is_seeded && !group.is_sorted_by_key(|task| (task.slot, task.id))
+            {
                 group.order_by_key(|task| (task.slot, task.id));
             }
+            if is_explored {
+                placement.arrange_tasks(&mut group);
+            }
+            let PlacementState { chooser, ties, .. } = &mut placement;
             let service = ChoiceSubject::Service(group[0].service_id);
             chooser.shuffle(ChoiceKind::TaskOrder, service, &mut group, ties, &task_name);
             decide_group(
@@ -481,6 +497,9 @@ impl Scheduler {
                 }
             }
         }
+        if is_explored {
+            placement.note_decisions(&decisions);
+        }
         (decisions, placement.unconverged)
     }
 
@@ -505,6 +524,34 @@ impl Scheduler {
             }
         }
         (groups.into_values().collect(), one_offs)
+    }
+}
+
+impl HasFuture for Scheduler {
+    fn tell(&self, facts: &mut StateFacts<'_>) {
+        let Self {
+            view,
+            queue,
+            pre_pending,
+            pre_ever,
+            is_tick_required,
+            debounce,
+            is_timer_armed,
+        } = self;
+        facts.require(debounce.is_none() && !is_timer_armed);
+        facts.of_swarm("tick", is_tick_required);
+        let store = facts.store;
+        for (what, tasks) in [
+            ("queued", queue.to_vec()),
+            ("to be confirmed", pre_pending.iter().copied().collect()),
+            // A failure of these is not held against their node. Those of global services always are among them.
+            ("preassigned", pre_ever.iter().copied().collect()),
+        ] {
+            for task in tasks.into_iter().filter_map(|it| store.task(it)) {
+                facts.of_task(task, what, ());
+            }
+        }
+        view.tell(facts);
     }
 }
 

@@ -47,7 +47,7 @@ impl OneOffs {
     ) -> Result<PlacedTask, String> {
         let ranked = self
             .ranked
-            .get_or_insert_with(|| placement.ranked_nodes(None).into());
+            .get_or_insert_with(|| placement.ranked_nodes(&[]).into());
         let found = self
             .shapes
             .iter()

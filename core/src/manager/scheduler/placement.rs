@@ -7,6 +7,7 @@
 
 use std::sync::Arc;
 
+use super::alike::arrange_branches;
 use super::filters::Pipeline;
 use super::order::OrderKey;
 use super::tree::{Candidates, DecisionTree, SpreadPreference};
@@ -153,7 +154,7 @@ impl<O: Observer> PlacementState<'_, O> {
         let mut pipeline = Pipeline::new(&members[0]);
         let spreads = spreads_of(&members[0]);
         let service = members[0].service_id;
-        let mut ranked = self.ranked_nodes(service);
+        let mut ranked = self.ranked_nodes(&members);
         let mut wishes = Wishes::new(self.chooser.chance, self.view, &ranked, &members);
         if let Some(wishes) = &wishes {
             wishes.rank(&mut ranked, |node| {
@@ -186,9 +187,13 @@ impl<O: Observer> PlacementState<'_, O> {
         }
     }
 
-    /// The nodes in the order that stands for upstream's iteration over a Go map.
-    pub(super) fn ranked_nodes(&mut self, service: Option<ServiceId>) -> Vec<NodeId> {
+    /// The nodes in the order that stands for upstream's iteration over a Go map: for a group, or else for any tasks.
+    pub(super) fn ranked_nodes(&mut self, members: &[Arc<Task>]) -> Vec<NodeId> {
+        let service = members.first().and_then(|it| it.service_id);
         let mut ranked = self.view.order().to_vec();
+        if self.chooser.chance.is_explored() {
+            self.arrange_nodes(&mut ranked, members);
+        }
         self.chooser.shuffle(
             ChoiceKind::NodeOrder,
             ChoiceSubject::Service(service),
@@ -255,13 +260,14 @@ impl Keys {
     }
 
     #[inline]
+    pub(super) fn failures_on(&self, node: NodeId) -> u32 {
+        let found = self.failures.binary_search_by_key(&node, |&(node, _)| node);
+        found.map_or(0, |index| self.failures[index].1)
+    }
+
+    #[inline]
     pub(super) fn key(&self, view: &SchedulerView, node: NodeId, rank: usize) -> OrderKey {
-        let failures = if self.failures.is_empty() {
-            0
-        } else {
-            let found = self.failures.binary_search_by_key(&node, |&(node, _)| node);
-            found.map_or(0, |index| self.failures[index].1)
-        };
+        let failures = self.failures_on(node);
         let service_tasks = view.active_tasks_of_service(self.service, node);
         let active_tasks = view.node(node).map_or(0, |info| info.active_tasks);
         let rank = u32::try_from(rank).expect("fewer than 2^32 nodes");
@@ -310,6 +316,14 @@ impl<O: Observer> Descent<'_, '_, O> {
             let mut remainder = total % room_count;
             is_converging = false;
             let mut visits: Vec<usize> = (0..branches.len()).filter(|&i| has_room[i]).collect();
+            if self.placement.chooser.chance.is_explored() {
+                arrange_branches(
+                    &mut self.placement.chooser,
+                    (&self.tree, &branches),
+                    &mut visits,
+                    remainder,
+                );
+            }
             self.placement.chooser.shuffle(
                 ChoiceKind::BranchOrder,
                 ChoiceSubject::Service(self.service),

@@ -17,6 +17,7 @@ use crate::base::collections::{
 };
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{MINUTE, SimTime};
+use crate::state::facts::{HasFuture, StateFacts};
 use crate::state::model::{
     Availability, GenericResource, Node, NodeState, PortProtocol, PublishMode, Task,
 };
@@ -405,6 +406,47 @@ impl NodeInfo {
                 self.available_cpu_nano = 0;
                 self.available_memory_bytes = 0;
                 self.available_generic.clear();
+            }
+        }
+    }
+}
+
+impl HasFuture for SchedulerView {
+    fn tell(&self, facts: &mut StateFacts<'_>) {
+        let Self {
+            nodes,
+            failures,
+            // These follow from the store, or only save work.
+            order: _,
+            order_is_stale: _,
+            entries_made: _,
+            known: _,
+            active_by_service: _,
+            volumes: _,
+            revision: _,
+        } = self;
+        // As upstream, it can disagree with the store.
+        for it in nodes.iter().flatten() {
+            let room = (
+                it.available_cpu_nano,
+                it.available_memory_bytes,
+                it.used_host_ports.len(),
+            );
+            facts.of_node(it.node.id, "room", (it.is_available, it.active_tasks, room));
+        }
+        for ((service, version), by_node) in failures {
+            let current = service.and_then(|it| facts.store.service(it));
+            // No new task has an older version.
+            if current.is_some_and(|it| it.spec_version.index == *version || *version == 0) {
+                for (&node, at) in by_node
+                    .iter()
+                    .flat_map(|(node, all)| all.iter().map(move |at| (node, at)))
+                {
+                    let age_ns = facts.now.since(*at);
+                    if age_ns <= FAILURE_WINDOW_NS {
+                        facts.of_node(node, "failure", (service, age_ns));
+                    }
+                }
             }
         }
     }

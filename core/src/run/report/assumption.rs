@@ -100,6 +100,9 @@ assumptions! {
     Entrances "entrances",
         "requests to these routes and host ports succeed while their services serve",
         "clients under `traffic`, or `swarmlab check` without `--depth`";
+    Straggler "straggler",
+        "when a manager fails, at most one worker that used it is slow enough to be marked down",
+        "`--seeds` draws all delays at random";
 }
 
 impl AssumptionKind {

@@ -65,6 +65,14 @@ pub fn prometheus(verdict: &Verdict) -> String {
         "The number of things that the check could not find out.",
         plain(unknown as u64),
     );
+    let certainty = verdict.certainty.iter();
+    gauge(
+        "runs",
+        "The number of runs, and whether they cover every choice or a sample, or decide nothing.",
+        certainty
+            .map(|it| (format!("{{covers=\"{}\"}}", it.kind.as_str()), it.runs))
+            .collect(),
+    );
     let taken = verdict.snapshot.iter().map(|it| (String::new(), it.unix_s));
     gauge(
         "snapshot_timestamp_seconds",

@@ -12,6 +12,7 @@
 pub mod accepted;
 mod assumption;
 pub mod availability;
+pub(crate) mod certainty;
 pub mod document;
 mod engine_bugs;
 pub mod finding;

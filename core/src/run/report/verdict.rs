@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 pub use super::assumption::AssumptionKind;
+pub use super::certainty::{Certainty, CertaintyKind, Odds};
 use super::document::{Document, DocumentPart, ListItem, Rating, TestCase};
 pub use super::engine_bugs::BugExposure;
 use super::finding::RatedFinding;
@@ -41,6 +42,9 @@ pub struct Verdict {
     /// What is wrong with the swarm, the worst first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub findings: Vec<RatedFinding>,
+    /// How much of all that is left to chance a search has tried. Only `check` has it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub certainty: Option<Certainty>,
     /// The races that the result hangs on.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub races: Vec<DecidingRace>,
@@ -139,6 +143,7 @@ impl Verdict {
             cut_short: Vec::new(),
             assumed: Vec::new(),
             findings: Vec::new(),
+            certainty: None,
             races: races::deciding(&simulation.swarm().kernel),
             unfollowed: Vec::new(),
             engine_bugs: Vec::new(),
@@ -346,6 +351,36 @@ impl Verdict {
                 remedy: kind.remedy().to_owned(),
             }),
         }
+    }
+
+    /// Says for which choices a search knows what holds. Call it last, when it is known whether the search was aborted.
+    pub(crate) fn set_certainty(&mut self, certainty: Certainty, does_any_hold: bool) {
+        let certainty = certainty.unless(self.is_aborted);
+        self.cut_short.extend(
+            certainty
+                .unknown()
+                .filter(|_| does_any_hold)
+                .map(str::to_owned),
+        );
+        self.certainty = Some(certainty);
+    }
+
+    /// The same as [`Self::sign`] for a search. With `holds`, its headline ends with what does.
+    pub(crate) fn sign_search(&self, mut document: Document, holds: bool) -> Document {
+        if let Some(certainty) = self.certainty {
+            certainty.sign(&mut document, holds);
+        }
+        self.sign(document)
+    }
+
+    /// Adds an assumption that is about no subject in particular.
+    pub(crate) fn assume_in_general(&mut self, kind: AssumptionKind) {
+        self.assumed.push(Assumption {
+            kind: kind.as_str().to_owned(),
+            what: kind.what().to_owned(),
+            subjects: Vec::new(),
+            remedy: kind.remedy().to_owned(),
+        });
     }
 
     /// Puts the verdict into a document that lists the problems of its run.

@@ -174,7 +174,7 @@ struct ScenarioFile {
     /// The seed of all random numbers; 1 by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     seed: Option<u64>,
-    /// How ties of the scheduler and races are decided: `by-name` (the default; each race ends as it mostly does) or
+    /// How ties of the scheduler and races are decided. With this key, `check` plays only that draw: `by-name` (the default; each race ends as it mostly does) or
     /// `seeded`.
     #[serde(skip_serializing_if = "Option::is_none")]
     ties: Option<Ties>,
@@ -260,9 +260,11 @@ fn first_manager(nodes: &[NodeSetup]) -> &str {
     node.map_or("", |node| node.name.as_str())
 }
 
-/// Resolves names, fills in defaults and checks values.
-fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) -> ParsedScenario {
-    let mut checker = check::Checker::new(diagnostics);
+fn check_version_and_limits(
+    file: &ScenarioFile,
+    root: NodeRef<'_>,
+    checker: &mut check::Checker<'_>,
+) {
     if let Some(version) = file.version
         && version != VERSION
     {
@@ -285,6 +287,12 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
             checker.error(Code::Limit, root.key_span(key), message);
         }
     }
+}
+
+/// Resolves names, fills in defaults and checks values.
+fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) -> ParsedScenario {
+    let mut checker = check::Checker::new(diagnostics);
+    check_version_and_limits(file, root, &mut checker);
     let cluster_tree = root.get("cluster");
     let (nodes, engine_versions) = cluster::lower(&file.cluster, cluster_tree, &mut checker);
     let cluster_is_whole =
@@ -360,6 +368,8 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
         uses_well_known_images: file.well_known_images,
         engine_versions,
         choices: choices.unwrap_or_default(),
+        fixes_ties: file.ties == Some(Ties::ByName),
+        edits: Vec::new(),
         operations: operations.unwrap_or_default(),
         teaching,
     }
@@ -410,6 +420,8 @@ fn warn_about_the_end(scenario: &Scenario, diagnostics: &mut Diagnostics) {
 fn raise(parsed: &ParsedScenario) -> ScenarioFile {
     // No `..`: a new field must not be forgotten here.
     let ParsedScenario {
+        fixes_ties,
+        edits: _,
         scenario,
         uses_well_known_images,
         engine_versions,
@@ -431,7 +443,7 @@ fn raise(parsed: &ParsedScenario) -> ScenarioFile {
         title: scenario.title.clone(),
         description: scenario.description.clone(),
         seed: (scenario.seed != 1).then_some(scenario.seed),
-        ties: (scenario.ties != Ties::default()).then_some(scenario.ties),
+        ties: (scenario.ties != Ties::default() || *fixes_ties).then_some(scenario.ties),
         until: scenario.until.map(Into::into),
         cluster,
         timing: scenario.timing.clone(),

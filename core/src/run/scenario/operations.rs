@@ -292,6 +292,12 @@ impl OperationFilter {
         }
     }
 
+    /// The nodes, labels and services that it names.
+    pub(crate) fn subjects(&self) -> impl Iterator<Item = &str> {
+        let named = self.only.iter().flatten().chain(&self.except);
+        named.map(|(it, _)| it.subject.as_str())
+    }
+
     /// The commands that it may add.
     pub(crate) fn commands(&self) -> impl Iterator<Item = &str> {
         let named = self

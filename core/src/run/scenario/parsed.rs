@@ -9,6 +9,7 @@ use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::yaml::YamlDocument;
 use crate::state::chance::ChoiceList;
+use crate::state::model::SpecEdit;
 
 /// Everything that a scenario file says. It dereferences to its [`Scenario`].
 ///
@@ -31,6 +32,10 @@ pub struct ParsedScenario {
     pub engine_versions: BTreeMap<String, String>,
     /// What is not left to the default or to the seed.
     pub choices: ChoiceList,
+    /// Whether `ties: by-name` is written out, which asks a search for that one draw.
+    pub(crate) fixes_ties: bool,
+    /// Changes to the services with these names, with which a remedy is tested. No file has them.
+    pub(crate) edits: Vec<(String, SpecEdit)>,
     pub(crate) operations: OperationFilter,
     /// It is written only with [`Scenario::lesson`].
     pub(crate) teaching: Teaching,

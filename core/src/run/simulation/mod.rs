@@ -40,8 +40,9 @@ use crate::docker::daemon::NO_NODE;
 use crate::docker::http::{Request, Response};
 use crate::run::scenario::{Action, Claim, ParsedScenario, Step};
 use crate::shell::Line;
-use crate::state::chance::{ChoiceList, ChoiceMade};
+use crate::state::chance::{ChoiceList, ChoiceMade, Explorer};
 use crate::state::context::Record;
+use crate::state::facts::{HasFuture, StateFacts};
 use crate::swarm::Swarm;
 use std::borrow::Cow;
 
@@ -97,7 +98,17 @@ impl Simulation {
         prepared: &Prepared,
         options: &RunOptions,
     ) -> Result<Self, Diagnostics> {
-        let stage = setup::stage(scenario, prepared, options)?;
+        Self::explored(scenario, prepared, options, None)
+    }
+
+    /// The same for a run whose choices a search may make. It cannot seek.
+    pub(crate) fn explored(
+        scenario: &ParsedScenario,
+        prepared: &Prepared,
+        options: &RunOptions,
+        explorer: Option<Explorer>,
+    ) -> Result<Self, Diagnostics> {
+        let stage = setup::stage(scenario, prepared, options, explorer)?;
         let history = if options.forget_past {
             History::without_snapshots(stage)
         } else {
@@ -276,6 +287,11 @@ impl Simulation {
     /// [`RunOptions::notes_choices`].
     pub fn choices_made(&self) -> &[ChoiceMade] {
         self.swarm().kernel.chance.made()
+    }
+
+    /// What makes the choices, if a search does.
+    pub(crate) fn explorer(&mut self) -> Option<&mut Explorer> {
+        self.history.world_mut().swarm.kernel.chance.explorer()
     }
 
     /// The commands and faults applied from outside so far, with their times.
@@ -479,6 +495,12 @@ impl Simulation {
             },
             action => Input::Act(action),
         });
+    }
+}
+
+impl HasFuture for Simulation {
+    fn tell(&self, facts: &mut StateFacts<'_>) {
+        self.history.world().tell(facts);
     }
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::base::budget::Budget;
 use crate::base::time::SimTime;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::{ParsedScenario, Scenario};
 use crate::state::context::{Amendment, Choices, Ties};
 
 /// How a scenario is run. Start from [`RunOptions::default`], and set the fields that matter.
@@ -47,6 +47,18 @@ impl RunOptions {
         scenario.seed = self.seed.unwrap_or(scenario.seed);
         scenario.ties = self.ties.unwrap_or(scenario.ties);
         scenario.until = self.until.or(scenario.until);
+    }
+}
+
+impl ParsedScenario {
+    /// A copy with the seed, the ties and the end of some options.
+    pub(crate) fn with_options(&self, options: &RunOptions) -> Self {
+        self.edited(|it| {
+            options.put_into(it);
+            it.fixes_ties = options
+                .ties
+                .map_or(it.fixes_ties, |ties| ties == Ties::ByName);
+        })
     }
 }
 

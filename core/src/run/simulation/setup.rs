@@ -13,6 +13,7 @@ use crate::base::ids::NodeId;
 use crate::base::units::Duration;
 use crate::run::scenario::{NodeSetup, ParsedScenario, Scenario};
 use crate::shell::Line;
+use crate::state::chance::Explorer;
 use crate::state::context::{Components, Settings};
 use crate::state::engine::EngineTiming;
 use crate::state::model::{
@@ -57,6 +58,7 @@ pub(super) fn stage(
     scenario: &ParsedScenario,
     prepared: &Prepared,
     options: &RunOptions,
+    explorer: Option<Explorer>,
 ) -> Result<Stage, Diagnostics> {
     let steps = Arc::clone(&prepared.steps);
     let problems = problems(scenario, &steps);
@@ -91,6 +93,8 @@ pub(super) fn stage(
     if options.notes_choices {
         swarm.kernel.chance.write_down();
     }
+    swarm.kernel.chance.explore(explorer);
+    swarm.kernel.edits = scenario.edits.as_slice().into();
     swarm.kernel.meter = Meter::new(options.budget);
     if let Some(latency) = scenario.timing.network_latency {
         swarm.kernel.network = crate::state::network::HostNetwork::new(latency.0);

@@ -8,26 +8,34 @@
 //!
 //! The draw is made even if the list overrides it, so one entry does not shift the draws of others. `kind` is the
 //! table of all points, and `race` has the odds of races.
+//!
+//! In a search, an `explorer` takes the place of the seed and of the default. It follows a `tape`, and a `pace` for delays.
 
+mod explorer;
 mod kind;
 mod ledger;
 mod list;
+mod pace;
 pub(crate) mod race;
+mod tape;
 
 use std::sync::Arc;
 
+pub(crate) use explorer::{Alike, Explorer, Likeness};
 pub use kind::ChoiceKind;
 pub(crate) use kind::{ChoiceForm, ChoiceScope};
 pub(crate) use ledger::ChoiceFate;
 pub use ledger::{ChoiceMade, ChoiceOptions};
 pub use list::{Choice, ChoiceList, ChoiceValue};
 pub use race::{Race, RaceOutcome};
+pub(crate) use tape::{DrawScript, Tape};
 
 use self::ledger::Ledger;
 use crate::base::collections::FlatMap;
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::rng::Stream;
 use crate::base::time::SimTime;
+use crate::state::facts::{HasFuture, StateFacts};
 use crate::state::model::Task;
 use crate::state::store::{Change, Store};
 
@@ -41,6 +49,7 @@ pub(crate) struct Chance {
     ledger: Option<Arc<Ledger>>,
     /// The first race of each kind that has decided something for a service, by its name.
     deciding: Arc<FlatMap<(ChoiceKind, String), RaceRun>>,
+    explorer: Option<Box<Explorer>>,
 }
 
 /// How a race has ended.
@@ -90,6 +99,28 @@ impl Chance {
     /// Draws everything from another seed from now on.
     pub(crate) const fn reseed(&mut self, seed: u64) {
         (self.seed, self.is_reseeded) = (seed, true);
+    }
+
+    /// Lets a search make the choices.
+    pub(crate) fn explore(&mut self, explorer: Option<Explorer>) {
+        self.explorer = explorer.map(Box::new);
+    }
+
+    /// What makes the choices, if a search does.
+    #[inline]
+    pub(crate) fn explorer(&mut self) -> Option<&mut Explorer> {
+        self.explorer.as_deref_mut()
+    }
+
+    /// Whether there is one. Callers ask first and do not inline the rest, which keeps it out of the page's first download.
+    #[inline]
+    pub(crate) const fn is_explored(&self) -> bool {
+        self.explorer.is_some()
+    }
+
+    /// The explorer, to look at.
+    pub(crate) fn explored_by(&self) -> Option<&Explorer> {
+        self.explorer.as_deref()
     }
 
     /// A stream whose blocks are the lots of tasks, so that an additional task does not affect the others.
@@ -143,8 +174,33 @@ impl Chance {
     }
 }
 
+impl HasFuture for Chance {
+    fn tell(&self, facts: &mut StateFacts<'_>) {
+        let Self {
+            // The context tells the seed.
+            seed: _,
+            is_reseeded,
+            ledger,
+            deciding: _,
+            explorer,
+        } = self;
+        // An entry for the third time makes it matter how often a choice was met.
+        let mut fates = ledger.iter().flat_map(|it| it.fates());
+        facts.require(
+            !is_reseeded
+                && fates.all(|(it, fate)| {
+                    it.nth.is_none() || it.of.is_some() && *fate != ChoiceFate::Unmet
+                }),
+        );
+        if let Some(route) = explorer.as_ref().and_then(|it| it.pace.route) {
+            facts.of_node(route, "route", ());
+        }
+    }
+}
+
 impl Chooser<'_> {
-    /// Orders items that upstream takes from a map. They stay as they are by default.
+    /// Orders items that upstream takes from a map. They stay as they are by default, so a search has them
+    /// [arranged](Explorer::arrange) before.
     #[inline]
     pub(crate) fn shuffle<T>(
         &mut self,
@@ -201,8 +257,11 @@ impl Chooser<'_> {
         kind: ChoiceKind,
         node: NodeId,
         range_ns: [u64; 2],
-        drawn_ns: u64,
+        mut drawn_ns: u64,
     ) -> u64 {
+        if let Some(explorer) = self.chance.explorer() {
+            drawn_ns = explorer.delay_ns(kind, node, range_ns);
+        }
         let Some(ledger) = &mut self.chance.ledger else {
             return drawn_ns;
         };
@@ -243,6 +302,7 @@ impl Chooser<'_> {
         let drawn = (self.is_seeded)
             .then(|| self.chance.lots(&purpose).below(nodes.len() as u64))
             .and_then(|index| usize::try_from(index).ok());
+        let drawn = drawn.or_else(|| Some(self.chance.explorer()?.tape.decide(nodes.len())));
         (!nodes.is_empty()).then(|| self.node(kind, of, &options, drawn.unwrap_or(0)))
     }
 
@@ -309,8 +369,15 @@ impl Chooser<'_> {
         kind: ChoiceKind,
         of: ChoiceSubject<'_>,
         options: [(&str, u64); 2],
-        is_drawn: bool,
+        mut is_drawn: bool,
     ) -> bool {
+        if let Some(explorer) = self
+            .chance
+            .explorer()
+            .filter(|_| options.iter().all(|it| it.1 > 0))
+        {
+            is_drawn = explorer.tape.decide(2) == 1;
+        }
         let Some(ledger) = &mut self.chance.ledger else {
             return is_drawn;
         };

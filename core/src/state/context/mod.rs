@@ -6,6 +6,7 @@
 mod changed;
 mod choices;
 mod event;
+mod future;
 mod gaps;
 mod incidents;
 mod recent;
@@ -36,7 +37,7 @@ use crate::state::chance::{Chance, ChoiceList, Chooser};
 use crate::state::endpoints::{Endpoints, ServiceEndpoints};
 use crate::state::engine::bugs::EngineBug;
 use crate::state::engine::{HostPorts, Hosts, Images, LocalVolumes};
-use crate::state::model::{Node, NodeDescription};
+use crate::state::model::{Node, NodeDescription, SpecEdit};
 use crate::state::network::{Absences, HostNetwork};
 use crate::state::observed::Observed;
 use crate::state::raft::{Elections, Group, Snapshots, Surroundings};
@@ -103,6 +104,8 @@ pub struct Context {
     pub(crate) meter: Meter,
     /// What the runner of containers has not seen yet.
     pub(crate) container_news: ContainerNews,
+    /// Changes that a remedy makes to the services with these names, whatever commands say.
+    pub(crate) edits: Arc<[(String, SpecEdit)]>,
     /// Decisions taken from a recording, if the run follows one.
     pub followed: Option<Replay>,
 }
@@ -166,6 +169,7 @@ impl Context {
             observed: Arc::default(),
             meter: Meter::default(),
             container_news: ContainerNews::default(),
+            edits: Arc::default(),
             followed: settings.choices.clone().map(Replay::new),
             settings: Arc::new(settings),
         }

@@ -372,6 +372,18 @@ pub struct ResourceAmounts {
 }
 
 impl ResourceAmounts {
+    /// Whether so much CPU and memory are enough for all of these together, and none asks for anything else.
+    pub(crate) fn fit<'r>(
+        mut all: impl Iterator<Item = &'r Self>,
+        (mut cpu_nano, mut memory_bytes): (i64, i64),
+    ) -> bool {
+        all.all(|it| {
+            cpu_nano = cpu_nano.saturating_sub(it.cpu_nano);
+            memory_bytes = memory_bytes.saturating_sub(it.memory_bytes);
+            it.is_empty() || cpu_nano >= 0 && memory_bytes >= 0 && it.generic.is_empty()
+        })
+    }
+
     /// Whether all amounts are zero.
     pub fn is_empty(&self) -> bool {
         self.cpu_nano == 0 && self.memory_bytes == 0 && self.generic.is_empty()

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::json;
 
-use super::{HealthConfig, RestartCondition, ServiceMode, ServiceSpec, UpdateOrder};
+use super::{FailureAction, HealthConfig, RestartCondition, ServiceMode, ServiceSpec, UpdateOrder};
 use crate::base::time::{SECOND, format_duration};
 use crate::shell::quoted;
 
@@ -16,7 +16,11 @@ const LISTENS_RETRIES: u64 = 60;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SpecEdit {
     UnlimitedRestarts,
+    /// In nanoseconds.
+    RestartWindow(u64),
     RestartAlways,
+    RollBackOnFailure,
+    ContinueOnFailure,
     PerNode(u64),
     /// Over a label such as `node.labels.zone`.
     Spread(String),
@@ -43,6 +47,28 @@ pub(crate) struct EditForms {
 }
 
 impl SpecEdit {
+    /// Whether a spec that is sent lacks it. One more replica is for the spec that has one less: others come from scaling.
+    pub(crate) fn is_for(&self, spec: &ServiceSpec) -> bool {
+        match self {
+            Self::Replicas(count, _) => {
+                spec.mode
+                    == ServiceMode::Replicated {
+                        replicas: count - 1,
+                    }
+            }
+            Self::Constraint(it) => !spec.task.placement.constraints.contains(it),
+            _ => true,
+        }
+    }
+
+    /// Whether it changes where tasks may run or prefer to.
+    pub(crate) const fn is_of_placement(&self) -> bool {
+        matches!(
+            self,
+            Self::PerNode(_) | Self::Spread(_) | Self::Replicas(_, Some(_))
+        )
+    }
+
     /// Changes a spec as its flags do.
     pub(crate) fn apply(&self, spec: &mut ServiceSpec) {
         let ServiceSpec {
@@ -60,6 +86,16 @@ impl SpecEdit {
             Self::UnlimitedRestarts => {
                 let restart = &mut Arc::make_mut(task).restart;
                 restart.get_or_insert_default().max_attempts = 0;
+            }
+            Self::RollBackOnFailure => {
+                (configs.take(1)).for_each(|it| it.failure_action = FailureAction::Rollback);
+            }
+            Self::ContinueOnFailure => {
+                (configs.take(1)).for_each(|it| it.failure_action = FailureAction::Continue);
+            }
+            Self::RestartWindow(window_ns) => {
+                let restart = &mut Arc::make_mut(task).restart;
+                restart.get_or_insert_default().window_ns = window_ns;
             }
             Self::RestartAlways => {
                 let restart = &mut Arc::make_mut(task).restart;
@@ -97,6 +133,7 @@ impl SpecEdit {
     }
 
     /// How it is written for the service with this name.
+    #[expect(clippy::too_many_lines, reason = "a table with one row for each edit")]
     pub(crate) fn forms(&self, name: &str) -> EditForms {
         let (words, (flags, keys)) = match self {
             Self::UnlimitedRestarts => (
@@ -104,6 +141,30 @@ impl SpecEdit {
                 (
                     "--restart-max-attempts 0".to_owned(),
                     deploy("restart_policy: {max_attempts: 0}"),
+                ),
+            ),
+            Self::RestartWindow(window_ns) => {
+                let window = format_duration(*window_ns);
+                (
+                    format!("count only the restarts of {name} in the last {window}"),
+                    (
+                        format!("--restart-window {window}"),
+                        deploy(&format!("restart_policy: {{window: {window}}}")),
+                    ),
+                )
+            }
+            Self::RollBackOnFailure => (
+                format!("roll an update of {name} back if it fails"),
+                (
+                    "--update-failure-action rollback".to_owned(),
+                    deploy("update_config: {failure_action: rollback}"),
+                ),
+            ),
+            Self::ContinueOnFailure => (
+                format!("go on with an update of {name} if a task fails"),
+                (
+                    "--update-failure-action continue".to_owned(),
+                    deploy("update_config: {failure_action: continue}"),
                 ),
             ),
             Self::RestartAlways => (
@@ -241,8 +302,11 @@ mod tests {
             format!(
                 "{:?}",
                 (
-                    (spec.mode, configs.map(|it| (it.order, it.parallelism))),
-                    (restart.condition, restart.max_attempts),
+                    (
+                        spec.mode,
+                        configs.map(|it| (it.order, it.parallelism, it.failure_action))
+                    ),
+                    (restart.condition, restart.max_attempts, restart.window_ns),
                     (
                         &task.placement.constraints,
                         &task.placement.preferences,
@@ -255,6 +319,9 @@ mod tests {
         for edit in [
             SpecEdit::UnlimitedRestarts,
             SpecEdit::RestartAlways,
+            SpecEdit::RestartWindow(30 * SECOND),
+            SpecEdit::RollBackOnFailure,
+            SpecEdit::ContinueOnFailure,
             SpecEdit::PerNode(2),
             SpecEdit::Spread("node.labels.zone".to_owned()),
             SpecEdit::Constraint("node.hostname==w1".to_owned()),

@@ -19,6 +19,10 @@ impl Ticks {
         }
     }
 
+    pub(super) const fn phase_ns(self) -> u64 {
+        self.phase_ns
+    }
+
     /// The ticks after the process was suspended for a while.
     #[must_use]
     pub fn paused_for(self, pause_ns: u64) -> Self {

@@ -200,6 +200,11 @@ impl Store {
         self.tasks.len()
     }
 
+    /// The ID of the next new task.
+    pub(crate) fn next_task_id(&self) -> TaskId {
+        TaskId::from_index(self.tasks.next_index())
+    }
+
     /// The ID of the next new node.
     pub(crate) fn next_node_id(&self) -> NodeId {
         NodeId::from_index(self.nodes.next_index())

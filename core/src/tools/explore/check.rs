@@ -4,9 +4,12 @@
 //! A node gets no fault while the scenario types a command at it: an operator would notice the fault and
 //! type the command later. The verdict names what that leaves out. Commands that only read are not played.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::cases::{CaseList, cases, counts, singles};
+pub use super::check_draws::DrawTally;
+use super::check_draws::{CheckDraws, CheckWorld};
+use super::draws::{DrawCount, DrawLimits};
 use super::fault::{Kind, TimedFault};
 use super::findings::Findings;
 use super::requirement::{Cost, Judged, Requirement, expectations, requirements};
@@ -18,7 +21,8 @@ use crate::run::report::finding::{RatedFinding, SwarmFinding, SwarmObserver};
 use crate::run::report::problems::{Problem, ProblemSeverity};
 use crate::run::report::verdict::{self, Assumption};
 use crate::run::scenario::{ParsedScenario, Step};
-use crate::run::simulation::{End, RunOptions, Simulation};
+use crate::run::simulation::{End, Prepared, RunOptions, Simulation};
+use crate::state::chance::{Explorer, Tape};
 use crate::state::context::Ties;
 
 /// How long a scenario with a fixed end goes on after the last fault has been reverted.
@@ -35,10 +39,9 @@ pub struct Search {
     pub lasting_ns: u64,
     /// The maximum number of moments at which each fault is tried.
     pub moment_count_max: usize,
-    /// The maximum number of runs.
+    /// The maximum number of runs. Those that the failures leave go to other choices.
     pub run_count_max: usize,
-    /// The number of seeds. With more than one, each stands for another placement that SwarmKit could
-    /// have chosen.
+    /// The number of seeds. With more than one, they make the choices instead of the search.
     pub seed_count: u64,
     /// Whether only the scenario's own expectations count.
     pub only_expected: bool,
@@ -72,8 +75,12 @@ pub struct Case {
 #[derive(Clone, Debug)]
 pub struct Check {
     /// The scenario, with the requirements as its expectations.
-    scenario: ParsedScenario,
-    options: RunOptions,
+    pub(super) scenario: ParsedScenario,
+    pub(super) options: RunOptions,
+    /// The scenario as it was given, and what was asked of it.
+    pub(super) given: (ParsedScenario, Search),
+    /// None if its seeds make the choices.
+    pub(super) draws: Option<CheckDraws>,
     pub(super) promises: Vec<Judged>,
     /// The problems of the scenario without any fault.
     pub(super) problems: Vec<Problem>,
@@ -101,12 +108,30 @@ pub struct CaseResult {
     pub broken: Violations,
     /// What is wrong in the run, and not as wrong without them. None if the run was not observed.
     pub findings: Option<Vec<SwarmFinding>>,
+    /// How it was played, if the search has made the choices.
+    pub draws: Option<CaseDraws>,
+}
+
+/// The choices under which a case was played.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct CaseDraws {
+    /// How often it was simulated.
+    pub count: usize,
+    /// Whether these were all choices.
+    pub is_whole: bool,
+    /// The requirements that only some of them violate.
+    pub by_chance: Vec<usize>,
+    /// Whether a worker has lost its manager, and found another.
+    pub has_bystander: bool,
 }
 
 impl From<Violations> for CaseResult {
     fn from(broken: Violations) -> Self {
-        let findings = None;
-        Self { broken, findings }
+        Self {
+            broken,
+            ..Self::default()
+        }
     }
 }
 
@@ -131,6 +156,18 @@ impl Check {
     }
 
     pub(super) fn with_cases(
+        scenario: &ParsedScenario,
+        options: &RunOptions,
+        search: &Search,
+        list: CaseList,
+    ) -> Result<Self, Diagnostics> {
+        let mut check = Self::with_even_shares(scenario, options, search, list)?;
+        check.pool_runs();
+        Ok(check)
+    }
+
+    /// The same with as many runs for each case, which is quicker to prepare.
+    pub(super) fn with_even_shares(
         scenario: &ParsedScenario,
         options: &RunOptions,
         search: &Search,
@@ -167,6 +204,8 @@ impl Check {
         let seeds = (0..seed_count.min(search.run_count_max))
             .map(|number| seed.wrapping_add(number as u64));
         let seeds: Vec<u64> = seeds.collect();
+        let explores = super::likeness::explores(written, options, search.seed_count, list);
+        let given = written.with_options(options);
         let options = match search.seed_count {
             0 | 1 => options.clone(),
             _ => RunOptions {
@@ -174,7 +213,9 @@ impl Check {
                 ..options.clone()
             },
         };
-        Ok(Self {
+        let mut check = Self {
+            given: (given, search.clone()),
+            draws: None,
             cases: cases(&singles, &seeds, search, list),
             has_faults: search.fault_count_max > 0,
             scenario,
@@ -185,7 +226,9 @@ impl Check {
             lasting_ns: search.lasting_ns,
             calm,
             calm_findings: (!search.only_expected).then_some(run.findings),
-        })
+        };
+        check.draws = explores.then(|| CheckDraws::of(&check, seed));
+        Ok(check)
     }
 
     /// The title of the scenario.
@@ -314,6 +357,7 @@ impl Check {
             findings.verdict.abort(format!(
                 "the search was interrupted with {missing} runs left"
             ));
+            findings.verdict.certainty = findings.verdict.certainty.map(|it| it.unless(true));
         }
         findings
     }
@@ -342,12 +386,14 @@ impl Check {
 
     /// The scenario of a case with one requirement as its only expectation.
     pub(super) fn kept(&self, case: &Case, promise: usize) -> ParsedScenario {
+        let choices = self.choices_for(case, promise);
         let Judged {
             promise,
             expectation,
             ..
         } = &self.promises[promise];
         let mut scenario = self.scenario(case);
+        scenario.choices = choices;
         scenario.expectations = expectation.iter().cloned().collect();
         let mishaps = case.faults.iter().map(|fault| fault.mishap.to_string());
         let mishaps: Vec<String> = mishaps.collect();
@@ -357,13 +403,18 @@ impl Check {
         scenario
     }
 
-    /// The start of the run without faults.
-    fn undisturbed(&self, seed: u64) -> Simulation {
+    /// The start of the run without faults, after some changes to its scenario and its options.
+    pub(super) fn undisturbed(
+        &self,
+        seed: u64,
+        explorer: Option<Explorer>,
+        edit: impl FnOnce(&mut ParsedScenario, &mut RunOptions),
+    ) -> Simulation {
         let calm = Case {
             seed,
             faults: Vec::new(),
         };
-        let options = RunOptions {
+        let mut options = RunOptions {
             seed: None,
             ties: None,
             until: None,
@@ -371,7 +422,18 @@ impl Check {
             untraced: true,
             ..self.options.clone()
         };
-        Simulation::start(&self.scenario(&calm), &options).expect("the scenario has been played")
+        let mut scenario = self.scenario(&calm);
+        edit(&mut scenario, &mut options);
+        let run = Simulation::explored(&scenario, &Prepared::new(&scenario), &options, explorer);
+        run.expect("the scenario has been played")
+    }
+
+    /// Plays the faults of a case in a run that is not past the first of them, and the rest of the run.
+    pub(super) fn finish(&self, run: &mut Simulation, case: &Case) -> End {
+        let mut steps: Vec<Step> = case.faults.iter().flat_map(TimedFault::steps).collect();
+        steps.order_by_key(|step| step.at);
+        run.add_steps(steps, self.until(case));
+        run.run_to_end()
     }
 }
 
@@ -381,7 +443,8 @@ impl Check {
 /// next case is fast if it has the same seed and its first fault is not earlier.
 #[derive(Clone, Debug, Default)]
 pub struct CheckPlayer {
-    undisturbed: Option<BranchPoint>,
+    /// By world.
+    undisturbed: FlatMap<usize, BranchPoint>,
     /// The requirements that parts of combinations violate. Many combinations share a part.
     parts: FlatMap<Case, Vec<usize>>,
 }
@@ -402,71 +465,150 @@ impl CheckPlayer {
 
     /// The same, with all that is wrong in the run.
     pub fn observe(&mut self, check: &Check, case: &Case) -> CaseResult {
-        self.advance(check, case);
-        let Some((run, end)) = self.ended(check, case) else {
-            return CaseResult::default();
-        };
-        let observer = SwarmObserver::of(&run).after_waiting(end == End::Overtime);
-        let findings =
-            (check.calm_findings.as_ref()).map(|calm| rating::beyond(calm, observer.findings()));
-        let mut broken = violations(check, case, &run);
-        if case.faults.len() > 1 {
-            for without in 0..case.faults.len() {
-                if broken.is_empty() {
-                    break;
-                }
-                let mut fewer = case.clone();
-                fewer.faults.remove(without);
-                let known = self.parts.remove(&fewer).unwrap_or_else(|| {
-                    let ended = self.ended(check, &fewer).into_iter();
-                    let verdict = ended.flat_map(|(run, _)| violations(check, &fewer, &run));
-                    verdict.map(|(promise, _)| promise).collect()
-                });
-                broken.retain(|(promise, _)| !known.contains(promise));
-                self.parts.insert(fewer, known);
+        let mut result = self.draw(check, case, true);
+        for without in (0..case.faults.len()).filter(|_| case.faults.len() > 1) {
+            if result.broken.is_empty() {
+                break;
             }
+            let mut fewer = case.clone();
+            fewer.faults.remove(without);
+            let known = self.parts.remove(&fewer).unwrap_or_else(|| {
+                // A part may begin later, and the next case as early as this one.
+                let mut own = Self {
+                    undisturbed: self.undisturbed.clone(),
+                    parts: FlatMap::new(),
+                };
+                own.draw(check, &fewer, false)
+                    .broken
+                    .into_iter()
+                    .map(|it| it.0)
+                    .collect()
+            });
+            result
+                .broken
+                .retain(|(promise, _)| !known.contains(promise));
+            self.parts.insert(fewer, known);
         }
+        result
+    }
+
+    /// The worst of the draws of a case.
+    fn draw(&mut self, check: &Check, case: &Case, observes: bool) -> CaseResult {
+        let (mut worst, mut findings) = (FlatMap::<usize, (Cost, usize)>::new(), Vec::new());
+        let mut draws = CaseDraws::default();
+        let played = self.each_draw(check, case, &mut |run, end, world| {
+            for (promise, cost) in violations(check, case, run) {
+                if world.is_none_or(|it| !it.excused.contains(&promise)) {
+                    let known = worst.entry(promise).or_insert_with(|| (cost.clone(), 0));
+                    known.1 += 1;
+                    if cost.size > known.0.size {
+                        known.0 = cost;
+                    }
+                }
+            }
+            if let Some(calm) = check.calm_findings.as_ref().filter(|_| observes) {
+                let observer = SwarmObserver::of(run).after_waiting(end == End::Overtime);
+                let mut seen = rating::beyond(calm, observer.findings());
+                seen.retain(|it| world.is_none_or(|world| !world.excuses(check, it)));
+                findings = rating::worst_of(findings.iter().chain(&seen));
+            }
+            draws.has_bystander |= run.explorer().is_some_and(|it| it.pace.has_bystander);
+            true
+        });
+        (draws.count, draws.is_whole) = (played.count, played.is_whole);
+        draws.by_chance = worst
+            .iter()
+            .filter(|it| it.1.1 < played.count)
+            .map(|it| *it.0)
+            .collect();
         CaseResult {
-            broken,
-            findings: Some(findings.unwrap_or_default()),
+            broken: worst
+                .into_iter()
+                .map(|(promise, it)| (promise, it.0))
+                .collect(),
+            findings: Some(findings),
+            draws: check.draws.as_ref().map(|_| draws),
         }
     }
 
-    /// Advances the run without faults to the first fault of a case.
-    fn advance(&mut self, check: &Check, case: &Case) {
+    /// Shows the end of each draw of a case to `see`, with its world if it has one, until that returns false.
+    pub(super) fn each_draw(
+        &mut self,
+        check: &Check,
+        case: &Case,
+        see: &mut dyn FnMut(&mut Simulation, End, Option<&CheckWorld>) -> bool,
+    ) -> DrawCount {
+        let worlds = check.draws.as_ref().map_or(&[][..], |it| &it.worlds);
+        let limits = check
+            .draws
+            .as_ref()
+            .map_or(DrawLimits::ONE, |it| it.limits(case));
+        let faults = case.faults.iter().map(|it| {
+            format!(
+                "{} {} {}",
+                it.at_ns.0,
+                it.mishap.kind.as_str(),
+                it.mishap.subject
+            )
+        });
+        limits.each(
+            (case.seed, &faults.collect::<String>()),
+            false,
+            &mut |mut tape| {
+                let index = tape.decide(worlds.len());
+                let mut run = self.before(check, case, index).fork();
+                // Without a fault, a world goes on as it was drawn.
+                let is_drawn = !case.faults.is_empty();
+                if let Some(explorer) = run.explorer().filter(|_| is_drawn) {
+                    // Worlds that part only later are still one.
+                    tape.note_rest(explorer.tape.effect());
+                    explorer.begin(std::mem::take(&mut tape));
+                }
+                let end = check.finish(&mut run, case);
+                let goes_on = see(&mut run, end, worlds.get(index));
+                let own = run
+                    .explorer()
+                    .filter(|_| is_drawn)
+                    .map(|it| std::mem::take(&mut it.tape));
+                goes_on.then(|| own.unwrap_or(tape))
+            },
+        )
+    }
+
+    /// The run without faults of a world, just before the first fault of a case.
+    pub(super) fn before(&mut self, check: &Check, case: &Case, world: usize) -> &Simulation {
         let first = case
             .faults
             .first()
             .map_or(SimTime::ZERO, |fault| fault.at_ns);
-        let known = self.undisturbed.take();
+        let known = self.undisturbed.remove(&world);
         if known.as_ref().is_some_and(|known| known.seed != case.seed) {
             self.parts = FlatMap::new();
         }
         let known = known.filter(|known| known.seed == case.seed && known.before <= first);
-        let mut run =
-            known.map_or_else(|| Box::new(check.undisturbed(case.seed)), |known| known.run);
+        let start = || {
+            let explorer = check
+                .draws
+                .as_ref()
+                .map(|it| it.explorer(Tape::new(it.worlds[world].script.clone(), None)));
+            Box::new(check.undisturbed(case.seed, explorer, |_, _| {}))
+        };
+        let mut run = known.map_or_else(start, |known| known.run);
         run.run_up_to(first);
-        self.undisturbed = Some(BranchPoint {
-            seed: case.seed,
-            before: first,
-            run,
-        });
-    }
-
-    /// The run of a case at its end. Its first fault must not be earlier than the present moment of the run without
-    /// faults.
-    fn ended(&self, check: &Check, case: &Case) -> Option<(Simulation, End)> {
-        let mut run = self.undisturbed.as_ref()?.run.fork();
-        let mut steps: Vec<Step> = case.faults.iter().flat_map(TimedFault::steps).collect();
-        steps.order_by_key(|step| step.at);
-        run.add_steps(steps, check.until(case));
-        let end = run.run_to_end();
-        Some((run, end))
+        &self
+            .undisturbed
+            .entry(world)
+            .or_insert(BranchPoint {
+                seed: case.seed,
+                before: first,
+                run,
+            })
+            .run
     }
 }
 
 /// The requirements that the run of a case violates.
-fn violations(check: &Check, case: &Case, run: &Simulation) -> Violations {
+pub(super) fn violations(check: &Check, case: &Case, run: &Simulation) -> Violations {
     let promises = check.promises.iter().enumerate();
     let promises = promises.filter(|(_, judged)| judged.is_about(case));
     // A run that was stopped has not shown that anything holds.

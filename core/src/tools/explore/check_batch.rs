@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::batch::{Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line};
 use super::cases::CaseList;
-use super::check::{Case, CaseResult, Check, CheckPlayer, Search};
+use super::check::{Case, CaseDraws, CaseResult, Check, CheckPlayer, Search};
 use super::findings::Findings;
 use super::requirement::{Cost, Requirement};
 use crate::base::diagnostic::Diagnostics;
@@ -36,6 +36,8 @@ struct CheckRecord<'c> {
     case: &'c Case,
     broken: Vec<StoredViolation<&'c Requirement, &'c Message>>,
     findings: &'c Option<Vec<SwarmFinding>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    draws: &'c Option<CaseDraws>,
 }
 
 /// What is read of a record. Another version may derive other cases and requirements from a scenario, so
@@ -47,6 +49,7 @@ struct StoredCheckRun {
     broken: Vec<StoredViolation<Value, Message>>,
     /// Versions before 0.3 have none.
     findings: Option<Vec<SwarmFinding>>,
+    draws: Option<CaseDraws>,
 }
 
 /// A violated requirement: written from references, read as values.
@@ -83,6 +86,27 @@ impl CaseBatch {
     /// The search.
     pub const fn check(&self) -> &Check {
         &self.check
+    }
+
+    /// A line for each requirement that a run violates, with its index.
+    pub fn news(
+        &self,
+        number: usize,
+        result: &CaseResult,
+    ) -> impl Iterator<Item = (usize, String)> {
+        result.broken.iter().map(move |&(index, _)| {
+            let faults = self.check.cases[self.order[number]].faults.iter();
+            let faults: Vec<String> = faults.map(|it| it.mishap.to_string()).collect();
+            let faults = if faults.is_empty() {
+                "without any failure".to_owned()
+            } else {
+                faults.join(", ")
+            };
+            (
+                index,
+                format!("{} ({faults})", self.check.promises[index].promise.title()),
+            )
+        })
     }
 
     /// The findings from the verdicts on the first runs. They do not hold unless these are all runs.
@@ -133,6 +157,7 @@ impl Batch for CaseBatch {
                 case,
                 broken: broken.collect(),
                 findings: &verdict.findings,
+                draws: &verdict.draws,
             }));
         }
         Ok(verdict)
@@ -144,6 +169,7 @@ impl Batch for CaseBatch {
             faults,
             broken,
             findings,
+            draws,
         } = from_line(record)?;
         let case = self.order.get(run).map(|&case| &self.check.cases[case]);
         if case.is_none_or(|case| json!(case.faults) != faults) {
@@ -163,7 +189,11 @@ impl Batch for CaseBatch {
             ))
         });
         let broken = broken.collect::<Result<_, String>>()?;
-        Ok(CaseResult { broken, findings })
+        Ok(CaseResult {
+            broken,
+            findings,
+            draws,
+        })
     }
 }
 

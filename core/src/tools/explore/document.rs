@@ -8,6 +8,7 @@ use super::findings::{Finding, Findings};
 use super::requirement::Requirement;
 use crate::base::collections::FlatSet;
 use crate::base::time::{briefly, format_duration};
+use crate::run::report::certainty::grouped;
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, TestCase,
 };
@@ -90,7 +91,7 @@ fn heading(promise: &Requirement) -> String {
 
 impl EffectGroup<'_> {
     /// A line for each kind of effect, with the kinds of faults that cause it.
-    fn details(&self) -> Vec<String> {
+    fn details(&self, findings: &Findings) -> Vec<String> {
         let mut lines = Vec::new();
         let mut kinds_of_effects: Vec<String> = Vec::new();
         for effect in &self.effects {
@@ -104,7 +105,17 @@ impl EffectGroup<'_> {
                 .effects
                 .iter()
                 .filter(|effect| heading(effect.promise) == kind);
-            let texts: Vec<String> = alike.clone().map(FaultEffect::text).collect();
+            let texts: Vec<String> = alike
+                .clone()
+                .map(|effect| {
+                    let odds = findings
+                        .odds
+                        .iter()
+                        .find(|it| (it.promise, it.way) == effect.worst);
+                    let odds = odds.map(|it| format!(" ({})", it.odds)).unwrap_or_default();
+                    format!("{}{odds}", effect.text())
+                })
+                .collect();
             let kinds: FlatSet<Kind> = alike.flat_map(|effect| &effect.kinds).copied().collect();
             let mut line = format!("{kind}: {}", listed(&texts));
             if matches!(self.cause, FailingPart::Node(_)) {
@@ -121,24 +132,14 @@ impl EffectGroup<'_> {
 pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
     let groups = groups(findings);
     let mut parts = Vec::new();
-    let problems = findings.problems.iter().map(|problem| {
-        let verdict = match problem.severity() {
-            ProblemSeverity::Error => Rating::Bad,
-            ProblemSeverity::Warning | ProblemSeverity::Expected => Rating::Warning,
-        };
-        let remedy = problem.remedy().map(|remedy| format!("→ {remedy}"));
-        let details = problem.why().map(|why| why.trim_end().to_owned());
-        let details = details.into_iter().chain(remedy);
-        ListItem::judged(verdict, problem.to_string()).with(details.filter(|_| extent.has_details))
-    });
-    let problems: Vec<ListItem> = problems.collect();
+    let problems = problems(findings, extent);
     if !problems.is_empty() {
         parts.push(DocumentPart::List(problems));
     }
     let shown = groups.iter().take(extent.failure_count_max);
     let items = shown.map(|group| {
         let details = if extent.has_details {
-            group.details()
+            group.details(findings)
         } else {
             Vec::new()
         };
@@ -163,12 +164,12 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
     parts.extend(findings.verdict.other_findings(is_told, extent.has_details));
     let broken = || findings.promises.iter().filter(|one| !one.ways.is_empty());
     if extent.has_details {
-        let remedies: Vec<ListItem> = remedies(broken());
+        let remedies: Vec<ListItem> = remedies(findings);
         if !remedies.is_empty() {
             parts.push(DocumentPart::Heading("What helps".to_owned()));
             parts.push(DocumentPart::List(remedies));
         }
-        parts.push(DocumentPart::Paragraph(findings.tried().to_string()));
+        parts.push(DocumentPart::Paragraph(tried(findings)));
     }
     if findings.runs.len() == 2 && (extent.has_details || findings.hold()) {
         parts.push(DocumentPart::Paragraph(
@@ -179,7 +180,12 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
     let untested = findings.promises.iter().filter(|it| !it.is_tested).count();
     let (bad, all) = (broken().count(), findings.promises.len());
     let has_others = findings.verdict.has_notable_findings();
-    findings.verdict.sign(Document {
+    let holds = if bad == 0 {
+        findings.hold()
+    } else {
+        bad < all && !findings.verdict.is_aborted()
+    };
+    let document = Document {
         title: match findings.title() {
             Some(title) => format!("{title}: what breaks if something fails"),
             None => "What breaks if something fails".to_owned(),
@@ -189,14 +195,15 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
                 "Interrupted with {} runs left: so far, {bad} of {all} requirements do not hold",
                 findings.missing
             ),
-            (0, true) if has_others => format!(
-                "{all} of {all} requirements hold in every run, but there are other findings"
-            ),
-            (0, true) => format!("Nothing breaks: {all} of {all} requirements hold in every run"),
+            (0, true) if has_others => {
+                format!("There are other findings, but {all} of {all} requirements hold")
+            }
+            (0, true) => format!("Nothing breaks: {all} of {all} requirements hold"),
             (0, false) if untested > 0 => {
                 format!("{untested} of {all} requirements were not tested")
             }
             (0, false) => "The scenario has problems even without a failure".to_owned(),
+            _ if holds => format!("{bad} of {all} requirements do not hold; the others do"),
             _ => format!("{bad} of {all} requirements do not hold in every run"),
         },
         verdict: if has_others {
@@ -211,24 +218,66 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
             .map(|one| case(one, file, findings.line_of(&one.promise)))
             .chain((findings.missing > 0).then(|| interrupted(findings.missing)))
             .collect(),
-    })
+    };
+    findings.verdict.sign_search(document, holds)
 }
 
-/// What helps, each remedy once, with the kind of violation that it is for.
-fn remedies<'f>(broken: impl Iterator<Item = &'f Finding>) -> Vec<ListItem> {
-    let mut texts: Vec<String> = Vec::new();
-    for finding in broken {
-        if let Some(remedy) = finding.remedy() {
-            let text = match &finding.promise {
+/// What is wrong without any failure.
+fn problems(findings: &Findings, extent: Extent) -> Vec<ListItem> {
+    let problems = findings.problems.iter().map(|problem| {
+        let verdict = match problem.severity() {
+            ProblemSeverity::Error => Rating::Bad,
+            ProblemSeverity::Warning | ProblemSeverity::Expected => Rating::Warning,
+        };
+        let remedy = problem.remedy().map(|remedy| format!("→ {remedy}"));
+        let details = problem.why().map(|why| why.trim_end().to_owned());
+        let details = details.into_iter().chain(remedy);
+        ListItem::judged(verdict, problem.to_string()).with(details.filter(|_| extent.has_details))
+    });
+    problems.collect()
+}
+
+/// How many runs there were.
+fn tried(findings: &Findings) -> String {
+    let draw_count = findings.verdict.certainty.map_or(0, |it| it.runs);
+    let cases = findings.tried();
+    if draw_count > findings.runs.iter().sum::<usize>() as u64 {
+        format!(
+            "{cases}; with other choices, {} in all",
+            grouped(draw_count)
+        )
+    } else {
+        cases.to_string()
+    }
+}
+
+/// What helps: the changes that were tested, and then each general advice once, with the kind of violation that it is for.
+fn remedies(findings: &Findings) -> Vec<ListItem> {
+    let mut items: Vec<ListItem> = Vec::new();
+    for (index, finding) in findings
+        .promises
+        .iter()
+        .enumerate()
+        .filter(|it| !it.1.ways.is_empty())
+    {
+        let tested = findings.remedies.iter().find(|it| it.promise == index);
+        if let Some(tested) = tested {
+            items.push(ListItem::new(finding.promise.title().to_string()).with(tested.lines()));
+        }
+        if let Some(remedy) = finding
+            .remedy()
+            .filter(|_| tested.is_none_or(|it| it.found.is_none()))
+        {
+            let item = ListItem::new(match &finding.promise {
                 Requirement::Expected { .. } => remedy.to_string(),
-                promise => format!("{}: {remedy}", heading(promise)),
-            };
-            if !texts.contains(&text) {
-                texts.push(text);
+                promise => format!("{} (not tested): {remedy}", heading(promise)),
+            });
+            if !items.contains(&item) {
+                items.push(item);
             }
         }
     }
-    texts.into_iter().map(ListItem::new).collect()
+    items
 }
 
 /// A requirement as a case of a test report.

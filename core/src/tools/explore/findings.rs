@@ -4,7 +4,9 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::check::{Case, CaseResult, Check};
+use super::check::{Case, CaseResult, Check, DrawTally};
+pub use super::check_draws::WayOdds;
+pub use super::check_remedy::CheckRemedy;
 use super::document::{Extent, document};
 use super::fault::{Kind, Mishap};
 use super::rating;
@@ -14,7 +16,7 @@ use crate::base::units::Duration;
 use crate::run::report::document::text;
 use crate::run::report::finding::SwarmFinding;
 use crate::run::report::problems::Problem;
-use crate::run::report::verdict::Verdict;
+use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::state::message::{AnyOf, Message, check as message, finding, joined};
 
@@ -41,11 +43,17 @@ pub struct Findings {
     pub problems: Vec<Problem>,
     /// All requirements in order, with the faults that violate them.
     pub promises: Vec<Finding>,
+    /// How often the worst failures have their effect, where that depends on chance.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub odds: Vec<WayOdds>,
+    /// The changes that were tested against the worst findings: see [`Self::try_remedies`].
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub remedies: Vec<CheckRemedy>,
     /// Whether it passes, and what that rests on.
     pub verdict: Verdict,
     /// The search that was made.
     #[serde(skip)]
-    check: Check,
+    pub(super) check: Check,
 }
 
 /// A requirement and the faults that violate it.
@@ -108,57 +116,72 @@ fn runs_by_fault_count(check: &Check) -> Vec<usize> {
     runs
 }
 
+/// For each requirement, the ways in which the cases have broken it.
+fn by_requirement(check: &Check, verdicts: Vec<CaseResult>) -> Vec<Finding> {
+    let mut broken: Vec<FlatMap<Vec<&Mishap>, Broken>> = Vec::new();
+    broken.resize_with(check.promises.len(), FlatMap::new);
+    for (case, verdict) in check.cases.iter().zip(verdicts) {
+        for (promise, cost) in verdict.broken {
+            let ways = broken[promise].entry(mishaps(case));
+            let way = ways.or_insert_with(|| Broken {
+                count: 0,
+                cost: cost.clone(),
+                worst: case,
+            });
+            way.count += 1;
+            if cost.size > way.cost.size {
+                (way.cost, way.worst) = (cost, case);
+            }
+        }
+    }
+    let mut tried: FlatMap<Vec<&Mishap>, Vec<&Case>> = FlatMap::new();
+    for case in &check.cases {
+        tried.entry(mishaps(case)).or_default().push(case);
+    }
+    let untested: Vec<&Requirement> = check.untested().collect();
+    let findings = check.promises.iter().zip(broken);
+    let findings = findings.map(|(judged, ways)| {
+        let ways = ways.into_iter().map(|(mishaps, way)| Way {
+            broken: way.count,
+            of: tried
+                .get(&mishaps)
+                .into_iter()
+                .flatten()
+                .filter(|case| judged.is_about(case))
+                .count(),
+            cost: way.cost,
+            worst: way.worst.clone(),
+            mishaps: mishaps.into_iter().cloned().collect(),
+        });
+        let mut ways: Vec<Way> = ways.collect();
+        ways.order_by(|a, b| {
+            (a.mishaps.len().cmp(&b.mishaps.len())).then(b.cost.size.cmp(&a.cost.size))
+        });
+        Finding {
+            promise: judged.promise.clone(),
+            is_tested: !ways.is_empty() || !untested.contains(&&judged.promise),
+            broken: ways.iter().map(|way| way.broken).sum(),
+            ways,
+        }
+    });
+    findings.collect()
+}
+
 impl Findings {
     pub(super) fn new(check: Check, verdicts: Vec<CaseResult>) -> Self {
         let worst = worst_with_causes(&check, &verdicts);
         let unobserved = verdicts.iter().filter(|it| it.findings.is_none()).count();
-        let mut broken: Vec<FlatMap<Vec<&Mishap>, Broken>> = Vec::new();
-        broken.resize_with(check.promises.len(), FlatMap::new);
-        for (case, verdict) in check.cases.iter().zip(verdicts) {
-            for (promise, cost) in verdict.broken {
-                let ways = broken[promise].entry(mishaps(case));
-                let way = ways.or_insert_with(|| Broken {
-                    count: 0,
-                    cost: cost.clone(),
-                    worst: case,
-                });
-                way.count += 1;
-                if cost.size > way.cost.size {
-                    (way.cost, way.worst) = (cost, case);
-                }
-            }
+        let mut tally = DrawTally::default();
+        for verdict in &verdicts {
+            tally.add(verdict);
         }
-        let mut tried: FlatMap<Vec<&Mishap>, Vec<&Case>> = FlatMap::new();
-        for case in &check.cases {
-            tried.entry(mishaps(case)).or_default().push(case);
-        }
-        let untested: Vec<&Requirement> = check.untested().collect();
-        let findings = check.promises.iter().zip(broken);
-        let findings = findings.map(|(judged, ways)| {
-            let ways = ways.into_iter().map(|(mishaps, way)| Way {
-                broken: way.count,
-                of: tried
-                    .get(&mishaps)
-                    .into_iter()
-                    .flatten()
-                    .filter(|case| judged.is_about(case))
-                    .count(),
-                cost: way.cost,
-                worst: way.worst.clone(),
-                mishaps: mishaps.into_iter().cloned().collect(),
-            });
-            let mut ways: Vec<Way> = ways.collect();
-            ways.order_by(|a, b| {
-                (a.mishaps.len().cmp(&b.mishaps.len())).then(b.cost.size.cmp(&a.cost.size))
-            });
-            Finding {
-                promise: judged.promise.clone(),
-                is_tested: !ways.is_empty() || !untested.contains(&&judged.promise),
-                broken: ways.iter().map(|way| way.broken).sum(),
-                ways,
-            }
-        });
-        let promises: Vec<Finding> = findings.collect();
+        let certainty = check.certainty(tally);
+        let has_bystander = verdicts
+            .iter()
+            .flat_map(|it| &it.draws)
+            .any(|it| it.has_bystander);
+        let unsure = check.unsure(&verdicts);
+        let promises = by_requirement(&check, verdicts);
         let mut verdict = check.calm.clone();
         let violated = check
             .promises
@@ -195,7 +218,13 @@ impl Findings {
                 check.single_count
             ));
         }
-        Self {
+        if has_bystander {
+            verdict.assume_in_general(AssumptionKind::Straggler);
+        }
+        verdict.set_certainty(certainty, promises.iter().any(|it| it.ways.is_empty()));
+        let mut findings = Self {
+            odds: Vec::new(),
+            remedies: Vec::new(),
             verdict,
             schema_version: SCHEMA_VERSION,
             promises,
@@ -205,7 +234,9 @@ impl Findings {
             single_count: check.single_count,
             lasting_ns: check.lasting_ns,
             check,
-        }
+        };
+        findings.odds = findings.odds_of(&unsure);
+        findings
     }
 
     /// Whether every run was simulated and met every requirement, and the scenario itself has no

@@ -6,7 +6,8 @@
 //!
 //! `check` injects faults, `sequences` tries operations in a row,
 //! `sweep` varies parameters, `compare` finds where two runs diverge. `batch`
-//! numbers the runs, writes and reads their records, and merges shards.
+//! numbers the runs, writes and reads their records, and merges shards. Both searches try the `draws` of chance,
+//! of which `likeness` saves many.
 
 mod as_written;
 pub mod batch;
@@ -14,11 +15,15 @@ mod cases;
 mod causes;
 pub mod check;
 pub mod check_batch;
+mod check_draws;
+mod check_remedy;
 mod clients;
 pub mod compare;
 pub mod document;
+mod draws;
 pub mod fault;
 pub mod findings;
+mod likeness;
 mod listing;
 mod rating;
 pub mod requirement;

@@ -332,6 +332,33 @@ impl Judged {
                 .is_some_and(|fault| !is_over(fault.at_ns))
     }
 
+    /// Whether a run without failures violates it only because it was derived from another draw: there, a service has
+    /// started a little sooner, or fewer requests have failed. `number` is that of the expectation.
+    pub(super) fn is_of_other_draw(&self, number: usize, run: &Simulation) -> bool {
+        let judgement = || &run.judgements()[number];
+        match (&self.promise, self.claim()) {
+            (Requirement::Served { service }, _) => {
+                let store = &run.swarm().kernel.store;
+                let tasks = store
+                    .service_by_name(service)
+                    .map(|it| store.tasks_of_service(it.id));
+                judgement().outcome == ExpectationOutcome::Fails
+                    && judgement().at == Some(self.from)
+                    && tasks.into_iter().flatten().any(|it| run.swarm().serves(it))
+            }
+            (Requirement::Answered { .. }, Some(claim @ Claim::Traffic(traffic))) => {
+                !matches!(
+                    traffic.failed,
+                    Some(Count::Between {
+                        at_most: Some(0),
+                        ..
+                    })
+                ) && !run.holds(claim)
+            }
+            _ => false,
+        }
+    }
+
     /// Whether the failures of a run count.
     pub(super) fn is_about(&self, case: &Case) -> bool {
         let first = case.faults.first();

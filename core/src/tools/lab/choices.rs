@@ -95,8 +95,8 @@ impl Lab {
 }
 
 /// Whether a scenario has another seed or other ties than the default.
-pub(super) fn has_seed_or_ties(scenario: &ParsedScenario) -> bool {
-    scenario.seed != 1 || scenario.ties != Ties::default()
+fn has_seed_or_ties(scenario: &ParsedScenario) -> bool {
+    scenario.seed != 1 || scenario.ties != Ties::default() || scenario.fixes_ties
 }
 
 /// The keys with which a scenario keeps strategies from drawing choices, even if they have their default values.

@@ -167,7 +167,7 @@ impl From<&BatchInput> for Source {
         let scenario = input.parse(&[]).map_err(Error::from);
         let mut keys = input.settings.iter().map(|it| it.name.as_str());
         Self {
-            scenario: scenario.map(|it| it.edited(|it| options.put_into(it))),
+            scenario: scenario.map(|it| it.with_options(&options)),
             sets_chance: options.seed.is_some()
                 || options.ties.is_some()
                 || keys.any(|key| choices::CHANCE_KEYS.contains(&key))
@@ -321,11 +321,7 @@ impl Lab {
 
     /// The lab as a scenario file, with its files, properties and operations.
     pub fn to_yaml(&self) -> Result<String, Error> {
-        let scenario = self.scenario()?;
-        // A scenario does not write defaults, but this one keeps strategies from drawing choices.
-        let is_by_name = self.sets_chance && !choices::has_seed_or_ties(&scenario);
-        let ties = if is_by_name { "ties: by-name\n" } else { "" };
-        Ok(format!("{ties}{}", scenario.to_yaml()))
+        Ok(self.scenario()?.to_yaml())
     }
 
     /// The names of its machines; none if it has errors.

@@ -71,10 +71,15 @@ pub(crate) fn nodes_named<'s>(
     swarm: &'s Swarm,
     subject: &'s str,
 ) -> impl Iterator<Item = &'s Node> {
-    live_nodes(swarm).filter(move |node| match subject.split_once('=') {
+    live_nodes(swarm).filter(move |node| is_meant(node, subject))
+}
+
+/// Whether a node has a name, or a label such as `zone=a`.
+pub(crate) fn is_meant(node: &Node, subject: &str) -> bool {
+    match subject.split_once('=') {
         Some((key, value)) => (node.spec.annotations.labels.get(key)).is_some_and(|it| it == value),
         None => node.hostname() == subject,
-    })
+    }
 }
 
 /// Whether the key of a label is named like a zone, a service is spread over it, or an expectation counts by it.

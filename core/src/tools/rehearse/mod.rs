@@ -11,7 +11,9 @@ mod settle;
 mod unplaced;
 
 pub(crate) use clients::{ClientHabit, open_entrances, proxy_wait_ns};
-pub(crate) use domains::{FailureDomain, is_zone_key, live_nodes, nodes_named, zone_keys};
+pub(crate) use domains::{
+    FailureDomain, is_meant, is_zone_key, live_nodes, nodes_named, zone_keys,
+};
 pub(crate) use loss::{Aftermath, Majority, lose};
 pub(crate) use operator::{NodeTurn, PATIENCE_NS, Patience, SwarmOperator, next_second};
 pub use settle::SettledCluster;

@@ -29,6 +29,9 @@ pub(crate) trait SwarmOperator {
     /// Runs until a condition holds or nothing is left to do. False if the limit comes first.
     fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool;
 
+    /// Hears that one half of an operation is over.
+    fn rest(&mut self) {}
+
     /// The first moment at which it can do something.
     fn next_moment(&self) -> SimTime {
         next_second(self.simulation())

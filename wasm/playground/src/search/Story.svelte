@@ -18,7 +18,7 @@
 
   let remedy = $state.raw<Promise<RemedyView | null> | null>(null);
   let isRefused = $state(false);
-  let { promise, steps, cost, index } = $derived(story);
+  let { promise, steps, cost, index, odds } = $derived(story);
 </script>
 
 <li class="story">
@@ -33,6 +33,7 @@
   </ol>
   <p class="end">
     <span class="trouble">{cost ? words(cost.text, cost) : texts.notAgain}</span>
+    {#if odds}<span class="muted">{texts.byChance(odds.broken, odds.runs)}</span>{/if}
     {#if steps.length > 1}
       <button
         class="outlined"
@@ -49,11 +50,13 @@
         <p class="muted">{texts.trying}</p>
       {:then view}
         {#if view?.trial.found}
-          {@const { what, command, stack_line: stackLine, coverage } = view.trial.found}
+          {@const { what, command, stack_line: stackLine, coverage, costs, assumes } = view.trial.found}
           <p>→ <strong lang="en">{what}</strong></p>
           {#if command}<p><code class="mono">{command}</code></p>{/if}
           {#if stackLine}<p>{texts.inStackFile} <code class="mono">{stackLine}</code></p>{/if}
           <p class="muted">{texts.thenHolds} {texts.covered(coverage.covered, coverage.sequences, coverage.depth)}</p>
+          {#if costs.length > 0}<p>{texts.costs} <span lang="en">{costs.join("; ")}</span></p>{/if}
+          {#if assumes}<p>{texts.assumes} <span lang="en">{assumes}</span></p>{/if}
           {#if view.yaml}
             {@const yaml = view.yaml}
             <button class="primary" onclick={async () => (isRefused = !(await apply(yaml, view.at_ns)))}>

@@ -30,6 +30,7 @@ use crate::base::collections::{BTreeMap, FlatSet};
 use crate::base::ids::{ServiceId, TaskId};
 use crate::base::kernel::EventQueue;
 use crate::state::context::{Context, Event};
+use crate::state::facts::{HasFuture, StateFacts};
 use crate::state::model::{Service, TaskState};
 use crate::state::store::{Change, Delta};
 
@@ -185,6 +186,16 @@ impl UpdateSupervisor {
         // next one.
         if let Some(updater) = self.updaters.remove(&service) {
             updater.complete(context);
+        }
+    }
+}
+
+impl HasFuture for UpdateSupervisor {
+    fn tell(&self, facts: &mut StateFacts<'_>) {
+        let Self { updaters, due } = self;
+        facts.require(due.is_empty());
+        for updater in updaters.values() {
+            updater.tell(facts);
         }
     }
 }

@@ -4,10 +4,12 @@
 //! scaled down at the same time: its slots are sorted.
 
 use crate::base::collections::StableSort as _;
+use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::manager::orchestrator::slot::Slot;
-use crate::state::chance::{ChoiceKind, ChoiceSubject};
+use crate::state::chance::{Alike, ChoiceKind, ChoiceSubject};
 use crate::state::context::Context;
+use crate::state::facts::digest_all;
 use crate::state::store::Store;
 
 /// Whether the slots are sorted.
@@ -38,6 +40,21 @@ pub(super) fn hand_out_order(context: &mut Context, slots: &mut [Slot], order: S
         task.map(|task| store.task_name(task)).unwrap_or_default()
     };
     let (mut chooser, streams) = context.chooser();
+    if let Some(explorer) = chooser.chance.explorer().filter(|_| slots.len() > 1) {
+        let store = chooser.store;
+        explorer.reorder(slots, |explorer, slot| {
+            let tasks = || {
+                slot.tasks
+                    .iter()
+                    .map(|it| (explorer.task_kind(store, it), it.status.state, it.node_id))
+            };
+            let node_kind = |node: Option<NodeId>| node.map(|it| explorer.node_kind(store, it));
+            Alike {
+                kind: digest_all(tasks().map(|(kind, state, node)| (kind, state, node_kind(node)))),
+                group: digest_all(tasks()),
+            }
+        });
+    }
     chooser.shuffle(
         ChoiceKind::SlotOrder,
         service,

@@ -10,12 +10,14 @@ use super::worker::{self, Worker};
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, VecDeque};
 use crate::base::ids::{ServiceId, TaskId};
 use crate::base::kernel::{EventQueue, Timer};
+use crate::base::time::MINUTE;
 use crate::base::time::{SECOND, SimTime};
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::manager::orchestrator::restart::RestartSupervisor;
 use crate::manager::orchestrator::slot::Slot;
 use crate::state::chance::{ChoiceSubject, race};
 use crate::state::context::{Context, Event};
+use crate::state::facts::{HasFuture, StateFacts};
 use crate::state::model::{
     FailureAction, Service, Task, TaskState, UpdateConfig, UpdateOrder, UpdateState,
 };
@@ -498,5 +500,57 @@ impl Updater {
         };
         let timer = context.after(self.config.delay_ns, over);
         Worker::Resting { timer }
+    }
+}
+
+/// At rest, an update waits for tasks that find no node.
+impl HasFuture for Updater {
+    fn tell(&self, facts: &mut StateFacts<'_>) {
+        let Self {
+            service,
+            dirty_count,
+            queue,
+            workers,
+            due,
+            created,
+            failure_count,
+            uncounted,
+            fatal,
+            monitor_timer,
+            is_stopped,
+            // These follow from the service and from the workers.
+            config: _,
+            busy_count: _,
+            waiting: _,
+        } = self;
+        facts.require(
+            due.is_empty() && uncounted.is_empty() && fatal.is_empty() && monitor_timer.is_none(),
+        );
+        facts.of_swarm(
+            "updater",
+            (
+                service.id,
+                dirty_count,
+                failure_count,
+                workers.len(),
+                is_stopped,
+            ),
+        );
+        for (place, slot) in queue.iter().enumerate() {
+            facts.of_slot(service.id, slot.key, "to be updated", place);
+        }
+        let store = facts.store;
+        for task in workers.iter().filter_map(|it| store.task(it.task()?)) {
+            facts.of_task(task, "awaited", ());
+        }
+        for (task, it) in created
+            .iter()
+            .filter_map(|(id, it)| Some((store.task(*id)?, it)))
+        {
+            // A failure counts within the time of monitoring.
+            let age_ns = it.started_at.map(|at| facts.now.since(at));
+            let is_watched = age_ns.filter(|&it| it <= self.config.monitor_ns.max(MINUTE));
+            facts.of_task(task, "created", (it.seen, it.is_counted, is_watched));
+        }
     }
 }

@@ -4,6 +4,7 @@ mod account;
 mod clients;
 mod engines;
 mod faults;
+mod future;
 mod handlers;
 mod late_files;
 mod pending_lines;

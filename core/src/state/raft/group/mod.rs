@@ -6,6 +6,7 @@
 
 mod connections;
 mod forced;
+mod future;
 mod locks;
 mod refresh;
 

@@ -1,14 +1,20 @@
 //! The runs of a search for sequences as a batch.
 
+use std::ops::Range;
+use std::sync::OnceLock;
+
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::findings::SequenceFindings;
-use super::space::{SearchSpace, SequencePlayer, SequenceResult};
+use super::operations::sequence_count;
+use super::play::{LevelRun, SequencePlayer, SequenceResult};
+use super::remedy::RemedyGround;
+use super::space::SearchSpace;
 use super::tree::SequenceTree;
 use super::{GoOn, SequenceSearch};
-use crate::base::collections::FlatSet;
 use crate::base::diagnostic::Diagnostics;
+use crate::run::report::certainty::grouped;
 use crate::run::report::mask::ValueMask;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
@@ -26,6 +32,7 @@ pub struct SequenceBatch {
     pub(super) tree: SequenceTree,
     /// A record that is read back may have passed through it.
     mask: ValueMask,
+    pub(super) ground: OnceLock<RemedyGround>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -49,17 +56,106 @@ impl SequenceBatch {
         first_record: &str,
         go_on: GoOn<'_>,
     ) -> Result<Self, Diagnostics> {
-        Ok(Self::of(
-            input,
-            ValueMask::of(scenario),
-            SearchSpace::new(
-                scenario,
-                &input.options.into(),
-                search,
-                CaseList::continuing(first_record),
-            )?,
-            go_on,
-        ))
+        Ok(Self::begin(input, scenario, search, first_record)?.listed(go_on))
+    }
+
+    /// The same without playing anything, for a caller with threads: it plays each [`level`](Self::level) itself.
+    pub fn begin(
+        input: &BatchInput,
+        scenario: &ParsedScenario,
+        search: &SequenceSearch,
+        first_record: &str,
+    ) -> Result<Self, Diagnostics> {
+        let list = CaseList::continuing(first_record);
+        let space = SearchSpace::new(scenario, &input.options.into(), search, list)?;
+        Ok(Self::of(input, ValueMask::of(scenario), space))
+    }
+
+    /// The runs that have to be played before more can be listed. None once all are listed.
+    pub fn level(&self) -> Option<Range<usize>> {
+        self.tree.level()
+    }
+
+    /// Plays one of them.
+    pub fn play_level(&self, player: &mut SequencePlayer, number: usize) -> LevelRun {
+        self.tree.play(&self.space, player, number)
+    }
+
+    /// Takes the runs of the level in their order, and lists the next. Too few of them interrupt the search.
+    pub fn add_level(&mut self, played: Vec<LevelRun>) {
+        self.tree.add_level(&self.space, played);
+    }
+
+    /// Whether these first runs of the level have broken everything, so that the others need no playing.
+    pub fn is_level_decided(&self, played: &[LevelRun]) -> bool {
+        let results = self
+            .tree
+            .results
+            .iter()
+            .chain(played.iter().map(LevelRun::result));
+        played.last().is_some_and(|it| !it.result.broken.is_empty())
+            && self.space.deciding_count(results).is_some()
+    }
+
+    /// The same for the results of the first runs of the batch.
+    pub fn is_decided(&self, results: &[SequenceResult]) -> bool {
+        results.last().is_some_and(|it| !it.broken.is_empty())
+            && self.space.deciding_count(results.iter()).is_some()
+    }
+
+    /// The number of operations in the longest sequences that are listed.
+    pub const fn depth(&self) -> usize {
+        self.tree.depth
+    }
+
+    /// The number of sequences, or the most runs if that is less.
+    pub fn size(&self) -> usize {
+        let sequences = sequence_count(&self.space.operations, self.space.search.depth);
+        usize::try_from(sequences)
+            .unwrap_or(usize::MAX)
+            .min(self.space.search.run_count_max)
+    }
+
+    /// Whether the search is going to be complete, in words. It is known once the set-up has been played.
+    pub fn outlook(&self) -> String {
+        let search = &self.space.search;
+        let sequences = sequence_count(&self.space.operations, search.depth);
+        let what = match &self.space.likeness {
+            None => "with the ties and the timing that the seed gives",
+            Some(_) if self.tree.is_sample => {
+                "with a sample of the choices: all would take more than --runs"
+            }
+            Some(_) => "with every choice, unless they turn out to take more than --runs",
+        };
+        let some = if sequences > search.run_count_max as u64 {
+            "as many as --runs allows of "
+        } else {
+            ""
+        };
+        format!("searching {some}{} sequences {what}", grouped(sequences))
+    }
+
+    /// A line for each requirement that a run breaks, with its index.
+    pub fn news(
+        &self,
+        number: usize,
+        result: &SequenceResult,
+    ) -> impl Iterator<Item = (usize, String)> {
+        result.broken.iter().map(move |&index| {
+            let operations = self.space.name(&self.tree.runs[number].operations());
+            let operations = if operations.is_empty() {
+                "without any operation"
+            } else {
+                &operations
+            };
+            (
+                index,
+                format!(
+                    "{} ({operations})",
+                    self.space.requirements[index].promise.title()
+                ),
+            )
+        })
     }
 
     /// Runs a whole search, and tries remedies.
@@ -67,16 +163,14 @@ impl SequenceBatch {
         scenario: &ParsedScenario,
         search: &SequenceSearch,
     ) -> Result<SequenceFindings, Diagnostics> {
-        let batch = Self::of(
-            &BatchInput::default(),
-            ValueMask::default(),
-            SearchSpace::new(scenario, &RunOptions::default(), search, CaseList::Current)?,
-            &|_, _| true,
-        );
+        let space = SearchSpace::new(scenario, &RunOptions::default(), search, CaseList::Current)?;
+        let batch =
+            Self::of(&BatchInput::default(), ValueMask::default(), space).listed(&|_, _| true);
         let mut player = SequencePlayer::default();
-        let results: Vec<_> = (0..batch.run_count())
-            .map(|number| batch.result(&mut player, number))
-            .collect();
+        let mut results = Vec::new();
+        while results.len() < batch.run_count() && !batch.is_decided(&results) {
+            results.push(batch.result(&mut player, results.len()));
+        }
         Ok(batch.findings_with_remedies(&results, &|_, _| true))
     }
 
@@ -93,19 +187,30 @@ impl SequenceBatch {
         findings
     }
 
-    fn of(input: &BatchInput, mask: ValueMask, space: SearchSpace, go_on: GoOn<'_>) -> Self {
-        // Once everything is broken, a longer sequence adds nothing.
-        let mut broken = FlatSet::new();
-        let tree = SequenceTree::grow(&space, go_on, &mut |_, result| {
-            broken.extend(result.broken.iter().copied());
-            broken.len() == space.requirements.len()
-        });
+    fn of(input: &BatchInput, mask: ValueMask, space: SearchSpace) -> Self {
         Self {
             ids: input.ids(&json!({ "sequences": space.search })),
+            tree: SequenceTree::new(&space),
+            ground: OnceLock::new(),
             mask,
             space,
-            tree,
         }
+    }
+
+    /// Plays all levels but the last.
+    fn listed(mut self, go_on: GoOn<'_>) -> Self {
+        let mut player = SequencePlayer::default();
+        while let Some(level) = self.level() {
+            let mut played = Vec::new();
+            for number in level.clone() {
+                if self.is_level_decided(&played) || !go_on(number, level.end) {
+                    break;
+                }
+                played.push(self.play_level(&mut player, number));
+            }
+            self.add_level(played);
+        }
+        self
     }
 
     /// Whether it was stopped before all runs were listed. Then it only gives the findings so far.
@@ -119,23 +224,14 @@ impl SequenceBatch {
     }
 
     pub(super) fn result(&self, player: &mut SequencePlayer, number: usize) -> SequenceResult {
-        let (seed, path) = &self.tree.runs[number].path;
-        self.tree
-            .results
-            .get(number)
-            .cloned()
-            .unwrap_or_else(|| self.space.result(player.reach(&self.space, *seed, path)))
+        let known = self.tree.results.get(number).cloned();
+        known.unwrap_or_else(|| self.play_level(player, number).result)
     }
 
     fn operations(&self, number: usize) -> Option<Vec<String>> {
+        let all = self.tree.runs.get(number)?.operations().into_iter();
         Some(
-            self.tree
-                .runs
-                .get(number)?
-                .path
-                .1
-                .iter()
-                .map(|&it| self.space.operations[it].to_string())
+            all.map(|it| self.space.operations[it].to_string())
                 .collect(),
         )
     }
@@ -168,7 +264,7 @@ impl Batch for SequenceBatch {
             records.push_str(&to_line(&SequenceRecord {
                 header: Header::of(self, number),
                 job: self.job_id().to_owned(),
-                seed: self.tree.runs[number].path.0,
+                seed: self.tree.runs[number].seed,
                 operations: self.operations(number).unwrap_or_default(),
                 result: result.clone(),
             }));

@@ -2,11 +2,13 @@
 
 use std::fmt;
 
-use super::findings::{SequenceFinding, SequenceFindings, grouped};
+use super::findings::{SequenceFinding, SequenceFindings};
 use super::remedy::RemedyTrial;
 use super::story::Counterexample;
+use super::trial;
 use crate::base::collections::StableSort as _;
 use crate::base::time::format_duration;
+use crate::run::report::certainty::grouped;
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, TestCase, text,
 };
@@ -64,12 +66,18 @@ impl SequenceFindings {
         let items: Vec<ListItem> = problems.chain(stories).collect();
         let list = (!items.is_empty()).then_some(DocumentPart::List(items));
         let title = "sequences of operations";
-        self.verdict.sign(Document {
+        let (headline, holds) = self.headline();
+        let tried = if extent.has_details {
+            self.tried()
+        } else {
+            self.covered()
+        };
+        let document = Document {
             title: self.title.as_ref().map_or_else(
                 || format!("Search for {title}"),
                 |own| format!("{own}: {title}"),
             ),
-            headline: self.headline(),
+            headline,
             verdict: if self.verdict.has_notable_findings() {
                 Rating::Warning
             } else {
@@ -78,41 +86,70 @@ impl SequenceFindings {
             parts: list
                 .into_iter()
                 .chain(others)
-                .chain(
-                    extent
-                        .has_details
-                        .then(|| DocumentPart::Paragraph(self.tried())),
-                )
+                .chain([DocumentPart::Paragraph(tried)])
                 .collect(),
             cases: self.requirements.iter().map(|it| case(it, file)).collect(),
-        })
+        };
+        self.verdict.sign_search(document, holds)
     }
 
-    fn headline(&self) -> String {
+    /// The last line, and whether it ends with what holds.
+    fn headline(&self) -> (String, bool) {
         let bad = self
             .requirements
             .iter()
             .flat_map(|it| &it.counterexample)
             .count();
-        let (all, coverage) = (self.requirements.len(), self.coverage);
+        let all = self.requirements.len();
         match self.requirements.iter().filter(|it| it.is_tested).count() - bad {
-            _ if self.is_interrupted => {
-                format!("Interrupted after {coverage}: so far, {bad} of {all} requirements break")
-            }
-            0 if bad == 0 => "No requirement was tested".to_owned(),
-            0 => format!("{bad} of {all} requirements break"),
-            _ if bad > 0 => {
-                format!("{bad} of {all} requirements break; nothing else does in {coverage}")
-            }
-            _ if !self.hold() => "The scenario has problems even without an operation".to_owned(),
-            good if good < all => format!(
-                "{good} of {all} requirements hold for {coverage}; the others were not tested"
+            _ if self.is_interrupted => (
+                format!("Interrupted: so far, {bad} of {all} requirements break"),
+                false,
             ),
-            _ if self.verdict.has_notable_findings() => {
-                format!("Every requirement holds for {coverage}, but there are other findings")
-            }
-            _ => format!("Every requirement holds for {coverage}"),
+            0 if bad == 0 => ("No requirement was tested".to_owned(), false),
+            0 => (format!("{bad} of {all} requirements break"), false),
+            _ if bad > 0 => (
+                format!("{bad} of {all} requirements break; the others hold"),
+                true,
+            ),
+            _ if !self.hold() => (
+                "The scenario has problems even without an operation".to_owned(),
+                false,
+            ),
+            good if good < all => (
+                format!(
+                    "{} of {all} requirements were not tested; the others hold",
+                    all - good
+                ),
+                true,
+            ),
+            _ if self.verdict.has_notable_findings() => (
+                "There are other findings, but every requirement holds".to_owned(),
+                true,
+            ),
+            _ => ("Every requirement holds".to_owned(), true),
         }
+    }
+
+    fn covered(&self) -> String {
+        let (runs, plural) = (
+            grouped(self.coverage.runs as u64),
+            if self.coverage.runs == 1 { "" } else { "s" },
+        );
+        let is_ended = self
+            .requirements
+            .iter()
+            .all(|it| it.counterexample.is_some());
+        if is_ended && (self.coverage.depth == 0 || self.coverage.covered < self.coverage.sequences)
+        {
+            return format!(
+                "The search has ended after {runs} run{plural}, with nothing left to break."
+            );
+        }
+        format!(
+            "In {runs} run{plural}, the search covers {}.",
+            self.coverage
+        )
     }
 
     fn tried(&self) -> String {
@@ -125,15 +162,31 @@ impl SequenceFindings {
                 listed(&same.iter().map(|it| it.subject.clone()).collect::<Vec<_>>())
             )
         });
+        let is_fixed = self.verdict.certainty.is_some_and(|it| it.seeds.is_some());
         let ties = match (self.ties, &self.seeds[..]) {
-            (Ties::Seeded, [first, .., last]) => format!("by the seeds {first} to {last}"),
-            (Ties::Seeded, [seed]) => format!("by the seed {seed}; `--seeds` tries more"),
-            _ => "by name; `--seeds` tries random orders".to_owned(),
+            _ if !is_fixed => String::new(),
+            (Ties::Seeded, [first, .., last]) => {
+                format!(" The scheduler's ties are broken by the seeds {first} to {last}.")
+            }
+            (Ties::Seeded, [seed]) => {
+                format!(" The scheduler's ties are broken by the seed {seed}.")
+            }
+            _ => {
+                " The scheduler's ties are broken by name, which a real one never does.".to_owned()
+            }
+        };
+        let faults: Vec<&str> = self.kinds.iter().map(|it| it.as_str()).collect();
+        let faults = match self.fault_count_max {
+            0 => String::new(),
+            1 => format!(" A sequence has up to 1 failure: {}.", faults.join(", ")),
+            count => format!(
+                " A sequence has up to {count} failures: {}.",
+                faults.join(", ")
+            ),
         };
         format!(
-            "{} runs cover {}: {}. A node is away for {}. The scheduler's ties are broken {ties}.",
-            grouped(self.coverage.runs.saturating_sub(self.seeds.len()) as u64),
-            self.coverage,
+            "{} Its operations: {}.{faults} A node is away for {}.{ties}",
+            self.covered(),
             kinds.collect::<Vec<_>>().join("; "),
             format_duration(self.lasting_ns)
         )
@@ -146,41 +199,16 @@ fn details(finding: &SequenceFinding) -> Vec<String> {
         .iter()
         .flat_map(Counterexample::lines)
         .collect();
-    match &finding.remedy {
-        None => {}
-        Some(RemedyTrial {
-            found: Some(remedy),
-            ..
-        }) => {
-            lines.push(format!(
-                "→ {}: then it holds for {}",
-                remedy.what, remedy.coverage
-            ));
-            lines.extend(
-                remedy.command.iter().map(|it| format!("`{it}`")).chain(
-                    remedy
-                        .stack_line
-                        .iter()
-                        .map(|it| format!("or in the stack file: `{it}`")),
-                ),
-            );
-        }
-        Some(RemedyTrial {
-            rejected, untried, ..
-        }) => {
-            lines.push(if rejected.is_empty() {
-                "→ no remedy was found".to_owned()
-            } else {
-                format!(
-                    "→ none of these removes it without adding another: {}",
-                    rejected.join("; ")
-                )
-            });
-            lines.extend(
-                (!untried.is_empty())
-                    .then(|| format!("not tried, `--runs` allows more: {}", untried.join("; "))),
-            );
-        }
+    if let Some(RemedyTrial {
+        found,
+        rejected,
+        untried,
+    }) = &finding.remedy
+    {
+        let found = found
+            .as_ref()
+            .map(|it| (it.advice(), it.certainty.to_string()));
+        lines.extend(trial::lines(found, rejected, untried));
     }
     lines
 }

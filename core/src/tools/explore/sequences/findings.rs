@@ -5,13 +5,15 @@ use std::fmt;
 use serde::Serialize;
 
 use super::batch::SequenceBatch;
+use super::play::SequenceResult;
+use super::plot::Storyteller;
 use super::remedy::RemedyTrial;
-use super::space::{SequencePlayer, SequenceResult};
 use super::story::Counterexample;
 use crate::base::collections::StableSort as _;
+use crate::run::report::certainty::grouped;
 use crate::run::report::json::SCHEMA_VERSION;
-use crate::run::report::verdict::{AssumptionKind, Verdict};
-use crate::run::scenario::Operation;
+use crate::run::report::verdict::{AssumptionKind, Certainty, Verdict};
+use crate::run::scenario::{FaultKind, Operation};
 use crate::state::context::Ties;
 use crate::state::message::check;
 use crate::state::message::finding::after_operations;
@@ -35,7 +37,12 @@ pub struct SequenceFindings {
     pub operations: Vec<Operation>,
     /// How long a node was away.
     pub lasting_ns: u64,
-    /// How the scheduler broke ties.
+    /// The maximum number of failures in a sequence.
+    pub fault_count_max: usize,
+    /// The kinds of these.
+    #[cfg_attr(feature = "schema", schemars(with = "Vec<String>"))]
+    pub kinds: Vec<FaultKind>,
+    /// How the scheduler broke ties, unless the search did: see `verdict.certainty`.
     pub ties: Ties,
     /// The seeds that were tried.
     pub seeds: Vec<u64>,
@@ -60,7 +67,7 @@ pub struct Coverage {
     pub sequences: u64,
     /// How many of them were played, or equal one that was.
     pub covered: u64,
-    /// The number of runs: one operation each, and the start.
+    /// The number of runs: one draw of an operation each, or of the set-up.
     pub runs: usize,
 }
 
@@ -132,15 +139,6 @@ impl fmt::Display for Coverage {
     }
 }
 
-/// `1,240`
-pub(super) fn grouped(number: u64) -> String {
-    if number < 1000 {
-        number.to_string()
-    } else {
-        format!("{},{:03}", grouped(number / 1000), number % 1000)
-    }
-}
-
 impl SequenceBatch {
     /// The findings from the results of the first runs, without remedies. They do not hold unless these are all.
     pub fn findings(&self, results: &[SequenceResult]) -> SequenceFindings {
@@ -150,15 +148,17 @@ impl SequenceBatch {
         } else {
             results
         };
-        let coverage = tree.coverage(space, results.len());
-        let mut player = SequencePlayer::default();
+        let deciding_count = space.deciding_count(results.iter());
+        let results = &results[..deciding_count.unwrap_or(results.len())];
+        let coverage = tree.coverage(space, results);
+        let is_whole = !tree.is_sample && results.iter().all(|it| it.is_whole);
+        let mut teller = Storyteller::new(space, is_whole);
         let mut requirements = Vec::new();
         for (index, judged) in space.requirements.iter().chain(&space.untested).enumerate() {
             let first = results
                 .iter()
                 .position(|result| result.broken.contains(&index));
-            let story =
-                first.map(|run| space.story(&mut player, tree.runs[run].path.clone(), index));
+            let story = first.map(|run| teller.story(&tree.runs[run], index));
             requirements.push(SequenceFinding {
                 requirement: judged.promise.clone(),
                 text: judged.promise.title().to_string(),
@@ -172,26 +172,51 @@ impl SequenceBatch {
                     .position(|other| judged.repeats(other)),
             });
         }
-        let starts = tree.runs.iter().take_while(|run| run.path.1.is_empty());
+        let starts = tree.runs.iter().take_while(|run| run.operation.is_none());
         let mut findings = SequenceFindings {
             schema_version: SCHEMA_VERSION,
             title: space.scenario.title.clone(),
             operations: space.operations.clone(),
             lasting_ns: space.search.lasting_ns,
+            fault_count_max: space.search.fault_count_max,
+            kinds: space
+                .search
+                .kinds()
+                .iter()
+                .copied()
+                .filter(|_| space.search.fault_count_max > 0)
+                .collect(),
             ties: space.scenario.ties,
-            seeds: starts.map(|run| run.path.0).collect(),
+            seeds: starts.map(|run| run.seed).collect(),
             coverage,
-            is_interrupted: tree.is_interrupted || results.len() < tree.runs.len(),
+            is_interrupted: tree.is_interrupted
+                || deciding_count.is_none() && results.len() < tree.runs.len(),
             requirements,
             verdict: space.calm.clone(),
         };
         self.judge(&mut findings, results);
+        let seeds = space.likeness.is_none().then_some(findings.seeds.len());
+        let certainty = Certainty::new(
+            is_whole && coverage.covered == coverage.sequences,
+            coverage.runs,
+            seeds,
+        );
+        let does_any_hold = findings
+            .requirements
+            .iter()
+            .any(|it| it.counterexample.is_none());
+        findings.verdict.set_certainty(certainty, does_any_hold);
+        if results.iter().any(|it| it.has_bystander) {
+            findings
+                .verdict
+                .assume_in_general(AssumptionKind::Straggler);
+        }
         let mut note = |what: &str, has_it: fn(&SequenceResult) -> bool| {
             let Some(first) = results.iter().position(has_it) else {
                 return;
             };
             let count = results.iter().filter(|it| has_it(it)).count();
-            let first = match &tree.runs[first].path.1[..] {
+            let first = match &tree.runs[first].operations()[..] {
                 [] => "the start".to_owned(),
                 path => format!("`{}`", space.name(path)),
             };
@@ -225,8 +250,8 @@ impl SequenceBatch {
                 .iter()
                 .position(has_it)
                 .map(|it| &self.tree.runs[it]);
-            if let Some(run) = run.filter(|it| !it.path.1.is_empty()) {
-                let operations = space.name(&run.path.1);
+            if let Some(run) = run.filter(|it| it.operation.is_some()) {
+                let operations = space.name(&run.operations());
                 finding.message = after_operations(finding.message.clone(), &operations);
             }
         }
@@ -255,7 +280,9 @@ impl SequenceBatch {
             verdict.abort("the search was interrupted".to_owned());
         } else if !requirements.iter().any(|it| it.is_tested) {
             verdict.abort(NOTHING_TESTED.to_owned());
-        } else if coverage.covered < coverage.sequences {
+        } else if coverage.covered < coverage.sequences
+            && requirements.iter().any(|it| it.counterexample.is_none())
+        {
             verdict.cut_short.push(
                 "what the other sequences do: this is a sample, and `--runs` allows more"
                     .to_owned(),

@@ -2,32 +2,40 @@
 //!
 //! Swarm never moves a task back, so a cluster that survives every failure today may not after a maintenance.
 
-// `operations` derives what can be done, and `perform` does it. A `space` has the requirements and the start. The
-// `tree` lists the runs, shortest first, and skips each `state` that it has seen. `batch` plays them. `findings`
-// has a `story` for what breaks, and a `remedy` among the `changes`.
+// `operations` derives what can be done, and `perform` does it to a `branch`. A `space` has the requirements and the
+// start. The `tree` lists the runs, shortest first, and skips each `state` that it has seen (`earlier` for old files).
+// `play` plays one under each choice, and `batch` all. `findings` has a `story` for what breaks, with its `plot`, and a
+// `remedy` among the `changes`, whose `trial` also tells what it costs.
 mod batch;
-mod changes;
+mod branch;
+pub(super) mod changes;
 mod document;
+mod earlier;
 mod findings;
 pub(crate) mod operations;
 pub(crate) mod perform;
+mod play;
+mod plot;
 mod remedy;
 mod space;
 mod state;
 pub(crate) mod story;
 mod tree;
+pub(super) mod trial;
 mod view;
 
 use serde::Serialize;
 
 use crate::base::time::MINUTE;
+use crate::run::scenario::FaultKind;
 use crate::run::simulation::Budget;
 
 pub use batch::SequenceBatch;
 pub use findings::{Coverage, SequenceFinding, SequenceFindings};
+pub use play::{LevelRun, SequencePlayer, SequenceResult};
 pub use remedy::{RemedyTrial, TestedRemedy};
-pub use space::{SequencePlayer, SequenceResult};
-pub use story::{Counterexample, StoryStep};
+pub use story::{Counterexample, StoryFault, StoryStep};
+pub use trial::Advice;
 pub use view::{RemedyView, StoriesView, StorySearch, StoryStepView, StoryView};
 
 /// The limits of a search for sequences.
@@ -38,14 +46,21 @@ pub struct SequenceSearch {
     pub depth: usize,
     /// How long a node is away.
     pub lasting_ns: u64,
-    /// The maximum number of operations to simulate. Beyond it, sequences are sampled.
+    /// The maximum number of operations to simulate. Beyond it, choices are sampled, and then sequences.
     pub run_count_max: usize,
-    /// The number of seeds. With more than one, the seed breaks the scheduler's ties.
+    /// The number of seeds. With more than one, they make the choices instead of the search.
     pub seed_count: u64,
     /// Whether only the scenario's own expectations count.
     pub only_expected: bool,
     /// Whether states that were seen before, and equal nodes, are skipped.
     pub prunes: bool,
+    /// The maximum number of failures during and between the operations of a sequence.
+    // The ID of a batch without failures has to stay that of earlier versions.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub fault_count_max: usize,
+    /// Their kinds; [`FaultKind::DEFAULT`] if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub kinds: Vec<FaultKind>,
     /// Whether remedies are tried. That does not change the runs of a batch.
     #[serde(skip)]
     pub tries_remedies: bool,
@@ -67,6 +82,8 @@ impl SequenceSearch {
             seed_count: 1,
             only_expected: false,
             prunes: true,
+            fault_count_max: 0,
+            kinds: Vec::new(),
             tries_remedies: true,
             budget: Budget::RUN,
         }
@@ -78,6 +95,22 @@ impl SequenceSearch {
         self.only_expected = true;
         self
     }
+
+    fn kinds(&self) -> &[FaultKind] {
+        if self.kinds.is_empty() {
+            FaultKind::DEFAULT
+        } else {
+            &self.kinds
+        }
+    }
+}
+
+#[expect(
+    clippy::trivially_copy_pass_by_ref,
+    reason = "serde passes a reference"
+)]
+const fn is_zero(count: &usize) -> bool {
+    *count == 0
 }
 
 /// Is called before each run with the numbers of finished and of known runs. False stops the search.

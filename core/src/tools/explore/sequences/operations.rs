@@ -3,7 +3,7 @@
 use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::{Diagnostics, quoted_list};
 use crate::run::scenario::{
-    NodeSetup, Operation, OperationKind, ParsedScenario, Scenario, default_address,
+    Claim, NodeSetup, Operation, OperationKind, ParsedScenario, Scenario, When, default_address,
 };
 use crate::state::model::{Availability, Node, NodeRole, Service, ServiceMode};
 use crate::swarm::Swarm;
@@ -35,7 +35,7 @@ pub(super) fn derive_for(
             join.clone(),
         ]);
     }
-    all.extend(on_services(swarm));
+    all.extend(on_services(swarm, scenario, list));
     let mut all = scenario.operations.select(all, |operation| {
         if operation.can_follow([], &joins) {
             check(swarm, scenario, operation)
@@ -64,19 +64,38 @@ fn on_nodes(swarm: &Swarm, scenario: &Scenario, list: CaseList) -> Vec<Operation
     all
 }
 
-fn on_services(swarm: &Swarm) -> Vec<Operation> {
+fn on_services(swarm: &Swarm, scenario: &Scenario, list: CaseList) -> Vec<Operation> {
     let mut all = Vec::new();
     for service in swarm.kernel.store.services() {
         let (name, count) = (service.name(), replicas(service));
         if !service.spec.mode.is_job() && count != Some(0) {
             all.extend([Operation::update(name), Operation::rollback(name)]);
         }
-        // A service with one replica is often one that must not run twice.
-        if count > Some(1) {
+        // One replica with a volume is most likely a database, which must not run twice.
+        let may_double = list == CaseList::Current
+            && service.spec.task.container.mounts.is_empty()
+            && !must_be_single(scenario, name);
+        if count > Some(1) || count == Some(1) && may_double {
             all.push(Operation::scale(name));
         }
     }
     all
+}
+
+/// Whether the scenario expects that a service never has two tasks. Then nobody would scale it.
+fn must_be_single(scenario: &Scenario, service: &str) -> bool {
+    let lasting =
+        (scenario.expectations.iter()).filter(|it| matches!(it.when, When::Always { .. }));
+    lasting.into_iter().any(|it| match it.claim.strict() {
+        Claim::Service(claim) if claim.service == service && claim.node.is_none() => {
+            let counts = [claim.serving, claim.running, claim.desired];
+            counts
+                .iter()
+                .flatten()
+                .any(|it| it.holds(1) && !it.holds(2))
+        }
+        _ => false,
+    })
 }
 
 /// Says why an operation cannot be done now.

@@ -25,6 +25,7 @@ pub(crate) fn perform(
     let mut type_both = |operator: &mut dyn SwarmOperator, first, second| {
         operator.type_at(at, first);
         has_settled = patience.settle(operator, &|_| true);
+        operator.rest();
         operator.type_at(SimTime::ZERO, second);
     };
     match operation.kind {
@@ -32,6 +33,7 @@ pub(crate) fn perform(
             let turn = NodeTurn::of(swarm, &subject);
             turn.drain(operator);
             has_settled = patience.settle(operator, &|_| true);
+            operator.rest();
             turn.restore(operator, at + lasting_ns);
         }
         OperationKind::Outage => {
@@ -62,7 +64,7 @@ pub(crate) fn perform(
         && are_back(operator.simulation())
 }
 
-fn is_back(swarm: &Swarm, node: NodeId) -> bool {
+pub(super) fn is_back(swarm: &Swarm, node: NodeId) -> bool {
     let stored = swarm.kernel.store.node(node);
     swarm.has_session(node) && stored.is_some_and(|it| it.status.state == NodeState::Ready)
 }

@@ -1,22 +1,31 @@
-//! Tries small changes against a finding, and searches again with each.
+//! Searches again with each change that may remove a finding.
 
-use std::cell::Cell;
+use std::sync::OnceLock;
 
 use serde::Serialize;
 
-use super::GoOn;
 use super::batch::SequenceBatch;
-use super::changes::{RemedyChange, candidates};
+use super::changes::{RemedyChange, RemedyNeed};
 use super::findings::{Coverage, SequenceFindings};
-use super::space::{SearchSpace, SequenceBranch, SequencePath, SequencePlayer, SequenceResult};
+use super::play::{SequencePlayer, SequenceResult};
+use super::space::SearchSpace;
 use super::story::Counterexample;
 use super::tree::SequenceTree;
+use super::trial::{Advice, TrialCluster, TrialResult};
+use super::{GoOn, SequenceSearch};
+use crate::base::rng::Stream;
 use crate::base::time::{MINUTE, SimTime};
-use crate::run::scenario::{NodeSetup, Operation, ParsedScenario, Step, When};
-use crate::run::simulation::Simulation;
-use crate::state::model::SpecEdit;
+use crate::run::report::verdict::Certainty;
+use crate::run::scenario::{Operation, OperationKind, ParsedScenario};
+use crate::run::simulation::RunOptions;
+use crate::state::chance::{DrawScript, Tape};
+use crate::tools::explore::cases::CaseList;
 use crate::tools::explore::requirement::{Judged, Requirement};
-use crate::tools::rehearse::next_second;
+
+/// The findings that a short report shows first share the runs for remedies. Each of the others gets what all would.
+const FAVOURED_COUNT: usize = 8;
+/// The draws in which a story is repeated with a change.
+const REPEAT_COUNT: usize = 4;
 
 /// The changes that were tried against a finding.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -38,58 +47,86 @@ pub struct RemedyTrial {
 pub struct TestedRemedy {
     /// The change in words.
     pub what: String,
-    /// The command that makes it; none for a new node.
+    /// The command that makes it; none for new nodes.
     pub command: Option<String>,
     /// The same in the service's entry of a stack file.
     pub stack_line: Option<String>,
+    /// What it takes, and what is worse with it.
+    pub costs: Vec<String>,
+    /// What has to be true of the program for it to be safe.
+    pub assumes: Option<String>,
     /// What was searched with it.
     pub coverage: Coverage,
-    /// The step that makes it, and the machine that it needs with the version of its engine. None if it has to be
-    /// repeated.
+    /// For which choices it holds.
+    pub certainty: Certainty,
+    /// The change, and when the cluster is at rest to make it.
     #[serde(skip)]
-    step: Option<(Step, Option<AddedMachine>)>,
+    change: (RemedyChange, SimTime),
 }
 
-type AddedMachine = (NodeSetup, Option<String>);
+/// What the remedies of a search have in common.
+#[derive(Clone, Debug)]
+pub(super) struct RemedyGround {
+    cluster: Option<TrialCluster>,
+    /// By depth, for a search without the built-in requirements: those that break.
+    built_in: [OnceLock<Vec<Requirement>>; SequenceSearch::DEPTH_MAX + 1],
+}
 
 impl TestedRemedy {
+    pub(super) fn advice(&self) -> Advice {
+        let Self {
+            what,
+            command,
+            stack_line,
+            costs,
+            assumes,
+            ..
+        } = self.clone();
+        Advice {
+            what,
+            command,
+            stack_line,
+            costs,
+            assumes,
+        }
+    }
+
     /// The scenario that was searched, with the change as its last step. None for a change that has to be repeated
     /// after each maintenance.
     pub(super) fn applied_to(
         &self,
         scenario: &ParsedScenario,
     ) -> Option<(ParsedScenario, SimTime)> {
-        let (step, node) = self.step.clone()?;
-        let (mut scenario, at) = (scenario.clone(), step.at);
-        if let Some((node, version)) = node {
-            scenario.add_node(node, version);
-        }
+        let (change, at) = (&self.change.0, self.change.1);
         // The search has left out what comes after the end.
-        scenario.steps.retain(|it| it.at < at);
-        scenario.steps.push(step);
+        let mut scenario = scenario.edited(|it| it.steps.retain(|step| step.at < at));
+        change.make(&mut scenario, at)?;
         scenario.until = scenario.until.map(|until| until.max(at + MINUTE));
         Some((scenario, at))
     }
 }
 
-/// Says whether a sequence of some length has a result that rules a remedy out.
-type IsWorse<'f> = &'f dyn Fn(usize, &SequenceResult) -> bool;
-
 impl SequenceBatch {
-    /// Tries remedies for the requirement with this index. None unless operations break it and the search asks for
-    /// them. All findings share as many runs as the search may have.
+    /// Tries remedies for the requirement with this index. None unless it breaks and the search asks for them.
     pub fn remedy(
         &self,
         findings: &SequenceFindings,
         index: usize,
         go_on: GoOn<'_>,
     ) -> Option<RemedyTrial> {
-        let stories = findings
-            .requirements
-            .iter()
-            .flat_map(|it| &it.counterexample);
-        let runs = self.space.search.run_count_max / stories.count().max(1);
-        self.remedy_within(findings, index, runs, go_on)
+        let ranked = findings.ranked();
+        let is_favoured = ranked.iter().take(FAVOURED_COUNT).any(|it| it.0 == index);
+        let count = if is_favoured {
+            ranked.len().min(FAVOURED_COUNT)
+        } else {
+            ranked.len()
+        };
+        self.remedy_within(
+            findings,
+            index,
+            self.space.search.run_count_max / count.max(1),
+            go_on,
+        )
     }
 
     /// The same with so many runs for this finding.
@@ -100,157 +137,236 @@ impl SequenceBatch {
         mut runs_left: usize,
         go_on: GoOn<'_>,
     ) -> Option<RemedyTrial> {
-        let story = findings.requirements.get(index)?.counterexample.as_ref()?;
-        if story.steps.len() == 1 || findings.is_interrupted || !self.space.search.tries_remedies {
+        let (story, space) = (
+            findings.requirements.get(index)?.counterexample.as_ref()?,
+            &self.space,
+        );
+        // What fails in every draw of the set-up is a mistake in the scenario, which `run` explains.
+        let is_calm =
+            story.steps.len() == 1 && story.steps[0].faults.is_empty() && story.odds.is_none();
+        if is_calm || findings.is_interrupted || !space.search.tries_remedies {
             return None;
         }
-        // A remedy is searched against the requirements alone.
-        let mut plain = self.space.clone();
-        plain.calm_findings = None;
-        let (broken, start) = (
-            &self.space.requirements[index],
-            self.space.start(story.seed),
-        );
+        let ground = self.ground.get_or_init(|| RemedyGround {
+            cluster: TrialCluster::new(&space.given, space.search.lasting_ns, space.search.budget),
+            built_in: Default::default(),
+        });
+        let (cluster, broken) = (ground.cluster.as_ref()?, &space.requirements[index]);
         // The other requirements may break as they did, but not sooner.
-        let allowed_length = |judged: &Judged| {
-            let mut others = findings
+        let is_known = |promise: &Requirement, length: usize| {
+            let own = findings
                 .requirements
                 .iter()
-                .filter(|it| it.requirement != broken.promise);
-            let known = others.find(|it| it.requirement == judged.promise)?;
-            Some(known.counterexample.as_ref()?.operations().count())
+                .find(|it| it.requirement == *promise);
+            match own {
+                Some(own) => (own.counterexample.as_ref())
+                    .is_some_and(|it| it.operations().count() <= length),
+                None if space.search.only_expected => {
+                    let all = ground.built_in[length]
+                        .get_or_init(|| built_in_breaks(space, length, go_on));
+                    all.contains(promise)
+                }
+                None => false,
+            }
         };
-        let mut trial = RemedyTrial::default();
-        for change in candidates(start.run.swarm(), &self.space.scenario, broken, story) {
-            let Some(mut space) = changed(&plain, &start, &change) else {
-                trial.rejected.push(change.what());
-                continue;
+        let trials = cluster.try_changes(&need(broken, story), &mut |change, changed, risks| {
+            runs_left = runs_left.saturating_sub(cluster.preparation_count());
+            if runs_left <= space.operations.len() || !go_on(0, 0) {
+                return TrialResult::Untried;
+            }
+            let search = SequenceSearch {
+                only_expected: false,
+                run_count_max: runs_left,
+                ..space.search.clone()
             };
-            let allowed: Vec<_> = space.requirements.iter().map(allowed_length).collect();
+            let Some(mut new) = changed_space(space, changed, &search, change) else {
+                return TrialResult::Fails;
+            };
+            // It is searched against the requirements alone.
+            new.calm_findings = None;
             let is_worse = |length: usize, result: &SequenceResult| {
-                result
+                let mut all = result
                     .broken
                     .iter()
-                    .any(|&it| allowed[it].is_none_or(|least| length < least))
+                    .map(|&it| &new.requirements[it].promise);
+                all.any(|it| {
+                    *it == broken.promise
+                        || !is_known(it, length) && !risks.include(change, it, result.has_bystander)
+                })
             };
-            space.search.run_count_max = runs_left;
-            if repeats(&space, story, &is_worse) {
-                trial.rejected.push(change.what());
-            } else if runs_left <= space.operations.len() || !go_on(0, 0) {
-                trial.untried.push(change.what());
-            } else {
-                match search_again(&space, &is_worse, go_on) {
-                    Ok(coverage) => {
-                        let step = space.scenario.steps.get(self.space.scenario.steps.len());
-                        let node = space.scenario.nodes.get(self.space.scenario.nodes.len());
-                        let node =
-                            node.map(|it| (it.clone(), space.scenario.engine_version(&it.name)));
-                        trial.found = Some(TestedRemedy {
-                            what: change.what(),
-                            command: change.command(),
-                            stack_line: change.stack_line(),
-                            coverage,
-                            step: step.map(|it| (it.clone(), node)),
-                        });
-                        break;
-                    }
-                    Err(runs) => {
-                        runs_left = runs_left.saturating_sub(runs);
-                        trial.rejected.push(change.what());
-                    }
-                }
+            if repeats(&new, story, &broken.promise) {
+                return TrialResult::Fails;
             }
-        }
-        Some(trial)
+            let (tree, results) = search_until(&new, &is_worse, go_on);
+            let coverage = tree.coverage(&new, &results);
+            runs_left = runs_left.saturating_sub(coverage.runs);
+            if !go_on(0, 0) {
+                return TrialResult::Untried;
+            } else if results
+                .last()
+                .is_some_and(|it| is_worse(tree.runs[results.len() - 1].operations().len(), it))
+            {
+                return TrialResult::Fails;
+            }
+            let is_whole = !tree.is_sample
+                && results.iter().all(|it| it.is_whole)
+                && coverage.covered == coverage.sequences;
+            let seeds = new.likeness.is_none().then_some(findings.seeds.len());
+            TrialResult::Holds((coverage, Certainty::new(is_whole, coverage.runs, seeds)))
+        });
+        let found = trials.found.map(|(change, advice, (coverage, certainty))| {
+            let Advice {
+                what,
+                command,
+                stack_line,
+                costs,
+                assumes,
+            } = advice;
+            let change = (change, cluster.rests_at());
+            TestedRemedy {
+                what,
+                command,
+                stack_line,
+                costs,
+                assumes,
+                coverage,
+                certainty,
+                change,
+            }
+        });
+        Some(RemedyTrial {
+            found,
+            rejected: trials.rejected,
+            untried: trials.untried,
+        })
     }
 }
 
-/// Whether the story itself still goes wrong. That rules most changes out without a search.
-fn repeats(space: &SearchSpace, story: &Counterexample, is_worse: IsWorse<'_>) -> bool {
-    let mut branch = space.start(story.seed);
-    story.operations().zip(1..).any(|(operation, length)| {
-        space.perform(&mut branch, operation);
-        is_worse(length, &space.result(&branch))
+fn need<'n>(broken: &'n Judged, story: &'n Counterexample) -> RemedyNeed<'n> {
+    let faults = story
+        .steps
+        .iter()
+        .flat_map(|it| &it.faults)
+        .map(|it| it.mishap.subject.as_str());
+    let outages = story
+        .operations()
+        .filter(|it| it.kind == OperationKind::Outage);
+    RemedyNeed {
+        broken,
+        others: story.steps[0]
+            .placement
+            .keys()
+            .map(String::as_str)
+            .collect(),
+        lost: outages
+            .map(|it| it.subject.as_str())
+            .chain(faults)
+            .collect(),
+        may_repeat: story.operations().any(Operation::is_on_nodes),
+    }
+}
+
+/// Whether the operations of a story still break its requirement, in one of a few draws. That rules most changes out
+/// without a search.
+fn repeats(space: &SearchSpace, story: &Counterexample, promise: &Requirement) -> bool {
+    let indexes = story
+        .operations()
+        .map(|told| space.operations.iter().position(|it| it == told));
+    let Some(indexes) = indexes.collect::<Option<Vec<usize>>>() else {
+        return false;
+    };
+    (0..if space.has_draws() { REPEAT_COUNT } else { 1 }).any(|draw| {
+        let tape = |step: usize| {
+            Tape::new(
+                DrawScript::default(),
+                (draw > 0).then(|| Stream::new(story.seed, &format!("repeat {draw} {step}"))),
+            )
+        };
+        let mut branch = space.step((story.seed, None), None, tape(0), false);
+        for (step, &operation) in indexes.iter().enumerate() {
+            branch = space.step(
+                (story.seed, Some(&branch)),
+                Some(operation),
+                tape(step + 1),
+                false,
+            );
+        }
+        space
+            .broken(&branch)
+            .into_iter()
+            .any(|it| space.requirements[it].promise == *promise)
     })
 }
 
-/// What was covered, or the number of runs up to the first that is worse.
-fn search_again(
-    space: &SearchSpace,
-    is_worse: IsWorse<'_>,
-    go_on: GoOn<'_>,
-) -> Result<Coverage, usize> {
-    let has_failed = Cell::new(false);
-    let go_on = |done, all| !has_failed.get() && go_on(done, all);
-    let mut see = |(_, path): &SequencePath, result: &SequenceResult| {
-        has_failed.set(is_worse(path.len(), result));
-        has_failed.get()
-    };
-    let tree = SequenceTree::grow(space, &go_on, &mut see);
-    let (mut player, mut played) = (SequencePlayer::default(), tree.results.len());
-    while played < tree.runs.len() && go_on(played, tree.runs.len()) {
-        let whole @ (seed, path) = &tree.runs[played].path;
-        see(whole, &space.result(player.reach(space, *seed, path)));
-        played += 1;
-    }
-    if has_failed.get() {
-        Err(played)
-    } else {
-        Ok(tree.coverage(space, played))
-    }
-}
-
-/// The search with a change. None if the cluster refuses it, or has no room for it.
-fn changed(
-    original: &SearchSpace,
-    start: &SequenceBranch,
+/// The search with a change. None if the change alone is worse, or leaves nothing to require of a service.
+fn changed_space(
+    old: &SearchSpace,
+    changed: &ParsedScenario,
+    search: &SequenceSearch,
     change: &RemedyChange,
 ) -> Option<SearchSpace> {
-    let mut space = original.clone();
-    let (operation, mut branch) = match change {
-        RemedyChange::ForcedUpdate(service) => {
-            space.afterwards = Some(Operation::update(service));
-            return Some(space);
-        }
-        RemedyChange::Node(node, model) => {
-            let version = space.scenario.engine_version(model);
-            space.scenario.add_node(NodeSetup::clone(node), version);
-            let seed = start.run.swarm().kernel.settings.seed;
-            (Operation::join(&node.name), space.start(seed))
-        }
-        RemedyChange::Spec(service, edit) => {
-            if matches!(edit, SpecEdit::Replicas(..)) {
-                // Only a service without volumes gets a second replica.
-                let alone = Requirement::Alone {
-                    service: service.clone(),
-                };
-                space.requirements.retain(|it| it.promise != alone);
-            }
-            (Operation::run(&change.command()?), start.clone())
-        }
-    };
-    space.perform(&mut branch, &operation);
-    if trouble_count(&branch.run) > trouble_count(&start.run) {
-        return None;
+    let mut new =
+        SearchSpace::new(changed, &RunOptions::default(), search, CaseList::Current).ok()?;
+    if let RemedyChange::ForcedUpdate(service) = change {
+        new.afterwards = Some(Operation::update(service));
     }
-    // The change is made once, so the requirements apply when it is complete. Other seeds may take longer.
-    space.begins_at = next_second(&branch.run) + MINUTE;
-    let requirements = space.requirements.iter_mut();
-    for expectation in requirements.filter_map(|it| it.expectation.as_mut()) {
-        if let When::Always { from, .. } = &mut expectation.when {
-            *from = space.begins_at;
-        }
-    }
-    space.derive_operations(&branch).ok()?;
-    space.scenario.steps.append(&mut branch.steps);
-    Some(space)
+    let promises = old.requirements.iter().map(|it| &it.promise);
+    let mut kept = promises.filter(|it| !change.makes_void(it));
+    let is_whole = kept.all(|promise| new.requirements.iter().any(|it| it.promise == *promise));
+    let is_worse = new.calm.findings.iter().any(|one| {
+        one.fails
+            && !old.search.only_expected
+            && !old.calm.findings.iter().any(|it| it.id == one.id)
+    });
+    (is_whole && !is_worse).then_some(new)
 }
 
-/// The number of failed commands and of tasks without a node.
-fn trouble_count(run: &Simulation) -> usize {
-    let tasks = run.swarm().kernel.store.tasks();
-    run.failed_lines().len()
-        + tasks
-            .filter(|it| it.is_wanted() && it.node_id.is_none())
-            .count()
+/// The requirements, the built-in ones too, that sequences of up to so many operations break.
+fn built_in_breaks(space: &SearchSpace, depth: usize, go_on: GoOn<'_>) -> Vec<Requirement> {
+    let search = SequenceSearch {
+        only_expected: false,
+        depth,
+        ..space.search.clone()
+    };
+    let Ok(mut whole) = SearchSpace::new(
+        &space.given,
+        &RunOptions::default(),
+        &search,
+        CaseList::Current,
+    ) else {
+        return Vec::new();
+    };
+    whole.calm_findings = None;
+    let (_, results) = search_until(&whole, &|_, _| false, go_on);
+    let all = whole.requirements.iter().enumerate();
+    let broken = all.filter(|(index, _)| results.iter().any(|it| it.broken.contains(index)));
+    broken.map(|(_, it)| it.promise.clone()).collect()
+}
+
+/// Searches up to the first result that is enough, given the length of its sequence.
+fn search_until(
+    space: &SearchSpace,
+    is_enough: &dyn Fn(usize, &SequenceResult) -> bool,
+    go_on: GoOn<'_>,
+) -> (SequenceTree, Vec<SequenceResult>) {
+    let (mut tree, mut player, mut results) = (
+        SequenceTree::new(space),
+        SequencePlayer::default(),
+        Vec::new(),
+    );
+    loop {
+        let mut played = Vec::new();
+        for number in results.len()..tree.runs.len() {
+            let run = tree.play(space, &mut player, number);
+            results.push(run.result.clone());
+            if is_enough(tree.depth, &run.result) || !go_on(number, tree.runs.len()) {
+                return (tree, results);
+            }
+            played.extend(tree.level().map(|_| run));
+        }
+        if tree.level().is_none() {
+            return (tree, results);
+        }
+        tree.add_level(space, played);
+    }
 }

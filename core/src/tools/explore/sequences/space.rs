@@ -1,32 +1,36 @@
 //! What a search plays on: the cluster at its start, the operations and the requirements.
 
-use serde::{Deserialize, Serialize};
+use std::sync::Arc;
 
-use super::perform::perform;
+use super::branch::{FaultSource, SequenceBranch};
+use super::play::SequenceResult;
 use super::{SequenceSearch, operations};
+use crate::base::collections::FlatSet;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{DAY, SimTime};
-use crate::run::report::finding::{RatedFinding, SwarmFinding, SwarmObserver};
+use crate::run::report::finding::{RatedFinding, SwarmFinding};
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::{self, Problem};
 use crate::run::report::verdict::{AssumptionKind, Verdict};
-use crate::run::scenario::{
-    Action, Claim, Count, Operation, OperationKind, ParsedScenario, Step, When,
-};
+use crate::run::scenario::{Claim, Count, Operation, OperationKind, ParsedScenario, When};
 use crate::run::simulation::{ExpectationOutcome, Prepared, RunLimit, RunOptions, Simulation};
+use crate::state::chance::{Explorer, Likeness, Tape};
 use crate::state::context::Ties;
 use crate::state::model::Availability;
 use crate::tools::explore::cases::CaseList;
 use crate::tools::explore::requirement::{Judged, Requirement, expectations, requirements};
 use crate::tools::explore::undisturbed::Undisturbed;
-use crate::tools::explore::{as_written, check, listing, rating};
-use crate::tools::rehearse::{PATIENCE_NS, Patience, SwarmOperator, open_entrances};
+use crate::tools::explore::{as_written, check, draws, likeness, listing, rating};
+use crate::tools::rehearse::{FailureDomain, PATIENCE_NS, Patience, is_zone_key, open_entrances};
 
 /// How long clients go on: longer than any sequence.
 const TRAFFIC_NS: u64 = 365 * DAY;
 
-/// A seed, and the indexes of operations in their order.
-pub(super) type SequencePath = (u64, Vec<usize>);
+/// By then, the containers of an import have had their first health check, which no operation has to repeat.
+const FIRST_PROBES_AT: SimTime = SimTime::from_secs(2);
+
+/// From this many replicas on, scaling down can tell which slot is on which node.
+const NUMBERED_REPLICA_COUNT: u64 = 4;
 
 #[derive(Clone, Debug)]
 pub(super) struct SearchSpace {
@@ -35,7 +39,19 @@ pub(super) struct SearchSpace {
     /// The name of that machine, if the user's scenario has none.
     pub(super) spare: Option<String>,
     pub(super) search: SequenceSearch,
-    list: CaseList,
+    /// The scenario as it was given, with its options.
+    pub(super) given: ParsedScenario,
+    /// What it cannot tell apart. None if its seeds make the choices.
+    pub(super) likeness: Option<Arc<Likeness>>,
+    /// The scenario of its runs, which has the requirements as its expectations and no end.
+    played: ParsedScenario,
+    prepared: Arc<Prepared>,
+    pub(super) is_large: bool,
+    /// Whether branches count the tasks that wait.
+    pub(super) counts_waiting: bool,
+    /// The labels whose nodes can fail together.
+    pub(super) zones: Vec<String>,
+    pub(super) list: CaseList,
     pub(super) operations: Vec<Operation>,
     pub(super) requirements: Vec<Judged>,
     /// Expectations whose period is over before the first operation.
@@ -49,91 +65,7 @@ pub(super) struct SearchSpace {
     pub(super) calm_findings: Option<Vec<SwarmFinding>>,
     /// The expectations that fail the scenario as it is written.
     pub(super) unmet: Vec<RatedFinding>,
-    patience: Patience,
-}
-
-/// What a sequence of operations has led to.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct SequenceResult {
-    /// The indexes of the requirements that it breaks.
-    pub broken: Vec<usize>,
-    /// Whether the last operation did not end: the cluster stayed busy, or a node did not come back.
-    pub is_cut_short: bool,
-    /// Whether docker refused a command of the last operation.
-    pub is_refused: bool,
-    /// What is wrong in the run, and not as wrong without its operations. Versions before 0.3 have not looked.
-    pub findings: Option<Vec<SwarmFinding>>,
-}
-
-/// A simulation with the steps that operations have added to it.
-#[derive(Clone, Debug)]
-pub(super) struct SequenceBranch {
-    pub(super) run: Simulation,
-    pub(super) steps: Vec<Step>,
-    has_settled: bool,
-    is_refused: bool,
-}
-
-impl SwarmOperator for SequenceBranch {
-    fn simulation(&self) -> &Simulation {
-        &self.run
-    }
-
-    fn go_to(&mut self, at: SimTime) {
-        self.run.run_until(at);
-    }
-
-    fn act_at(&mut self, at: SimTime, action: Action) {
-        let step = Step::new(at, action);
-        self.steps.push(step.clone());
-        self.run.add_steps(vec![step], None);
-        self.run.run_until(at);
-    }
-
-    fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool {
-        !self
-            .run
-            .run_while(RunLimit::until(limit), |run| !is_done(run))
-            .is_cut_short()
-    }
-}
-
-/// Plays sequences of one search. It keeps the cluster after each operation, so a sequence that begins like the
-/// last one costs only the rest.
-#[derive(Clone, Debug, Default)]
-pub struct SequencePlayer {
-    path: SequencePath,
-    /// The start, and the cluster after each operation of the path.
-    branches: Vec<SequenceBranch>,
-}
-
-impl SequencePlayer {
-    pub(super) fn reach(
-        &mut self,
-        space: &SearchSpace,
-        seed: u64,
-        path: &[usize],
-    ) -> &SequenceBranch {
-        if self.branches.is_empty() || self.path.0 != seed {
-            (self.path, self.branches) = ((seed, Vec::new()), vec![space.start(seed)]);
-        }
-        let common = self
-            .path
-            .1
-            .iter()
-            .zip(path)
-            .take_while(|(a, b)| a == b)
-            .count();
-        self.branches.truncate(common + 1);
-        for (done, &operation) in path.iter().enumerate().skip(common) {
-            let mut branch = self.branches[done].clone();
-            space.perform(&mut branch, &space.operations[operation]);
-            self.branches.push(branch);
-        }
-        path.clone_into(&mut self.path.1);
-        &self.branches[path.len()]
-    }
+    pub(super) patience: Patience,
 }
 
 impl SearchSpace {
@@ -145,7 +77,8 @@ impl SearchSpace {
     ) -> Result<Self, Diagnostics> {
         let seed_count = search.seed_count.min(search.run_count_max as u64);
         listing::admit(seed_count, seed_count, search.budget)?;
-        let as_given = scenario.edited(|it| options.put_into(it));
+        let explores = likeness::explores(scenario, options, search.seed_count, list);
+        let as_given = scenario.with_options(options);
         let mut scenario = list.scenario(&as_given);
         if search.seed_count > 1 {
             scenario.ties = Ties::Seeded;
@@ -173,9 +106,22 @@ impl SearchSpace {
             .iter()
             .map(|it| it.from)
             .fold(written.ended_at_ns, SimTime::max);
+        let is_imported = scenario.existing.tasks.is_some() && list == CaseList::Current;
+        let begins_at = begins_at.max(if is_imported {
+            FIRST_PROBES_AT
+        } else {
+            SimTime::ZERO
+        });
         prolong_traffic(&mut scenario, begins_at);
         let spare = add_spare(&mut scenario);
         let mut space = Self {
+            given: as_given,
+            likeness: None,
+            played: ParsedScenario::default(),
+            prepared: Arc::new(Prepared::new(&scenario)),
+            is_large: false,
+            counts_waiting: false,
+            zones: Vec::new(),
             scenario,
             spare,
             operations: Vec::new(),
@@ -193,13 +139,19 @@ impl SearchSpace {
             list,
             patience: Patience::default(),
         };
+        space.set_expectations();
         let start = space.start(space.scenario.seed);
         if !start.has_settled {
             space.patience = Patience::of(&start.run);
         }
         space.set_aside_untested(all, &written, &start);
-        space.derive_operations(&start)?;
+        space.set_expectations();
+        // Only what the user expects says which operations make sense.
+        let own =
+            (space.scenario).edited(|it| it.expectations.clone_from(&space.given.expectations));
+        space.operations = operations::derive_for(start.run.swarm(), &own, list)?;
         space.try_commands(&start);
+        space.look_at(&start, explores);
         if space.scenario.operations.allows(&Operation::outage("")) {
             let labels =
                 operations::other_labels(start.run.swarm(), &space.scenario, &space.operations);
@@ -242,9 +194,58 @@ impl SearchSpace {
         }
     }
 
-    pub(super) fn derive_operations(&mut self, start: &SequenceBranch) -> Result<(), Diagnostics> {
-        self.operations = operations::derive_for(start.run.swarm(), &self.scenario, self.list)?;
-        Ok(())
+    fn set_expectations(&mut self) {
+        let expectations = expectations(&self.requirements);
+        self.played = self
+            .scenario
+            .edited(|it| (it.until, it.expectations) = (None, expectations));
+    }
+
+    /// Notes what the cluster at its start means for choices and failures.
+    fn look_at(&mut self, start: &SequenceBranch, explores: bool) {
+        let swarm = start.run.swarm();
+        self.is_large = draws::is_large(&start.run);
+        let zones = FailureDomain::of(swarm).into_iter();
+        let zones = zones.filter(|it| it.is_part && is_zone_key(swarm, &self.scenario, &it.key));
+        self.zones = zones.map(|it| it.label).collect();
+        // Scaling down keeps the lowest slot on each node. It takes a longer past, or more tasks, for the others to matter.
+        let step_count = self.search.depth + self.search.fault_count_max;
+        // If scaling is the last step, all that it can change is which of two nodes keeps a task more.
+        let is_seen = swarm.kernel.store.service_count() > 1
+            || self
+                .claims()
+                .any(|it| !matches!(it, Claim::Service(it) if it.node.is_none()));
+        let scaled = self.operations.iter().filter(|it| {
+            let service = swarm.kernel.store.service_by_name(&it.subject);
+            let count = service.and_then(|it| operations::replicas(it)).unwrap_or(0);
+            it.kind == OperationKind::Scale
+                && count > 1
+                && (step_count > 2 || is_seen && count >= NUMBERED_REPLICA_COUNT)
+        });
+        let scaled: FlatSet<String> = scaled.map(|it| it.subject.clone()).collect();
+        self.likeness = explores.then(|| likeness::of(&self.played, scaled));
+    }
+
+    /// The number of results after which every requirement is broken, if nothing else is to be learned from more.
+    pub(super) fn deciding_count<'r>(
+        &self,
+        results: impl Iterator<Item = &'r SequenceResult>,
+    ) -> Option<usize> {
+        let mut broken = FlatSet::new();
+        let mut counts = results
+            .take_while(|_| self.search.only_expected && self.has_draws())
+            .map(|it| {
+                broken.extend(it.broken.iter().copied());
+                broken.len()
+            });
+        counts
+            .position(|it| it > 0 && it == self.requirements.len())
+            .map(|at| at + 1)
+    }
+
+    /// Whether an operation can have more than one draw.
+    pub(super) const fn has_draws(&self) -> bool {
+        self.likeness.is_some() || self.search.fault_count_max > 0
     }
 
     /// A command that fails changes nothing, so the search would pass without having tried it.
@@ -255,7 +256,7 @@ impl SearchSpace {
             .filter(|it| it.kind == OperationKind::Run)
         {
             let mut branch = start.clone();
-            self.perform(&mut branch, operation);
+            self.perform(&mut branch, Some(operation), FaultSource::Told(&[]));
             self.calm.add_problems(
                 problems::of_commands(&branch.run)
                     .iter()
@@ -271,43 +272,74 @@ impl SearchSpace {
         }
     }
 
-    /// The cluster before the first operation.
+    /// The cluster before the first operation, as `swarmlab run` has it with a seed.
     pub(super) fn start(&self, seed: u64) -> SequenceBranch {
-        let expectations = expectations(&self.requirements);
-        let scenario = self
-            .scenario
-            .edited(|it| (it.seed, it.until, it.expectations) = (seed, None, expectations));
+        self.start_as(&self.played, &self.options(seed), None)
+    }
+
+    /// The same with the choices of a tape, which are noted for a story if asked.
+    pub(super) fn start_drawn(&self, seed: u64, tape: Tape, notes_choices: bool) -> SequenceBranch {
+        let Some(likeness) = &self.likeness else {
+            let mut branch = self.start(seed);
+            branch.begin(tape);
+            return branch;
+        };
         let options = RunOptions {
+            notes_choices,
+            ..self.options(seed)
+        };
+        self.start_as(
+            &self.played,
+            &options,
+            Some(Explorer::new(Arc::clone(likeness), tape)),
+        )
+    }
+
+    /// The same with some changes to the scenario, other than to its steps and its nodes.
+    pub(super) fn start_edited(
+        &self,
+        seed: u64,
+        edit: impl FnOnce(&mut ParsedScenario),
+    ) -> SequenceBranch {
+        self.start_as(&self.played.edited(edit), &self.options(seed), None)
+    }
+
+    fn options(&self, seed: u64) -> RunOptions {
+        RunOptions {
+            seed: Some(seed),
             forget_past: true,
             untraced: true,
             ..self.search.budget.into()
-        };
-        let mut run = Simulation::start(&scenario, &options).expect("the scenario has been played");
-        run.run_until(self.begins_at);
-        let mut branch = SequenceBranch {
-            run,
-            steps: Vec::new(),
-            has_settled: true,
-            is_refused: false,
-        };
-        branch.has_settled = branch.wait(self.begins_at + PATIENCE_NS, &|run| {
-            run.is_settled() && !run.has_lapse()
-        });
+        }
+    }
+
+    fn start_as(
+        &self,
+        scenario: &ParsedScenario,
+        options: &RunOptions,
+        explorer: Option<Explorer>,
+    ) -> SequenceBranch {
+        let run = Simulation::explored(scenario, &self.prepared, options, explorer);
+        let mut branch = SequenceBranch::new(run.expect("the scenario has been played"));
+        branch.run.run_until(self.begins_at);
+        let limit = RunLimit::until(self.begins_at + PATIENCE_NS);
+        let halt = branch
+            .run
+            .run_while(limit, |run| !run.is_settled() || run.has_lapse());
+        branch.has_settled = !halt.is_cut_short();
+        if self.likeness.is_some() {
+            let all = self.requirements.iter().enumerate();
+            branch.excused = all
+                .filter(|(index, it)| it.is_of_other_draw(*index, &branch.run))
+                .map(|it| it.0)
+                .collect();
+        }
         branch
     }
 
-    pub(super) fn perform(&self, branch: &mut SequenceBranch, operation: &Operation) {
-        let failed_count = branch.run.failed_lines().len();
-        let mut play =
-            |operation| perform(branch, operation, self.search.lasting_ns, &self.patience);
-        let has_settled = play(operation);
-        let afterwards = self.afterwards.as_ref().filter(|_| operation.is_on_nodes());
-        branch.has_settled = afterwards.is_none_or(play) && has_settled;
-        branch.is_refused = branch.run.failed_lines().len() > failed_count;
-    }
-
     /// The indexes of the requirements that a branch has broken.
-    pub(super) fn broken(&self, SequenceBranch { run, .. }: &SequenceBranch) -> Vec<usize> {
+    pub(super) fn broken(&self, branch: &SequenceBranch) -> Vec<usize> {
+        let SequenceBranch { run, excused, .. } = branch;
         let broken = self
             .requirements
             .iter()
@@ -316,6 +348,7 @@ impl SearchSpace {
                 match &judged.expectation {
                     // A run that was stopped has not shown that anything holds.
                     _ if run.is_over_budget() => true,
+                    _ if excused.contains(index) || self.is_waived(judged, branch) => false,
                     None => judged.cost(*index, run).is_some(),
                     Some(it) if it.when == When::End => !run.holds(&it.claim),
                     Some(_) => run.judgements()[*index].outcome == ExpectationOutcome::Fails,
@@ -324,16 +357,13 @@ impl SearchSpace {
         broken.map(|(index, _)| index).collect()
     }
 
-    pub(super) fn result(&self, branch: &SequenceBranch) -> SequenceResult {
-        let observer = SwarmObserver::of(&branch.run).after_waiting(true);
-        let findings =
-            (self.calm_findings.as_ref()).map(|calm| rating::beyond(calm, observer.findings()));
-        SequenceResult {
-            broken: self.broken(branch),
-            is_cut_short: !branch.has_settled,
-            is_refused: branch.is_refused,
-            findings: Some(findings.unwrap_or_default()),
-        }
+    /// Whether the operator has asked for what a requirement forbids: a second task of a single replica.
+    pub(super) fn is_waived(&self, judged: &Judged, branch: &SequenceBranch) -> bool {
+        let Requirement::Alone { service } = &judged.promise else {
+            return false;
+        };
+        let mut done = branch.done.iter().map(|&it| &self.operations[it]);
+        done.any(|it| it.kind == OperationKind::Scale && it.subject == *service)
     }
 
     /// A sequence in words: `maintain w1, outage w2`.

@@ -1,228 +1,178 @@
 //! Says when two states of a cluster, or two of its nodes, have the same future.
 
+use super::branch::SequenceBranch;
 use super::space::SearchSpace;
-use crate::base::collections::{FlatMap, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::manager::orchestrator::dirty::is_task_dirty;
-use crate::manager::scheduler::view::FAILURE_COUNT_MAX;
 use crate::node::agent::script_of;
-use crate::run::report::stalls::restart_supervisor;
 use crate::run::scenario::{Claim, OperationKind};
-use crate::run::simulation::Simulation;
-use crate::state::context::Ties;
-use crate::state::model::{Node, NodeRole, Task};
+use crate::state::engine::Image;
+use crate::state::facts::{HasFuture as _, StateDigest, StateFacts};
+use crate::state::model::{Service, SlotKey, TaskState};
 use crate::state::registry::{familiar, image_of};
 use crate::swarm::Swarm;
 use crate::tools::explore::requirement::Judged;
 use crate::tools::rehearse::nodes_named;
 
-type StateHash = [u8; 32];
-
-/// What the future of a settled cluster depends on.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct StateKey {
-    /// Nodes, tasks, used restarts and the leader.
-    pub(super) placement: StateHash,
-    /// The next random numbers, which decide how soon a loss is noticed and who wins an election.
-    chance: [u128; 2],
-}
-
 impl SearchSpace {
-    fn claims(&self) -> impl Iterator<Item = &Claim> {
-        self.requirements.iter().filter_map(Judged::claim)
+    pub(super) fn claims(&self) -> impl Iterator<Item = &Claim> {
+        self.requirements
+            .iter()
+            .filter_map(Judged::claim)
+            .map(Claim::strict)
     }
 
     /// Whether the requirements look only at nodes and tasks. Commands and requests can see anything.
-    fn prunes(&self) -> bool {
-        self.search.prunes
-            && !self.claims().any(|it| {
-                matches!(
-                    it.strict(),
-                    Claim::Output(_) | Claim::Page(_) | Claim::Traffic(_)
-                )
-            })
+    pub(super) fn sees_only_tasks(&self) -> bool {
+        !self
+            .claims()
+            .any(|it| matches!(it, Claim::Output(_) | Claim::Page(_) | Claim::Traffic(_)))
     }
 
-    /// None if the state may depend on more than a key has: on the time, or on files.
-    pub(super) fn key(&self, run: &Simulation, path: &[usize]) -> Option<StateKey> {
-        let (swarm, context) = (run.swarm(), &run.swarm().kernel);
-        if !self.prunes() || !run.is_settled() || run.has_lapse() {
+    /// What the future of a branch depends on. None if that may be more than can be told: it is busy, or reads files.
+    pub(super) fn digest(&self, branch: &SequenceBranch) -> Option<StateDigest> {
+        let (swarm, context) = (branch.run.swarm(), &branch.run.swarm().kernel);
+        if !self.sees_only_tasks() || !branch.run.is_settled() {
             return None;
         }
-        let mut facts = vec![
-            context.settings.seed,
-            u64::try_from(context.streams.ties.position()).ok()?,
-        ];
+        let mut facts = StateFacts::new(&context.store, context.now, self.likeness.is_none());
+        branch.run.tell(&mut facts);
         // What a command does is unknown, so everything up to the last one has to be the same.
-        let opaque = path
+        let is_command = |&it: &usize| self.operations[it].kind == OperationKind::Run;
+        let opaque = branch
+            .done
             .iter()
-            .rposition(|&it| self.operations[it].kind == OperationKind::Run)
+            .rposition(is_command)
             .map_or(0, |at| at + 1);
-        facts.extend([opaque].iter().chain(&path[..opaque]).map(|&it| it as u64));
+        facts.of_swarm(
+            "search",
+            (&branch.done[..opaque], branch.faults.len(), &branch.excused),
+        );
+        let joins = branch
+            .done
+            .iter()
+            .filter(|&&it| self.operations[it].kind == OperationKind::Join);
+        joins.for_each(|it| facts.of_swarm("joined", it));
+        for (index, judged) in self.requirements.iter().enumerate() {
+            if self.is_waived(judged, branch) {
+                facts.of_swarm("waived", index);
+            }
+        }
         for node in context.store.nodes() {
-            facts.extend(node.hostname().bytes().map(u64::from));
-            facts.extend([
-                u64::MAX,
-                node.status.state as u64,
-                node.spec.availability as u64,
-                leads(swarm, node).into(),
-            ]);
-            // A pull takes time, and that can change the order of what follows.
-            if !context.settings.images.is_empty() {
-                let images = context.images.of(node.hostname(), context.now);
-                let declared = context
-                    .store
-                    .services()
-                    .filter(|it| image_of(&context.settings, &it.spec.task).is_some());
-                facts.extend(declared.map(|it| {
-                    u64::from(
-                        images
-                            .named(&familiar(&it.spec.task.container.image))
-                            .is_some(),
-                    )
-                }));
-            }
-        }
-        // The tasks of a node are replaced in the order of their creation.
-        let mut tasks: Vec<_> = context.store.tasks().filter(|it| it.is_wanted()).collect();
-        tasks.order_by_key(|it| (it.node_id, it.id));
-        for task in tasks {
-            facts.extend(task_facts(swarm, task)?);
-        }
-        let sees_updates = self
-            .claims()
-            .any(|it| matches!(it.strict(), Claim::Service(claim) if claim.update.is_some()));
-        for service in context.store.services() {
-            let state = service
-                .update_status
+            let kind = self
+                .likeness
                 .as_ref()
-                .filter(|it| sees_updates || it.completed_at.is_none());
-            facts.push(state.map_or(u64::MAX, |it| it.state as u64));
-            let mut failures = swarm
-                .leader
-                .scheduler
-                .as_ref()?
-                .view()
-                .recent_failures((Some(service.id), service.spec_version.index), context.now);
-            if failures.any(|(_, count)| count >= FAILURE_COUNT_MAX) {
-                return None;
-            }
+                .and_then(|it| it.kinds.get(node.hostname()));
+            facts.of_node(node.id, "kind", kind.ok_or(node.id));
         }
-        let bytes: Vec<u8> = facts.into_iter().flat_map(u64::to_le_bytes).collect();
-        Some(StateKey {
-            placement: blake3::hash(&bytes).into(),
-            chance: [
-                context.streams.heartbeats.position(),
-                context.streams.raft.position(),
-            ],
-        })
+        for service in context.store.services() {
+            let is_numbered = context
+                .chance
+                .explored_by()
+                .is_none_or(|it| it.is_numbered(service.name()));
+            self.tell_service(swarm, service, is_numbered, &mut facts);
+        }
+        facts.finish()
     }
 
-    /// Whether chance can decide what an operation breaks. Otherwise it only shifts the times.
-    pub(super) fn is_up_to_chance(&self, swarm: &Swarm, operation: usize) -> bool {
-        let operation = &self.operations[operation];
-        let period_ns = swarm
-            .kernel
-            .store
-            .cluster()
-            .spec
-            .dispatcher
-            .heartbeat_period_ns
-            .unsigned_abs();
-        match operation.kind {
-            OperationKind::Run => true,
-            OperationKind::Outage => {
-                // The node may be back before its tasks are replaced.
-                let is_brief = self.search.lasting_ns < period_ns.saturating_mul(12);
-                is_brief
-                    || operation.subject.contains('=')
-                    || self.claims().any(|it| matches!(it, Claim::Tolerant(_)))
-                    || nodes_named(swarm, &operation.subject).any(|it| {
-                        leads(swarm, it) || it.role == NodeRole::Manager && !is_idle(swarm, it)
-                    })
-            }
-            _ => false,
-        }
-    }
-
-    /// For each operation, the first one that does the same. Nothing is scheduled when a node without tasks goes
-    /// away, so ties cannot tell it from another such node.
-    pub(super) fn representatives(&self, swarm: &Swarm) -> Vec<usize> {
-        let names_nodes = self
+    /// What only the search knows to matter about a service.
+    fn tell_service(
+        &self,
+        swarm: &Swarm,
+        service: &Service,
+        is_numbered: bool,
+        facts: &mut StateFacts<'_>,
+    ) {
+        let (context, spec) = (&swarm.kernel, &service.spec.task);
+        facts.require(
+            spec.container.mounts.is_empty() || script_of(&context.settings, spec).is_none(),
+        );
+        if self
             .claims()
-            .any(|it| matches!(it.strict(), Claim::Node(_)));
-        let may_merge = self.prunes()
-            && !names_nodes
-            && self.scenario.ties == Ties::ByName
-            && swarm.kernel.queue.is_quiet();
+            .any(|it| matches!(it, Claim::Service(it) if it.update.is_some()))
+        {
+            facts.of_swarm(
+                "update",
+                (
+                    service.id,
+                    service.update_status.as_ref().map(|it| it.state as u8),
+                ),
+            );
+        }
+        if self
+            .operations
+            .last()
+            .is_some_and(|it| it.kind == OperationKind::Run)
+        {
+            let previous = service.previous_spec.as_ref();
+            let differs = previous.map(|it| (it.task != *spec, it.mode != service.spec.mode));
+            facts.of_swarm("previous spec", (service.id, differs));
+        }
+        // A pull takes time, and that can change the order of what follows.
+        let is_slow = |it: &Image| it.size.is_some() || self.likeness.is_none();
+        if image_of(&context.settings, spec).is_some_and(is_slow) {
+            let name = familiar(&spec.container.image);
+            for node in context.store.nodes() {
+                let has_it = context
+                    .images
+                    .of(node.hostname(), context.now)
+                    .named(&name)
+                    .is_some();
+                facts.of_node(node.id, "image", (service.id, has_it));
+            }
+        }
+        let is_dirty = |task| is_task_dirty(&context.store, &context.ids, service, task);
+        let (mut newest, mut alive) = (FlatMap::new(), FlatSet::new());
+        for task in context.store.tasks_of_service(service.id) {
+            newest.insert(task.slot_key(), task);
+            if task.is_wanted() {
+                alive.insert(task.slot_key());
+                facts.of_task(task, "dirty", is_dirty(task));
+            }
+        }
+        for (slot, task) in newest {
+            // A task that has ended and is not replaced keeps its slot until an update takes it.
+            if !alive.contains(&slot) && task.desired_state != TaskState::Remove {
+                let ended = (
+                    task.status.state,
+                    is_dirty(task),
+                    task.spec_version == Some(service.spec_version),
+                );
+                facts.of_slot(service.id, slot, "ended", ended);
+            }
+            match slot {
+                SlotKey::Slot(number) if is_numbered => {
+                    facts.of_slot(service.id, slot, "number", number);
+                }
+                SlotKey::Slot(number) => facts.of_swarm("slot", (service.id, number)),
+                SlotKey::Node(_) => {}
+            }
+        }
+    }
+
+    /// For each operation, the first one that does the same to a node that can be exchanged with its own.
+    pub(super) fn representatives(
+        &self,
+        swarm: &Swarm,
+        digest: Option<&StateDigest>,
+    ) -> Vec<usize> {
         let mut firsts = FlatMap::new();
         let all = self
             .operations
             .iter()
             .enumerate()
             .map(|(index, operation)| {
-                let is_on_node =
-                    may_merge && operation.is_on_nodes() && !operation.subject.contains('=');
-                let node = is_on_node
-                    .then(|| nodes_named(swarm, &operation.subject).next())
-                    .flatten();
-                match node.filter(|it| is_idle(swarm, it) && !leads(swarm, it)) {
-                    Some(node) => *firsts
-                        .entry((
-                            operation.kind,
-                            node.role as u8,
-                            node.spec.availability as u8,
-                            &node.spec.annotations.labels,
-                        ))
-                        .or_insert(index),
-                    None => index,
-                }
+                let is_on_node = operation.is_on_nodes() && !operation.subject.contains('=');
+                let kind = digest
+                    .filter(|_| is_on_node && self.search.prunes)
+                    .and_then(|digest| {
+                        let node = nodes_named(swarm, &operation.subject).next()?;
+                        digest.nodes.get(&node.id)
+                    });
+                kind.map_or(index, |kind| {
+                    *firsts.entry((operation.kind, kind)).or_insert(index)
+                })
             });
         all.collect()
     }
-}
-
-fn leads(swarm: &Swarm, node: &Node) -> bool {
-    swarm
-        .kernel
-        .raft
-        .leader()
-        .is_some_and(|leader| swarm.kernel.raft.membership_of(node.id) == Some(leader))
-}
-
-fn is_idle(swarm: &Swarm, node: &Node) -> bool {
-    !swarm
-        .kernel
-        .store
-        .tasks_of_node(node.id)
-        .any(|it| it.is_wanted())
-}
-
-fn task_facts(swarm: &Swarm, task: &Task) -> Option<[u64; 7]> {
-    let context = &swarm.kernel;
-    let service = context.store.service(task.service_id?)?;
-    let policy = task.spec.restart.unwrap_or_default();
-    let restarts = restart_supervisor(swarm, service)?.restarts(task, service);
-    let may_read_volumes = !task.spec.container.mounts.is_empty()
-        && script_of(&context.settings, &task.spec).is_some();
-    if may_read_volumes || restarts > 0 && policy.window_ns > 0 {
-        return None;
-    }
-    // The count starts anew if the replacement has another version of the spec.
-    let is_count_kept = restarts > 0 && task.spec_version == Some(service.spec_version);
-    let flags = [
-        is_count_kept,
-        swarm.serves(task),
-        is_task_dirty(&context.store, &context.ids, service, task),
-    ];
-    Some([
-        task.node_id.map_or(u64::MAX, |it| it.0.into()),
-        service.id.0.into(),
-        task.slot,
-        task.status.state as u64,
-        task.desired_state as u64,
-        restarts,
-        flags
-            .into_iter()
-            .fold(0, |all, flag| all * 2 + u64::from(flag)),
-    ])
 }

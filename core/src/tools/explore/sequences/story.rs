@@ -4,14 +4,18 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::space::{SearchSpace, SequencePath, SequencePlayer};
+use super::branch::SequenceBranch;
+use super::plot::Plot;
+use super::space::SearchSpace;
 use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
-use crate::base::time::SimTime;
+use crate::base::time::{SimTime, briefly, format_duration};
+use crate::run::report::verdict::Odds;
 use crate::run::scenario::Scenario;
 use crate::run::scenario::{Operation, ParsedScenario, Step, When};
 use crate::run::simulation::{Budget, Halt, RunLimit, RunOptions, Simulation};
 use crate::state::message::Message;
 use crate::swarm::Swarm;
+use crate::tools::explore::fault::Mishap;
 use crate::tools::explore::requirement::{Cost, Judged};
 use crate::tools::rehearse::next_second;
 
@@ -29,6 +33,12 @@ pub struct Counterexample {
     pub steps: Vec<StoryStep>,
     /// What goes wrong during the last step, or after it.
     pub effect: String,
+    /// How often these operations and failures break the requirement, if that depends on chance.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub odds: Option<Odds>,
+    /// The choices that it needs, as entries of the key `choices`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub choices: Vec<String>,
     /// The same run as a scenario, which [`ParsedScenario::to_yaml`] turns into a file.
     #[serde(skip)]
     pub kept: ParsedScenario,
@@ -52,11 +62,49 @@ pub struct StoryStep {
     /// The operation; none for the start.
     #[cfg_attr(feature = "schema", schemars(with = "Option<String>"))]
     pub operation: Option<Operation>,
+    /// The failures during it and after it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub faults: Vec<StoryFault>,
     /// By service, the node of each task that is to run; none while it waits for one.
     pub placement: BTreeMap<String, Vec<Option<String>>>,
 }
 
+/// A failure in a story.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct StoryFault {
+    /// Its kind and its target.
+    #[serde(flatten)]
+    pub mishap: Mishap,
+    /// How long after the beginning of its operation it strikes; none if that is over.
+    pub after_ns: Option<u64>,
+}
+
 impl StoryStep {
+    /// `update web, and 10s into it w2 loses power`
+    fn what(&self) -> String {
+        let faults = self
+            .faults
+            .iter()
+            .map(|it| match (it.after_ns, &self.operation) {
+                (Some(after_ns), _) => format!(
+                    "{} into it {}",
+                    format_duration(briefly(after_ns)),
+                    it.mishap
+                ),
+                (None, Some(_)) => format!("after it {}", it.mishap),
+                (None, None) => it.mishap.to_string(),
+            });
+        let all: Vec<String> = self
+            .operation
+            .iter()
+            .map(ToString::to_string)
+            .chain(faults)
+            .collect();
+        all.join(", and ")
+    }
+
     pub(crate) fn of(swarm: &Swarm, operation: Option<&Operation>) -> Self {
         let store = &swarm.kernel.store;
         let placement = store.services().map(|service| {
@@ -71,6 +119,7 @@ impl StoryStep {
         });
         Self {
             operation: operation.cloned(),
+            faults: Vec::new(),
             placement: placement.collect_tree(),
         }
     }
@@ -108,6 +157,8 @@ impl Counterexample {
             seed: scenario.seed,
             steps,
             effect,
+            odds: None,
+            choices: Vec::new(),
             scenario: scenario.clone().into(),
             kept: scenario,
             begins: Vec::new(),
@@ -126,13 +177,22 @@ impl Counterexample {
                 .placement
                 .iter()
                 .map(|(name, nodes)| placement(name, nodes));
-            let what = step.operation.as_ref().map_or_else(
-                || "at first".to_owned(),
-                |it| format!("{number}. {it}, then"),
-            );
+            let what = match number {
+                0 if step.faults.is_empty() => "at first".to_owned(),
+                0 => format!("at first {}, then", step.what()),
+                _ => format!("{number}. {}, then", step.what()),
+            };
             format!("{what} {}", services.collect::<Vec<_>>().join("; "))
         });
-        lines.chain([self.effect.clone()]).collect()
+        let odds = self.odds.map(|odds| match &self.choices[..] {
+            [] => format!("by chance, {odds}"),
+            [one] => format!("by chance, {odds}; here with `{one}`"),
+            all => format!(
+                "by chance, {odds}; here with {} choices, which `--keep` writes down",
+                all.len()
+            ),
+        });
+        lines.chain([self.effect.clone()]).chain(odds).collect()
     }
 }
 
@@ -163,60 +223,48 @@ impl fmt::Display for Counterexample {
 }
 
 impl SearchSpace {
-    /// Leaves out the operations that are not needed to break a requirement. The first sequence of a sample may
-    /// have some.
-    fn shortened(
-        &self,
-        player: &mut SequencePlayer,
-        seed: u64,
-        mut path: Vec<usize>,
-        requirement: usize,
-    ) -> Vec<usize> {
-        let mut breaks = |path: &Vec<usize>| {
-            let is_valid = (0..path.len()).all(|at| self.may_follow(&path[..at], path[at]));
-            is_valid
-                && self
-                    .broken(player.reach(self, seed, path))
-                    .contains(&requirement)
-        };
-        let without = |path: &[usize], at: usize| [&path[..at], &path[at + 1..]].concat();
-        while let Some(fewer) = (0..path.len())
-            .map(|at| without(&path, at))
-            .find(&mut breaks)
-        {
-            path = fewer;
-        }
-        path
-    }
-
-    /// Tells how a sequence breaks a requirement.
+    /// Tells how a plot breaks a requirement. `branches` are its cluster after the start and after each operation.
     pub(super) fn story(
         &self,
-        player: &mut SequencePlayer,
-        (seed, path): SequencePath,
+        plot: &Plot,
+        branches: &[SequenceBranch],
         requirement: usize,
     ) -> Counterexample {
-        let path = self.shortened(player, seed, path, requirement);
+        let (seed, path) = (plot.seed, &plot.operations);
         let operations: Vec<&Operation> = path.iter().map(|&it| &self.operations[it]).collect();
-        let mut firsts = Vec::new();
-        let mut steps: Vec<StoryStep> = (0..=path.len())
-            .map(|count| {
-                let branch = player.reach(self, seed, &path[..count]);
-                firsts.push(branch.steps.len());
-                StoryStep::of(branch.run.swarm(), operations[..count].last().copied())
-            })
+        let (judged, branch) = (&self.requirements[requirement], &branches[path.len()]);
+        let firsts = branches
+            .iter()
+            .filter_map(|it| branch.steps.get(it.steps.len()));
+        let begins: Vec<SimTime> = firsts.map(|step| step.at).collect();
+        let steps = branches.iter().enumerate().map(|(count, after)| {
+            let own = branch.faults.iter().filter(|it| it.step == count);
+            let begin = count.checked_sub(1).and_then(|it| begins.get(it));
+            let faults = own.map(|it| StoryFault {
+                mishap: it.fault.mishap.clone(),
+                after_ns: begin
+                    .filter(|_| it.moment.is_some())
+                    .map(|&at| it.fault.at_ns.since(at)),
+            });
+            StoryStep {
+                faults: faults.collect(),
+                ..StoryStep::of(after.run.swarm(), operations[..count].last().copied())
+            }
+        });
+        let mut steps: Vec<StoryStep> = steps.collect();
+        let title: Vec<String> = steps
+            .iter()
+            .map(StoryStep::what)
+            .filter(|it| !it.is_empty())
             .collect();
-        let (judged, branch) = (
-            &self.requirements[requirement],
-            player.reach(self, seed, &path),
-        );
         let until = if branch.run.is_settled() {
             next_second(&branch.run)
         } else {
             branch.run.moment().time
         };
         let mut scenario = self.scenario.edited(|it| {
-            it.title = (!path.is_empty()).then(|| self.name(&path));
+            it.title = (!title.is_empty()).then(|| title.join(", "));
+            it.choices = plot.choices_after(&it.choices);
             let broken = judged
                 .claim()
                 .map_or(judged.promise.to_string(), ToString::to_string);
@@ -229,6 +277,7 @@ impl SearchSpace {
             fails: is_refused(step.at),
             ..step.clone()
         }));
+        scenario.steps.order_by_key(|it| it.at);
         scenario.nodes.retain(|it| {
             self.spare.as_ref() != Some(&it.name)
                 || operations.contains(&&Operation::join(&it.name))
@@ -249,13 +298,14 @@ impl SearchSpace {
         }
         let effect = match (&cost, path.len(), judged.when()) {
             (None, ..) => "the scenario of these operations does not show it again".to_owned(),
+            (Some(cost), 0, _) if !branch.faults.is_empty() => cost.text.clone(),
             (Some(cost), 0, _) => format!("without any operation: {}", cost.text),
             (Some(cost), last, When::End) => format!("after step {last}: {}", cost.text),
             (Some(cost), last, _) => format!("during step {last}: {}", cost.text),
         };
-        let firsts = firsts.into_iter().filter_map(|it| branch.steps.get(it));
         Counterexample {
-            begins: firsts.map(|step| step.at).collect(),
+            begins,
+            choices: plot.choices.iter().map(ToString::to_string).collect(),
             cost: cost.map(|it| it.message),
             ..Counterexample::new(steps, &named, effect, scenario)
         }

@@ -1,18 +1,39 @@
-//! Lists the runs of a search, shortest first.
+//! Lists the runs of a search, shortest first, and shares its budget among them.
 //!
-//! A run is one operation from one state. All levels but the last are played while they are listed, because their
-//! results are the states of the next. The last has most of the runs, and these are independent.
+//! A run is one operation from one state, under each choice. All levels but the last have to be played before the next
+//! is listed, because their results are its states. The last has most of the runs, and these are independent.
 
-use super::GoOn;
+use std::ops::Range;
+use std::sync::Arc;
+
 use super::findings::Coverage;
 use super::operations::sequence_count;
-use super::space::{SearchSpace, SequencePath, SequencePlayer, SequenceResult};
-use crate::base::collections::BTreeMap;
+use super::play::{LevelRun, SequenceMove, SequencePlayer, SequenceResult};
+use super::space::SearchSpace;
+use crate::base::collections::{BTreeMap, FlatSet};
 use crate::base::rng::Stream;
+use crate::state::chance::{DrawScript, Tape};
+use crate::tools::explore::draws::{DrawLimits, GUESS_SLACK, guess};
+use crate::tools::explore::likeness::has_unlisted_chance;
 use crate::tools::explore::listing::listed_count_max;
+
+/// A sample of the choices takes this part of the runs that are allowed, and so does the set-up at most.
+const SAMPLE_SHARE: usize = 20;
+const SAMPLE_COUNT_MIN: usize = 1_000;
+/// The draws of the set-up in a sample: of a small cluster, and of a large one.
+const START_COUNTS: [usize; 2] = [100, 8];
+/// The most draws of one operation in a sample, and the states that it keeps of them.
+const DRAW_COUNT_MAX: usize = 32;
+const END_COUNT_MAX: usize = 8;
+/// The fewest draws of an operation during which failures are tried, and the factor by which they enlarge a sample.
+const FAULT_DRAW_COUNT_MIN: usize = 16;
+const FAULT_SAMPLE_FACTOR: usize = 4;
+/// The draws of each operation in a first look at failures.
+const BRIEF_DRAW_COUNT: usize = 48;
 
 /// The runs of a search.
 #[derive(Clone, Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(super) struct SequenceTree {
     /// The first ones have no operation: one for each seed.
     pub(super) runs: Vec<TreeRun>,
@@ -21,133 +42,360 @@ pub(super) struct SequenceTree {
     /// The number of operations up to which it has looked.
     pub(super) depth: usize,
     pub(super) is_interrupted: bool,
+    /// Whether it has left out a choice or a state, or is about to.
+    pub(super) is_sample: bool,
+    /// Whether the next level is known to break everything with a few draws.
+    is_brief: bool,
+    /// Whether no further level is to be listed.
+    is_listed: bool,
     states: Vec<TreeState>,
+    /// States by their keys, and by their twin keys.
+    seen: BTreeMap<u64, usize>,
+    twins: BTreeMap<u64, usize>,
+    broken: FlatSet<usize>,
+    /// About how many draws each operation has.
+    weights: Vec<u64>,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct TreeRun {
-    pub(super) path: SequencePath,
-    /// The state that it leads to, unless it is of the last level.
+    pub(super) seed: u64,
+    /// The moves before it.
+    pub(super) path: Arc<[SequenceMove]>,
+    /// None for the set-up.
+    pub(super) operation: Option<usize>,
+    pub(super) limits: DrawLimits,
+    /// Whether it starts from a first state.
+    is_first: bool,
+    /// The state that its first draw leads to, unless it is of the last level.
     next: Option<usize>,
 }
 
 #[derive(Clone, Debug)]
 struct TreeState {
-    /// The first run that led to it.
+    /// The first run that led to it, and the draw of that.
     run: usize,
-    /// An earlier state that differs only in the next random numbers.
+    script: DrawScript,
+    /// Whether only first draws lead to it. These states are enough to cover every sequence.
+    is_first: bool,
     twin: Option<usize>,
-    /// For each operation: one that does the same, and whether chance can decide its result.
+    /// See `RunEnd::operations`.
     operations: Vec<(u32, bool)>,
     /// For each operation, the run that stands for it. Empty if the state is not in the sample.
     runs: Vec<Option<u32>>,
 }
 
+impl TreeRun {
+    /// The indexes of its operations.
+    pub(super) fn operations(&self) -> Vec<usize> {
+        self.path
+            .iter()
+            .filter_map(|it| it.0)
+            .chain(self.operation)
+            .collect()
+    }
+}
+
 impl SequenceTree {
-    /// `is_enough` sees each run that is played, and ends the search after that level.
-    pub(super) fn grow(
-        space: &SearchSpace,
-        go_on: GoOn<'_>,
-        is_enough: &mut dyn FnMut(&SequencePath, &SequenceResult) -> bool,
-    ) -> Self {
-        let (mut tree, mut player, search) =
-            (Self::default(), SequencePlayer::default(), &space.search);
-        let seeds = (0..search
+    /// The tree with the runs of the set-up.
+    pub(super) fn new(space: &SearchSpace) -> Self {
+        let search = &space.search;
+        let seed_count = search
             .seed_count
-            .clamp(1, search.run_count_max.max(1) as u64))
-            .map(|it| space.scenario.seed.wrapping_add(it));
-        tree.runs.extend(seeds.map(|seed| TreeRun {
-            path: (seed, Vec::new()),
+            .clamp(1, search.run_count_max.max(1) as u64);
+        let share = sample_size(space) / usize::try_from(seed_count).unwrap_or(usize::MAX);
+        let sample = START_COUNTS[usize::from(space.is_large)] * (1 + search.fault_count_max);
+        let limits = DrawLimits {
+            most: (share / 2).max(1),
+            sample: sample.min(share / 4).max(1),
+        };
+        let starts = (0..seed_count).map(|offset| TreeRun {
+            seed: space.scenario.seed.wrapping_add(offset),
+            path: Arc::default(),
+            operation: None,
+            limits,
+            is_first: true,
             next: None,
-        }));
-        let (mut seen, mut placements) = (BTreeMap::new(), BTreeMap::new());
-        while tree.depth < search.depth {
-            let (first_state, mut is_done) = (tree.states.len(), false);
-            for number in tree.results.len()..tree.runs.len() {
-                if !go_on(number, tree.runs.len()) {
-                    tree.is_interrupted = true;
-                    return tree;
-                }
-                let whole @ (seed, path) = &tree.runs[number].path;
-                let branch = player.reach(space, *seed, path);
-                tree.results.push(space.result(branch));
-                is_done |= is_enough(whole, &tree.results[number]);
-                let (key, new, swarm) = (
-                    space.key(&branch.run, path),
-                    tree.states.len(),
-                    branch.run.swarm(),
-                );
-                let state = key.map_or(new, |key| *seen.entry(key).or_insert(new));
-                if state == new {
-                    let twin = key
-                        .map(|key| *placements.entry(key.placement).or_insert(new))
-                        .filter(|&it| it != new);
-                    let operations = space.representatives(swarm).into_iter().map(|it| {
-                        (
-                            short(it),
-                            twin.is_some() && space.is_up_to_chance(swarm, it),
-                        )
-                    });
-                    tree.states.push(TreeState {
-                        run: number,
-                        twin,
-                        operations: operations.collect(),
-                        runs: Vec::new(),
-                    });
-                }
-                tree.runs[number].next = Some(state);
-            }
-            if is_done {
-                break;
-            }
-            tree.depth += 1;
-            tree.add_level(space, first_state);
+        });
+        Self {
+            runs: starts.collect(),
+            is_listed: search.depth == 0,
+            is_sample: has_unlisted_chance(&space.scenario),
+            ..Self::default()
         }
-        tree
     }
 
-    /// Lists the runs from the newest states: all of them, or those of a sample that leaves runs for deeper levels.
-    fn add_level(&mut self, space: &SearchSpace, first_state: usize) {
-        let listed = usize::try_from(listed_count_max(space.search.budget)).unwrap_or(usize::MAX);
-        let (before, most) = (self.runs.len(), space.search.run_count_max.min(listed));
-        let mut states: Vec<usize> = (first_state..self.states.len()).collect();
-        if states.iter().all(|&state| self.expand(space, state, most)) {
+    /// The runs that have to be played before more can be listed.
+    pub(super) fn level(&self) -> Option<Range<usize>> {
+        (!self.is_listed).then_some(self.results.len()..self.runs.len())
+    }
+
+    /// Plays one of them.
+    pub(super) fn play(
+        &self,
+        space: &SearchSpace,
+        player: &mut SequencePlayer,
+        number: usize,
+    ) -> LevelRun {
+        let end_count_max = match self.runs[number].operation {
+            _ if self.is_listed => 0,
+            Some(_) if self.is_sample => END_COUNT_MAX,
+            _ => usize::MAX,
+        };
+        space.play(player, &self.runs[number], end_count_max)
+    }
+
+    /// Takes their results, and lists the next level. Too few of them interrupt the search.
+    pub(super) fn add_level(&mut self, space: &SearchSpace, played: Vec<LevelRun>) {
+        let (first_run, first_state) = (self.results.len(), self.states.len());
+        let (mut firsts, mut others) = (Vec::new(), Vec::new());
+        for (number, LevelRun { result, ends }) in (first_run..).zip(played) {
+            self.is_sample |= !result.is_whole;
+            self.broken.extend(result.broken.iter().copied());
+            self.results.push(result);
+            for (index, end) in ends.into_iter().enumerate() {
+                let is_first = index == 0 && self.runs[number].is_first;
+                if is_first { &mut firsts } else { &mut others }
+                    .push((number, index, is_first, end));
+            }
+        }
+        if let Some(count) = space.deciding_count(self.results.iter()) {
+            self.results.truncate(count);
+            self.runs.truncate(count);
+            firsts.retain(|it| it.0 < count);
+            others.clear();
+        }
+        self.is_interrupted = self.results.len() < self.runs.len();
+        for (run, index, is_first, end) in firsts.into_iter().chain(others) {
+            let new = self.states.len();
+            // A sample may have left out what follows another state.
+            let is_enough = |&it: &usize| !self.is_sample || !is_first || self.states[it].is_first;
+            let known = end
+                .key
+                .and_then(|key| self.seen.get(&key).copied())
+                .filter(is_enough);
+            if known.is_none() {
+                self.seen.extend(end.key.map(|key| (key, new)));
+                let twin = end
+                    .twin_key
+                    .map(|key| *self.twins.entry(key).or_insert(new));
+                self.states.push(TreeState {
+                    run,
+                    script: end.script,
+                    is_first,
+                    twin: twin.filter(|&it| it != new),
+                    operations: end.operations,
+                    runs: Vec::new(),
+                });
+            }
+            if index == 0 {
+                self.runs[run].next = Some(known.unwrap_or(new));
+            }
+        }
+        // Once everything is broken, a longer sequence adds nothing.
+        self.is_listed = self.is_interrupted || self.broken.len() == space.requirements.len();
+        if !self.is_listed {
+            self.weigh(space, first_run);
+            self.depth += 1;
+            self.is_listed = self.depth == space.search.depth;
+            self.list(space, first_state..self.states.len());
+        }
+    }
+
+    /// Learns how many draws each operation has: from the last level, or else from a few draws after the set-up.
+    fn weigh(&mut self, space: &SearchSpace, first_run: usize) {
+        self.weights.resize(space.operations.len(), 1);
+        if self.depth == 0 && self.is_soon_broken(space) {
+            (self.is_sample, self.is_brief) = (true, true);
+        }
+        if self.is_sample || !space.has_draws() {
             return;
         }
-        self.runs.truncate(before);
-        for state in &mut self.states[first_state..] {
-            state.runs = Vec::new();
-        }
-        let share = most
-            .saturating_sub(before)
-            .div_ceil(space.search.depth + 1 - self.depth);
-        Stream::new(space.scenario.seed, "sequences").shuffle(&mut states);
-        for state in states {
-            if !self.expand(space, state, before + share) {
-                break;
+        if self.depth > 0 {
+            let mut sums = vec![(0, 0); self.weights.len()];
+            for (run, result) in self.runs.iter().zip(&self.results).skip(first_run) {
+                let sum = &mut sums[run.operation.unwrap_or(0)];
+                *sum = (sum.0 + result.draws as u64, sum.1 + 1);
             }
+            for (weight, (draws, runs)) in self.weights.iter_mut().zip(sums).filter(|it| it.1.1 > 0)
+            {
+                *weight = draws.div_ceil(runs);
+            }
+            return;
+        }
+        let (seed, mut player) = (self.runs[0].seed, SequencePlayer::default());
+        let from = (
+            seed,
+            player.reach(space, seed, &[(None, DrawScript::default())]),
+        );
+        let most = (space.search.run_count_max as u64).saturating_mul(GUESS_SLACK);
+        let factor = (self.states.len() * space.search.depth) as u64;
+        let mut sum = 0_u64;
+        for operation in (0..self.weights.len()).filter(|&it| space.may_follow(&[], it)) {
+            let tape = Tape::new(DrawScript::default(), Some(Stream::new(seed, "guess")));
+            let tape = std::mem::take(space.step(from, Some(operation), tape, true).tape());
+            self.weights[operation] = if space.search.fault_count_max > 0 {
+                fault_guess(&tape, space)
+            } else {
+                guess(&tape)
+            };
+            sum = sum.saturating_add(self.weights[operation]);
+            if sum.saturating_mul(factor) > most {
+                self.is_sample = true;
+                return;
+            }
+        }
+    }
+
+    /// Whether a few failures during single operations break everything. Then the many others need no trying.
+    fn is_soon_broken(&self, space: &SearchSpace) -> bool {
+        let (search, mut player) = (&space.search, SequencePlayer::default());
+        if search.fault_count_max == 0
+            || !search.only_expected
+            || space.operations.len() * BRIEF_DRAW_COUNT > sample_size(space) / 2
+        {
+            return false;
+        }
+        let operations = (0..space.operations.len()).filter(|&it| space.may_follow(&[], it));
+        let operations = operations.filter(|&it| self.states[0].operations[it].0 as usize == it);
+        let mut broken = self.broken.clone();
+        operations.into_iter().any(|operation| {
+            let run = TreeRun {
+                path: [(None, self.states[0].script.clone())].into(),
+                operation: Some(operation),
+                limits: DrawLimits::sample(BRIEF_DRAW_COUNT),
+                ..self.runs[0].clone()
+            };
+            broken.extend(space.play(&mut player, &run, 0).result.broken);
+            broken.len() == space.requirements.len()
+        })
+    }
+
+    /// Lists the runs from the newest states, and gives each its number of draws.
+    fn list(&mut self, space: &SearchSpace, states: Range<usize>) {
+        let search = &space.search;
+        let listed = usize::try_from(listed_count_max(search.budget)).unwrap_or(usize::MAX);
+        let spent: usize = self.results.iter().map(|it| it.draws).sum();
+        let (before, left) = (
+            self.runs.len(),
+            search.run_count_max.min(listed).saturating_sub(spent),
+        );
+        let level_count = search.depth + 1 - self.depth;
+        let lots = &mut Stream::new(space.scenario.seed, "sequences");
+        if !self.is_sample && space.has_draws() {
+            let share = left / level_count.min(2);
+            if states
+                .clone()
+                .all(|state| self.expand(space, state, before + share))
+                && self.share_by_weight(before, share)
+            {
+                return;
+            }
+            self.is_sample = true;
+            self.unlist(before, states.clone());
+        }
+        // Every sequence comes before any other choice.
+        let least = if search.fault_count_max > 0 {
+            FAULT_DRAW_COUNT_MIN
+        } else {
+            1
+        };
+        let (mut firsts, mut others): (Vec<usize>, Vec<usize>) =
+            states.clone().partition(|&it| self.states[it].is_first);
+        let mut share = left;
+        if !firsts
+            .iter()
+            .all(|&state| self.expand(space, state, before + left / least))
+        {
+            self.unlist(before, states);
+            share = left.div_ceil(level_count);
+            lots.shuffle(&mut firsts);
+            _ = firsts
+                .iter()
+                .all(|&state| self.expand(space, state, before + share.div_ceil(least)));
+        }
+        let first_count = self.runs.len() - before;
+        let size = (sample_size(space) / search.depth)
+            .max(first_count * least)
+            .min(share);
+        lots.shuffle(&mut others);
+        others.retain(|_| !self.is_brief);
+        let most = before + first_count.max(size / (4 * least));
+        _ = others.iter().all(|&state| self.expand(space, state, most));
+        let draws = (size / (self.runs.len() - before).max(1)).max(1);
+        let limits = DrawLimits::sample(match least {
+            _ if std::mem::take(&mut self.is_brief) => BRIEF_DRAW_COUNT,
+            1 => draws.min(DRAW_COUNT_MAX),
+            _ => draws,
+        });
+        for run in self.runs[before..].iter_mut().filter(|_| space.has_draws()) {
+            run.limits = limits;
+        }
+    }
+
+    /// Shares draws among the newest runs: half evenly, and half by their weights. False if they are hardly enough.
+    fn share_by_weight(&mut self, before: usize, share: usize) -> bool {
+        let (weights, runs) = (&self.weights, &mut self.runs[before..]);
+        let weight = |run: &TreeRun| u128::from(weights[run.operation.unwrap_or(0)]);
+        let (sum, count) = (
+            runs.iter().map(weight).sum::<u128>().max(1),
+            runs.len().max(1),
+        );
+        let slack = if self.depth == 1 { GUESS_SLACK } else { 1 };
+        let spare = share.saturating_sub(count);
+        for run in runs {
+            let own = usize::try_from(weight(run) * spare as u128 / sum).unwrap_or(spare);
+            let most = 1 + usize::midpoint(spare / count, own);
+            run.limits = DrawLimits {
+                most,
+                sample: most.min(DRAW_COUNT_MAX.max(most / 4)),
+            };
+        }
+        sum <= share as u128 * u128::from(slack)
+    }
+
+    fn unlist(&mut self, before: usize, states: Range<usize>) {
+        self.runs.truncate(before);
+        for state in &mut self.states[states] {
+            state.runs = Vec::new();
         }
     }
 
     /// Lists the runs from a state. False if there would be more than `most` in all.
     fn expand(&mut self, space: &SearchSpace, state: usize, most: usize) -> bool {
-        let (seed, path) = self.runs[self.states[state].run].path.clone();
+        let TreeState {
+            run,
+            script,
+            is_first,
+            twin,
+            ..
+        } = &self.states[state];
+        let (run, is_first) = (&self.runs[*run], *is_first);
+        let path: Arc<[SequenceMove]> = run
+            .path
+            .iter()
+            .cloned()
+            .chain([(run.operation, script.clone())])
+            .collect();
+        let (seed, done) = (run.seed, run.operations());
         // Before the last level, the random numbers are needed for what follows.
-        let twin = self.states[state]
-            .twin
-            .filter(|_| self.depth == space.search.depth);
+        let twin = twin.filter(|_| self.depth == space.search.depth);
         for operation in 0..space.operations.len() {
             let (same, is_up_to_chance) = self.states[state].operations[operation];
             let known = self
                 .run_of(state, same as usize)
                 .or_else(|| self.run_of(twin.filter(|_| !is_up_to_chance)?, operation));
             let run = match known {
-                _ if !space.may_follow(&path, operation) => None,
+                _ if !space.may_follow(&done, operation) => None,
                 Some(run) => Some(run),
                 None if self.runs.len() >= most => return false,
                 None => {
                     self.runs.push(TreeRun {
-                        path: (seed, [&path[..], &[operation]].concat()),
+                        seed,
+                        path: Arc::clone(&path),
+                        operation: Some(operation),
+                        limits: DrawLimits::ONE,
+                        is_first,
                         next: None,
                     });
                     Some(short(self.runs.len() - 1))
@@ -162,34 +410,22 @@ impl SequenceTree {
         *self.states[state].runs.get(operation)?
     }
 
-    /// What the first `played` runs stand for.
-    pub(super) fn coverage(&self, space: &SearchSpace, played: usize) -> Coverage {
+    /// What the first runs stand for, given their results.
+    pub(super) fn coverage(&self, space: &SearchSpace, results: &[SequenceResult]) -> Coverage {
         let sequences = sequence_count(&space.operations, self.depth)
             .saturating_mul(space.search.seed_count.max(1));
         // For each state, the number of sequences of the current length that lead to it.
         let mut ways = vec![0_u64; self.states.len()];
-        for state in self
-            .runs
-            .iter()
-            .take_while(|it| it.path.1.is_empty())
-            .filter_map(|it| it.next)
-        {
-            ways[state] = 1;
+        let starts = self.runs.iter().take_while(|it| it.operation.is_none());
+        for state in starts.filter_map(|it| it.next) {
+            ways[state] += 1;
         }
         let mut covered = 0_u64;
         for _ in 0..self.depth {
-            for (state, count) in self
-                .states
-                .iter()
-                .zip(std::mem::replace(&mut ways, vec![0; self.states.len()]))
-            {
-                for run in state
-                    .runs
-                    .iter()
-                    .flatten()
-                    .map(|&it| it as usize)
-                    .filter(|&it| it < played)
-                {
+            let counts = std::mem::replace(&mut ways, vec![0; self.states.len()]);
+            for (state, count) in self.states.iter().zip(counts) {
+                let runs = state.runs.iter().flatten().map(|&it| it as usize);
+                for run in runs.filter(|&it| it < results.len()) {
                     covered = covered.saturating_add(count);
                     if let Some(next) = self.runs[run].next {
                         ways[next] = ways[next].saturating_add(count);
@@ -201,12 +437,29 @@ impl SequenceTree {
             depth: self.depth,
             sequences,
             covered,
-            runs: played,
+            runs: results.iter().map(|it| it.draws).sum(),
         }
     }
 }
 
+/// The draws of a sample of the choices.
+fn sample_size(space: &SearchSpace) -> usize {
+    let (most, has_faults) = (space.search.run_count_max, space.search.fault_count_max > 0);
+    let size = (most / SAMPLE_SHARE).max(SAMPLE_COUNT_MIN);
+    size.saturating_mul(if has_faults { FAULT_SAMPLE_FACTOR } else { 1 })
+        .min(most)
+}
+
+/// Like `guess`, for an operation in which few of all failures strike, each with a few choices of its own.
+fn fault_guess(tape: &Tape, space: &SearchSpace) -> u64 {
+    let options: u64 = tape.taken.iter().map(|it| u64::from(it.1)).sum();
+    let fault_count = u32::try_from(space.search.fault_count_max).unwrap_or(u32::MAX);
+    options
+        .saturating_mul(GUESS_SLACK)
+        .saturating_pow(fault_count)
+}
+
 /// A state has a row for each operation, so their numbers are kept small.
-fn short(number: usize) -> u32 {
+pub(super) fn short(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }

@@ -8,7 +8,7 @@ use super::{
 };
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
-use crate::run::report::verdict::Verdict;
+use crate::run::report::verdict::{Odds, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::state::message::Message;
 use crate::tools::explore::batch::{Batch as _, BatchInput};
@@ -49,6 +49,8 @@ pub struct StoryView {
     pub steps: Vec<StoryStepView>,
     /// The effect; none if the run of the story does not show it again.
     pub cost: Option<Message>,
+    /// How often it happens, if that depends on chance.
+    pub odds: Option<Odds>,
 }
 
 /// An operation, and where the tasks are after it.
@@ -119,6 +121,7 @@ impl StorySearch {
             promise: finding.requirement.title(),
             steps: steps(story),
             cost: story.cost.clone(),
+            odds: story.odds,
         });
         StoriesView {
             stories: stories.collect(),

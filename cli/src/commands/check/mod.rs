@@ -1,10 +1,12 @@
 //! `swarmlab check`
 
+mod live;
+
 use std::io::{self, Write as _};
 use std::path::Path;
 
 use serde::Serialize;
-use swarmlab_core::explore::check::Search;
+use swarmlab_core::explore::check::{DrawTally, Search};
 use swarmlab_core::explore::check_batch::CaseBatch;
 use swarmlab_core::explore::document::{Extent, document};
 use swarmlab_core::explore::fault::Kind;
@@ -14,13 +16,13 @@ use swarmlab_core::report::metrics::prometheus;
 use swarmlab_core::report::verdict::Verdict;
 use swarmlab_core::scenario::ParsedScenario;
 
+use self::live::Live;
 use crate::args::{self, CheckFormat, Color, ReportFormat};
-use crate::batch::{self, End, Sink};
+use crate::batch::{self, End, Reaction, Sink};
 use crate::cluster::{self, ClusterText};
 use crate::exit_code::ExitCode;
 use crate::gate::Gate;
 use crate::output::{self, complain};
-use crate::progress::Counter;
 use crate::{claims, files, input, mask, report};
 
 const TEXT: CheckFormat = CheckFormat::Report(ReportFormat::Text);
@@ -34,6 +36,11 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
     if parts.shard.is_some() && gate.is_given() {
         return Err(io::Error::other(
             "a shard has no findings of its own: pass --accepted and --fail-on to the run that resumes the merged file",
+        ));
+    }
+    if arguments.depth.is_some() && arguments.faults == 0 && !arguments.kind.is_empty() {
+        return Err(io::Error::other(
+            "with --depth, --kind chooses among the failures of --faults: add --faults 1",
         ));
     }
     if arguments.engine.from_docker && (parts.shard.is_some() || parts.resume.is_some()) {
@@ -72,21 +79,9 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
         .map(crate::records::first_record)
         .unwrap_or_default();
     if let Some(depth) = arguments.depth {
-        batch::catch_ctrl_c()?;
-        let counter = Counter::new(0, 0);
-        let go_on = move |_, total| {
-            counter.add_one_of(total);
-            !batch::is_interrupted()
-        };
-        let listed = SequenceBatch::prepare(
-            &input,
-            &scenario,
-            &sequence_search(arguments, depth),
-            &first_record,
-            &go_on,
-        );
-        drop(go_on);
-        return listed.map_or_else(refuse, |batch| run_sequences(&batch, &report, reports));
+        let search = sequence_search(arguments, depth);
+        let begun = SequenceBatch::begin(&input, &scenario, &search, &first_record);
+        return begun.map_or_else(refuse, |batch| run_sequences(batch, &report, reports));
     }
     let search = search(arguments);
     let batch = match CaseBatch::prepare(
@@ -126,12 +121,33 @@ fn run_faults(batch: &CaseBatch, report: &CheckReport<'_>, reports: bool) -> io:
     let mut verdicts = Vec::new();
     let print: Sink<'_> = &mut output::write_document;
     let sink = (arguments.format == CheckFormat::Jsonl).then_some(print);
-    let end = batch::run(batch, &arguments.parts, sink, |verdict| {
+    let (mut live, mut number, mut tally) = (Live::new(arguments), 0, DrawTally::default());
+    live.begin(batch.check().cases().len(), &batch.check().outlook());
+    let end = batch::run_telling(batch, &arguments.parts, sink, |verdict| {
         holds &= verdict.broken.is_empty();
-        verdicts.extend(reports.then_some(verdict));
+        let lines = live.lines(batch.news(number, &verdict));
+        number += 1;
+        if reports {
+            verdicts.push(verdict);
+        } else {
+            tally.add(&verdict);
+        }
+        Reaction {
+            lines,
+            is_enough: false,
+        }
     })?;
+    if !reports && arguments.parts.shard.is_none() && holds && matches!(end, End::Complete) {
+        complain!(
+            "swarmlab: every requirement holds {}",
+            batch.check().certainty(tally)
+        );
+    }
     if reports {
         let mut findings = batch.findings(verdicts);
+        if !arguments.no_remedies && !arguments.quiet {
+            findings.try_remedies(&|_, _| !batch::is_interrupted());
+        }
         report.gate.apply(&mut findings.verdict)?;
         holds = findings.verdict.passes;
         let kept = findings
@@ -154,19 +170,25 @@ fn run_faults(batch: &CaseBatch, report: &CheckReport<'_>, reports: bool) -> io:
 }
 
 fn run_sequences(
-    batch: &SequenceBatch,
+    mut batch: SequenceBatch,
     report: &CheckReport<'_>,
     reports: bool,
 ) -> io::Result<ExitCode> {
-    let arguments = report.arguments;
+    let (arguments, mut live) = (report.arguments, Live::new(report.arguments));
+    live::list(&mut batch, arguments, &mut live)?;
     let (mut results, mut is_complete) = (Vec::new(), false);
     if !batch.is_interrupted() {
         let print: Sink<'_> = &mut output::write_document;
         let sink = (arguments.format == CheckFormat::Jsonl).then_some(print);
-        is_complete = matches!(
-            batch::run(batch, &arguments.parts, sink, |it| results.push(it))?,
-            End::Complete
-        );
+        let end = batch::run_telling(&batch, &arguments.parts, sink, |result| {
+            let lines = live.lines(batch.news(results.len(), &result));
+            results.push(result);
+            Reaction {
+                lines,
+                is_enough: batch.is_decided(&results),
+            }
+        })?;
+        is_complete = matches!(end, End::Complete);
     }
     let verdict = if arguments.parts.shard.is_some() {
         batch.verdict().clone()
@@ -206,6 +228,9 @@ fn run_sequences(
             complain!("swarmlab: {line}");
         }
         output::complain_of_doubts(&verdict);
+        if let Some(certainty) = verdict.certainty.filter(|_| verdict.passes) {
+            complain!("swarmlab: every requirement holds {certainty}");
+        }
     }
     Ok(
         if verdict.passes
@@ -225,6 +250,8 @@ fn sequence_search(arguments: &args::Check, depth: u8) -> SequenceSearch {
     search.run_count_max = arguments.runs as usize;
     search.seed_count = arguments.seeds.into();
     search.only_expected = arguments.only_expected;
+    search.fault_count_max = arguments.faults.into();
+    search.kinds.clone_from(&arguments.kind);
     search.budget = arguments.limits.budget();
     search.tries_remedies = !arguments.no_remedies && !arguments.quiet;
     search

@@ -1,0 +1,110 @@
+//! What a check says while it runs, and the levels of a search for sequences on all processors.
+
+use std::collections::BTreeSet;
+use std::io::{self, IsTerminal as _};
+use std::ops::Range;
+
+use swarmlab_core::explore::batch::{Batch, Invalid};
+use swarmlab_core::explore::sequences::{LevelRun, SequenceBatch, SequencePlayer};
+
+use crate::batch::Reaction;
+use crate::output::complain;
+use crate::{args, batch, mask};
+
+/// A log that is no terminal hears of a search from this many cases or sequences on, which take a while.
+const LONG_COUNT: usize = 2_000;
+
+/// Tells on standard error what a search is going to cover, and each finding once.
+pub(super) struct Live {
+    is_wanted: bool,
+    is_on: bool,
+    told: BTreeSet<usize>,
+}
+
+impl Live {
+    pub(super) fn new(arguments: &args::Check) -> Self {
+        Self {
+            is_wanted: !arguments.quiet && arguments.parts.shard.is_none(),
+            is_on: false,
+            told: BTreeSet::new(),
+        }
+    }
+
+    /// Begins to tell, if somebody waits for so many runs.
+    pub(super) fn begin(&mut self, count: usize, outlook: &str) {
+        self.is_on = self.is_wanted && (io::stderr().is_terminal() || count >= LONG_COUNT);
+        if self.is_on {
+            complain!("swarmlab: {outlook}");
+        }
+    }
+
+    /// The lines for what a run has found first.
+    pub(super) fn lines(&mut self, news: impl Iterator<Item = (usize, String)>) -> Vec<String> {
+        if !self.is_on {
+            return Vec::new();
+        }
+        let news = news.filter(|it| self.told.insert(it.0));
+        news.map(|it| format!("swarmlab: breaks: {}", mask::current().text(&it.1)))
+            .collect()
+    }
+}
+
+/// The runs of a search that have to be played before more can be listed.
+struct Level<'b>(&'b SequenceBatch, Range<usize>);
+
+impl Batch for Level<'_> {
+    type Player = SequencePlayer;
+    type Summary = LevelRun;
+
+    fn id(&self) -> &str {
+        self.0.id()
+    }
+
+    fn run_count(&self) -> usize {
+        self.1.len()
+    }
+
+    fn play(
+        &self,
+        player: &mut SequencePlayer,
+        number: usize,
+        _: Option<&mut String>,
+    ) -> Result<LevelRun, Invalid> {
+        Ok(self.0.play_level(player, self.1.start + number))
+    }
+
+    fn read(&self, _: &str) -> Result<LevelRun, String> {
+        Err("the states of a search are not stored".to_owned())
+    }
+}
+
+/// Plays all levels but the last.
+pub(super) fn list(
+    search: &mut SequenceBatch,
+    arguments: &args::Check,
+    live: &mut Live,
+) -> io::Result<()> {
+    batch::catch_ctrl_c()?;
+    while let Some(level) = search.level() {
+        let (mut played, depth) = (Vec::new(), search.depth());
+        let unit = format!("runs of level {depth} of {}", arguments.depth.unwrap_or(0));
+        batch::run_plain(
+            &Level(search, level.clone()),
+            &arguments.parts,
+            unit,
+            |run| {
+                let lines = live.lines(search.news(level.start + played.len(), run.result()));
+                played.push(run);
+                Reaction {
+                    lines,
+                    is_enough: search.is_level_decided(&played),
+                }
+            },
+        )?;
+        search.add_level(played);
+        if depth == 0 && search.depth() > 0 {
+            live.begin(search.size(), &search.outlook());
+        }
+    }
+    Ok(())
+}

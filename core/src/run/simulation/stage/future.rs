@@ -1,0 +1,40 @@
+//! What the future of a stage at rest depends on.
+
+use super::Stage;
+use crate::state::facts::{HasFuture, StateFacts};
+
+impl HasFuture for Stage {
+    fn tell(&self, facts: &mut StateFacts<'_>) {
+        let Self {
+            swarm,
+            expectations,
+            scripts,
+            pending_lines,
+            lost_lines,
+            abandoned,
+            unattended,
+            // A process that waits does so for the network or for a file, and the search asks about files.
+            supervisor: _,
+            // At rest, all steps are done. The store shows which machines have joined.
+            steps: _,
+            later_steps: _,
+            room: _,
+            step: _,
+            machines: _,
+            // These belong to scripts.
+            execs: _,
+            terminals: _,
+            watchers: _,
+            // These are the past.
+            container_shell: _,
+            answers: _,
+            process_count: _,
+            lines: _,
+            account: _,
+        } = self;
+        facts.require(!expectations.has_lapse() && scripts.is_empty());
+        facts.require(pending_lines.is_empty() && lost_lines.is_empty());
+        facts.require(abandoned.is_empty() && unattended.is_empty());
+        swarm.tell(facts);
+    }
+}

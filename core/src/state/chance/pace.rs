@@ -1,0 +1,135 @@
+//! The delays that a search tries: the two ends of each range that can change what becomes of a task.
+//!
+//! The loss of each node is noticed as early and as late as it can be, and so each node comes back if a task waits.
+//! The delays of Raft and of the other sessions are all long or all short. Workers use one manager, which does not
+//! lead. If that one fails, one worker at a time is slow enough to be marked down.
+
+use super::{ChoiceKind, Tape};
+use crate::base::collections::FlatSet;
+use crate::base::ids::NodeId;
+use crate::base::time::MILLISECOND;
+
+/// Managers that tick at the same instant would split every vote.
+const PHASE_GAP_NS: u64 = 3 * MILLISECOND;
+/// Long enough for the replacement of a task to be created and placed.
+const MOMENT_NS: u64 = 300 * MILLISECOND;
+
+/// What a search has decided about time.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Pace {
+    /// The nodes that cannot reach a manager. The swarm keeps it up to date.
+    pub(crate) lost: FlatSet<NodeId>,
+    /// Whether a task that is to run does not. The swarm keeps it up to date.
+    pub(crate) has_waiting_task: bool,
+    /// The manager that workers use.
+    pub(crate) route: Option<NodeId>,
+    /// The nodes whose loss was to be noticed during this operation.
+    missed: FlatSet<NodeId>,
+    is_slow: Option<bool>,
+    /// The worker that is marked down although it has only lost its manager.
+    straggler: Option<Straggler>,
+    /// Whether any worker has only lost its manager during this operation.
+    pub(crate) has_bystander: bool,
+    /// Whether a manager has been given the shortest election timeout.
+    has_favourite: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Straggler {
+    node: NodeId,
+    down_after_ns: u64,
+    /// If not, it is back just after it was marked down.
+    is_late: bool,
+    has_tried_lost_manager: bool,
+}
+
+impl Pace {
+    pub(super) fn begin(&mut self) {
+        *self = Self {
+            lost: std::mem::take(&mut self.lost),
+            route: self.route,
+            ..Self::default()
+        };
+    }
+
+    pub(super) fn is_lost(&self, node: NodeId) -> bool {
+        self.lost.contains(&node)
+    }
+
+    /// A duration within a range.
+    pub(super) fn delay_ns(
+        &mut self,
+        tape: &mut Tape,
+        (kind, node): (ChoiceKind, NodeId),
+        [least_ns, most_ns]: [u64; 2],
+        managers_differ: bool,
+    ) -> u64 {
+        let straggler = self.straggler.filter(|it| it.node == node);
+        let is_late = match (kind, straggler) {
+            (ChoiceKind::TickPhase, _) => {
+                return most_ns.saturating_sub(u64::from(node.0 % 256) * PHASE_GAP_NS);
+            }
+            (ChoiceKind::LossNoticed | ChoiceKind::UnknownDown, _) if self.is_lost(node) => {
+                self.missed.insert(node);
+                tape.decide(2) == 0
+            }
+            (ChoiceKind::LossNoticed, None) if self.straggler.is_none() => {
+                let way = tape.decide(3);
+                self.has_bystander = true;
+                self.straggler = (way > 0).then_some(Straggler {
+                    node,
+                    down_after_ns: least_ns,
+                    is_late: way == 2,
+                    has_tried_lost_manager: false,
+                });
+                way == 0
+            }
+            (ChoiceKind::LeaderMissed, Some(it)) if !it.is_late => {
+                return (it.down_after_ns + MOMENT_NS).clamp(least_ns, most_ns);
+            }
+            (ChoiceKind::Reconnect, Some(it)) => it.is_late,
+            (ChoiceKind::Reconnect, None)
+                if self.has_waiting_task || self.missed.contains(&node) =>
+            {
+                tape.decide(2) == 0
+            }
+            (ChoiceKind::ElectionTimeout, _) if managers_differ && !self.has_favourite => {
+                self.has_favourite = tape.decide(2) == 1;
+                !self.has_favourite
+            }
+            (ChoiceKind::LeaderMissed, None) if !self.has_waiting_task => true,
+            (ChoiceKind::LeaderMissed, None) | (ChoiceKind::Redial, _) => {
+                *self.is_slow.get_or_insert_with(|| tape.decide(2) == 0)
+            }
+            _ => true,
+        };
+        if is_late { most_ns } else { least_ns }
+    }
+
+    pub(super) fn manager(
+        &mut self,
+        tape: &mut Tape,
+        node: NodeId,
+        (answering, silent): (&[NodeId], &[NodeId]),
+        managers_differ: bool,
+    ) -> Option<NodeId> {
+        if let Some(it) = self
+            .straggler
+            .as_mut()
+            .filter(|it| it.node == node && it.is_late)
+            && !std::mem::replace(&mut it.has_tried_lost_manager, true)
+            && let Some(&lost) = silent.first()
+        {
+            return Some(lost);
+        }
+        if self.route.is_none_or(|it| !answering.contains(&it)) {
+            let followers = if managers_differ {
+                answering.len().saturating_sub(1)
+            } else {
+                1
+            };
+            self.route = answering.get(tape.decide(followers)).copied();
+        }
+        self.route
+    }
+}

@@ -1,0 +1,121 @@
+//! The decisions of one draw of a search, as numbers: each takes one of so many options.
+//!
+//! A search plays the same thing again and again, with a longer script each time. The tape tells it which other
+//! decisions there were, and where two scripts have had the same effect.
+
+use std::sync::Arc;
+
+use crate::base::rng::Stream;
+use crate::state::facts::digest;
+
+/// The decisions that a draw begins with.
+pub(crate) type DrawScript = Arc<[u32]>;
+
+/// A script, and what has been decided so far.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Tape {
+    script: DrawScript,
+    /// Decides after the script. Without it, the first option is taken.
+    lots: Option<Stream>,
+    /// The option that each decision has taken, and how many it had.
+    pub(crate) taken: Vec<(u32, u32)>,
+    pub(crate) marks: Vec<TapeMark>,
+    /// Stands for all that the decisions have changed.
+    effect: u64,
+    is_pending: bool,
+}
+
+/// A point after which draws with the same effect go on alike.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct TapeMark {
+    /// The number of decisions before it.
+    pub(crate) position: usize,
+    pub(crate) effect: u64,
+    /// Whether the swarm is at rest there, so that the effect is its whole state.
+    pub(crate) is_rest: bool,
+}
+
+impl Tape {
+    pub(crate) fn new(script: DrawScript, lots: Option<Stream>) -> Self {
+        Self {
+            script,
+            lots,
+            ..Self::default()
+        }
+    }
+
+    /// The script that repeats the draw so far.
+    pub(crate) fn script(&self) -> DrawScript {
+        self.taken.iter().map(|it| it.0).collect()
+    }
+
+    /// Equal for two draws from one state whose decisions have had the same effect.
+    pub(crate) const fn effect(&self) -> u64 {
+        self.effect
+    }
+
+    /// Whether a decision waits for [`Self::note_effect`].
+    pub(crate) const fn is_pending(&self) -> bool {
+        self.is_pending
+    }
+
+    /// One of so many options, each of which has another effect.
+    pub(crate) fn decide(&mut self, count: usize) -> usize {
+        let index = self.next(count, true);
+        self.count_in(count, index)
+    }
+
+    /// The same, but only the script takes another option than the first.
+    pub(crate) fn decide_by_script(&mut self, count: usize) -> usize {
+        let index = self.next(count, false);
+        self.count_in(count, index)
+    }
+
+    /// One of so many options, several of which may come to the same. [`Self::note_effect`] has to follow.
+    pub(crate) fn decide_in_part(&mut self, count: usize) -> usize {
+        self.is_pending |= count > 1;
+        self.next(count, true)
+    }
+
+    /// Says what the partial decisions have come to, if there were any.
+    pub(crate) fn note_effect(&mut self, effect: impl FnOnce() -> u64) {
+        if std::mem::take(&mut self.is_pending) {
+            self.mark(digest((self.effect, effect())), false);
+        }
+    }
+
+    /// Says that the swarm has come to rest in a state, after which the past no longer matters.
+    pub(crate) fn note_rest(&mut self, state: u64) {
+        self.mark(state, true);
+    }
+
+    fn mark(&mut self, effect: u64, is_rest: bool) {
+        self.effect = effect;
+        self.marks.push(TapeMark {
+            position: self.taken.len(),
+            effect,
+            is_rest,
+        });
+    }
+
+    fn count_in(&mut self, count: usize, index: usize) -> usize {
+        if count > 1 {
+            self.effect = digest((self.effect, index));
+        }
+        index
+    }
+
+    fn next(&mut self, count: usize, may_draw: bool) -> usize {
+        let count = u32::try_from(count).unwrap_or(u32::MAX);
+        if count < 2 {
+            return 0;
+        }
+        let index = match (self.script.get(self.taken.len()), &mut self.lots) {
+            (Some(&index), _) => index % count,
+            (None, Some(lots)) if may_draw => u32::try_from(lots.below(count.into())).unwrap_or(0),
+            (None, _) => 0,
+        };
+        self.taken.push((index, count));
+        index as usize
+    }
+}

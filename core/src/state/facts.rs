@@ -1,0 +1,136 @@
+//! Collects what the future of a swarm at rest depends on, so that a search can tell when it has seen a state before.
+//!
+//! Each part of the swarm implements [`HasFuture`] by naming every one of its fields, without `..`. So a new field does not
+//! compile until somebody has said whether it matters.
+
+use std::hash::{DefaultHasher, Hash, Hasher as _};
+
+use crate::base::collections::BTreeMap;
+use crate::base::ids::{NodeId, ServiceId};
+use crate::base::time::SimTime;
+use crate::state::model::{SlotKey, Task};
+use crate::state::store::Store;
+
+/// A part of a swarm.
+pub(crate) trait HasFuture {
+    /// Tells all of its state that can change what happens next, once nothing is left to do.
+    fn tell(&self, facts: &mut StateFacts<'_>);
+}
+
+impl<T: HasFuture> HasFuture for Option<T> {
+    fn tell(&self, facts: &mut StateFacts<'_>) {
+        if let Some(part) = self {
+            part.tell(facts);
+        }
+    }
+}
+
+/// The facts about a swarm, in any order. They name no node and no slot, so that equal ones can be exchanged.
+pub(crate) struct StateFacts<'s> {
+    pub(crate) store: &'s Store,
+    pub(crate) now: SimTime,
+    /// Whether choices come from names, IDs and the seed, so that these matter too.
+    pub(crate) is_one_draw: bool,
+    is_known: bool,
+    swarm: u64,
+    nodes: BTreeMap<NodeId, u64>,
+    slots: BTreeMap<(ServiceId, SlotKey), u64>,
+    /// Those about a task: its slot and its node.
+    tasks: Vec<((ServiceId, SlotKey), NodeId, u64)>,
+}
+
+/// The digest of all facts.
+pub(crate) struct StateDigest {
+    /// Equal for states that differ only by an exchange of equal nodes or slots.
+    pub(crate) whole: u64,
+    /// Equal for nodes that can be exchanged.
+    pub(crate) nodes: BTreeMap<NodeId, u64>,
+}
+
+/// A hash that is only compared with others of the same process.
+pub(crate) fn digest(value: impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+/// The same for values whose order does not matter.
+pub(crate) fn digest_all(values: impl IntoIterator<Item = impl Hash>) -> u64 {
+    values.into_iter().map(digest).fold(0, u64::wrapping_add)
+}
+
+fn add(sum: &mut u64, fact: impl Hash) {
+    *sum = sum.wrapping_add(digest(fact));
+}
+
+impl<'s> StateFacts<'s> {
+    pub(crate) fn new(store: &'s Store, now: SimTime, is_one_draw: bool) -> Self {
+        Self {
+            store,
+            now,
+            is_one_draw,
+            is_known: true,
+            swarm: 0,
+            nodes: BTreeMap::new(),
+            slots: BTreeMap::new(),
+            tasks: Vec::new(),
+        }
+    }
+
+    /// Says that the facts are whole only if this is true. Otherwise the state equals no other.
+    pub(crate) const fn require(&mut self, is_so: bool) {
+        self.is_known &= is_so;
+    }
+
+    pub(crate) fn of_swarm(&mut self, what: &str, fact: impl Hash) {
+        add(&mut self.swarm, (what, fact));
+    }
+
+    pub(crate) fn of_node(&mut self, node: NodeId, what: &str, fact: impl Hash) {
+        add(self.nodes.entry(node).or_default(), (what, fact));
+    }
+
+    pub(crate) fn of_slot(
+        &mut self,
+        service: ServiceId,
+        slot: SlotKey,
+        what: &str,
+        fact: impl Hash,
+    ) {
+        let sum = self.slots.entry((service, slot)).or_default();
+        add(sum, (what, &fact));
+        if let SlotKey::Node(node) = slot {
+            self.tasks.push(((service, slot), node, 0));
+        }
+    }
+
+    pub(crate) fn of_task(&mut self, task: &Task, what: &str, fact: impl Hash) {
+        let Some(service) = task.service_id else {
+            return self.require(false);
+        };
+        let fact = digest((what, task.desired_state, task.status.state, fact));
+        self.of_slot(service, task.slot_key(), "task", fact);
+        let place = (service, task.slot_key());
+        self.tasks
+            .extend(task.node_id.map(|node| (place, node, fact)));
+    }
+
+    /// None if some part has state that it cannot tell.
+    pub(crate) fn finish(mut self) -> Option<StateDigest> {
+        // A slot is known by the nodes of its tasks, and then a node by the slots of its tasks.
+        for (slot, node, fact) in &self.tasks {
+            add(self.slots.get_mut(slot)?, (self.nodes.get(node), fact));
+        }
+        for (slot, node, fact) in &self.tasks {
+            add(
+                self.nodes.entry(*node).or_default(),
+                (slot.0, self.slots.get(slot), fact),
+            );
+        }
+        let slots = digest_all(self.slots.iter().map(|((service, _), it)| (service, it)));
+        self.is_known.then(|| StateDigest {
+            whole: digest((self.swarm, digest_all(self.nodes.values()), slots)),
+            nodes: self.nodes,
+        })
+    }
+}

@@ -1,0 +1,250 @@
+//! Plays something once for each way in which chance can decide it, or for a sample of them.
+//!
+//! Each draw tells which decisions it has met. Their other options become the scripts of further draws, those with the
+//! fewest departures first. When none is left, every way has been played exactly once, or has joined one that was.
+
+use crate::base::collections::{BTreeSet, FlatSet};
+use crate::base::rng::Stream;
+use crate::run::simulation::Simulation;
+use crate::state::chance::{Choice, ChoiceKind, ChoiceOptions, ChoiceValue, DrawScript, Tape};
+
+/// From this many tasks on, a run is slow enough to make do with fewer.
+const LARGE_TASK_COUNT: usize = 200;
+/// Equal effects save more than a guess knows, so it may exceed a limit by this factor.
+pub(super) const GUESS_SLACK: u64 = 8;
+/// Up to this many choices of a story are dropped one by one.
+const SINGLY_DROPPED_MAX: usize = 40;
+/// The longest beginning of an order that is tried in place of all of it.
+const ORDER_LENGTH_MAX: usize = 4;
+
+/// How many draws are played.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct DrawLimits {
+    /// If all draws are no more than this.
+    pub(super) most: usize,
+    /// Otherwise.
+    pub(super) sample: usize,
+}
+
+/// How many were played.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct DrawCount {
+    pub(super) count: usize,
+    pub(super) is_whole: bool,
+}
+
+/// The script that takes another option at one decision of a draw.
+struct Departure {
+    from: DrawScript,
+    position: usize,
+    option: u32,
+}
+
+impl DrawLimits {
+    pub(super) const ONE: Self = Self::sample(1);
+
+    /// So many, whether or not these are all.
+    pub(super) const fn sample(count: usize) -> Self {
+        Self {
+            most: count,
+            sample: count,
+        }
+    }
+
+    /// Plays the draws. The first takes the first option of every decision. `play` gives the tape back, or none to stop.
+    /// `purpose` and the seed choose the sample. With `is_scripted`, some decisions are only taken by a script.
+    pub(super) fn each(
+        self,
+        (seed, purpose): (u64, &str),
+        is_scripted: bool,
+        play: &mut dyn FnMut(Tape) -> Option<Tape>,
+    ) -> DrawCount {
+        let mut lots: Option<Stream> = None;
+        let (mut tape, mut generation, mut first_new) = (Tape::default(), 0, 0);
+        let (mut open, mut seen) = (Vec::<Vec<Departure>>::new(), BTreeSet::new());
+        let (mut count, mut least_guess, mut is_hopeless) = (0, u64::MAX, false);
+        loop {
+            count += 1;
+            let Some(played) = play(tape) else {
+                return DrawCount {
+                    count,
+                    is_whole: false,
+                };
+            };
+            if !is_hopeless {
+                // What follows a known effect is left to the draw that had it first.
+                let mut marks = played.marks.iter().filter(|it| it.position >= first_new);
+                let known = marks.find(|it| !seen.insert(it.effect));
+                let last = known.map_or(played.taken.len(), |it| it.position);
+                open.resize_with(open.len().max(generation + 1), Vec::new);
+                let from = played.script();
+                for (position, &(taken, options)) in
+                    played.taken[..last].iter().enumerate().skip(first_new)
+                {
+                    let others = (0..options).filter(|&it| it != taken);
+                    open[generation].extend(others.map(|option| Departure {
+                        from: from.clone(),
+                        position,
+                        option,
+                    }));
+                }
+                least_guess = least_guess.min(guess(&played));
+            }
+            let open_count: usize = open.iter().map(Vec::len).sum();
+            if open_count == 0 && !is_hopeless {
+                return DrawCount {
+                    count,
+                    is_whole: true,
+                };
+            }
+            is_hopeless |= count + open_count > self.most
+                || count >= self.sample && least_guess / GUESS_SLACK > self.most as u64;
+            if is_hopeless && count >= self.sample.min(self.most) {
+                return DrawCount {
+                    count,
+                    is_whole: false,
+                };
+            }
+            let lots = lots.get_or_insert_with(|| Stream::new(seed, purpose));
+            // A sample of departures alone would keep to the beginning of the first draw.
+            let is_free = is_hopeless && !is_scripted && count % 2 == 0;
+            let nearest = open.iter_mut().enumerate().find(|(_, it)| !it.is_empty());
+            let script = match nearest.filter(|_| !is_free) {
+                Some((nearest, all)) => {
+                    let index = usize::try_from(lots.below(all.len() as u64)).unwrap_or(0);
+                    let Departure {
+                        from,
+                        position,
+                        option,
+                    } = all.swap_remove(index);
+                    generation = nearest + 1;
+                    from[..position].iter().copied().chain([option]).collect()
+                }
+                None => DrawScript::default(),
+            };
+            first_new = script.len();
+            tape = Tape::new(script, Some(Stream::new(lots.next_u64(), "draw")));
+        }
+    }
+}
+
+/// The number of draws if all had as many options as this one (Knuth's estimate).
+pub(super) fn guess(tape: &Tape) -> u64 {
+    let rests = tape
+        .marks
+        .iter()
+        .filter(|it| it.is_rest)
+        .map(|it| it.position);
+    let mut from = 0;
+    let parts = rests.chain([tape.taken.len()]).map(|to| {
+        let part = &tape.taken[std::mem::replace(&mut from, to)..to];
+        part.iter()
+            .fold(1_u64, |all, it| all.saturating_mul(it.1.into()))
+    });
+    parts.fold(0, u64::saturating_add)
+}
+
+/// Whether a run costs so much that there should be fewer.
+pub(super) fn is_large(run: &Simulation) -> bool {
+    run.swarm().kernel.store.task_count() >= LARGE_TASK_COUNT
+}
+
+/// The choices of a run that has noted them, with words for the ends of a range.
+pub(super) fn choices_of(run: &Simulation) -> Vec<Choice> {
+    let made = run.choices_made().iter().map(|made| {
+        let mut choice = made.choice.clone();
+        if let (&ChoiceValue::Delay(ns), &ChoiceOptions::Between(least_ns, most_ns)) =
+            (&choice.is, &made.options)
+        {
+            if ns == most_ns {
+                choice.is = ChoiceValue::Latest;
+            } else if ns == least_ns {
+                choice.is = ChoiceValue::Earliest;
+            }
+        }
+        choice
+    });
+    made.collect()
+}
+
+/// Drops the choices that a failure does not need: whole kinds first, then single ones.
+pub(super) fn needed(
+    mut choices: Vec<Choice>,
+    fails: &mut dyn FnMut(&[Choice]) -> bool,
+) -> Vec<Choice> {
+    let mut try_without = |choices: &mut Vec<Choice>,
+                           is_dropped: &dyn Fn(usize, &Choice) -> bool| {
+        let kept = choices
+            .iter()
+            .enumerate()
+            .filter(|&(index, it)| !is_dropped(index, it));
+        let kept: Vec<Choice> = kept.map(|(_, it)| it.clone()).collect();
+        if kept.len() < choices.len() && fails(&kept) {
+            *choices = kept;
+        }
+    };
+    try_without(&mut choices, &|_, _| true);
+    let kinds: FlatSet<ChoiceKind> = choices.iter().map(|it| it.kind).collect();
+    for kind in kinds.into_iter().rev() {
+        try_without(&mut choices, &|_, it| it.kind == kind);
+    }
+    if choices.len() <= SINGLY_DROPPED_MAX {
+        for dropped in (0..choices.len()).rev() {
+            try_without(&mut choices, &|index, _| index == dropped);
+        }
+    }
+    // Of an order, mostly the first few names count.
+    for index in 0..choices.len().min(SINGLY_DROPPED_MAX) {
+        let ChoiceValue::Order(names) = choices[index].is.clone() else {
+            continue;
+        };
+        let mut shorter = (1..names.len().min(ORDER_LENGTH_MAX + 1)).map(|length| {
+            let mut shorter = choices.clone();
+            shorter[index].is = ChoiceValue::Order(names[..length].to_vec());
+            shorter
+        });
+        if let Some(shorter) = shorter.find(|it| fails(it)) {
+            choices = shorter;
+        }
+    }
+    choices
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Throws two dice, of which only the sum has an effect, and then a coin.
+    fn throws(limits: DrawLimits) -> (FlatSet<(usize, usize)>, DrawCount) {
+        let mut seen = FlatSet::new();
+        let count = limits.each((1, "test"), false, &mut |mut tape| {
+            let sum = tape.decide_in_part(6) + tape.decide_in_part(6);
+            tape.note_effect(|| sum as u64);
+            seen.insert((sum, tape.decide(2)));
+            Some(tape)
+        });
+        (seen, count)
+    }
+
+    #[test]
+    fn what_follows_an_effect_is_played_once() {
+        let (seen, draws) = throws(DrawLimits {
+            most: 100,
+            sample: 5,
+        });
+        assert_eq!(
+            (seen.len(), draws.count, draws.is_whole),
+            (22, 36 + 11, true)
+        );
+    }
+
+    #[test]
+    fn too_many_draws_are_a_sample() {
+        let (seen, draws) = throws(DrawLimits {
+            most: 10,
+            sample: 5,
+        });
+        assert_eq!((draws.count, draws.is_whole), (5, false));
+        assert!(seen.contains(&(0, 0)) && seen.len() > 1, "{seen:?}");
+    }
+}

@@ -1,0 +1,395 @@
+//! A copy of the cluster to which operations are done, and the failures that strike meanwhile.
+
+use super::perform::{is_back, perform};
+use super::space::SearchSpace;
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::ids::NodeId;
+use crate::base::time::{MILLISECOND, SimTime};
+use crate::run::scenario::{Action, Operation, OperationKind, Step};
+use crate::run::simulation::{RunLimit, Simulation};
+use crate::state::chance::Tape;
+use crate::state::facts::{digest, digest_all};
+use crate::state::model::{Node, TaskState};
+use crate::tools::explore::fault::{Mishap, Target, TimedFault};
+use crate::tools::rehearse::{SwarmOperator, is_meant, live_nodes, next_second, nodes_named};
+
+/// Changes within this time are one moment.
+const GRID_NS: u64 = 100 * MILLISECOND;
+
+/// A simulation with the steps that operations have added to it.
+#[derive(Clone, Debug)]
+pub(super) struct SequenceBranch {
+    pub(super) run: Simulation,
+    pub(super) steps: Vec<Step>,
+    /// The indexes of its operations.
+    pub(super) done: Vec<usize>,
+    pub(super) faults: Vec<BranchFault>,
+    /// The requirements that its set-up violates only because they were derived from another draw.
+    pub(super) excused: Vec<usize>,
+    pub(super) has_settled: bool,
+    pub(super) is_refused: bool,
+    /// By service: the tasks that had no node in the middle of the last operation.
+    pub(super) waiting: FlatMap<String, usize>,
+    /// It decides about failures if the run has no explorer.
+    own_tape: Tape,
+}
+
+/// A failure in a sequence.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct BranchFault {
+    /// The number of operations that have begun.
+    pub(super) step: usize,
+    /// The number of moments of that operation before it; none if the operation is over.
+    pub(super) moment: Option<usize>,
+    pub(super) fault: TimedFault,
+}
+
+/// Where the failures of an operation come from.
+#[derive(Clone, Copy)]
+pub(super) enum FaultSource<'f> {
+    /// The tape. With `has_marks`, it also learns in which states the cluster rests.
+    Tape { has_marks: bool },
+    /// These, at the same moments as they once struck.
+    Told(&'f [BranchFault]),
+}
+
+/// A branch during an operation.
+struct BusyBranch<'b> {
+    space: &'b SearchSpace,
+    branch: &'b mut SequenceBranch,
+    operation: Option<&'b Operation>,
+    source: FaultSource<'b>,
+    /// The moments and the rests so far.
+    moment_count: usize,
+    rest_count: usize,
+    /// Stands for the nodes and the tasks at the last moment.
+    seen: u64,
+    /// The nodes that have failed, and when the last is repaired.
+    struck: Vec<NodeId>,
+    repaired_at: Option<SimTime>,
+}
+
+impl SequenceBranch {
+    pub(super) fn new(run: Simulation) -> Self {
+        Self {
+            run,
+            steps: Vec::new(),
+            done: Vec::new(),
+            faults: Vec::new(),
+            excused: Vec::new(),
+            has_settled: true,
+            is_refused: false,
+            waiting: FlatMap::new(),
+            own_tape: Tape::default(),
+        }
+    }
+
+    pub(super) fn tape(&mut self) -> &mut Tape {
+        self.run
+            .explorer()
+            .map_or(&mut self.own_tape, |it| &mut it.tape)
+    }
+
+    /// Gives it the tape for its next operation.
+    pub(super) fn begin(&mut self, tape: Tape) {
+        match self.run.explorer() {
+            Some(explorer) => explorer.begin(tape),
+            None => self.own_tape = tape,
+        }
+    }
+}
+
+impl SearchSpace {
+    /// Does the operation with this index, or none, and lets failures strike during it and after it.
+    pub(super) fn advance(
+        &self,
+        branch: &mut SequenceBranch,
+        index: Option<usize>,
+        source: FaultSource<'_>,
+    ) {
+        branch.done.extend(index);
+        self.perform(branch, index.map(|it| &self.operations[it]), source);
+    }
+
+    /// The same for any operation.
+    pub(super) fn perform(
+        &self,
+        branch: &mut SequenceBranch,
+        operation: Option<&Operation>,
+        source: FaultSource<'_>,
+    ) {
+        let failed_count = branch.run.failed_lines().len();
+        let awaits_fault = branch.faults.len() < self.search.fault_count_max;
+        if let Some(explorer) = branch.run.explorer() {
+            explorer.is_last = branch.done.len() >= self.search.depth;
+            let scaled = operation.filter(|it| it.kind == OperationKind::Scale);
+            (explorer.scaled, explorer.awaits_fault) =
+                (scaled.map(|it| it.subject.clone()), awaits_fault);
+        }
+        branch.waiting.clear();
+        let mut has_settled = operation.is_some() || branch.has_settled;
+        let mut busy = BusyBranch {
+            space: self,
+            branch,
+            operation,
+            source,
+            moment_count: 0,
+            rest_count: 0,
+            seen: 0,
+            struck: Vec::new(),
+            repaired_at: None,
+        };
+        let afterwards = self
+            .afterwards
+            .as_ref()
+            .filter(|_| operation.is_some_and(Operation::is_on_nodes));
+        for (index, operation) in operation.into_iter().chain(afterwards).enumerate() {
+            if index > 0 {
+                busy.mark();
+            }
+            has_settled &= perform(&mut busy, operation, self.search.lasting_ns, &self.patience);
+        }
+        busy.operation = None;
+        busy.branch
+            .run
+            .explorer()
+            .into_iter()
+            .for_each(|it| it.scaled = None);
+        has_settled &= busy.end();
+        branch.has_settled = has_settled;
+        branch.is_refused = branch.run.failed_lines().len() > failed_count;
+    }
+}
+
+impl BusyBranch<'_> {
+    /// Waits for repairs, and offers the moment of rest to failures. False if the cluster does not come to rest.
+    fn end(&mut self) -> bool {
+        let mut has_settled = true;
+        loop {
+            if let Some(at) = self.repaired_at.take() {
+                self.go_to(at.max(self.branch.run.moment().time));
+                let struck = self.struck.clone();
+                let are_back = |run: &Simulation| struck.iter().all(|&it| is_back(run.swarm(), it));
+                let space = self.space;
+                has_settled &= space
+                    .patience
+                    .settle(self, &|run| !run.has_lapse() && are_back(run));
+                continue;
+            }
+            self.struck.clear();
+            if !self.awaits_fault() {
+                return has_settled;
+            }
+            self.mark();
+            if !self.offer(next_second(&self.branch.run), None) {
+                return has_settled;
+            }
+        }
+    }
+
+    /// The next failure that is told for this operation.
+    fn told(&self) -> Option<&BranchFault> {
+        let FaultSource::Told(all) = self.source else {
+            return None;
+        };
+        all.get(self.branch.faults.len())
+            .filter(|it| it.step <= self.branch.done.len())
+    }
+
+    fn awaits_fault(&self) -> bool {
+        match self.source {
+            FaultSource::Tape { .. } => {
+                self.branch.faults.len() < self.space.search.fault_count_max
+            }
+            FaultSource::Told(_) => self.told().is_some(),
+        }
+    }
+
+    /// Tells the tape the state, if the cluster is at rest.
+    fn mark(&mut self) {
+        self.rest_count += 1;
+        if matches!(self.source, FaultSource::Tape { has_marks: true }) {
+            let state = self.space.digest(self.branch);
+            // The second half of an operation is about its own nodes.
+            let subject = self.operation.filter(|it| it.is_on_nodes());
+            let nodes = subject
+                .into_iter()
+                .flat_map(|it| nodes_named(self.branch.run.swarm(), &it.subject));
+            let own = digest_all(nodes.map(|node| state.as_ref().map(|it| it.nodes.get(&node.id))));
+            if let Some(state) = state {
+                let rest = digest((self.rest_count, state.whole, own));
+                self.branch.tape().note_rest(rest);
+            }
+        }
+    }
+
+    /// Offers a moment just after this one to failures, if a node or a task has changed in a way that matters.
+    fn look(&mut self, at: SimTime) {
+        let swarm = self.branch.run.swarm();
+        let (store, mut tasks) = (&swarm.kernel.store, Vec::new());
+        for task in store
+            .tasks()
+            .filter(|it| it.status.state <= TaskState::Running)
+        {
+            tasks.push((
+                task.id,
+                task.node_id,
+                task.desired_state,
+                swarm.serves(task),
+            ));
+        }
+        let nodes = store.nodes().map(|it| {
+            (
+                it.id,
+                it.status.state as u8,
+                it.spec.availability as u8,
+                swarm.is_up(it.id),
+            )
+        });
+        let seen = digest((tasks, digest_all(nodes)));
+        if std::mem::replace(&mut self.seen, seen) != seen {
+            self.moment_count += 1;
+            self.offer(at + MILLISECOND, Some(self.moment_count - 1));
+        }
+    }
+
+    /// Whether a failure strikes at a moment.
+    fn offer(&mut self, at: SimTime, moment: Option<usize>) -> bool {
+        let mishap = if matches!(self.source, FaultSource::Told(_)) {
+            let is_due =
+                |it: &&BranchFault| moment.is_none() || it.moment.is_some() && it.moment <= moment;
+            self.told().filter(is_due).map(|it| it.fault.mishap.clone())
+        } else {
+            let mut all = self.mishaps();
+            let taken = self.branch.tape().decide_by_script(1 + all.len());
+            taken.checked_sub(1).map(|index| all.swap_remove(index))
+        };
+        let Some(mishap) = mishap else { return false };
+        let is_of_task = mishap.kind.target() == Target::Task;
+        let nodes = nodes_named(self.branch.run.swarm(), &mishap.subject).filter(|_| !is_of_task);
+        self.struck.extend(nodes.map(|it| it.id));
+        let fault = TimedFault {
+            at_ns: at,
+            until_ns: if is_of_task {
+                at
+            } else {
+                at + self.space.search.lasting_ns
+            },
+            mishap,
+        };
+        self.repaired_at = self.repaired_at.max(Some(fault.until_ns));
+        self.branch.steps.extend(fault.steps());
+        self.branch.run.add_steps(fault.steps().collect(), None);
+        let step = self.branch.done.len();
+        self.branch.faults.push(BranchFault {
+            step,
+            moment,
+            fault,
+        });
+        let awaits_fault = self.awaits_fault();
+        if let Some(explorer) = self.branch.run.explorer() {
+            explorer.awaits_fault = awaits_fault;
+        }
+        true
+    }
+
+    /// The failures that can strike now. Of equal nodes and tasks, only the first gets them.
+    fn mishaps(&self) -> Vec<Mishap> {
+        let (swarm, mut seen) = (self.branch.run.swarm(), FlatSet::new());
+        let (store, explorer) = (&swarm.kernel.store, swarm.kernel.chance.explored_by());
+        let node_kind =
+            |node| explorer.map_or_else(|| digest(node), |it| it.node_kind(store, node));
+        let outage = self.operation.filter(|it| it.kind == OperationKind::Outage);
+        let is_free = |node: &Node| {
+            !self.struck.contains(&node.id) && !outage.is_some_and(|it| is_meant(node, &it.subject))
+        };
+        let nodes = live_nodes(swarm).filter(|it| is_free(it) && seen.insert(node_kind(it.id)));
+        let mut subjects: Vec<_> = nodes
+            .map(|it| (Target::Node, it.hostname().to_owned()))
+            .collect();
+        let zones = self
+            .space
+            .zones
+            .iter()
+            .filter(|zone| store.nodes().all(|it| is_free(it) || !is_meant(it, zone)));
+        subjects.extend(zones.map(|it| (Target::Zone, it.clone())));
+        let tasks = store.tasks().filter(|task| {
+            let kind = explorer.map_or_else(|| digest(task.id), |it| it.task_kind(store, task));
+            task.is_wanted()
+                && swarm.serves(task)
+                && seen.insert(digest((kind, task.node_id.map(node_kind))))
+        });
+        subjects.extend(tasks.map(|it| (Target::Task, store.task_name(it))));
+        let all = subjects.into_iter().flat_map(|(target, subject)| {
+            let kinds = self
+                .space
+                .search
+                .kinds()
+                .iter()
+                .filter(move |it| it.target() == target);
+            kinds.map(move |&kind| Mishap {
+                kind,
+                subject: subject.clone(),
+            })
+        });
+        all.collect()
+    }
+}
+
+impl SwarmOperator for BusyBranch<'_> {
+    fn simulation(&self) -> &Simulation {
+        &self.branch.run
+    }
+
+    fn go_to(&mut self, at: SimTime) {
+        if self.awaits_fault() {
+            self.wait(at, &|_| false);
+        }
+        self.branch.run.run_until(at);
+    }
+
+    fn act_at(&mut self, at: SimTime, action: Action) {
+        let step = Step::new(at, action);
+        self.branch.steps.push(step.clone());
+        self.branch.run.add_steps(vec![step], None);
+        self.go_to(at);
+        if self.awaits_fault() {
+            self.look(at);
+        }
+    }
+
+    fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool {
+        let version = |run: &Simulation| run.swarm().kernel.store.version();
+        loop {
+            let before = self.awaits_fault().then(|| version(&self.branch.run));
+            let run = &mut self.branch.run;
+            let is_same = |run: &Simulation| before.is_none_or(|it| it == version(run));
+            let halt = run.run_while(RunLimit::until(limit), |run| !is_done(run) && is_same(run));
+            if is_same(run) {
+                return !halt.is_cut_short();
+            }
+            let at = SimTime(run.moment().time.as_nanos().next_multiple_of(GRID_NS));
+            run.run_while(RunLimit::until(at.min(limit)), |run| !is_done(run));
+            if at < limit && !is_done(run) {
+                self.look(at);
+            }
+        }
+    }
+
+    fn rest(&mut self) {
+        let store = &self.branch.run.swarm().kernel.store;
+        if self.space.counts_waiting {
+            let waiting = store
+                .tasks()
+                .filter(|it| it.is_wanted() && it.node_id.is_none());
+            for service in waiting.filter_map(|it| store.service(it.service_id?)) {
+                *self
+                    .branch
+                    .waiting
+                    .entry(service.name().to_owned())
+                    .or_default() += 1;
+            }
+        }
+        self.mark();
+    }
+}

@@ -1,0 +1,227 @@
+//! Plays a run of a search: one operation from one state, under each choice.
+
+use serde::{Deserialize, Serialize};
+
+use super::branch::{FaultSource, SequenceBranch};
+use super::space::SearchSpace;
+use super::tree::{TreeRun, short};
+use crate::base::collections::{BTreeSet, StableSort as _};
+use crate::run::report::finding::{SwarmFinding, SwarmObserver};
+use crate::state::chance::{DrawScript, Tape};
+use crate::state::facts::StateDigest;
+use crate::state::message::{check, finding, joined};
+use crate::tools::explore::cases::CaseList;
+use crate::tools::explore::draws::DrawCount;
+use crate::tools::explore::rating;
+
+/// An operation by its index, or else the set-up, with what chance has decided in it.
+pub(super) type SequenceMove = (Option<usize>, DrawScript);
+
+/// What a sequence of operations has led to.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
+pub struct SequenceResult {
+    /// The indexes of the requirements that it breaks.
+    pub broken: Vec<usize>,
+    /// Whether the last operation did not end: the cluster stayed busy, or a node did not come back.
+    pub is_cut_short: bool,
+    /// Whether docker refused a command of the last operation.
+    pub is_refused: bool,
+    /// What is wrong in the run, and not as wrong without its operations. Versions before 0.3 have not looked.
+    pub findings: Option<Vec<SwarmFinding>>,
+    /// How often the last operation was simulated, each time with other choices or failures.
+    #[serde(default = "one")]
+    pub draws: usize,
+    /// Whether these were all that there are.
+    #[serde(default)]
+    pub is_whole: bool,
+    /// Whether a worker has lost its manager, and found another.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_bystander: bool,
+}
+
+const fn one() -> usize {
+    1
+}
+
+/// A run whose states have further runs.
+#[derive(Clone, Debug)]
+pub struct LevelRun {
+    pub(super) result: SequenceResult,
+    /// The states that it leads to, that of its first draw first.
+    pub(super) ends: Vec<RunEnd>,
+}
+
+/// A state after a run.
+#[derive(Clone, Debug)]
+pub(super) struct RunEnd {
+    pub(super) script: DrawScript,
+    /// Equal for states with the same future.
+    pub(super) key: Option<u64>,
+    /// Version 0.2: equal for states that differ only in the next random numbers.
+    pub(super) twin_key: Option<u64>,
+    /// For each operation: one that does the same, and for version 0.2 whether chance can decide its result.
+    pub(super) operations: Vec<(u32, bool)>,
+}
+
+impl LevelRun {
+    /// What it has led to.
+    pub const fn result(&self) -> &SequenceResult {
+        &self.result
+    }
+}
+
+/// Plays sequences of one search. It keeps the cluster after each operation, so a sequence that begins like the
+/// last one costs only the rest.
+#[derive(Clone, Debug, Default)]
+pub struct SequencePlayer {
+    seed: u64,
+    branches: Vec<(SequenceMove, SequenceBranch)>,
+}
+
+impl SequencePlayer {
+    /// The cluster after some moves; none without any.
+    pub(super) fn reach(
+        &mut self,
+        space: &SearchSpace,
+        seed: u64,
+        path: &[SequenceMove],
+    ) -> Option<&SequenceBranch> {
+        let known = self.branches.iter().zip(path);
+        let common = known
+            .take_while(|(known, one)| self.seed == seed && known.0 == **one)
+            .count();
+        self.seed = seed;
+        if common < path.len() {
+            self.branches.truncate(common);
+        }
+        for one in &path[common..] {
+            let (from, tape) = (
+                self.branches.last().map(|it| &it.1),
+                Tape::new(one.1.clone(), None),
+            );
+            let branch = space.step((seed, from), one.0, tape, false);
+            self.branches.push((one.clone(), branch));
+        }
+        Some(&self.branches[path.len().checked_sub(1)?].1)
+    }
+}
+
+impl SearchSpace {
+    /// One draw of an operation after a branch, or else of the set-up.
+    pub(super) fn step(
+        &self,
+        (seed, from): (u64, Option<&SequenceBranch>),
+        operation: Option<usize>,
+        tape: Tape,
+        has_marks: bool,
+    ) -> SequenceBranch {
+        let mut branch = match from {
+            Some(from) => {
+                let mut branch = from.clone();
+                branch.begin(tape);
+                branch
+            }
+            None => self.start_drawn(seed, tape, false),
+        };
+        self.advance(&mut branch, operation, FaultSource::Tape { has_marks });
+        branch
+    }
+
+    /// Shows each draw of a run to `see`, until that returns false.
+    pub(super) fn each_draw(
+        &self,
+        player: &mut SequencePlayer,
+        run: &TreeRun,
+        see: &mut dyn FnMut(&mut SequenceBranch) -> bool,
+    ) -> DrawCount {
+        let from = (run.seed, player.reach(self, run.seed, &run.path));
+        let is_scripted = from.1.map_or(0, |it| it.faults.len()) < self.search.fault_count_max;
+        let has_marks = run.limits.most > 1;
+        let purpose = format!("operation {:?} after {:?}", run.operation, run.path);
+        run.limits
+            .each((run.seed, &purpose), is_scripted, &mut |tape| {
+                let mut branch = self.step(from, run.operation, tape, has_marks);
+                see(&mut branch).then(|| std::mem::take(branch.tape()))
+            })
+    }
+
+    /// Plays a run. It keeps up to `end_count_max` of the states that it leads to.
+    pub(super) fn play(
+        &self,
+        player: &mut SequencePlayer,
+        run: &TreeRun,
+        end_count_max: usize,
+    ) -> LevelRun {
+        let (mut result, mut findings) = (SequenceResult::default(), Vec::new());
+        let (mut ends, mut keys, mut is_whole) = (Vec::new(), BTreeSet::new(), true);
+        let draws = self.each_draw(player, run, &mut |branch| {
+            result.broken.extend(self.broken(branch));
+            result.broken.order();
+            result.broken.dedup();
+            result.is_cut_short |= !branch.has_settled;
+            result.is_refused |= branch.is_refused;
+            result.has_bystander |= branch
+                .run
+                .explorer()
+                .is_some_and(|it| it.pace.has_bystander);
+            is_whole &= branch.excused.is_empty();
+            if let Some(seen) = self.findings(branch).filter(|it| !it.is_empty()) {
+                findings = rating::worst_of(findings.iter().chain(&seen));
+            }
+            if end_count_max > 0 {
+                let digest = (self.list == CaseList::Current)
+                    .then(|| self.digest(branch))
+                    .flatten();
+                if keys.insert(
+                    digest
+                        .as_ref()
+                        .map_or(branch.tape().effect(), |it| it.whole),
+                ) {
+                    is_whole &= ends.len() < end_count_max;
+                    ends.extend(
+                        (ends.len() < end_count_max).then(|| self.end(branch, digest.as_ref())),
+                    );
+                }
+            }
+            // Once everything is broken, another draw adds nothing.
+            self.requirements.is_empty() || result.broken.len() < self.requirements.len()
+        });
+        (result.draws, result.is_whole) = (draws.count, draws.is_whole && is_whole);
+        result.findings = Some(findings);
+        LevelRun { result, ends }
+    }
+
+    fn end(&self, branch: &mut SequenceBranch, digest: Option<&StateDigest>) -> RunEnd {
+        let script = branch.tape().script();
+        if self.list != CaseList::Current {
+            return self.earlier_end(branch, script);
+        }
+        let same = self.representatives(branch.run.swarm(), digest).into_iter();
+        RunEnd {
+            script,
+            key: digest.filter(|_| self.search.prunes).map(|it| it.whole),
+            twin_key: None,
+            operations: same.map(|it| (short(it), false)).collect(),
+        }
+    }
+
+    /// What is wrong in a branch, and not as wrong without its operations. None if only expectations count.
+    pub(super) fn findings(&self, branch: &SequenceBranch) -> Option<Vec<SwarmFinding>> {
+        let calm = self.calm_findings.as_ref()?;
+        let mut all = rating::beyond(
+            calm,
+            SwarmObserver::of(&branch.run)
+                .after_waiting(true)
+                .findings(),
+        );
+        let faults = branch.faults.iter().map(|it| it.fault.mishap.message());
+        if let Some(cause) = joined(faults, check::failures) {
+            for one in &mut all {
+                one.message = finding::after(one.message.clone(), cause.clone());
+            }
+        }
+        Some(all)
+    }
+}

@@ -1,0 +1,279 @@
+//! Turns the draw that has broken a requirement into a plot that `swarmlab run` repeats: as few operations, failures and
+//! choices as it needs. Also finds out how often it happens.
+
+use super::branch::{BranchFault, FaultSource, SequenceBranch};
+use super::play::SequencePlayer;
+use super::space::SearchSpace;
+use super::story::Counterexample;
+use super::tree::TreeRun;
+use crate::base::collections::FlatMap;
+use crate::base::rng::Stream;
+use crate::run::report::verdict::Odds;
+use crate::state::chance::{Choice, ChoiceList, DrawScript, Likeness, Tape};
+use crate::state::context::Ties;
+use crate::tools::explore::draws::{choices_of, needed};
+use crate::tools::explore::likeness::counterpart;
+
+/// For a small cluster and for a large one: the runs that give the odds, and those after which a finding that all of
+/// them have had counts as certain.
+const ODDS_RUN_COUNTS: [(usize, usize); 2] = [(100, 30), (20, 4)];
+/// The same for the draws in which a shorter plot has to fail.
+const RETRY_COUNTS: [u64; 2] = [24, 2];
+
+/// What happens in a story.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Plot {
+    pub(super) seed: u64,
+    /// The indexes of the operations.
+    pub(super) operations: Vec<usize>,
+    pub(super) faults: Vec<BranchFault>,
+    pub(super) choices: Vec<Choice>,
+}
+
+/// The operations, the failures and the choices of a plot.
+type PlotKey = (Vec<usize>, Vec<BranchFault>, Vec<String>);
+
+/// Tells the stories of one search.
+pub(super) struct Storyteller<'s> {
+    space: &'s SearchSpace,
+    /// Whether the search has tried all that is shorter.
+    is_whole: bool,
+    player: SequencePlayer,
+    /// The start without further choices: by seed, and whether that breaks the ties.
+    starts: FlatMap<(u64, bool), SequenceBranch>,
+    /// The requirements that operations and failures break with one seed after the other.
+    broken: FlatMap<PlotKey, Vec<Vec<usize>>>,
+}
+
+impl Plot {
+    /// Its choices after those that a scenario has.
+    pub(super) fn choices_after(&self, own: &ChoiceList) -> ChoiceList {
+        own.entries().iter().chain(&self.choices).cloned().collect()
+    }
+
+    /// Those with one failure or one operation less.
+    fn shorter(&self) -> impl Iterator<Item = Self> {
+        let without_fault = (0..self.faults.len()).map(|index| {
+            let mut plot = self.clone();
+            plot.faults.remove(index);
+            plot
+        });
+        without_fault.chain((0..self.operations.len()).map(|index| {
+            let mut plot = self.clone();
+            plot.operations.remove(index);
+            for fault in plot.faults.iter_mut().filter(|it| it.step > index) {
+                fault.moment.take_if(|_| fault.step == index + 1);
+                fault.step -= 1;
+            }
+            plot
+        }))
+    }
+}
+
+impl<'s> Storyteller<'s> {
+    pub(super) fn new(space: &'s SearchSpace, is_whole: bool) -> Self {
+        Self {
+            space,
+            is_whole,
+            player: SequencePlayer::default(),
+            starts: FlatMap::new(),
+            broken: FlatMap::new(),
+        }
+    }
+
+    /// Tells how a run breaks a requirement.
+    pub(super) fn story(&mut self, run: &TreeRun, requirement: usize) -> Counterexample {
+        let space = self.space;
+        let mut plot = Plot {
+            seed: run.seed,
+            operations: run.operations(),
+            ..Plot::default()
+        };
+        let mut script = DrawScript::default();
+        if space.has_draws() {
+            space.each_draw(&mut self.player, run, &mut |branch| {
+                (script, plot.faults) = (branch.tape().script(), branch.faults.clone());
+                !space.broken(branch).contains(&requirement)
+            });
+        }
+        if space.likeness.is_some() && !self.breaks(&plot, requirement) {
+            let scripts = run.path.iter().map(|it| it.1.clone()).chain([script]);
+            let tapes = scripts.map(|it| Tape::new(it, None));
+            plot.choices = choices_of(
+                &self
+                    .drawn(&plot, tapes, FaultSource::Tape { has_marks: false })
+                    .run,
+            );
+        }
+        loop {
+            let shorter = plot.shorter().find_map(|it| self.failing(it, requirement));
+            let Some(shorter) = shorter else { break };
+            plot = shorter;
+        }
+        plot.choices = needed(plot.choices.clone(), &mut |choices| {
+            self.breaks(
+                &Plot {
+                    choices: choices.to_vec(),
+                    ..plot.clone()
+                },
+                requirement,
+            )
+        });
+        let start = self.start(&plot);
+        let branches = self.branches(start.clone(), &plot);
+        let models: Vec<&SequenceBranch> = [&start].into_iter().chain(&branches).collect();
+        Counterexample {
+            odds: self.odds(&plot, &models, requirement),
+            ..space.story(&plot, &branches, requirement)
+        }
+    }
+
+    /// The plot, with other choices if need be, if it breaks a requirement.
+    fn failing(&mut self, mut plot: Plot, requirement: usize) -> Option<Plot> {
+        let (space, all) = (self.space, &plot.operations);
+        if !(0..all.len()).all(|at| space.may_follow(&all[..at], all[at])) {
+            return None;
+        }
+        if self.breaks(&plot, requirement) {
+            return Some(plot);
+        }
+        // A sample may have missed the draw in which fewer operations are enough.
+        let is_open = space.likeness.is_some() && !self.is_whole && !all.is_empty();
+        let mut draws = (0..RETRY_COUNTS[usize::from(space.is_large)])
+            .filter(|_| is_open)
+            .map(|draw| {
+                let lots = |step| {
+                    (draw > 0)
+                        .then(|| Stream::new(plot.seed, &format!("draw {draw} of step {step}")))
+                };
+                let tapes =
+                    (0..=all.len()).map(|step| Tape::new(DrawScript::default(), lots(step)));
+                self.drawn(&plot, tapes, FaultSource::Told(&plot.faults))
+            });
+        let branch = draws.find(|it| space.broken(it).contains(&requirement))?;
+        plot.choices = choices_of(&branch.run);
+        Some(plot)
+    }
+
+    /// The end of a plot whose choices come from a tape for the set-up and one for each operation, and are noted.
+    fn drawn(
+        &self,
+        plot: &Plot,
+        mut tapes: impl Iterator<Item = Tape>,
+        source: FaultSource<'_>,
+    ) -> SequenceBranch {
+        let mut branch = self
+            .space
+            .start_drawn(plot.seed, tapes.next().unwrap_or_default(), true);
+        self.space.advance(&mut branch, None, source);
+        for (&operation, tape) in plot.operations.iter().zip(tapes) {
+            branch.begin(tape);
+            self.space.advance(&mut branch, Some(operation), source);
+        }
+        branch
+    }
+
+    fn start(&mut self, plot: &Plot) -> SequenceBranch {
+        let (space, seed) = (self.space, plot.seed);
+        if plot.choices.is_empty() {
+            return self
+                .starts
+                .entry((seed, false))
+                .or_insert_with(|| space.start(seed))
+                .clone();
+        }
+        space.start_edited(seed, |it| it.choices = plot.choices_after(&it.choices))
+    }
+
+    /// The cluster after the start and after each operation.
+    fn branches(&self, mut branch: SequenceBranch, plot: &Plot) -> Vec<SequenceBranch> {
+        let all = [None]
+            .into_iter()
+            .chain(plot.operations.iter().copied().map(Some));
+        let all = all.map(|operation| {
+            self.space
+                .advance(&mut branch, operation, FaultSource::Told(&plot.faults));
+            branch.clone()
+        });
+        all.collect()
+    }
+
+    fn breaks(&mut self, plot: &Plot, requirement: usize) -> bool {
+        let start = self.start(plot);
+        let last = self.branches(start, plot).pop();
+        last.is_some_and(|it| self.space.broken(&it).contains(&requirement))
+    }
+
+    /// What a plot breaks from another start. Its operations and failures go to the nodes that have the same tasks as in
+    /// `models`: its own cluster before each step.
+    fn broken_from(
+        &self,
+        mut branch: SequenceBranch,
+        plot: &Plot,
+        models: &[&SequenceBranch],
+        likeness: &Likeness,
+    ) -> Vec<usize> {
+        let (space, mut faults) = (self.space, plot.faults.clone());
+        let all = [None]
+            .into_iter()
+            .chain(plot.operations.iter().copied().map(Some));
+        for (step, (mut operation, model)) in all.zip(models).enumerate() {
+            let own =
+                |name: &str| counterpart(likeness, name, model.run.swarm(), branch.run.swarm());
+            if let Some(told) = operation
+                .map(|it| &space.operations[it])
+                .filter(|it| it.is_on_nodes())
+            {
+                let subject = own(&told.subject);
+                operation = space
+                    .operations
+                    .iter()
+                    .position(|it| it.kind == told.kind && it.subject == subject)
+                    .or(operation);
+            }
+            for fault in faults.iter_mut().filter(|it| it.step == step) {
+                fault.fault.mishap.subject = own(&fault.fault.mishap.subject);
+            }
+            space.advance(&mut branch, operation, FaultSource::Told(&faults));
+        }
+        space.broken(&branch)
+    }
+
+    /// How often a plot breaks a requirement if seeds make its choices. None if it always does, or they are fixed.
+    fn odds(
+        &mut self,
+        plot: &Plot,
+        models: &[&SequenceBranch],
+        requirement: usize,
+    ) -> Option<Odds> {
+        let likeness = self.space.likeness.as_ref()?;
+        let space = self.space;
+        let (runs, certain_count) = ODDS_RUN_COUNTS[usize::from(space.is_large)];
+        let key = (
+            plot.operations.clone(),
+            plot.faults.clone(),
+            plot.choices.iter().map(ToString::to_string).collect(),
+        );
+        let mut known = self.broken.remove(&key).unwrap_or_default();
+        let mut broken = 0;
+        for run in 0..runs {
+            if run == certain_count && broken == run && plot.choices.is_empty() {
+                broken = runs;
+                break;
+            }
+            if known.len() == run {
+                let seed = plot.seed.wrapping_add(run as u64);
+                let start = || space.start_edited(seed, |it| it.ties = Ties::Seeded);
+                let start = self
+                    .starts
+                    .entry((seed, true))
+                    .or_insert_with(start)
+                    .clone();
+                known.push(self.broken_from(start, plot, models, likeness));
+            }
+            broken += usize::from(known[run].contains(&requirement));
+        }
+        self.broken.insert(key, known);
+        (broken < runs || !plot.choices.is_empty()).then_some(Odds { broken, runs })
+    }
+}

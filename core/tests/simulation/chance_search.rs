@@ -1,0 +1,365 @@
+//! The searches try what a real swarm leaves to chance: scenarios in, findings and their odds out.
+
+use std::fmt::Write as _;
+use std::path::{Path, PathBuf};
+
+use expect_test::{expect, expect_file};
+use swarmlab_core::explore::document::{Extent, document};
+use swarmlab_core::explore::fault::Kind;
+use swarmlab_core::lab::{Error, Lab, Search, SequenceFindings, SequenceSearch};
+use swarmlab_core::report::document::text;
+use swarmlab_core::report::verdict::{CertaintyKind, Verdict};
+
+const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/chance");
+
+/// One replica on two workers, and the end of an expectation about it.
+const DB: &str = "\
+cluster: {managers: [{name: m, availability: drain}], workers: [{name: w, count: 2}]}
+steps: [{at: 1s, run: docker service create -d --name db nginx}]
+expect:
+- {always: {from: 10s}, service: db, serving: {at_least: 1}, ";
+
+fn scenarios(folder: &Path) -> Vec<(String, Lab)> {
+    let entries = std::fs::read_dir(folder).expect("a folder");
+    let mut paths: Vec<PathBuf> = entries
+        .map(|it| it.expect("an entry").path())
+        .filter(|it| it.is_file())
+        .collect();
+    paths.sort();
+    let read = |path: &PathBuf| {
+        let name = path
+            .file_stem()
+            .expect("a name")
+            .to_string_lossy()
+            .into_owned();
+        (
+            name,
+            Lab::new(std::fs::read_to_string(path).expect("a text")),
+        )
+    };
+    paths.iter().map(read).collect()
+}
+
+fn search(lab: &Lab, depth: usize, edit: impl FnOnce(&mut SequenceSearch)) -> SequenceFindings {
+    let mut search = SequenceSearch::new(depth).only_expected();
+    search.tries_remedies = false;
+    edit(&mut search);
+    lab.search(&search).expect("a valid scenario")
+}
+
+fn kind(verdict: &Verdict) -> Option<CertaintyKind> {
+    verdict.certainty.map(|it| it.kind)
+}
+
+/// What the first remedy of a search says.
+fn remedy(text: &str, depth: usize) -> String {
+    let findings = search(&Lab::new(text), depth, |it| it.tries_remedies = true).to_string();
+    let lines = findings.lines().skip_while(|it| !it.contains('→'));
+    let lines: Vec<&str> = lines
+        .take_while(|it| !it.is_empty())
+        .map(str::trim)
+        .collect();
+    lines.join("\n")
+}
+
+#[test]
+fn hazards_of_chance_and_of_failures_are_found_and_replayed() {
+    let mut told = String::new();
+    for (name, lab) in scenarios(FOLDER.as_ref()) {
+        let has_fault = name.starts_with("node-dies") || name.starts_with("cut-off");
+        let findings = search(&lab, 1, |it| {
+            (it.fault_count_max, it.only_expected) =
+                (has_fault.into(), !name.starts_with("volume"));
+        });
+        let mut stories = findings
+            .requirements
+            .iter()
+            .filter_map(|it| it.counterexample.as_ref());
+        let story = stories
+            .next_back()
+            .unwrap_or_else(|| panic!("{name}: {findings}"));
+        let _ = writeln!(told, "{name}\n{story}\n");
+        match Lab::new(story.kept.to_yaml()).run() {
+            Err(Error::Failed(report)) => {
+                assert_eq!(report.outcome.verdict.unfollowed, [""; 0], "{name}");
+            }
+            Ok(report) => {
+                let mut found = report.outcome.verdict.findings.iter();
+                assert!(
+                    name.starts_with("volume")
+                        && found.any(|it| it.id.contains("data-left-behind")),
+                    "{name}"
+                );
+            }
+            Err(error) => panic!("{name}: {error}"),
+        }
+    }
+    expect_file!["../data/chance.expected"].assert_eq(&told);
+}
+
+#[test]
+fn safe_clusters_hold_for_every_choice() {
+    for (name, lab) in scenarios(&Path::new(FOLDER).join("safe")) {
+        let findings = search(&lab, 2, |_| {});
+        assert!(findings.hold(), "{name}: {findings}");
+        assert_eq!(
+            kind(&findings.verdict),
+            Some(CertaintyKind::EveryChoice),
+            "{name}: {findings}"
+        );
+    }
+}
+
+#[test]
+fn operations_overlap_only_with_faults() {
+    for (name, lab) in scenarios(FOLDER.as_ref()) {
+        if name.starts_with("node-dies-during") || name.starts_with("cut-off") {
+            assert!(search(&lab, 1, |_| {}).hold(), "{name}");
+        }
+    }
+}
+
+#[test]
+fn a_single_replica_is_scaled_unless_it_has_data_or_must_stay_single() {
+    let lab = Lab::new(
+        "cluster: {managers: [{name: m, availability: drain}], workers: 2}
+operations: {only: [scale]}
+expect: [{always: {from: 10s}, service: cron, serving: {at_most: 1}}]
+steps:
+- run: for name in api cron; do docker service create -d --name $name nginx; done
+- run: docker service create -d --name db --mount src=rows,dst=/rows redis",
+    );
+    let findings = search(&lab, 1, |it| it.only_expected = false);
+    assert_eq!(format!("{:?}", findings.operations), "[scale api]");
+    assert!(findings.hold(), "{findings}");
+}
+
+#[test]
+fn the_last_line_says_for_which_choices_it_holds() {
+    let (safe, lucky) = (
+        format!("{DB}tolerate: 25s}}"),
+        format!("{DB}tolerate: 21s}}"),
+    );
+    let last = |text: &str, run_count_max| {
+        let lab = Lab::new(text);
+        let sequences = search(&lab, 1, |it| it.run_count_max = run_count_max).to_string();
+        let wanted = Search {
+            kinds: vec![Kind::Power],
+            only_expected: true,
+            run_count_max,
+            ..Search::default()
+        };
+        let check = lab.check(&wanted).expect("a valid scenario").to_string();
+        [sequences, check]
+            .map(|it| it.lines().last().unwrap_or_default().to_owned())
+            .join("\n")
+    };
+    let untested = safe
+        .replace("always: {from: 10s}", "at: 10s")
+        .replace("tolerate: 25s", "");
+    let all = [
+        last(&safe, 1_000),
+        last(&safe, 12),
+        last(&lucky, 1_000),
+        last(&format!("ties: by-name\n{lucky}"), 1_000),
+        last(&untested, 1_000),
+    ];
+    expect![[r#"
+        ✓ Every requirement holds for every choice of ties and timing
+        ✓ Nothing breaks: 1 of 1 requirements hold for every choice of ties and timing
+        ! Every requirement holds in a sample of 10 runs
+        ! Nothing breaks: 1 of 1 requirements hold in a sample of 7 runs
+        ✗ 1 of 1 requirements break
+        ✗ 1 of 1 requirements do not hold in every run
+        ! Every requirement holds in a sample of 1 draw
+        ! Nothing breaks: 1 of 1 requirements hold in a sample of 1 draw
+        ✗ No requirement was tested: not decided
+        ! Nothing breaks: 0 of 0 requirements hold for every choice of ties and timing"#]]
+    .assert_eq(&all.join("\n"));
+}
+
+#[test]
+fn a_check_finds_a_placement_and_tests_its_advice() {
+    let lab = Lab::new(
+        "cluster:
+  managers: [{name: m, availability: drain}]
+  workers: [{name: a, count: 2, labels: {zone: a}}, {name: b, count: 3, labels: {zone: b}}]
+steps: [{at: 1s, run: docker service create -d --name web --replicas 3 --replicas-max-per-node 1 nginx}]
+expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]",
+    );
+    let wanted = Search {
+        kinds: vec![Kind::Zone],
+        only_expected: true,
+        ..Search::default()
+    };
+    let mut findings = lab.check(&wanted).expect("a valid scenario");
+    findings.try_remedies(&|_, _| true);
+    let kept = findings.kept(0, 0).expect("a way").to_yaml();
+    assert!(matches!(Lab::new(kept).run(), Err(Error::Failed(_))));
+    expect![[r#"
+        What breaks if something fails
+
+          ✗ If all nodes with zone=b fail
+              web: serving at least 1: serving 0 for 14.5s (in 19 of 100 random runs)
+
+        What helps:
+          web: serving at least 1
+              → spread web over node.labels.zone: then it holds in a sample of 430 runs
+              `docker service update --detach --force --placement-pref-add spread=node.labels.zone web`
+              or in the stack file: `deploy: {placement: {preferences: [{spread: "node.labels.zone"}]}}`
+              it costs: one rolling update of web
+
+        5 runs, 4 of them with one failure that lasts 1m0s; with other choices, 407 in all
+
+        Only single failures were tried. `--depth 2` also tries one operation after another.
+
+        ✗ 1 of 1 requirements do not hold in every run
+    "#]].assert_eq(&text(&document(&findings, "", Extent::SHORT), 100));
+}
+
+#[test]
+fn a_check_tests_a_remedy_for_an_update_that_pauses() {
+    let lab = Lab::new(
+        "cluster: {managers: [{name: m, availability: drain}], workers: 3}
+steps:
+- {at: 1s, run: docker service create -d --name web --replicas 3 nginx}
+- {at: 10s, run: docker service update -d --force web}",
+    );
+    let wanted = Search {
+        kinds: vec![Kind::Process],
+        moment_count_max: 3,
+        run_count_max: 100,
+        ..Search::default()
+    };
+    let mut findings = lab.check(&wanted).expect("a valid scenario");
+    findings.try_remedies(&|_, _| true);
+    let found = findings.remedies.iter().filter_map(|it| it.found.as_ref());
+    let found: Vec<_> = found.map(|it| (&it.what, &it.assumes)).collect();
+    expect![[r#"
+        [
+            (
+                "go on with an update of web if a task fails",
+                Some(
+                    "no new version of web is bad: it would replace all tasks",
+                ),
+            ),
+        ]
+    "#]]
+    .assert_debug_eq(&found);
+}
+
+#[test]
+fn a_variable_tells_nodes_apart_only_if_it_may_name_one() {
+    let run_count = |variable: &str, command: &str| {
+        let text = DB.replace("docker service create -d --name db nginx", command);
+        let lab = Lab::new(format!("{text}tolerate: 2m}}\nenvironment: {{{variable}}}"));
+        search(&lab, 1, |_| {}).coverage.runs
+    };
+    let create = "docker service create -d --name db";
+    let plain = run_count("", &format!("{create} nginx"));
+    assert_eq!(
+        run_count("IMAGE: nginx", &format!("{create} $IMAGE")),
+        plain
+    );
+    assert!(run_count("N: '1'", &format!("{create} --label near=w$N nginx")) > plain);
+    assert!(run_count("N: '7'", &format!("N=1; {create} --label near=w$N nginx")) > plain);
+}
+
+/// Both states look like the start, but have another future.
+#[test]
+fn a_state_is_not_skipped_for_the_lot_of_a_crash_or_for_a_task_that_waits() {
+    let crashing = "cluster: {managers: [{name: m, availability: drain}], workers: 2}
+images: {app: {crashes: {probability: 20%, after: 3s}}}
+operations: {only: [update]}
+expect: [{at: end, service: app, serving: 1}]
+steps: [{at: 1s, run: docker service create -d --name app --restart-condition none app}]";
+    let waiting = "cluster: {managers: [{name: m, availability: drain}], workers: [{memory: 4GiB}, {memory: 8GiB}]}
+operations: {only: [scale, update]}
+expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]
+steps:
+- run: docker service create -d --name web --replicas 3 --replicas-max-per-node 1 --reserve-memory 3g --update-parallelism 2 nginx";
+    for (text, seeds) in [(crashing, 1..=20), (waiting, 1..=1)] {
+        let mut late_count = 0;
+        for seed in seeds {
+            let lab = Lab::new(format!("ties: by-name\nseed: {seed}\n{text}"));
+            let [skipping, plain] = [true, false].map(|prunes| {
+                let found = search(&lab, 2, |it| it.prunes = prunes)
+                    .requirements
+                    .swap_remove(0);
+                found.counterexample.map(|it| it.operations().count())
+            });
+            assert_eq!(skipping, plain, "seed {seed} of {text}");
+            late_count += usize::from(plain == Some(2));
+        }
+        assert!(late_count > 0, "{text}");
+    }
+}
+
+#[test]
+fn remedies_follow_from_the_finding_and_say_what_they_cost() {
+    let two_workers = "cluster: {managers: [{name: m, availability: drain}], workers: 2}\n";
+    let served = "\nexpect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]";
+    let web = |flags: &str| {
+        format!("steps: [{{at: 1s, run: docker service create -d --name web {flags} nginx}}]")
+    };
+    let zones = "cluster:
+  managers: [{name: m, availability: drain}]
+  workers: [{name: a, count: 3, labels: {zone: a}}, {name: b, count: 2, labels: {zone: b}}]
+operations: {only: [outage]}\n";
+    let all = [
+        // A limit per node would leave no room for start-first.
+        remedy(
+            &format!(
+                "{two_workers}operations: {{only: [maintain]}}\n{}{served}",
+                web("--replicas 4 --update-order start-first")
+            ),
+            2,
+        ),
+        remedy(
+            &format!(
+                "{two_workers}operations: {{only: [maintain]}}\n{}{served}",
+                web("--replicas 4")
+            ),
+            2,
+        ),
+        // A preference moves no task that runs.
+        remedy(&format!("{zones}{}{served}", web("--replicas 2")), 1),
+        remedy(
+            &format!(
+                "{two_workers}operations: {{only: [outage]}}\n{}\nexpect: [{{always: {{from: 10s}}, quorum: true, tolerate: 30s}}]",
+                web("")
+            ),
+            1,
+        ),
+        remedy(
+            &format!(
+                "{two_workers}operations: {{only: [maintain]}}\n{}\nexpect: [{{at: end, service: web, serving: 1}}]",
+                web("--restart-max-attempts 1")
+            ),
+            2,
+        ),
+    ];
+    expect![[r#"
+        → update web after each maintenance and outage: then it holds for every choice of ties and
+        timing
+        `docker service update --force web`
+        it costs: all tasks of web are replaced each time
+
+        → at most 2 of web per node: then it holds for every choice of ties and timing
+        `docker service update --detach --force --replicas-max-per-node 2 web`
+        or in the stack file: `deploy: {placement: {max_replicas_per_node: 2}}`
+        it costs: one rolling update of web; 2 tasks of web wait for a node during `maintain worker1`
+
+        → spread web over node.labels.zone: then it holds for every choice of ties and timing
+        `docker service update --detach --force --placement-pref-add spread=node.labels.zone web`
+        or in the stack file: `deploy: {placement: {preferences: [{spread: "node.labels.zone"}]}}`
+        it costs: one rolling update of web
+
+        → 3 managers: then it holds for every choice of ties and timing
+        it costs: 2 more machines; the loss of a manager can now break: web never runs twice
+
+        → restart web without a limit: then it holds for every choice of ties and timing
+        `docker service update --detach --restart-max-attempts 0 web`
+        or in the stack file: `deploy: {restart_policy: {max_attempts: 0}}`
+        it assumes that web may start again and again, unlike a migration"#]].assert_eq(&all.join("\n\n"));
+}
