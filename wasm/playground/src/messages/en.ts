@@ -1,5 +1,5 @@
 /** Every text of the page in English, from which the type of the catalogues is made. */
-import type { Topic } from "../scenarios";
+import type { Topic } from "../topics";
 import type { Look } from "../tasks";
 
 export const en = {

@@ -1,8 +1,7 @@
 <script lang="ts">
   import type { Player } from "../player.svelte";
-  import { menu } from "../menu";
   import { language, speak, t } from "../messages";
-  import { menu as scenarios, OWN, shownTitle } from "../scenarios";
+  import { entry, OWN, shownTitle } from "../scenarios";
   import { painted } from "../sim";
   import type { Work } from "../works";
   import { keepTheme } from "../theme";
@@ -36,14 +35,10 @@
   const RECENT_COUNT = 12;
 
   /** A closed menu shows one entry, but the browser lays out all: the others come after the first picture. */
-  let isWhole = $state(false);
-  void painted.then(() => (isWhole = true));
-  let topics = $derived(
-    scenarios
-      .map((one) => ({ ...one, entries: one.entries.filter(({ name }) => isWhole || name === scenario) }))
-      .filter((one) => one.entries.length > 0),
-  );
+  let topics = $state.raw<typeof import("../topics").menu>([]);
+  void painted.then(() => import("../topics")).then((it) => (topics = it.menu));
 
+  const savesPart = painted.then(() => import("./SaveMenu.svelte"));
   let isSaving = $state(false);
   /** Counts the clicks on Share; 0 while nothing is shared. */
   let shares = $state(0);
@@ -55,14 +50,6 @@
       : matchMedia("(prefers-color-scheme: dark)").matches;
     keepTheme(isDark ? "light" : "dark");
   }
-
-  type Saves = typeof import("../save");
-  const saves: [string, (files: Saves) => unknown][] = [
-    [t.saveScenario, async ({ saveText }) => saveText("scenario.yaml", await player.sim.ask("scenario"))],
-    [t.saveTrace, async ({ saveText }) => saveText("trace.jsonl", await player.sim.ask("trace"))],
-    [t.saveSvg, ({ savePicture }) => savePicture(player, "svg")],
-    [t.savePng, ({ savePicture }) => savePicture(player, "png")],
-  ];
 </script>
 
 <svelte:window
@@ -89,9 +76,12 @@
     >
       {#if scenario === OWN}<option value={OWN}>{title || t.ownScenario}</option>{/if}
       {@render works(mine.slice(0, RECENT_COUNT))}
+      {#if topics.length === 0 && !scenario.startsWith(OWN)}
+        <option value={scenario}>{entry(scenario).title}</option>
+      {/if}
       {#each topics as { topic, entries } (topic)}
         <optgroup label={t.topics[topic]}>
-          {#each entries as entry (entry.name)}<option value={entry.name}>{entry.title}</option>{/each}
+          {#each entries as one (one.name)}<option value={one.name}>{one.title}</option>{/each}
         </optgroup>
       {/each}
       {@render works(mine.slice(RECENT_COUNT))}
@@ -120,19 +110,7 @@
   <span class="menu">
     <button aria-haspopup="menu" aria-expanded={isSaving} onclick={() => (isSaving = !isSaving)}>{t.keep}</button>
     {#if isSaving}
-      <div role="menu" tabindex="-1" aria-label={t.keep} use:menu={() => (isSaving = false)}>
-        {#each saves as [label, save] (label)}
-          <button
-            role="menuitem"
-            onclick={() => {
-              isSaving = false;
-              void import("../save").then(save);
-            }}
-          >
-            {label}
-          </button>
-        {/each}
-      </div>
+      {#await savesPart then { default: SaveMenu }}<SaveMenu {player} onclose={() => (isSaving = false)} />{/await}
     {/if}
   </span>
   <button class="sign" onclick={switchTheme} aria-label={t.theme} title={t.theme}>
@@ -197,21 +175,6 @@
   }
   .menu {
     position: relative;
-  }
-  [role="menu"] {
-    position: absolute;
-    right: 0;
-    top: calc(100% + 4px);
-    z-index: 20;
-    background: var(--raised);
-    border: 1px solid var(--line-strong);
-    border-radius: 7px;
-    padding: 0.25rem;
-    display: grid;
-    width: max-content;
-  }
-  [role="menuitem"] {
-    text-align: left;
   }
   @media (max-width: 640px) {
     header {

@@ -20,7 +20,7 @@ import { josa, ko as words } from "../../src/messages/words.ko";
 import { deployLine, isScenario, isStack } from "../../src/files";
 import { merge, read as readProgress } from "../../src/lessons/progress";
 import { pack, unpack } from "../../src/share";
-import { menu } from "../../src/scenarios";
+import { menu } from "../../src/topics";
 import { Dots, way, type Stream } from "../../src/stream";
 import { renew } from "../../src/news";
 import { isShown, look, read, type Task } from "../../src/tasks";
