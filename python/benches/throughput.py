@@ -16,7 +16,7 @@ from docker_swarmlab import Lab, Search, check, dask, sweep
 def measure(arguments: argparse.Namespace, way: str, cores: int, records: Path) -> float:
     """Seconds for all runs, with preparation and report, without the start of the cluster."""
     lab, runs, is_sweep = Lab.load(arguments.file), arguments.runs, arguments.command == "sweep"
-    search = Search(faults=2, moments=arguments.moments, runs=runs)
+    search = Search(faults=2, moments=arguments.moments, runs=runs, remedies=False)
     started = time.perf_counter()
     if way == "dask":
         http = {"dashboard": False, "dashboard_address": "127.0.0.1:0"}
@@ -40,7 +40,7 @@ def measure(arguments: argparse.Namespace, way: str, cores: int, records: Path) 
         flags = (
             f"--seeds {runs}"
             if is_sweep
-            else f"--faults 2 --moments {search.moments} --runs {runs}"
+            else f"--no-remedies --faults 2 --moments {search.moments} --runs {runs}"
         )
         command = [sys.executable, "-m", "docker_swarmlab", arguments.command, arguments.file]
         subprocess.run(

@@ -29,6 +29,8 @@ class Search:
     """Beyond this many runs, choices and then cases are sampled."""
     only_expected: bool = False
     """Check only the scenario's own expectations."""
+    remedies: bool = True
+    """Test changes against the worst findings."""
 
     def __post_init__(self) -> None:
         if not 0 <= self.faults <= 3:
@@ -109,8 +111,9 @@ def check_on(
     progress: Progress | None,
 ) -> Findings:
     """`check` on threads or on Dask."""
-    _, results = collect(partial(_batch, lab, search or Search()), engine, resume, progress)
-    return Findings(results.findings())
+    search = search or Search()
+    _, results = collect(partial(_batch, lab, search), engine, resume, progress)
+    return Findings(results.findings(search.remedies))
 
 
 def _batch(lab: Lab, search: Search) -> _native.Batch:

@@ -361,12 +361,15 @@ impl Results {
         Answer::of_search(self.lab.clone_ref(py), &findings)
     }
 
-    fn findings(&mut self, py: Python<'_>) -> PyResult<Findings> {
+    fn findings(&mut self, py: Python<'_>, remedies: bool) -> PyResult<Findings> {
         let Runs::Check(pool) = &self.runs else {
             return Err(error::of_value("a sweep has no findings"));
         };
         let verdicts = std::mem::take(&mut self.verdicts);
-        let findings = py.detach(|| pool.batch.findings(verdicts));
+        let mut findings = py.detach(|| pool.batch.findings(verdicts));
+        if remedies {
+            interruptible(py, |go_on| findings.try_remedies(go_on))?;
+        }
         Ok(Findings(findings, self.lab.clone_ref(py)))
     }
 }
