@@ -13,6 +13,8 @@ use crate::base::time::MILLISECOND;
 const PHASE_GAP_NS: u64 = 3 * MILLISECOND;
 /// Long enough for the replacement of a task to be created and placed.
 const MOMENT_NS: u64 = 300 * MILLISECOND;
+/// A worker that has tried so often without a pause waits a moment, or the clock would never reach the next leader.
+const PROMPT_ATTEMPT_COUNT_MAX: u32 = 3;
 
 /// What a search has decided about time.
 #[derive(Clone, Debug, Default)]
@@ -41,6 +43,7 @@ struct Straggler {
     /// If not, it is back just after it was marked down.
     is_late: bool,
     has_tried_lost_manager: bool,
+    attempt_count: u32,
 }
 
 impl Pace {
@@ -81,13 +84,21 @@ impl Pace {
                     down_after_ns: least_ns,
                     is_late: way == 2,
                     has_tried_lost_manager: false,
+                    attempt_count: 0,
                 });
                 way == 0
             }
             (ChoiceKind::LeaderMissed, Some(it)) if !it.is_late => {
                 return (it.down_after_ns + MOMENT_NS).clamp(least_ns, most_ns);
             }
-            (ChoiceKind::Reconnect, Some(it)) => it.is_late,
+            (ChoiceKind::Reconnect, Some(mut it)) => {
+                it.attempt_count = it.attempt_count.saturating_add(1);
+                self.straggler = Some(it);
+                if !it.is_late && it.attempt_count > PROMPT_ATTEMPT_COUNT_MAX {
+                    return MOMENT_NS.clamp(least_ns, most_ns);
+                }
+                it.is_late
+            }
             (ChoiceKind::Reconnect, None)
                 if self.has_waiting_task || self.missed.contains(&node) =>
             {
@@ -131,5 +142,22 @@ impl Pace {
             self.route = answering.get(tape.decide(followers)).copied();
         }
         self.route
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_worker_that_finds_no_leader_lets_time_pass() {
+        let (mut pace, mut tape) = (Pace::default(), Tape::new([1].into(), None));
+        let mut delay_ns =
+            |kind| pace.delay_ns(&mut tape, (kind, NodeId(4)), [0, 2 * MOMENT_NS], false);
+        assert_eq!(delay_ns(ChoiceKind::LossNoticed), 0);
+        assert_eq!(
+            [ChoiceKind::Reconnect; 5].map(delay_ns),
+            [0, 0, 0, MOMENT_NS, MOMENT_NS]
+        );
     }
 }
