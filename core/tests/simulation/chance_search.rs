@@ -363,3 +363,23 @@ operations: {only: [outage]}\n";
         or in the stack file: `deploy: {restart_policy: {max_attempts: 0}}`
         it assumes that web may start again and again, unlike a migration"#]].assert_eq(&all.join("\n\n"));
 }
+
+#[test]
+fn a_story_repeats_the_order_of_two_versions_of_a_service() {
+    let lab = Lab::new(
+        "cluster: {managers: [{name: m, availability: drain}], workers: [{labels: {zone: a}}, {labels: {zone: b}}]}
+operations: {only: [update]}
+steps:
+- run: docker service create -d --name web --replicas 3 --replicas-max-per-node 1 --update-parallelism 2 nginx",
+    );
+    let findings = search(&lab, 1, |it| it.only_expected = false);
+    let mut stories = findings
+        .requirements
+        .iter()
+        .filter_map(|it| it.counterexample.as_ref());
+    let story = stories.next().unwrap_or_else(|| panic!("{findings}"));
+    assert!(
+        matches!(Lab::new(story.kept.to_yaml()).run(), Err(Error::Failed(_))),
+        "{story}"
+    );
+}

@@ -12,9 +12,10 @@ use super::tree::{Candidates, DecisionTree};
 use super::view::{SchedulerView, host_ports};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::{IdTexts, NodeId, TaskId};
-use crate::state::chance::{Alike, Chooser, Explorer};
+use crate::state::chance::{Alike, ChoiceKind, ChoiceSubject, Chooser, Explorer};
 use crate::state::facts::{digest, digest_all};
 use crate::state::model::{ResourceAmounts, Task};
+use crate::state::store::Store;
 
 /// Whether any node can take a task.
 fn has_node(view: &mut SchedulerView, ids: &IdTexts, task: &Task) -> bool {
@@ -43,14 +44,27 @@ fn arrange_some<T>(
 impl<O> PlacementState<'_, O> {
     /// The order of services, of which those that fit nowhere take nothing from the others.
     #[inline(never)]
-    pub(super) fn arrange_groups(&mut self, groups: &mut Vec<Vec<Arc<Task>>>) {
+    pub(super) fn arrange_groups(
+        &mut self,
+        groups: &mut [Vec<Arc<Task>>],
+        name: &dyn Fn(&Store, &Vec<Arc<Task>>) -> String,
+    ) {
         let Self {
             view, ids, chooser, ..
         } = self;
         if let Some(explorer) = chooser.chance.explorer().filter(|_| groups.len() > 1) {
-            arrange_some(explorer, groups, |it| {
-                has_node(view, ids, &it[0]).then(|| digest(it[0].id))
+            let mut order: Vec<usize> = (0..groups.len()).collect();
+            arrange_some(explorer, &mut order, |&index| {
+                let first = &groups[index][0];
+                has_node(view, ids, first).then(|| digest(first.id))
             });
+            chooser.impose(
+                ChoiceKind::ServiceOrder,
+                ChoiceSubject::Swarm,
+                groups,
+                order,
+                name,
+            );
         }
     }
 

@@ -447,17 +447,19 @@ impl Scheduler {
         };
         let is_explored = placement.chooser.chance.is_explored();
         if is_explored {
-            placement.arrange_groups(&mut groups);
+            placement.arrange_groups(&mut groups, &service_name);
             placement.arrange_tasks(&mut one_offs);
         }
         let PlacementState { chooser, ties, .. } = &mut placement;
-        chooser.shuffle(
-            ChoiceKind::ServiceOrder,
-            all,
-            &mut groups,
-            ties,
-            &service_name,
-        );
+        if !is_explored {
+            chooser.shuffle(
+                ChoiceKind::ServiceOrder,
+                all,
+                &mut groups,
+                ties,
+                &service_name,
+            );
+        }
         chooser.shuffle(ChoiceKind::TaskOrder, all, &mut one_offs, ties, &task_name);
         for mut group in groups {
             if !placement.chooser.is_seeded && !group.is_sorted_by_key(|task| (task.slot, task.id))

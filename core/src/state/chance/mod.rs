@@ -231,6 +231,24 @@ impl Chooser<'_> {
         }
     }
 
+    /// Gives items the order of indices that a search has decided. Equal names are told apart by their places before
+    /// that, as they are when the choice is repeated from a list.
+    pub(crate) fn impose<T>(
+        &mut self,
+        kind: ChoiceKind,
+        of: ChoiceSubject<'_>,
+        items: &mut [T],
+        mut order: Vec<usize>,
+        name: &dyn Fn(&Store, &T) -> String,
+    ) {
+        if let Some(ledger) = &mut self.chance.ledger {
+            let names = items.iter().map(|it| name(self.store, it)).collect();
+            let mut point = Arc::make_mut(ledger).meet(self.store, self.now, kind, of);
+            point.order(names, &mut order);
+        }
+        permute(&mut order, &mut |a, b| items.swap(a, b));
+    }
+
     fn order_of(
         &mut self,
         kind: ChoiceKind,
