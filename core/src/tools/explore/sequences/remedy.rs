@@ -5,12 +5,13 @@ use std::sync::OnceLock;
 use serde::Serialize;
 
 use super::batch::SequenceBatch;
+use super::branch::{FaultSource, SequenceBranch};
 use super::changes::{RemedyChange, RemedyNeed};
 use super::findings::{Coverage, SequenceFindings};
 use super::play::{SequencePlayer, SequenceResult};
 use super::space::SearchSpace;
 use super::story::Counterexample;
-use super::tree::SequenceTree;
+use super::tree::{SequenceTree, TreeRun};
 use super::trial::{Advice, TrialCluster, TrialResult};
 use super::{GoOn, SequenceSearch};
 use crate::base::rng::Stream;
@@ -20,12 +21,18 @@ use crate::run::scenario::{Operation, OperationKind, ParsedScenario};
 use crate::run::simulation::RunOptions;
 use crate::state::chance::{DrawScript, Tape};
 use crate::tools::explore::cases::CaseList;
+use crate::tools::explore::draws::DrawLimits;
 use crate::tools::explore::requirement::{Judged, Requirement};
 
 /// The findings that a short report shows first share the runs for remedies. Each of the others gets what all would.
 const FAVOURED_COUNT: usize = 8;
 /// The draws in which a story is repeated with a change.
 const REPEAT_COUNT: usize = 4;
+/// Failures make a run slow and the draws many. With them, a change gets these parts of the runs: for the failures in the
+/// last operation of its story, and for a search. The last is for the search that tells what breaks without a change.
+const FAULT_SHARES: (usize, usize, usize) = (10, 5, 25);
+/// No such part is smaller.
+const FAULT_RUN_COUNT_MIN: usize = 1_000;
 
 /// The changes that were tried against a finding.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -176,7 +183,7 @@ impl SequenceBatch {
             }
             let search = SequenceSearch {
                 only_expected: false,
-                run_count_max: runs_left,
+                run_count_max: runs_left.min(share(&space.search, FAULT_SHARES.1)),
                 ..space.search.clone()
             };
             let Some(mut new) = changed_space(space, changed, &search, change) else {
@@ -194,7 +201,8 @@ impl SequenceBatch {
                         || !is_known(it, length) && !risks.include(change, it, result.has_bystander)
                 })
             };
-            if repeats(&new, story, &broken.promise) {
+            let most = runs_left.min(share(&space.search, FAULT_SHARES.0));
+            if repeats(&new, story, &broken.promise, most, go_on) {
                 return TrialResult::Fails;
             }
             let (tree, results) = search_until(&new, &is_worse, go_on);
@@ -266,36 +274,69 @@ fn need<'n>(broken: &'n Judged, story: &'n Counterexample) -> RemedyNeed<'n> {
     }
 }
 
-/// Whether the operations of a story still break its requirement, in one of a few draws. That rules most changes out
-/// without a search.
-fn repeats(space: &SearchSpace, story: &Counterexample, promise: &Requirement) -> bool {
+/// All runs of a search, or a part of them if it has failures.
+fn share(search: &SequenceSearch, part: usize) -> usize {
+    let all = search.run_count_max;
+    match search.fault_count_max {
+        0 => all,
+        _ => (all / part).max(FAULT_RUN_COUNT_MIN).min(all),
+    }
+}
+
+/// Whether a story still breaks its requirement: in one of a few draws, or with one of up to `most` other failures in its
+/// last operation. That rules most changes out without a search.
+fn repeats(
+    space: &SearchSpace,
+    story: &Counterexample,
+    promise: &Requirement,
+    most: usize,
+    go_on: GoOn<'_>,
+) -> bool {
     let indexes = story
         .operations()
         .map(|told| space.operations.iter().position(|it| it == told));
     let Some(indexes) = indexes.collect::<Option<Vec<usize>>>() else {
         return false;
     };
-    (0..if space.has_draws() { REPEAT_COUNT } else { 1 }).any(|draw| {
+    let breaks = |branch: &SequenceBranch| {
+        let mut all = space.broken(branch).into_iter();
+        all.any(|it| space.requirements[it].promise == *promise)
+    };
+    let mut moves: Vec<Option<usize>> = [None]
+        .into_iter()
+        .chain(indexes.into_iter().map(Some))
+        .collect();
+    let is_repeated = (0..if space.has_draws() { REPEAT_COUNT } else { 1 }).any(|draw| {
         let tape = |step: usize| {
             Tape::new(
                 DrawScript::default(),
                 (draw > 0).then(|| Stream::new(story.seed, &format!("repeat {draw} {step}"))),
             )
         };
-        let mut branch = space.step((story.seed, None), None, tape(0), false);
-        for (step, &operation) in indexes.iter().enumerate() {
-            branch = space.step(
-                (story.seed, Some(&branch)),
-                Some(operation),
-                tape(step + 1),
-                false,
-            );
+        let mut branch = space.start_drawn(story.seed, tape(0), false);
+        for (step, &operation) in moves.iter().enumerate() {
+            if step > 0 {
+                branch.begin(tape(step));
+            }
+            space.advance(&mut branch, operation, FaultSource::Told(&story.faults));
         }
-        space
-            .broken(&branch)
-            .into_iter()
-            .any(|it| space.requirements[it].promise == *promise)
-    })
+        breaks(&branch)
+    });
+    if is_repeated || story.faults.is_empty() {
+        return is_repeated;
+    }
+    let (operation, mut is_broken) = (moves.pop().flatten(), false);
+    let path = moves.into_iter().map(|it| (it, DrawScript::default()));
+    let limits = DrawLimits {
+        most,
+        sample: most.div_ceil(4),
+    };
+    let run = TreeRun::new(story.seed, path.collect(), operation, limits);
+    space.each_draw(&mut SequencePlayer::default(), &run, &mut |branch| {
+        is_broken = breaks(branch);
+        !is_broken && go_on(0, 0)
+    });
+    is_broken
 }
 
 /// The search with a change. None if the change alone is worse, or leaves nothing to require of a service.
@@ -326,6 +367,7 @@ fn built_in_breaks(space: &SearchSpace, depth: usize, go_on: GoOn<'_>) -> Vec<Re
     let search = SequenceSearch {
         only_expected: false,
         depth,
+        run_count_max: share(&space.search, FAULT_SHARES.2),
         ..space.search.clone()
     };
     let Ok(mut whole) = SearchSpace::new(

@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::branch::SequenceBranch;
+use super::branch::{BranchFault, SequenceBranch};
 use super::plot::Plot;
 use super::space::SearchSpace;
 use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
@@ -49,6 +49,9 @@ pub struct Counterexample {
     /// When each operation begins in that run.
     #[serde(skip)]
     pub(super) begins: Vec<SimTime>,
+    /// The failures, to strike again at the same moments.
+    #[serde(skip)]
+    pub(super) faults: Vec<BranchFault>,
     /// The effect as data.
     #[serde(skip)]
     pub(super) cost: Option<Message>,
@@ -162,6 +165,7 @@ impl Counterexample {
             scenario: scenario.clone().into(),
             kept: scenario,
             begins: Vec::new(),
+            faults: Vec::new(),
             cost: None,
         }
     }
@@ -305,6 +309,7 @@ impl SearchSpace {
         };
         Counterexample {
             begins,
+            faults: plot.faults.clone(),
             choices: plot.choices.iter().map(ToString::to_string).collect(),
             cost: cost.map(|it| it.message),
             ..Counterexample::new(steps, &named, effect, scenario)

@@ -86,6 +86,23 @@ struct TreeState {
 }
 
 impl TreeRun {
+    /// One from a first state, which has not been played.
+    pub(super) const fn new(
+        seed: u64,
+        path: Arc<[SequenceMove]>,
+        operation: Option<usize>,
+        limits: DrawLimits,
+    ) -> Self {
+        Self {
+            seed,
+            path,
+            operation,
+            limits,
+            is_first: true,
+            next: None,
+        }
+    }
+
     /// The indexes of its operations.
     pub(super) fn operations(&self) -> Vec<usize> {
         self.path
@@ -109,13 +126,9 @@ impl SequenceTree {
             most: (share / 2).max(1),
             sample: sample.min(share / 4).max(1),
         };
-        let starts = (0..seed_count).map(|offset| TreeRun {
-            seed: space.scenario.seed.wrapping_add(offset),
-            path: Arc::default(),
-            operation: None,
-            limits,
-            is_first: true,
-            next: None,
+        let starts = (0..seed_count).map(|offset| {
+            let seed = space.scenario.seed.wrapping_add(offset);
+            TreeRun::new(seed, Arc::default(), None, limits)
         });
         Self {
             runs: starts.collect(),
