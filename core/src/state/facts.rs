@@ -1,7 +1,7 @@
 //! Collects what the future of a swarm at rest depends on, so that a search can tell when it has seen a state before.
 //!
 //! Each part of the swarm implements [`HasFuture`] by naming every one of its fields, without `..`. So a new field does not
-//! compile until somebody has said whether it matters.
+//! compile until it is added to the key or marked as ignored.
 
 use std::hash::{DefaultHasher, Hash, Hasher as _};
 

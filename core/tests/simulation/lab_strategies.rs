@@ -219,7 +219,8 @@ fn a_broken_invariant_fails_the_next_call_that_can() -> Result<(), Error> {
 #[test]
 fn a_session_that_ends_with_an_untold_violation_panics() -> Result<(), Error> {
     let swarm = broken()?;
-    let panic = catch_unwind(AssertUnwindSafe(|| drop(swarm))).expect_err("nobody was told");
+    let panic =
+        catch_unwind(AssertUnwindSafe(|| drop(swarm))).expect_err("an unreported violation panics");
     let text = panic.downcast_ref::<String>().expect("a message");
     assert!(text.contains("\"one serves\" is false"), "{text}");
 

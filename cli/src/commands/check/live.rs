@@ -30,7 +30,7 @@ impl Live {
         }
     }
 
-    /// Begins to tell, if somebody waits for so many runs.
+    /// Turns live output on for a terminal or a long search, and prints the outlook.
     pub(super) fn begin(&mut self, count: usize, outlook: &str) {
         self.is_on = self.is_wanted && (io::stderr().is_terminal() || count >= LONG_COUNT);
         if self.is_on {

@@ -187,7 +187,7 @@ impl BusyBranch<'_> {
         }
     }
 
-    /// The next failure that is told for this operation.
+    /// The next failure to replay, if it is due by this operation.
     fn told(&self) -> Option<&BranchFault> {
         let FaultSource::Told(all) = self.source else {
             return None;

@@ -82,7 +82,7 @@ fn on_services(swarm: &Swarm, scenario: &Scenario, list: CaseList) -> Vec<Operat
     all
 }
 
-/// Whether the scenario expects that a service never has two tasks. Then nobody would scale it.
+/// Whether the scenario expects that a service never has two tasks. It then gets no `scale` operation.
 fn must_be_single(scenario: &Scenario, service: &str) -> bool {
     let lasting =
         (scenario.expectations.iter()).filter(|it| matches!(it.when, When::Always { .. }));

@@ -28,9 +28,12 @@ use crate::tools::explore::requirement::{Judged, Requirement};
 const FAVOURED_COUNT: usize = 8;
 /// The draws in which a story is repeated with a change.
 const REPEAT_COUNT: usize = 4;
-/// Failures make a run slow and the draws many. With them, a change gets these parts of the runs: for the failures in the
-/// last operation of its story, and for a search. The last is for the search that tells what breaks without a change.
-const FAULT_SHARES: (usize, usize, usize) = (10, 5, 25);
+/// Failures make runs slow and many, so the search with a change gets only this part of them.
+const FAULT_SEARCH_SHARE: usize = 5;
+/// The part for other failures in the last operation of a story.
+const FAULT_STORY_SHARE: usize = 10;
+/// The part for the search that finds what breaks without a change.
+const FAULT_BASELINE_SHARE: usize = 25;
 /// No such part is smaller.
 const FAULT_RUN_COUNT_MIN: usize = 1_000;
 
@@ -183,7 +186,7 @@ impl SequenceBatch {
             }
             let search = SequenceSearch {
                 only_expected: false,
-                run_count_max: runs_left.min(share(&space.search, FAULT_SHARES.1)),
+                run_count_max: runs_left.min(share(&space.search, FAULT_SEARCH_SHARE)),
                 ..space.search.clone()
             };
             let Some(mut new) = changed_space(space, changed, &search, change) else {
@@ -201,7 +204,7 @@ impl SequenceBatch {
                         || !is_known(it, length) && !risks.include(change, it, result.has_bystander)
                 })
             };
-            let most = runs_left.min(share(&space.search, FAULT_SHARES.0));
+            let most = runs_left.min(share(&space.search, FAULT_STORY_SHARE));
             if repeats(&new, story, &broken.promise, most, go_on) {
                 return TrialResult::Fails;
             }
@@ -367,7 +370,7 @@ fn built_in_breaks(space: &SearchSpace, depth: usize, go_on: GoOn<'_>) -> Vec<Re
     let search = SequenceSearch {
         only_expected: false,
         depth,
-        run_count_max: share(&space.search, FAULT_SHARES.2),
+        run_count_max: share(&space.search, FAULT_BASELINE_SHARE),
         ..space.search.clone()
     };
     let Ok(mut whole) = SearchSpace::new(
